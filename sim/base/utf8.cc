@@ -56,6 +56,26 @@ size_t FirstInvalidUtf8(std::string_view text) {
   return i;
 }
 
+void AppendUtf8(uint32_t rune, std::string* out) {
+  const auto put = [out](uint32_t byte) { *out += static_cast<char>(byte); };
+  const auto put_tail = [&](int shift) { put(0x80 | ((rune >> shift) & 0x3f)); };
+  if (rune < 0x80) {
+    put(rune);
+  } else if (rune < 0x800) {
+    put(0xc0 | (rune >> 6));
+    put_tail(0);
+  } else if (rune < 0x10000) {
+    put(0xe0 | (rune >> 12));
+    put_tail(6);
+    put_tail(0);
+  } else {
+    put(0xf0 | (rune >> 18));
+    put_tail(12);
+    put_tail(6);
+    put_tail(0);
+  }
+}
+
 size_t PlainPrefix(std::string_view text) {
   size_t size = 0;
   while (size + kWord <= text.size() && IsPlainWord(WordAt(text, size))) size += kWord;

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace gyre {
@@ -12,6 +14,8 @@ size_t Utf8SequenceLength(std::string_view text);
 
 // The offset of the first byte that is not part of UTF-8, or text.size() when all is.
 size_t FirstInvalidUtf8(std::string_view text);
+
+void AppendUtf8(uint32_t rune, std::string* out);
 
 // How many bytes at the start of `text` stand for themselves in a string literal of JSON or EDN: printable ASCII but
 // '"' and '\\'. A quick look: it may stop early, at bytes that do too.

@@ -22,24 +22,6 @@ bool IsSpace(char c) { return c == ' ' || c == ',' || (c >= '\t' && c <= '\r'); 
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 bool EndsToken(char c) { return IsSpace(c) || std::string_view("()[]{}\";").find(c) != std::string_view::npos; }
 
-void AppendUtf8(uint32_t code, std::string& out) {
-  if (code < 0x80) {
-    out.push_back(static_cast<char>(code));
-  } else if (code < 0x800) {
-    out.push_back(static_cast<char>(0xc0 | (code >> 6)));
-    out.push_back(static_cast<char>(0x80 | (code & 0x3f)));
-  } else if (code < 0x10000) {
-    out.push_back(static_cast<char>(0xe0 | (code >> 12)));
-    out.push_back(static_cast<char>(0x80 | ((code >> 6) & 0x3f)));
-    out.push_back(static_cast<char>(0x80 | (code & 0x3f)));
-  } else {
-    out.push_back(static_cast<char>(0xf0 | (code >> 18)));
-    out.push_back(static_cast<char>(0x80 | ((code >> 12) & 0x3f)));
-    out.push_back(static_cast<char>(0x80 | ((code >> 6) & 0x3f)));
-    out.push_back(static_cast<char>(0x80 | (code & 0x3f)));
-  }
-}
-
 // "line 3, column 5", both from 1.
 std::string Place(std::string_view text, size_t at) {
   size_t line = 1;
@@ -197,7 +179,7 @@ class Parser {
       if (!HexDigits(&low) || low < 0xdc00 || low >= 0xe000) return Fail(begin, "half of a surrogate pair");
       code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
     }
-    AppendUtf8(code, out);
+    AppendUtf8(code, &out);
     return true;
   }
 

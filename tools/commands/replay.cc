@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "tools/commands/command.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/run_options.h"
@@ -75,7 +76,7 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
     if (absl::Status status = CheckProgram(*program); !status.ok()) return status;
   }
   if (flags.override_file.empty()) return config;
-  absl::StatusOr<std::string> text = ReadFile(flags.override_file);
+  absl::StatusOr<std::string> text = ReadTextFile(flags.override_file);
   if (!text.ok()) return text.status();
   absl::StatusOr<std::vector<Decision>> overrides = ParseOverrides(*text);
   if (!overrides.ok()) {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "tools/commands/command.h"
 #include "tools/run/seed_range.h"
 #include "tools/search/bisector.h"
@@ -286,7 +287,7 @@ bool Wanted(const ZooRow& row, const std::vector<std::string>& positional) {
 
 ExitStatus RunZoo(CommandLine<ZooOptions>& line, const Console& console) {
   const std::string path = line.positional.empty() ? "tests/zoo.tsv" : line.positional[0];
-  const absl::StatusOr<std::string> text = ReadFile(path);
+  const absl::StatusOr<std::string> text = ReadTextFile(path);
   std::vector<std::string> missing;
   absl::StatusOr<std::vector<ZooRow>> rows = std::vector<ZooRow>();
   if (text.ok()) {

@@ -6,10 +6,10 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "tools/compose/fields.h"
 #include "tools/compose/merge.h"
 #include "tools/compose/service_part.h"
-#include "tools/compose/text_file.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {

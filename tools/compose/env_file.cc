@@ -2,7 +2,7 @@
 
 #include "absl/strings/ascii.h"
 #include "sim/base/file.h"
-#include "tools/compose/text_file.h"
+#include "sim/base/text_file.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 

@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/json_values.h"
 #include "sim/base/spelling.h"
 #include "tools/options/decimal.h"
 
@@ -123,8 +124,7 @@ absl::Status CheckMembers(const Json& fault) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<Fault> ParseFault(std::string_view line, const std::vector<std::string>& nodes) {
-  absl::StatusOr<Json> json = ParseJson(line);
+absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes) {
   if (!json.ok()) return json.status();
   if (json->is_object()) {
     if (absl::Status status = CheckMembers(*json); !status.ok()) return status;
@@ -137,15 +137,9 @@ absl::StatusOr<Fault> ParseFault(std::string_view line, const std::vector<std::s
 
 absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, const std::vector<std::string>& nodes) {
   std::vector<Fault> plan;
-  int number = 0;
-  const auto wrong = [&](const absl::Status& why) {
-    return absl::InvalidArgumentError(Concat("line ", number, ": ", why.message()));
-  };
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n')) {
-    ++number;
-    if (absl::StripAsciiWhitespace(line).empty()) continue;
-    absl::StatusOr<Fault> fault = ParseFault(ToStd(line), nodes);
-    if (!fault.ok()) return wrong(fault.status());
+  for (JsonValues values(text); values.More();) {
+    absl::StatusOr<Fault> fault = ParseFault(values.Take(), nodes);
+    if (!fault.ok()) return absl::InvalidArgumentError(Concat("line ", values.line(), ": ", fault.status().message()));
     plan.push_back(*std::move(fault));
   }
   plan = Merged({}, plan);

@@ -1,4 +1,4 @@
-// Files of faults written by hand (--faults): a fault a line, as sim/fault_plan.h reads it from run.json, and more
+// Files of faults written by hand (--faults): an object each, as sim/fault_plan.h reads it from run.json, and more
 // strictly, since people make mistakes. Pure, any thread.
 #pragma once
 

@@ -17,6 +17,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/net/partition.h"
 #include "tools/options/decimal.h"
@@ -45,12 +46,14 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
   const bool has_names = !names.empty();
   names.insert(names.end(), options->nodes.begin(), options->nodes.end());
   if (!options->nodes_file.empty()) {
-    absl::StatusOr<std::string> text = ReadFile(options->nodes_file);
+    absl::StatusOr<std::string> text = ReadTextFile(options->nodes_file);
     if (!text.ok()) return absl::Status(text.status().code(), Concat("--nodes-file: ", text.status().message()));
+    const size_t before = names.size();
     for (const absl::string_view line : absl::StrSplit(*text, '\n')) {
       const absl::string_view name = absl::StripAsciiWhitespace(line);
-      if (!name.empty()) names.emplace_back(name);
+      if (!name.empty() && name[0] != '#') names.emplace_back(name);
     }
+    if (names.size() == before) words->notes.push_back("--nodes-file has no effect: the file names no nodes.");
   }
   if (options->node_count.has_value()) {
     run.nodes.clear();
@@ -74,7 +77,7 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
 absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
   if (options->faults.empty()) return absl::OkStatus();
-  const absl::StatusOr<std::string> text = ReadFile(options->faults);
+  const absl::StatusOr<std::string> text = ReadTextFile(options->faults);
   if (!text.ok()) return absl::Status(text.status().code(), Concat("--faults: ", text.status().message()));
   absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, NodeNames(run));
   if (!faults.ok()) {

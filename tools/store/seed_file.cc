@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/run_options.h"
 #include "tools/run/version.h"
@@ -185,7 +186,7 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
 }
 
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
-  const absl::StatusOr<std::string> text = ReadFile(path);
+  const absl::StatusOr<std::string> text = ReadTextFile(path);
   if (!text.ok()) return absl::NotFoundError(Concat(text.status().message(), "; name a file that `gyre save` wrote."));
   const absl::StatusOr<Json> json = ParseJson(*text);
   if (!json.ok()) return NotASeed(path, ToStd(json.status().message()));

@@ -32,7 +32,7 @@ bool ParseDecimal(std::string_view text, Ratio* ratio) {
 
 bool Reached(uint64_t oks, uint64_t invokes, const Ratio& goal, Parity parity) {
   if (goal.num == 0 || invokes == 0) return true;
-  if (parity == Parity::kMaelstrom) {
+  if (parity != Parity::kOurs) {
     const float fraction = static_cast<float>(static_cast<double>(oks) / static_cast<double>(invokes));
     return static_cast<double>(goal.num) / static_cast<double>(goal.den) <= static_cast<double>(fraction);
   }

@@ -7,8 +7,9 @@
 
 namespace gyre {
 
-// Whose verdict is wanted where ours differs from the reference implementation (workloads/README.md lists where).
-enum class Parity : uint8_t { kOurs, kMaelstrom };
+// Whose verdict is wanted where ours differs from the reference implementations (workloads/README.md lists where).
+// Maelstrom has Jepsen's checkers with Elle 0.2.2; kJepsen has Elle 0.2.7, and is otherwise the same.
+enum class Parity : uint8_t { kOurs, kMaelstrom, kJepsen };
 
 struct CheckOptions {
   Parity parity = Parity::kOurs;

@@ -86,7 +86,7 @@ class SetFull {
       : history_(history), options_(options), set_(set), scan_(ScanSet(history, set.add)) {
     for (const SetElement& element : scan_.elements) {
       if (element.add != History::kNone) judged_.push_back(Judge(history, element, options.parity));
-      if (options.parity == Parity::kMaelstrom) continue;
+      if (options.parity != Parity::kOurs) continue;
       if (element.unexpected_in != History::kNone) unexpected_.push_back(&element);
       if (element.copies > 1) duplicated_.push_back(&element);
     }

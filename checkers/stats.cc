@@ -168,7 +168,7 @@ Verdict CheckStats(const History& history, const CheckOptions& options) {
     ++reasons[f][end];
     ++all_reasons[end];
   }
-  const bool must_succeed = options.parity == Parity::kMaelstrom || options.availability_asked;
+  const bool must_succeed = options.parity != Parity::kOurs || options.availability_asked;
   Verdict verdict;
   Json::Object details_by_f;
   std::optional<Anomaly> too_few;

@@ -92,7 +92,7 @@ Workload MakeQueue(const WorkloadOptions& options) {
 // Histories of other tools are judged by Jepsen's checker of that name.
 absl::StatusOr<Verdict> JudgeQueue(const Judge&, const History& history, const CheckOptions& options,
                                    const Json& opts) {
-  if (options.parity == Parity::kMaelstrom) return CheckQueue(history, options);
+  if (options.parity != Parity::kOurs) return CheckQueue(history, options);
   CheckOptions asked = options;
   if (const absl::Status status = ReadFlag(opts, "fifo", &asked.fifo); !status.ok()) return status;
   return CheckUniqueQueue(history, asked);

@@ -104,7 +104,7 @@ class Finder {
       if (op.type != OpType::kOk) continue;
       if (!records.empty()) {
         last[run.key] = {i, records.back().message};
-      } else if (parity_ == Parity::kMaelstrom) {
+      } else if (parity_ != Parity::kOurs) {
         last[run.key] = {i, kNoMessage};
       }
     }
@@ -214,7 +214,7 @@ class Finder {
         Add(Kind::kUnseen, {.key = message.key, .message = m, .op2 = looked_for ? look : History::kNone});
       }
     }
-    if (parity_ == Parity::kMaelstrom) UnseenInTheEnd();
+    if (parity_ != Parity::kOurs) UnseenInTheEnd();
   }
 
   // Of each key the answered poll, the last to begin, that asked for it: its process had the key assigned, or was told

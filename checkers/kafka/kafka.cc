@@ -79,7 +79,7 @@ class Judgement {
 
   Verdict Run() const {
     Verdict verdict;
-    if (options_.parity == Parity::kMaelstrom && !errors_[Kind::kNeverSent].empty()) return NeverSent();
+    if (options_.parity != Parity::kOurs && !errors_[Kind::kNeverSent].empty()) return NeverSent();
     std::map<std::string, Json> by_type = ByType();
     std::vector<Json> types, bad;
     for (const auto& [type, errors] : by_type) {

@@ -230,7 +230,7 @@ Verdict CheckListAppend(const History& history, const CheckOptions& options, con
   const absl::StatusOr<TxnHistory> txns = TxnHistory::Read(history, ObjectKind::kList);
   if (!txns.ok()) return NotCheckable(ToStd(txns.status().message()));
   if (const auto twice = AppendedTwice(*txns)) return NotCheckable(*twice);
-  if (options.parity == Parity::kMaelstrom) {
+  if (options.parity != Parity::kOurs) {
     if (const auto nobody = NobodyWrote(*txns)) return NotCheckable(*nobody);
   }
   const ListVersions versions(*txns, Readers::kPossible);

@@ -156,6 +156,7 @@ class ListAnomalies {
     uint32_t txn = kNoTxn;
     bool known = false;  // anything
     bool whole = false;  // else: how it ends
+    bool null = false;   // the last read was null, which the next may be again
     std::vector<uint32_t> elements;
   };
 
@@ -179,8 +180,9 @@ class ListAnomalies {
       }
       told = TellInternal({txn, i}, expected);
       const absl::Span<const uint32_t> read = txns_.elements(mop);
-      // A read of null tells nothing to the next read, but that an append after it is the first.
-      expected.known = !mop.null;
+      // A read of null tells Elle 0.2.2 nothing of the next read, only that an append after it is the first.
+      expected.known = !mop.null || options_.parity != Parity::kMaelstrom;
+      expected.null = mop.null;
       expected.whole = true;
       expected.elements.assign(read.begin(), read.end());
     }
@@ -205,7 +207,7 @@ class ListAnomalies {
     if (!expected.known) return false;
     const absl::Span<const uint32_t> read = txns_.elements(At(place));
     const size_t size = expected.elements.size();
-    const bool fits = expected.whole ? !At(place).null && read.size() == size : read.size() >= size;
+    const bool fits = expected.whole ? (!At(place).null || expected.null) && read.size() == size : read.size() >= size;
     if (fits && std::equal(expected.elements.rbegin(), expected.elements.rend(), read.rbegin())) return false;
     constexpr char kKind[] = "internal";
     if (!findings_->WantsMore(kKind)) {

@@ -72,8 +72,8 @@ class RegisterAnomalies {
     const absl::Span<const Mop> mops = txns_.mops(txn);
     for (uint32_t i = 0; i < mops.size(); ++i) {
       Last& last = last_[mops[i].key];
-      // That there was nothing yet tells Elle nothing.
-      const bool is_known = last.txn == txn && (!last.null || options_.parity == Parity::kOurs);
+      // That there was nothing yet tells Elle 0.2.2 nothing.
+      const bool is_known = last.txn == txn && (!last.null || options_.parity != Parity::kMaelstrom);
       const bool fits = !is_known || (mops[i].null == last.null && (last.null || mops[i].version == last.version));
       if (mops[i].kind == MopKind::kRead && !fits) {
         const Json expected = last.null ? Json() : txns_.value(last.version);

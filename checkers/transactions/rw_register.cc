@@ -129,7 +129,7 @@ bool HasMixedKeys(const TxnHistory& txns) {
 Verdict CheckRwRegister(const History& history, const CheckOptions& options, const IsolationOptions& isolation) {
   const absl::StatusOr<TxnHistory> txns = TxnHistory::Read(history, ObjectKind::kRegister);
   if (!txns.ok()) return NotCheckable(ToStd(txns.status().message()));
-  if (options.parity == Parity::kMaelstrom && HasMixedKeys(*txns)) {
+  if (options.parity != Parity::kOurs && HasMixedKeys(*txns)) {
     return NotCheckable("the history has a mix of different types of keys");
   }
   const RegisterAccesses accesses(*txns);
@@ -148,7 +148,7 @@ Verdict CheckRwRegister(const History& history, const CheckOptions& options, con
   const ClientOrder order = OrderThatMatters(isolation);
   TxnGraph graph = registers.Make();
   FindAndExplainCycles(cycles, order, &graph, reasons, &findings);
-  if (options.parity == Parity::kMaelstrom && isolation.sessions == Sessions::kApart) {
+  if (options.parity != Parity::kOurs && isolation.sessions == Sessions::kApart) {
     return std::move(findings).ToVerdict(isolation, txns->CountReads());
   }
   if (!findings.kinds().empty() || !MayBeOrdered(*txns, accesses, order, &graph)) {

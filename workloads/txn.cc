@@ -151,7 +151,7 @@ Workload MakeTxnRwRegister(const WorkloadOptions& options) {
 }
 
 constexpr char kOptions[] =
-    "consistency-models key-count key-dist key-dist-base max-txn-length max-writes-per-key";
+    "consistency-models key-count key-dist key-dist-base max-txn-length max-writes-per-key writes-dist";
 
 const RegisteredWorkload kTxnListAppend(
     {.protocol = &TxnListAppendProtocol(),

@@ -1,6 +1,7 @@
 #include "workloads/txn_generator.h"
 
 #include <algorithm>
+#include <bit>
 #include <optional>
 #include <utility>
 
@@ -16,6 +17,16 @@ constexpr uint64_t kGreatestSum = uint64_t{1} << 62;  // of weights
 uint64_t KeyCountOf(const TxnLoad& options) {
   if (options.key_count.has_value()) return *options.key_count;
   return options.key_dist == "uniform" ? kUniformKeys : kExponentialKeys;
+}
+
+// Draws n from 1 to `most` with odds 1/n, in integers: a number of a random octave has odds 1/low, and is kept with a
+// chance of low/n.
+uint64_t Zipf(uint64_t most, Draw& draw) {
+  for (;;) {
+    const uint64_t low = uint64_t{1} << draw.Below(std::bit_width(most));
+    const uint64_t n = low + draw.Below(low);
+    if (n <= most && draw.Below(n) < low) return n;
+  }
 }
 
 Json ToJson(const MicroOp& op, const char* write) {
@@ -79,6 +90,7 @@ uint64_t PlaceTable::Pick(Draw& draw) const {
 
 TxnPool::TxnPool(const TxnLoad& options)
     : max_length_(options.max_length), max_writes_per_key_(options.max_writes_per_key),
+      draws_writes_(options.writes_dist == "zipf"),
       places_(KeyCountOf(options), options.key_dist == "uniform" ? 1 : options.key_dist_base),
       slots_(KeyCountOf(options)), next_key_(slots_.size()) {
   CHECK(max_length_ > 0 && max_writes_per_key_ > 0);
@@ -90,7 +102,8 @@ std::vector<MicroOp> TxnPool::Next(Draw& draw) {
   for (size_t i = 0; i < txn.size();) {
     Slot& slot = slots_[places_.Pick(draw)];
     const bool writes = draw.Below(2) == 1;
-    if (writes && slot.next_value > max_writes_per_key_) {
+    if (writes && slot.writes == 0) slot.writes = draws_writes_ ? Zipf(max_writes_per_key_, draw) : max_writes_per_key_;
+    if (writes && slot.next_value > slot.writes) {
       slot = {next_key_++, 1};
       continue;
     }

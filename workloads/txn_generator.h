@@ -19,6 +19,9 @@ struct TxnLoad {
   uint64_t key_dist_base = 2;  // exponential: how much likelier each place of the pool is than the one before; >= 2
   uint64_t max_length = 4;     // micro-operations of a transaction, 1 at least
   uint64_t max_writes_per_key = 16;
+  // "constant": each key gets that many. "zipf": n of them with odds 1/n, as in Elle 0.2.7, since some bugs need many
+  // new keys and others old ones.
+  std::string writes_dist = "constant";
 };
 
 struct MicroOp {
@@ -52,10 +55,12 @@ class TxnPool {
   struct Slot {
     uint64_t key = 0;
     uint64_t next_value = 1;
+    uint64_t writes = 0;  // that the key gets in all; 0 until the first
   };
 
   uint64_t max_length_;
   uint64_t max_writes_per_key_;
+  bool draws_writes_;
   PlaceTable places_;
   std::vector<Slot> slots_;
   uint64_t next_key_;  // one more than the greatest in use

@@ -135,6 +135,11 @@ struct TransactionOptions : TxnLoad {
                                          .page = HelpPage::kWorkloads,
                                          .min = 1,
                                          .max = kBillion});
+    DescribeOption(&writes_dist, {.name = "writes-dist",
+                                  .takes = "NAME",
+                                  .help = "Writes to a key: constant, or drawn by zipf",
+                                  .page = HelpPage::kWorkloads,
+                                  .choices = "constant zipf"});
   }
 };
 

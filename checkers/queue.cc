@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/container/node_hash_map.h"
+#include "absl/types/span.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 
@@ -76,6 +77,12 @@ Anomaly LostOrUnexpected(const History& history, const Element& element) {
 
 bool Is(const Op& op, OpType type, const Atom& f) { return op.type == type && op.f == f; }
 
+absl::Span<const Json> Dequeued(const Op& op) {
+  static const Atom kDequeue = "dequeue", kDrain = "drain";
+  if (Is(op, OpType::kOk, kDrain) && op.value.is_array()) return op.value.AsArray();
+  return absl::MakeConstSpan(&op.value, Is(op, OpType::kOk, kDequeue) ? size_t{1} : 0);
+}
+
 // Nothing, or the position of a drain of which nobody knows what it took.
 uint32_t Count(const History& history, Elements* elements) {
   const Atom enqueue("enqueue"), dequeue("dequeue"), drain("drain");
@@ -114,19 +121,20 @@ Verdict CheckQueue(const History& history, const CheckOptions&) {
     const Op& op = history[i];
     if (op.process == kNemesis) continue;
     if (Is(op, OpType::kInvoke, "enqueue")) ++elements.Of(op.value).attempts;
-    if (!Is(op, OpType::kOk, "dequeue")) continue;
-    ++verdict.answers;
-    Element& element = elements.Of(op.value);
-    if (++element.dequeues <= element.attempts) continue;
-    verdict.valid = Validity::kInvalid;
-    verdict.details =
-        Json::ObjectOf({{"valid?", false}, {"error", Concat("can't dequeue ", op.value.Dump())}});
-    verdict.anomalies.push_back(
-        {"unexpected", Json::ObjectOf({{"element", op.value},
-                                       {"op", Positions(history, i)},
-                                       {"dequeues", element.dequeues},
-                                       {"attempts", element.attempts}})});
-    return verdict;
+    for (const Json& value : Dequeued(op)) {
+      ++verdict.answers;
+      Element& element = elements.Of(value);
+      if (++element.dequeues <= element.attempts) continue;
+      verdict.valid = Validity::kInvalid;
+      verdict.details =
+          Json::ObjectOf({{"valid?", false}, {"error", Concat("can't dequeue ", value.Dump())}});
+      verdict.anomalies.push_back(
+          {"unexpected", Json::ObjectOf({{"element", value},
+                                         {"op", Positions(history, i)},
+                                         {"dequeues", element.dequeues},
+                                         {"attempts", element.attempts}})});
+      return verdict;
+    }
   }
   Json::Object left;
   for (const Element& element : elements.Sorted()) {

@@ -14,6 +14,7 @@
 #include "checkers/transactions/list_append.h"
 #include "checkers/transactions/rw_register.h"
 #include "checkers/witness.h"
+#include "checkers/write_order.h"
 #include "sim/base/concat.h"
 #include "workloads/registry.h"
 
@@ -38,7 +39,7 @@ absl::Status TakeChoice(const Json& opts, std::string_view name, const Choice<Va
   return WrongMember(name, Concat("\"", choices[0].name, "\" or \"", choices[1].name, "\""), *member);
 }
 
-constexpr char kObjectOptions[] = "failed-cas init keyed nil-read";
+constexpr char kObjectOptions[] = "failed-cas init keyed nil-read steps";
 
 absl::StatusOr<Verdict> JudgeObject(const Judge& self, const History& history, const CheckOptions& options,
                                     const Json& opts) {
@@ -49,6 +50,24 @@ absl::StatusOr<Verdict> JudgeObject(const Judge& self, const History& history, c
 absl::StatusOr<Verdict> JudgeLinearSet(const Judge&, const History& history, const CheckOptions& options,
                                        const Json& opts) {
   return JudgeLinearizable({.model = "set"}, history, options, opts);
+}
+
+// Convicts only a store that is known to have begun empty, as etcd's tests do. Large states make the budget small.
+absl::StatusOr<Verdict> JudgeEtcd(const Judge&, const History& history, const CheckOptions& options, const Json& opts) {
+  absl::StatusOr<Verdict> verdict =
+      JudgeLinearizable({.model = "etcd", .step_budget = 1'000'000 + 100 * history.size()}, history, options, opts);
+  const bool began_empty = std::any_of(history.ops().begin(), history.ops().end(), [](const Op& op) {
+    const Json* response = op.value.Find("response");
+    return response != nullptr && response->Find("Revision") != nullptr && *response->Find("Revision") == Json(1);
+  });
+  if (!verdict.ok() || verdict->valid != Validity::kInvalid || began_empty) return verdict;
+  return NotCheckable("the answers do not fit a store that begins empty, and none has revision 1 to show that it did");
+}
+
+absl::StatusOr<Verdict> JudgeComments(const Judge&, const History& history, const CheckOptions&, const Json& opts) {
+  bool keyed = false;
+  if (const absl::Status status = ReadFlag(opts, "keyed", &keyed); !status.ok()) return status;
+  return CheckComments(history, keyed);
 }
 
 // A checker without options.
@@ -111,6 +130,10 @@ constexpr Judge kOtherKinds[] = {
     {"rw-register", "anomalies consistency-models cycle-search-timeout linearizable-keys? sequential-keys? sessions "
      "wfr-keys?", "also-not", "[r] [w]", JudgeRwRegister},
     {"multi-register", kObjectOptions, "", "[r] [read] [w] [write]", JudgeObject},
+    {"comments", "keyed", "", "read write", JudgeComments},
+    {"sequential", "", "", "read write", Plain<CheckSequential>},
+    {"versioned-register", "init keyed nil-read steps", "", "cas read write", JudgeObject},
+    {"etcd", "steps", "", "etcd", JudgeEtcd},
     {"exceptions", "", "", "*", Telling<CheckExceptions>},
     {"stats", "", "count ok-count fail-count info-count by-f", "*", Plain<CheckStats>},
 };
@@ -169,6 +192,10 @@ absl::StatusOr<Verdict> JudgeLinearizable(LinearizableOptions linearizable, cons
   constexpr Choice<NilRead> kNilReads[] = {{"absent", NilRead::kLiteral}, {"any", NilRead::kWildcard}};
   constexpr Choice<FailedCas> kFailedCases[] = {{"mismatch", FailedCas::kMismatch}, {"nothing", FailedCas::kNothing}};
   if (const Json* initial = opts.Find("init")) linearizable.object.initial = *initial;
+  if (const Json* steps = FindMember(opts, "steps")) {
+    if (!steps->is_int() || steps->AsInt() <= 0) return WrongMember("steps", "a whole number from 1", *steps);
+    linearizable.step_budget = steps->AsUint();
+  }
   absl::Status status = ReadFlag(opts, "keyed", &linearizable.split_keys);
   status.Update(TakeChoice(opts, "nil-read", kNilReads, &linearizable.object.nil_read));
   status.Update(TakeChoice(opts, "failed-cas", kFailedCases, &linearizable.object.failed_cas));

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "workloads/signatures.h"
 
 namespace gyre {
 namespace {
@@ -61,16 +62,18 @@ struct Form {
   }
 };
 
-bool TakesKeys(const Judge& judge) {
-  const std::vector<absl::string_view> options = absl::StrSplit(judge.options, ' ');
-  return std::find(options.begin(), options.end(), "keyed") != options.end();
-}
+bool TakesKeys(const Judge& judge) { return HasOption(judge, "keyed"); }
 
 bool IsPair(const Json& value) { return value.is_array() && value.AsArray().size() == 2; }
 
 }  // namespace
 
-HistoryForm::HistoryForm(const History& history) {
+bool HasOption(const Judge& judge, std::string_view name) {
+  const std::vector<absl::string_view> options = absl::StrSplit(judge.options, ' ');
+  return std::find(options.begin(), options.end(), ToAbsl(name)) != options.end();
+}
+
+HistoryForm::HistoryForm(const History& history) : history_(history) {
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process != kNemesis) Add(op);
@@ -81,18 +84,20 @@ HistoryForm::Seen& HistoryForm::Of(Atom name) {
   for (Seen& seen : seen_) {
     if (seen.name == name) return seen;
   }
-  return seen_.emplace_back(Seen{name});
+  constexpr size_t kMostNames = 64;  // keeps this linear; no kind has so many
+  return seen_.size() == kMostNames ? seen_.back() : seen_.emplace_back(Seen{name});
 }
 
 void HistoryForm::Add(const Op& op) {
   static const Atom kCas = "cas", kRead = "read", kTxn = "txn";
   if (AddTransaction(op.value) || op.f == kTxn || op.f == Atom()) return;
   Seen& seen = Of(op.f);
-  const bool keyed = IsPair(op.value) && (op.f != kCas || IsPair(op.value.AsArray()[1]));
+  const bool keyed =
+      IsPair(op.value) && !op.value.AsArray()[0].is_null() && (op.f != kCas || IsPair(op.value.AsArray()[1]));
   if (op.type == OpType::kInvoke) {
     ++invocations_;
     if (keyed) ++keyed_;
-    if (keyed && op.value.AsArray()[1].is_null()) ++asking_;
+    if (keyed && (op.f == kCas ? !IsPair(op.value.AsArray()[0]) : op.value.AsArray()[1].is_null())) ++asking_;
   } else if (op.type == OpType::kOk) {
     seen.answers |= ShapeOf(op.value);
     if (keyed) seen.keyed_answers |= ShapeOf(op.value.AsArray()[1]);
@@ -137,25 +142,48 @@ std::string HistoryForm::Misfit(const Kind& kind) const {
   if (keyed && invocations_ > 0 && keyed_ == 0) {
     return Concat(kind.keyed ? "with --keyed" : Concat("in ", such), " all values are [key, value]");
   }
-  // Only who asks for a key has [key, null].
+  // Only who asks for a key has [key, null], or a cas of [key, [from, to]].
   if (!keyed && asking_ > 0 && keyed_ == invocations_) return "all values are [key, value]";
   if (form.final && reads_ && !final_reads_) return Concat("in ", such, " the reads that count are final ones");
+  const KindSignature* signature = FindSignature(kind.judge->kind);
+  if (signature != nullptr && Any(signature->fits, false, kind)) return Concat("in ", such, " ", signature->values);
   return "";
 }
 
-HistoryForm::Kind HistoryForm::Best() const {
-  Kind best;
-  if (seen_.empty()) return best;
+bool HistoryForm::Any(bool (*test)(const Op&, const Json&), bool result, const Kind& kind) const {
+  return std::any_of(history_.ops().begin(), history_.ops().end(), [&](const Op& op) {
+    if (op.process == kNemesis || (op.type != OpType::kInvoke && op.type != OpType::kOk)) return false;
+    return test(op, kind.keyed && IsPair(op.value) ? op.value.AsArray()[1] : op.value) == result;
+  });
+}
+
+bool HistoryForm::ShowsSignature(const Kind& kind) const {
+  const KindSignature* signature = FindSignature(kind.judge->kind);
+  return signature != nullptr && Any(signature->tells, true, kind);
+}
+
+std::vector<HistoryForm::Kind> HistoryForm::Fitting() const {
+  std::vector<Kind> kinds;
   for (const Judge& judge : Judges()) {
-    if (best.judge != nullptr && best.judge->rank < judge.rank) continue;
-    if (Form(judge).any) continue;
+    if (seen_.empty() || Form(judge).any) continue;
     for (const bool keyed : {false, true}) {
       if ((keyed && !TakesKeys(judge)) || !Misfit({&judge, keyed}).empty()) continue;
-      best = {&judge, keyed};
+      kinds.push_back({&judge, keyed});
       break;
     }
   }
-  return best;
+  std::sort(kinds.begin(), kinds.end(), [](const Kind& a, const Kind& b) { return a.judge->rank < b.judge->rank; });
+  std::stable_partition(kinds.begin(), kinds.end(), [this](const Kind& kind) { return ShowsSignature(kind); });
+  return kinds;
+}
+
+std::string HistoryForm::WhyNone() const {
+  if (history_.size() == 0) return "the history is empty, so nothing was checked";
+  if (seen_.empty()) return "no operation of a client has a name (\"f\") or is a list such as [[\"r\", key, value]]";
+  std::string names;
+  for (const Seen& seen : seen_) names += Concat(names.empty() ? "" : ", ", seen.name.text());
+  return Concat("no kind of history has these operations with such values: ", names,
+                "; name the nearest with -w (gyre check --help lists the kinds)");
 }
 
 bool HistoryForm::SharesMoreThanReads(const Kind& kind) const {
@@ -166,11 +194,16 @@ bool HistoryForm::SharesMoreThanReads(const Kind& kind) const {
 }
 
 std::string HistoryForm::WhyOther(const Kind& kind) const {
-  const std::string misfit = Misfit(kind);
+  std::string misfit = Misfit(kind);
+  const std::vector<Kind> fitting = Fitting();
+  // A register takes any value, and would be convicted of returning what nobody wrote.
+  const bool takes_any = Form(*kind.judge).Find("cas") != nullptr && FindSignature(kind.judge->kind) == nullptr;
+  const bool is_special = takes_any && seen_.size() > 1 && !fitting.empty() && ShowsSignature(fitting[0]);
+  if (misfit.empty() && is_special) misfit = Concat("here ", FindSignature(fitting[0].judge->kind)->values);
   if (misfit.empty()) return "";
   // With or without its option the same kind is the nearest.
   Kind best{kind.judge, !kind.keyed};
-  if (!TakesKeys(*kind.judge) || !Misfit(best).empty()) best = Best();
+  if (is_special || !TakesKeys(*kind.judge) || !Misfit(best).empty()) best = fitting.empty() ? Kind() : fitting[0];
   if (best.judge == nullptr) return SharesMoreThanReads(kind) ? "" : Concat(misfit, ", and no other kind fits");
   if (best.judge == kind.judge) {
     return Concat(misfit, best.keyed ? ": --keyed judges each key as its own object" : ", and here none is");

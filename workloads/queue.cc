@@ -89,9 +89,15 @@ Workload MakeQueue(const WorkloadOptions& options) {
   return workload;
 }
 
-// Histories of other tools are judged by Jepsen's checker of that name.
+// Histories of other tools are judged by Jepsen's checker of that name. After a drain nothing may be missing.
 absl::StatusOr<Verdict> JudgeQueue(const Judge&, const History& history, const CheckOptions& options,
                                    const Json& opts) {
+  const auto drains = [](const Op& op) { return op.f.text() == "drain" && op.type == OpType::kOk; };
+  if (std::any_of(history.ops().begin(), history.ops().end(), drains)) {
+    Verdict verdict = CheckQueue(history, options);
+    if (verdict.valid == Validity::kInvalid) return verdict;
+    return CheckTotalQueue(history, options);
+  }
   if (options.parity != Parity::kOurs) return CheckQueue(history, options);
   CheckOptions asked = options;
   if (const absl::Status status = ReadFlag(opts, "fifo", &asked.fifo); !status.ok()) return status;
@@ -105,7 +111,7 @@ const RegisteredWorkload kRegistered({.protocol = &QueueProtocol(),
                                                     "empty, up to 30 s",
                                       .check = CheckUniqueQueue,
                                       .wrong_history = "0:enqueue1 0:ok 1:dequeue 1:ok1 1:dequeue 1:ok1",
-                                      .form = "dequeue enqueue",
+                                      .form = "dequeue drain enqueue",
                                       .phrases = "enqueue: enqueues {}\n"
                                                  "dequeue: dequeues {}",
                                       .options = "queue-order",

@@ -7,6 +7,7 @@
 
 #include "checkers/transactions/list_append.h"
 #include "checkers/transactions/rw_register.h"
+#include "checkers/write_order.h"
 #include "sim/base/concat.h"
 #include "workloads/registry.h"
 #include "workloads/rpc_client.h"
@@ -19,7 +20,7 @@ enum : size_t { kTxn };  // places in the protocol
 
 constexpr char kRead[] = "r";
 
-// The differences between the two workloads.
+// The differences between lists and registers.
 struct TxnKind {
   const char* write;               // its f
   bool (*is_read)(const Json& value);  // whether a read may find it
@@ -103,8 +104,11 @@ Workload MakeTxn(const Protocol& protocol, const WorkloadOptions& options) {
   auto table = std::make_shared<RpcClientTable>();
   table->forgives = options.parity_maelstrom;
   table->protocol = &protocol;
-  table->codecs = {{"txn", kTxn, Repeatable::kOnce, [](const Json& value) { return Json::Object{{"txn", value}}; },
-                    Filled, Compare<kind>}};
+  const auto request = [](const Json& value) { return Json::Object{{"txn", value}}; };
+  // Long-fork calls its transactions read and write, as in Jepsen.
+  table->codecs = {{"txn", kTxn, Repeatable::kOnce, request, Filled, Compare<kind>},
+                   {"read", kTxn, Repeatable::kIdempotent, request, Filled, Compare<kind>},
+                   {"write", kTxn, Repeatable::kOnce, request, Filled, Compare<kind>}};
   Workload workload;
   workload.name = protocol.workload;
   workload.client.make = [table](const ClientContext& context) { return MakeRpcClient(table, context); };
@@ -149,6 +153,48 @@ Workload MakeTxnRwRegister(const WorkloadOptions& options) {
   const Protocol& protocol = TxnRwRegisterProtocol();
   return options.parity_maelstrom ? MakeTxn<kAnyRegister>(protocol, options) : MakeTxn<kRwRegister>(protocol, options);
 }
+
+const Protocol& LongForkProtocol() {
+  static const Protocol* const protocol = new Protocol{
+      "long-fork",
+      "All readers must see writes to different keys in one order. A node for txn-rw-register answers this as it is.",
+      Shapes("one `[\"w\", key, 1]`, the only write to that key, or `[\"r\", key, null]` for each of three keys",
+             "the same; the null of each read is replaced by the key's value, and stays if there is none")};
+  return *protocol;
+}
+
+// Writes all keys of a group in a row, and then reads it, while the writes may still be on their way to replicas.
+std::pair<Atom, Json> MakeLongForkOp(uint64_t index, const GeneratorContext&, Draw& draw) {
+  constexpr uint64_t kKeys = 3, kReads = 6;  // of a group
+  const uint64_t first = index / (kKeys + kReads) * kKeys, step = index % (kKeys + kReads);
+  Json::Array txn;
+  if (step < kKeys) {
+    txn.emplace_back(Json::Array{"w", first + step, 1});
+    return {"write", std::move(txn)};
+  }
+  for (uint64_t key = first; key < first + kKeys; ++key) txn.emplace_back(Json::Array{kRead, key, nullptr});
+  Shuffle(txn, draw);
+  return {"read", std::move(txn)};
+}
+
+Workload MakeLongFork(const WorkloadOptions& options) {
+  Workload workload = MakeTxn<kRwRegister>(LongForkProtocol(), options);
+  workload.generator = Repeat("long-fork", MakeLongForkOp);
+  return workload;
+}
+
+const RegisteredWorkload kLongFork(
+    {.protocol = &LongForkProtocol(),
+     .make = MakeLongFork,
+     .operations = "in turn a `write` to each of three new keys, and six `read` of all three; each is a `txn`",
+     .check = CheckLongFork,
+     .wrong_history = "0:write[['w',0,1]] 1:write[['w',1,1]] 2:r[['r',0,null],['r',1,null]] "
+                      "2:ok[['r',0,1],['r',1,null]] 3:r[['r',0,null],['r',1,null]] 3:ok[['r',0,null],['r',1,1]]",
+     .form = "[r] [w]",
+     .phrases = "read: {*}\n"
+                "write: {*}\n"
+                "[r]: reads {2} from key {1}\n"
+                "[w]: writes {2} to key {1}"});
 
 constexpr char kOptions[] =
     "consistency-models key-count key-dist key-dist-base max-txn-length max-writes-per-key writes-dist";

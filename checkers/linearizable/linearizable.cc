@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/linearizable/search.h"
+#include "checkers/linearizable/sources.h"
 #include "checkers/linearizable/zones.h"
 #include "checkers/witness.h"
 #include "sim/base/check.h"
@@ -18,6 +19,9 @@ namespace {
 
 constexpr size_t kMostOperations = 24;  // in a witness
 constexpr size_t kMostSteps = 32;  // of a path, the last ones
+// Where the verdict is known beforehand, a search only adds to the witness, and gets so many steps.
+constexpr uint64_t kStepsForWitness = 100'000;
+constexpr uint64_t kStepsForWitnessByCall = 20;
 
 // The operations on one object: positions of their invocations, ascending.
 struct Object {
@@ -65,7 +69,8 @@ class Check {
         object_(object),
         model_(FindLinearModel(linearizable.model)->make(linearizable.object)) {}
 
-  Verdict Judge();
+  // `names_cause`: that takes a pass over the whole history, which only the anomalies that are told are worth.
+  Verdict Judge(bool names_cause);
   int64_t answers() const { return answers_; }
   bool saw_success() const { return saw_success_; }
   // The observation that was missing, if operations succeeded and none of them is an answer.
@@ -92,6 +97,9 @@ class Check {
   Json Configs(const LinearOutcome& outcome) const;
   const Json* WrittenAs(const Op& read) const;
   Json OperationsAround(const LinearCall& stuck) const;
+  bool Writes(const Op& op, const Json& value) const;
+  void AddCause(const Sourceless& sourceless, Json* witness) const;
+  LinearOutcome FindOrder(const std::optional<Sourceless>& sourceless);
   Anomaly Explain(const LinearOutcome& outcome) const;
   Verdict Unreadable(const absl::Status& status) const;
 
@@ -201,6 +209,61 @@ Json Check::OperationsAround(const LinearCall& stuck) const {
   return operations;
 }
 
+bool Check::Writes(const Op& op, const Json& value) const {
+  if (op.process == kNemesis) return false;
+  if (object_.key != nullptr && IsKeyed(op.value) && op.value.AsArray()[0] != *object_.key) return false;
+  const Json& inner = Inner(op.value);
+  if (op.f.text() == "cas") return IsKeyed(inner) && inner.AsArray()[1] == value;
+  return op.f.text() == "write" && inner == value;
+}
+
+// Looks for the value among the writes that do not count: those without an invocation, and those that failed.
+void Check::AddCause(const Sourceless& sourceless, Json* witness) const {
+  const LinearCall& stuck = problem_.calls[sourceless.call];
+  const Json value = model_->Show(*model_->FlowOf(stuck.kind).needs);
+  const bool is_first = std::none_of(problem_.calls.begin(), problem_.calls.end(), [&](const LinearCall& call) {
+    return call.ret < stuck.invoke && model_->FlowOf(call.kind).leaves.has_value();
+  });
+  const char* cause = is_first ? "not-initial" : "unwritten";
+  std::optional<uint32_t> writer;
+  if (sourceless.overwriter.has_value()) {
+    cause = "overwritten";
+    writer = problem_.calls[*sourceless.overwriter].invoke;
+  }
+  size_t failures = 0;
+  for (uint32_t i = writer.value_or(0); i < history_.size(); ++i) {
+    const Op& op = history_[i];
+    if (!Writes(op, value)) continue;
+    const uint32_t pair = history_.pair(i);
+    if (pair == History::kNone && (op.type == OpType::kOk || op.type == OpType::kInfo)) {
+      cause = "never-invoked";
+      writer = i;
+      break;
+    }
+    const bool failed = pair != History::kNone && history_[pair].type == OpType::kFail;
+    if (!failed || i > stuck.ret || sourceless.overwriter.has_value()) continue;
+    cause = ++failures == 1 ? "failed-write" : "failed-writes";
+    writer = i;
+  }
+  // The states that a search has found say as much.
+  if (cause == std::string_view("overwritten") && !witness->Find("states")->AsArray().empty()) return;
+  witness->Set("cause", cause);
+  witness->Set("seen", value);
+  if (writer.has_value()) witness->Set("writer", Positions(history_, *writer));
+}
+
+LinearOutcome Check::FindOrder(const std::optional<Sourceless>& sourceless) {
+  uint64_t budget = linearizable_.step_budget;
+  if (sourceless.has_value()) budget = std::min(budget, kStepsForWitness + kStepsForWitnessByCall * sourceless->call);
+  LinearOutcome outcome =
+      FindLinearization(problem_, [this](uint32_t state, uint32_t kind) { return model_->Step(state, kind); }, budget);
+  if (sourceless.has_value() && outcome.answer == LinearOutcome::Answer::kGaveUp) {
+    outcome.answer = LinearOutcome::Answer::kNot;
+    outcome.stuck = sourceless->call;
+  }
+  return outcome;
+}
+
 Anomaly Check::Explain(const LinearOutcome& outcome) const {
   const LinearCall& stuck = problem_.calls[outcome.stuck];
   const Op& told = Told(stuck.invoke);
@@ -231,15 +294,13 @@ Verdict Check::Unreadable(const absl::Status& status) const {
   return verdict;
 }
 
-Verdict Check::Judge() {
+Verdict Check::Judge(bool names_cause) {
   if (const absl::Status read = Read(); !read.ok()) return Unreadable(read);
   Verdict verdict;
   verdict.details = Json::ObjectOf({{"valid?", true}});
   if (ZonesSayYes()) return verdict;
-  LinearModel* model = model_.get();
-  const LinearOutcome outcome = FindLinearization(
-      problem_, [model](uint32_t state, uint32_t kind) { return model->Step(state, kind); },
-      linearizable_.step_budget);
+  const std::optional<Sourceless> sourceless = FindSourceless(problem_, *model_);
+  const LinearOutcome outcome = FindOrder(sourceless);
   switch (outcome.answer) {
     case LinearOutcome::Answer::kLinearizable:
       verdict.details.Set("configs", Configs(outcome));
@@ -270,6 +331,9 @@ Verdict Check::Judge() {
                                     {"final-paths", std::move(paths)},
                                     {"analyzer", ":linear"}});
   verdict.anomalies.push_back(Explain(outcome));
+  if (names_cause && sourceless.has_value() && sourceless->call == outcome.stuck) {
+    AddCause(*sourceless, &verdict.anomalies[0].witness);
+  }
   return verdict;
 }
 
@@ -284,13 +348,17 @@ Verdict CheckLinearizable(const History& history, const CheckOptions&, const Lin
   Verdict all;
   Json::Object results;
   Json::Array failures;
+  std::string error;  // of the first key that is unknown
   all.missing = "no operation succeeded";
   for (const Object& object : SplitByKey(history, split)) {
     Check check(history, linearizable, object);
-    Verdict one = check.Judge();
+    Verdict one = check.Judge(all.anomalies.size() < kMaxAnomaliesOfAKind);
     all.answers += check.answers();
     if (check.answers() == 0 && check.saw_success()) all.missing = check.missing();
     all.valid = Merge(all.valid, one.valid);
+    if (const Json* why = one.details.Find("error"); why != nullptr && split && error.empty()) {
+      error = Concat("key ", Quoted(*object.key), ": ", why->AsString());
+    }
     if (one.valid == Validity::kInvalid && object.key != nullptr) failures.push_back(*object.key);
     for (Anomaly& anomaly : one.anomalies) {
       if (all.anomalies.size() < kMaxAnomaliesOfAKind) all.anomalies.push_back(std::move(anomaly));
@@ -303,6 +371,7 @@ Verdict CheckLinearizable(const History& history, const CheckOptions&, const Lin
     }
   }
   if (split) all.details = Json::ObjectOf({{"results", std::move(results)}, {"failures", std::move(failures)}});
+  if (all.valid == Validity::kUnknown && !error.empty()) all.details.Set("error", error);
   all.details.Set("valid?", ToJson(all.valid));
   return all;
 }

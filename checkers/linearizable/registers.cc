@@ -59,6 +59,15 @@ class RegisterModel : public LinearModel {
     CHECK(false);
   }
 
+  Flow FlowOf(uint32_t kind) const override {
+    const Call& call = calls_[kind];
+    Flow flow;
+    if (call.effect == Effect::kRead || call.effect == Effect::kCas) flow.needs = call.a;
+    if (call.effect == Effect::kWrite) flow.leaves = call.a;
+    if (call.effect == Effect::kCas && call.a != call.b) flow.leaves = call.b;
+    return flow;
+  }
+
   Json Show(uint32_t state) override { return values_[state]; }
 
   // A crashed call whose value nobody read and no cas expected explains nothing.

@@ -8,7 +8,7 @@
 
 namespace gyre {
 
-// The text in UTF-8, without byte-order marks, each line ended by "\n". Bytes that are not text stay, as logs have them.
+// The text in UTF-8, without byte-order marks, each line ended by "\n". Bytes that are not text stay, as in logs.
 std::string NormalizeText(std::string bytes);
 
 // Errors name what the bytes are instead of text, and where: "line 3 has a byte that ...".

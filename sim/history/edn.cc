@@ -221,7 +221,11 @@ class Parser {
       if (token.size() == 1) return Fail(begin, "a ':' without a name");
       *out = Edn::Text(Kind::kKeyword, token.substr(1));
     } else if (IsDigit(token[0]) || (token.size() > 1 && (token[0] == '-' || token[0] == '+') && IsDigit(token[1]))) {
-      if (!Number(token, out)) return Fail(begin, Concat("'", token, "' is not a number"));
+      if (Number(token, out)) return true;
+      // Clojure prints both: 1/3, and #object[java.net.Socket 0x5e2de80c "..."].
+      const bool is_ratio = token.find('/') != token.npos && token.find_first_not_of("-/0123456789") == token.npos;
+      if (!is_ratio && !token.starts_with("0x")) return Fail(begin, Concat("'", token, "' is not a number"));
+      *out = Edn::Text(Kind::kSymbol, token);
     } else {
       *out = Edn::Text(Kind::kSymbol, token);
     }

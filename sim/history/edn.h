@@ -1,6 +1,6 @@
 // Edn: a value of the extensible data notation, in which Jepsen writes its files; reader and printer. Nothing of
 // what Json cannot say is lost: keywords, symbols, sets, lists and vectors, keys of any kind, tags. Plain values,
-// any thread. Not read: characters beyond the named ones, ratios, metadata.
+// any thread. Ratios and hexadecimal numbers are read as symbols. Not read: characters beyond the named ones, metadata.
 #pragma once
 
 #include <cstdint>
@@ -61,6 +61,8 @@ class EdnReader {
   absl::StatusOr<bool> Next(Edn* out, List list = List::kWhole);
   // Where the form that Next gave begins: "line 3, column 5", both from 1.
   std::string place() const;
+  // The text after that form.
+  std::string_view rest() const { return text_.substr(at_); }
 
  private:
   std::string_view text_;

@@ -1,3 +1,4 @@
+#include "sim/base/json_values.h"
 #include "sim/history/history_files.h"
 
 #include <algorithm>
@@ -49,8 +50,7 @@ void AppendJsonLine(const Op& op, std::string& out) {
   out.push_back('}');
 }
 
-absl::Status CheckHeader(std::string_view line) {
-  const absl::StatusOr<Json> header = ParseJson(line);
+absl::Status CheckHeader(const absl::StatusOr<Json>& header) {
   const Json* version = header.ok() ? header->Find(kHeaderName) : nullptr;
   if (version == nullptr) {
     return absl::InvalidArgumentError(Concat("line 1: not a history of gyre: it must be {\"", kHeaderName,
@@ -73,17 +73,11 @@ absl::Status TakeIndex(const Json& json, Op* op) {
 
 absl::StatusOr<std::vector<Op>> ParseJsonLines(std::string_view text) {
   std::vector<Op> ops;
-  for (size_t number = 1; !text.empty() || number == 1; ++number) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = text.substr(0, end);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (number == 1) {
-      const absl::Status header = CheckHeader(line);
-      if (!header.ok()) return header;
-      continue;
-    }
-    if (line.empty()) continue;
-    const absl::StatusOr<Json> json = ParseJson(line);
+  JsonValues values(text);
+  if (const absl::Status header = CheckHeader(values.More() ? values.Take() : Json()); !header.ok()) return header;
+  while (values.More()) {
+    const size_t number = values.line();
+    const absl::StatusOr<Json> json = values.Take();
     if (!json.ok()) return absl::InvalidArgumentError(Concat("line ", number, ": ", json.status().message()));
     Op op = Following(ops);
     absl::Status status = FillFromJson(*json, &op);
@@ -100,6 +94,7 @@ absl::StatusOr<std::vector<Op>> ParseJsonLines(std::string_view text) {
 absl::StatusOr<std::vector<Op>> ParseEdnForms(std::string_view text) {
   std::vector<Op> ops;
   EdnReader reader(text);
+  bool has_processes = false;
   for (bool is_first = true;; is_first = false) {
     Edn form;
     const absl::StatusOr<bool> more = reader.Next(&form, is_first ? EdnReader::List::kEnter : EdnReader::List::kWhole);
@@ -109,8 +104,10 @@ absl::StatusOr<std::vector<Op>> ParseEdnForms(std::string_view text) {
     if (const absl::Status status = FillFromEdn(form, &op); !status.ok()) {
       return absl::InvalidArgumentError(Concat(reader.place(), ": entry ", ops.size(), ": ", status.message()));
     }
+    has_processes = has_processes || form.is(Edn::Kind::kTagged) || form.Find("process") != nullptr;
     ops.push_back(std::move(op));
   }
+  if (!has_processes) InferProcesses(&ops);
   OrderByTime(&ops);
   return ops;
 }

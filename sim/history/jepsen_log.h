@@ -1,8 +1,10 @@
-// The log that Jepsen prints of a run, with a line for each entry of the history:
+// The lines that Jepsen prints for the entries of a history: in history.txt, in jepsen.log and on the console.
 //
+//     7	:invoke	:cas	[0 3]
 //     INFO  jepsen.util - 7	:invoke	:cas	[0 3]
+//     2025-03-04 11:00:01,100{GMT}	INFO	[jepsen worker 2] jepsen.print: 7	:info	:cas	[0 3]	:timeout
 //
-// What Porcupine's tests judge, of runs against etcd. Pure, any thread.
+// Pure, any thread.
 #pragma once
 
 #include <string_view>
@@ -13,11 +15,18 @@
 
 namespace gyre {
 
-// Whether the text has such a line at its beginning.
+// Whether the text has such a line.
 bool IsJepsenLog(std::string_view text);
 
-// The entries, in order. Lines of other loggers are passed over. A completion's keyword in place of a value, as
-// :timed-out, is its error. Errors name the line; a text without any entry is one.
-absl::StatusOr<std::vector<Op>> ParseJepsenLog(std::string_view text);
+struct LoggedRun {
+  std::vector<Op> ops;
+  size_t line = 1;  // on which it begins
+  // Whether it has the layout of 2014 and no failed cas with an error, as the logs that Porcupine's tests judge.
+  bool like_porcupines = true;
+};
+
+// The runs of a log: a console may show several. Lines of other loggers are passed over. A keyword in place of the
+// value of a failure, as :timed-out, is its error. Errors name the line; a text without any entry is one.
+absl::StatusOr<std::vector<LoggedRun>> ParseJepsenLog(std::string_view text);
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -18,17 +19,18 @@ enum class Notation : uint8_t {
   kAuto,   // as the text shows
   kAwdit,  // AWDIT's tests (session_text.h)
   kCases,  // {"id"?, "kind" or "workload", "opts"?, "history": [entry...], "expected"?}: one object, or one a line
+  kCsv,    // a table with a header (record_table.h)
   kEdn,    // Jepsen's, Knossos' and Elle's: a map for each entry, one after the other or in one list
   kGyre,   // history.jsonl
-  kJson,   // an object for each entry, one a line or in one array
-  kLog,    // Jepsen's log
+  kJson,   // an object for each entry or operation (records.h)
+  kLog,    // Jepsen's log or history.txt
   kPlume,  // Plume's, PolySI's and IsoVista's (session_text.h)
 };
 // "auto", "awdit", "cases", ...: in the order of the enum.
 absl::Span<const char* const> NotationNames();
 absl::StatusOr<Notation> ParseNotation(std::string_view name);
 
-// From the first bytes. Never kAuto: what looks like nothing else is taken for EDN.
+// Never kAuto: what looks like nothing else is taken for EDN.
 Notation NotationOf(std::string_view text);
 
 struct LabelledHistory {
@@ -38,6 +40,7 @@ struct LabelledHistory {
   Json expected;     // null where nothing is
   size_t line = 1;   // on which it begins
   Notation notation = Notation::kAuto;
+  std::vector<std::string> notes;  // sentences on how the file was read
   // Or why it is none: one sentence, with the line (and column) in the file.
   absl::StatusOr<History> history = History();
 };

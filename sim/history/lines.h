@@ -2,7 +2,10 @@
 #pragma once
 
 #include <algorithm>
+#include <string>
 #include <string_view>
+
+#include "sim/base/utf8.h"
 
 namespace gyre {
 
@@ -19,6 +22,13 @@ inline std::string_view TakeLine(std::string_view* text) {
   const std::string_view line = text->substr(0, end);
   text->remove_prefix(std::min(end + 1, text->size()));
   return line;
+}
+
+// As much of a text as an error quotes: whole characters of its first line.
+inline std::string Beginning(std::string_view text) {
+  constexpr size_t kMostBytes = 60;
+  const size_t size = FirstInvalidUtf8(text.substr(0, std::min(text.find('\n'), kMostBytes)));
+  return std::string(text.substr(0, size)).append(size < text.size() ? "..." : "");
 }
 
 }  // namespace gyre

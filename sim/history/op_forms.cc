@@ -1,6 +1,7 @@
 #include "sim/history/op_forms.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "sim/base/concat.h"
 #include "sim/history/edn_json.h"
+#include "sim/history/record_time.h"
 
 namespace gyre {
 namespace {
@@ -31,6 +33,14 @@ absl::Status TakeMember(const Edn& map, std::string_view name, Json* json) {
   if (!converted.ok()) return converted.status();
   *json = *std::move(converted);
   return absl::OkStatus();
+}
+
+// Of "1500", "1.5s" or #inst "2025-03-04T11:00:01Z".
+std::optional<Instant> WrittenInstant(const Edn& edn) {
+  const absl::StatusOr<RecordTime> time = ReadRecordTime(ToJson(edn).value_or(Json()));
+  if (!time.ok() || std::fabs(time->value) > 0x1p62L) return std::nullopt;
+  if (!time->has_unit && time->value != std::floor(time->value)) return std::nullopt;
+  return Instant(std::llround(time->value));
 }
 
 void RaiseTimes(std::vector<Op>* ops) {
@@ -83,8 +93,9 @@ absl::Status FillFromEdn(const Edn& form, Op* op) {
   const Edn& map = form.is(Kind::kTagged) ? form.items[0] : form;
   if (!map.is(Kind::kMap)) return absl::InvalidArgumentError("an entry must be a map");
   if (const Edn* time = map.Find("time")) {
-    if (!time->is(Kind::kInt)) return absl::InvalidArgumentError(":time must be an integer, in nanoseconds");
-    op->time = Instant(time->integer);
+    const std::optional<Instant> instant = time->is(Kind::kInt) ? Instant(time->integer) : WrittenInstant(*time);
+    if (!instant.has_value()) return absl::InvalidArgumentError(":time must be an integer, in nanoseconds");
+    op->time = *instant;
   }
   if (const Edn* process = map.Find("process")) {
     const bool is_nemesis = process->is(Kind::kKeyword);
@@ -110,9 +121,51 @@ absl::Status FillFromEdn(const Edn& form, Op* op) {
   if (map.Find("key") != nullptr) {
     const absl::Status status = TakeMember(map, "key", &key.emplace());
     if (!status.ok()) return status;
-    op->value = Json(Json::Array{*key, std::move(op->value)});
   }
+  PairWithKey(key.has_value() ? &*key : nullptr, op);
   return absl::OkStatus();
+}
+
+void PairWithKey(const Json* key, Op* op) {
+  static const Atom kCas = "cas";
+  if (key != nullptr) {
+    op->value = Json(Json::Array{*key, std::move(op->value)});
+  } else if (op->f == kCas && op->value.is_array() && op->value.AsArray().size() == 3) {
+    const Json::Array& parts = op->value.AsArray();
+    op->value = Json(Json::Array{parts[0], Json::Array{parts[1], parts[2]}});
+  }
+}
+
+void InferProcesses(std::vector<Op>* ops) {
+  constexpr size_t kMostOpen = 100;  // keeps the search linear
+  std::vector<const Op*> open(1);    // by process; nullptr: idle
+  std::vector<int32_t> processes;
+  for (const Op& op : *ops) {
+    auto place = std::find(open.begin(), open.end(), nullptr);
+    if (op.type != OpType::kInvoke) {
+      const auto named = [&](const Op* other) { return other != nullptr && other->f == op.f; };
+      const bool is_alone = std::count_if(open.begin(), open.end(), named) == 1;
+      const auto fits = [&](const Op* other) { return named(other) && (is_alone || other->value == op.value); };
+      if (std::count_if(open.begin(), open.end(), fits) != 1) return;
+      place = std::find_if(open.begin(), open.end(), fits);
+    }
+    *place = op.type == OpType::kInvoke ? &op : nullptr;
+    processes.push_back(static_cast<int32_t>(place - open.begin()));
+    if (open.back() != nullptr) open.push_back(nullptr);
+    if (open.size() > kMostOpen) return;
+  }
+  if (std::any_of(open.begin(), open.end(), [](const Op* op) { return op != nullptr; })) return;
+  for (size_t i = 0; i < ops->size(); ++i) (*ops)[i].process = ProcessId(processes[i]);
+}
+
+void Reorder(const std::vector<uint32_t>& order, std::vector<Op>* ops) {
+  std::vector<Op> ordered;
+  ordered.reserve(ops->size());
+  for (const uint32_t from : order) {
+    ordered.push_back(std::move((*ops)[from]));
+    ordered.back().index = OpIndex(static_cast<uint32_t>(ordered.size() - 1));
+  }
+  *ops = std::move(ordered);
 }
 
 void OrderByTime(std::vector<Op>* ops) {
@@ -140,13 +193,10 @@ void OrderByTime(std::vector<Op>* ops) {
   std::stable_sort(places.begin(), places.end(), [](const Place& a, const Place& b) {
     return std::pair(a.time, a.step) < std::pair(b.time, b.step);
   });
-  std::vector<Op> ordered;
-  ordered.reserve(ops->size());
-  for (const Place& place : places) {
-    ordered.push_back(std::move((*ops)[place.from]));
-    ordered.back().index = OpIndex(static_cast<uint32_t>(ordered.size() - 1));
-  }
-  *ops = std::move(ordered);
+  std::vector<uint32_t> order;
+  order.reserve(places.size());
+  for (const Place& place : places) order.push_back(place.from);
+  Reorder(order, ops);
 }
 
 }  // namespace gyre

@@ -36,9 +36,12 @@ constexpr char kUnits[] =
 constexpr SampleRow kSamples[] = {
     {"broadcast", "0:broadcast1 1:broadcast2 0:ok 1:info 2:broadcast3 2:ok n:heal 3:r 3:ok[1,2] 9:r 9:ok[1,7] 4:r"},
     {"cas-register", kCas},
+    {"comments", "0:r 1:write1 1:ok 1:write2 1:ok 0:ok[2]"},
     {"counter", kCounter},
     {"echo", "0:echo'a' 1:echo'b' 0:ok{'echo':'a'} 1:ok{'echo':'c'} n:kill 2:echo'd' 2:info 3:echo'e' 3:fail "
              "4:echo'f'"},
+    {"etcd", "0:etcd{'request':{'Type':'range'}} 0:ok{'request':{'Type':'range'},'response':{'Revision':1}} "
+             "1:etcd{'request':{'Type':'range'}} 1:ok{'request':{'Type':'range'},'response':{'Revision':2}}"},
     {"exceptions", "0:r 0:info!Rare 1:r 1:info!Often 2:r n:kill 2:info!Often 3:r 3:ok1 4:r"},
     {"fifo-queue", kQueue},
     {"g-counter", kCounter},
@@ -59,6 +62,7 @@ constexpr SampleRow kSamples[] = {
     {"queue", kQueue},
     {"register", kRegister},
     {"rw-register", kRegisters},
+    {"sequential", "0:write1 1:r1 1:ok[1,['b',null]] 0:ok"},
     {"set", kSet},
     {"set-full", kSet},
     {"stats", "0:r 0:fail 0:crash 0:info 1:add1 n:kill 1:ok 2:r"},
@@ -67,6 +71,7 @@ constexpr SampleRow kSamples[] = {
     {"txn-rw-register", kRegisters},
     {"unique-ids", "0:gen 0:ok1 1:gen 1:ok2 2:gen 2:ok1 n:kill 3:gen 3:info 4:gen 4:fail 5:gen 5:ok'x' 6:gen"},
     {"unordered-queue", kQueue},
+    {"versioned-register", "0:write[null,1] 0:ok[1,1] 1:cas[null,[1,2]] 1:info 2:r[null,null] 2:ok[2,1]"},
 };
 
 struct TextRow {
@@ -84,6 +89,7 @@ constexpr TextRow kTexts[] = {
     {"histories-awdit", "r 1 7\nw 2 0\n-----\nr 2 0\n=====\nw 1 7"},
     {"histories-cases", "{\"id\":\"a\",\"kind\":\"register\",\"opts\":{\"init\":0},\"history\":[{\"type\":\"invoke\","
                         "\"f\":\"read\",\"process\":\"nemesis\",\"value\":null,\"time\":1}],\"expected\":{}}"},
+    {"histories-csv", "client,op,value,start,end\na,cas,\"[1,2]\",1.5s,2025-03-04T11:00:01+01:00\n"},
     {"histories-edn", "[{:process :nemesis :type :info :f :kill}\n {:type :ok :key 1 :value 3 :final? true}]"},
     {"histories-log", "INFO  jepsen.util - 4\t:invoke\t:write\t1\nINFO jepsen.core - hello\n"
                       "INFO  jepsen.util - 4\t:info\t:write\t:timed-out\n"},

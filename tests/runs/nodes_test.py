@@ -45,8 +45,9 @@ WRONG = [
     ("pn-counter", "seq-kv-counter", "double-counts", "wrong-final-read"),
     ("pn-counter", "seq-kv-counter", "reads-stale", "wrong-final-read"),
 ]
-RIGHT_IN_PYTHON_ONLY = [("lock", "primary-lock"), ("queue", "primary-queue")]
+RIGHT_IN_PYTHON_ONLY = [("bank", "bank"), ("lock", "primary-lock"), ("queue", "primary-queue")]
 WRONG_IN_PYTHON_ONLY = [
+    ("bank", "bank", "two-steps", "wrong-total"),
     ("lock", "primary-lock", "lock-each", "old-token"),
     ("queue", "primary-queue", "answers-early", "reordered"),
     ("queue", "primary-queue", "asks-again", "duplicated"),

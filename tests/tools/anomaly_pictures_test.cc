@@ -31,8 +31,12 @@ const Row kRows[] = {
     {"broadcast", "0:broadcast1 0:ok 1:r 1:ok[1] 1:r 1:ok[]", "lost"},
     {"broadcast", "0:broadcast1 1:r 1:ok[1] 0:ok 2:r 2:ok[]", "lost"},
     {"cas-register", "0:write1 0:ok 0:write2 0:ok 1:r 1:ok1", "nonlinearizable"},
+    {"comments", "0:r 1:write1 1:ok 1:write2 1:ok 0:ok[2]", "causal-reverse"},
     {"counter", "0:add1 0:ok 1:r 1:ok0", "wrong-read"},
     {"echo", "0:echo'a' 0:ok{'echo':'b'}", "wrong-echo"},
+    {"etcd", "0:etcd{'request':{'Type':'range'}} 0:ok{'request':{'Type':'range'},'response':{'Revision':1}} "
+             "1:etcd{'request':{'Type':'range'}} 1:ok{'request':{'Type':'range'},'response':{'Revision':2}}",
+     "nonlinearizable"},
     {"fifo-queue", "0:enqueue1 0:ok 0:enqueue2 0:ok 1:dequeue 1:ok2", "nonlinearizable"},
     {"g-counter", "0:add1 0:ok 9:r 9:ok5", "wrong-final-read"},
     {"g-set", "0:add1 0:ok 1:r 1:ok[1,1,7]", "duplicated unexpected"},
@@ -111,6 +115,7 @@ const Row kRows[] = {
     {"rw-register", "0=rx1,wx1 1=wy1", "future-read"},
     {"rw-register", "0=wx1 0=wx2 1=rx1", "serializable-cycle-realtime"},
     {"rw-register", "0+wx1,wy1 1+wx2 2+wy2 3+rx1,ry2 4+rx2,ry1 5+rx1,ry1 0. 1. 2. 3. 4. 5.", "serializable-cycle"},
+    {"sequential", "0:write1 1:r1 1:ok[1,['b',null]] 0:ok", "trailing-nil"},
     {"set", "0:add1 0:ok 1:r 1:ok[1] 1:r 1:ok[5,6]", "lost unexpected"},
     {"set-full", "0:add1 0:ok 1:r 1:ok[] @9 1:r 1:ok[1]", "stale"},
     {"stats", "0:r 0:fail 0:r 0:info", "no-success"},
@@ -120,6 +125,8 @@ const Row kRows[] = {
     {"txn-rw-register", "0+rx1,wx2 1+rx2,wx1 0. 1.", "G1c cyclic-versions"},
     {"unique-ids", "0:gen 0:ok7 1:gen 1:ok7", "duplicated"},
     {"unordered-queue", "0:enqueue1 0:ok 1:dequeue 1:ok1 1:dequeue 1:ok1", "nonlinearizable"},
+    {"versioned-register", "0:write[null,1] 0:ok[1,1] 1:cas[null,[1,2]] 1:info 2:r[null,null] 2:ok[2,1]",
+     "nonlinearizable"},
 };
 
 History HistoryOf(const Row& row) {

@@ -63,7 +63,7 @@ TEST_CASE("notations") {
       {"{'type':'invoke'}\n{'type':'invoke'}", "json",
        "entry 1 of the history: process 0 invokes  while its operation of entry 0 is open;"},
       {"{'history':[{'type':'ok','process':-2}]}", "cases",
-       "line 1: entry 0 of the history: 'process' must be a number from 0 or 'nemesis';"},
+       "line 1: entry 0 of the history: 'process' must be a number from 0, a name or 'nemesis';"},
       {"INFO  jepsen.util - 4\t:invoke\t:write\t1\nINFO jepsen.core - hello\n"
        "INFO  jepsen.util - 4\t:info\t:write\t:timed-out\n", "log", "2;"},
       {"INFO  jepsen.util - 4\t:invoke\t:write\n", "log",
@@ -195,7 +195,7 @@ TEST_CASE("transcripts") {
   show("a history of keys", Checked(kKeyed, {"-w", "register", "FILE"}));
   show("no key where there should be", Checked(kStale, {"-w", "register", "--keyed", "FILE"}));
   show("an empty history", Checked("", {"-w", "register", "FILE"}));
-  show("a write that nobody read", Checked(kWrite, {"-w", "txn-rw-register", "FILE"}));
+  show("a write that nobody read", Checked(kWrite, {"-w", "txn-rw-register", "--parity", "maelstrom", "FILE"}));
   show("a write that nobody read, by our rules",
        Checked(kWrite, {"-w", "txn-rw-register", "--parity", "ours", "FILE"}));
   show("a file in another notation", Checked(kStale, {"-w", "register", "--format", "json", "FILE"}));

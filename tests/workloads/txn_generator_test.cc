@@ -26,6 +26,19 @@ std::vector<Txn> Make(const TxnLoad& options, int count, uint64_t seed = 5) {
   return txns;
 }
 
+TEST_CASE("by zipf a key gets n writes with odds 1/n") {
+  std::map<uint64_t, uint64_t> writes;  // by key
+  for (const Txn& txn : Make({.max_writes_per_key = 6, .writes_dist = "zipf"}, 50'000)) {
+    for (const MicroOp& op : txn) {
+      if (op.writes) writes[op.key] = op.value;
+    }
+  }
+  std::map<uint64_t, double> keys;  // by writes
+  for (const auto& [key, count] : writes) ++keys[count];
+  CHECK(keys.size() == 6);
+  for (const auto& [n, count] : keys) CHECK(count * static_cast<double>(n) == doctest::Approx(keys[1]).epsilon(0.1));
+}
+
 TEST_CASE("places are drawn in proportion to base^place") {
   struct Row {
     uint64_t count;

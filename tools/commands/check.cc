@@ -1,27 +1,20 @@
 // `gyre check`: judges histories from files.
 #include <algorithm>
-#include <filesystem>
 #include <set>
-#include <system_error>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "sim/base/file.h"
 #include "sim/history/edn.h"
 #include "sim/history/edn_json.h"
 #include "sim/history/labelled.h"
 #include "tools/commands/command.h"
+#include "tools/histories/judgement.h"
 #include "tools/plot/cycle_picture.h"
 #include "tools/run/config.h"
 #include "tools/run/expectation.h"
-#include "tools/run/run.h"
-#include "tools/store/run_record.h"
 #include "tools/words/anomaly.h"
-#include "tools/words/verdict.h"
 #include "workloads/judges.h"
-#include "workloads/kinds.h"
 
 namespace gyre {
 namespace {
@@ -32,12 +25,12 @@ constexpr size_t kHelpColumns = 100;
 struct CheckCommandOptions {
   std::string workload = Option(&workload, "", {.name = "workload",
                                                 .takes = "KIND",
-                                                .help = "Kind of history, if the file does not name it",
+                                                .help = "Kind of history; by default found from its operations",
                                                 .letter = 'w'});
   std::string format = Option(&format, "auto", {.name = "format",
                                                 .takes = "NAME",
-                                                .help = "auto, awdit, cases, edn, gyre, json, log or plume",
-                                                .choices = "auto awdit cases edn gyre json log plume"});
+                                                .help = "auto, awdit, cases, csv, edn, gyre, json, log or plume",
+                                                .choices = "auto awdit cases csv edn gyre json log plume"});
   std::string opts = Option(&opts, "", {.name = "opts",
                                         .takes = "OBJECT",
                                         .help = "Options of the checker, as in labelled cases"});
@@ -59,8 +52,8 @@ struct CheckCommandOptions {
                                                         .choices = ConsistencyModelChoices});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
-                                            .help = "Judge by the rules of maelstrom, or by ours",
-                                            .choices = "maelstrom ours"});
+                                            .help = "Judge by the rules of jepsen or maelstrom, or by ours",
+                                            .choices = "jepsen maelstrom ours"});
   std::string pictures = Option(&pictures, "", {.name = "pictures",
                                                 .takes = "DIR",
                                                 .help = "Draw each cycle as an SVG file in DIR"});
@@ -74,9 +67,8 @@ struct CheckCommandOptions {
 };
 
 // What the command was asked, the options of judges gathered in `opts`.
-struct Request {
+struct Request : JudgementRequest {
   CheckCommandOptions flags;
-  Json opts = Json(Json::Object());
   Notation notation = Notation::kAuto;
 };
 
@@ -91,13 +83,11 @@ struct Counts {
 };
 
 // What came of one history.
-struct Judged {
+struct Judged : Judgement {
+  explicit Judged(Judgement judgement) : Judgement(std::move(judgement)) {}
+
   std::string name;  // for people
-  std::string kind;
-  bool kind_is_certain = false;  // a stored run says it
   LabelledHistory history;
-  Verdict verdict;
-  Validity as_others = Validity::kUnknown;  // where other tools call valid what nobody has checked
   Json result;  // PlainResults of its details
   std::vector<std::string> differences;
   std::vector<std::string> pictures;  // paths
@@ -131,6 +121,10 @@ absl::StatusOr<Json> ParseValue(const std::string& text) {
 absl::StatusOr<Request> MakeRequest(const CheckCommandOptions& flags) {
   Request request;
   request.flags = flags;
+  request.kind = flags.workload;
+  if (flags.parity == "jepsen") request.parity = Parity::kJepsen;
+  if (flags.parity == "maelstrom") request.parity = Parity::kMaelstrom;
+  if (flags.parity == "ours") request.parity = Parity::kOurs;
   const absl::StatusOr<Notation> notation = ParseNotation(flags.format);
   if (!notation.ok()) return notation.status();
   request.notation = *notation;
@@ -160,58 +154,6 @@ absl::StatusOr<Request> MakeRequest(const CheckCommandOptions& flags) {
   return request;
 }
 
-// Options of the command line go before those of the file, and those before what the notation means.
-Json OptsFor(const Request& request, const LabelledHistory& history) {
-  Json opts = history.opts.is_object() ? history.opts : Json(Json::Object());
-  if (history.notation == Notation::kLog) {
-    for (const auto& [name, value] : {std::pair{"nil-read", "absent"}, {"failed-cas", "mismatch"}}) {
-      if (opts.Find(name) == nullptr) opts.Set(name, value);
-    }
-  }
-  // Testers of weak isolation have no stronger level than causal, and the order of sessions in all of them.
-  if (history.notation == Notation::kAwdit || history.notation == Notation::kPlume) {
-    opts.Set("sessions", true);
-    opts.Set("consistency-models", Json::Array{"causal"});
-  }
-  for (const auto& [name, value] : request.opts.AsObject()) opts.Set(name, value);
-  return opts;
-}
-
-Verdict NotJudged(std::string_view why) {
-  Verdict verdict;
-  verdict.valid = Validity::kUnknown;
-  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", why}});
-  return verdict;
-}
-
-absl::StatusOr<Verdict> JudgeOne(const Request& request, const CheckOptions& options, const Judged& judged) {
-  if (!judged.history.history.ok()) return judged.history.history.status();
-  if (judged.kind.empty()) {
-    return absl::InvalidArgumentError(
-        "the file does not say what kind of history it is: name it with -w (gyre check --help lists the kinds)");
-  }
-  const Judge* judge = FindJudge(judged.kind);
-  if (judge == nullptr) {
-    return absl::InvalidArgumentError(
-        Concat("there is no kind of history '", judged.kind, "' (gyre check --help lists the kinds)"));
-  }
-  for (const auto& [name, value] : request.opts.AsObject()) {
-    const std::vector<absl::string_view> known = absl::StrSplit(judge->options, ' ');
-    if (std::find(known.begin(), known.end(), ToAbsl(name)) == known.end()) {
-      return absl::InvalidArgumentError(Concat("a history of kind ", judged.kind, " has no option \"", name, "\"",
-                                               judge->options[0] == '\0' ? "" : "; it has ", judge->options));
-    }
-  }
-  const Json opts = OptsFor(request, judged.history);
-  if (!judged.kind_is_certain) {
-    const Json* keyed = opts.Find("keyed");
-    const HistoryForm form(*judged.history.history);
-    const std::string other = form.WhyOther({judge, keyed != nullptr && *keyed == Json(true)});
-    if (!other.empty()) return NotJudged(other);
-  }
-  return judge->judge(*judge, *judged.history.history, options, opts);
-}
-
 Json AnomalyTypes(const Judged& judged) {
   if (const Json* types = judged.result.Find("anomaly-types")) return *types;
   std::set<std::string> kinds;
@@ -230,6 +172,8 @@ Json ToJson(const Judged& judged) {
   for (const auto& [name, value] : judged.result.AsObject()) {
     if (json.Find(name) == nullptr) json.Set(name, value);
   }
+  if (judged.keyed) json.Set("keyed", true);
+  if (!judged.notes.empty()) json.Set("notes", Json::Array(judged.notes.begin(), judged.notes.end()));
   if (judged.compared) {
     json.Set("agrees", judged.differences.empty());
     if (!judged.differences.empty()) {
@@ -243,55 +187,33 @@ std::string Indented(std::string_view text) {
   return absl::StrReplaceAll(EscapeLines(ToStd(absl::StripTrailingAsciiWhitespace(ToAbsl(text)))), {{"\n", "\n    "}});
 }
 
-std::string ToText(const Judged& judged, const CheckOptions& options) {
+std::string ToText(const Judged& judged) {
   std::string word = absl::AsciiStrToUpper(ToAbsl(ToString(judged.verdict.valid)));
   word.resize(8, ' ');
   std::string text = Concat(word, " ", EscapeForTerminal(judged.name));
-  if (!judged.kind.empty()) text += Concat("  (", EscapeForTerminal(judged.kind), ")");
+  if (judged.kind_was_found) {
+    text += Concat("  (", judged.kind, judged.keyed ? " --keyed" : "", ", by its operations)");
+  } else if (!judged.kind.empty()) {
+    text += Concat("  (", EscapeForTerminal(judged.kind), ")");
+  }
   text += "\n";
   if (const Json* error = judged.result.Find("error"); error != nullptr && judged.verdict.anomalies.empty()) {
     text += Concat("  ", Indented(error->is_string() ? error->AsString() : error->Dump()), "\n");
   }
   const std::vector<Anomaly>& anomalies = judged.verdict.anomalies;
   for (size_t i = 0; i < std::min(anomalies.size(), kAnomaliesShown); ++i) {
-    const std::string words = TextOf(anomalies[i], *judged.history.history, options);
+    const std::string words = TextOf(anomalies[i], *judged.history.history, judged.options);
     text += Concat("  ", anomalies[i].kind, ": ", Indented(words), "\n");
   }
   if (anomalies.size() > kAnomaliesShown) {
     text += Concat("  and ", anomalies.size() - kAnomaliesShown, " more; --json has their kinds\n");
   }
+  for (const std::string& note : judged.notes) text += Concat("  ", EscapeForTerminal(note), "\n");
   if (!judged.pictures.empty()) text += Concat("  Picture: ", ShellWord(judged.pictures.front()), "\n");
   for (const std::string& difference : judged.differences) {
     text += Concat("  NOT AS EXPECTED: ", EscapeForTerminal(difference), "\n");
   }
   return text;
-}
-
-// A file's histories, or a stored run's.
-struct Source {
-  std::string name;
-  std::string text;
-  std::string kind;  // of a stored run
-  CheckOptions options;
-};
-
-absl::StatusOr<Source> Open(const std::string& path) {
-  Source source;
-  source.name = path == "-" ? "standard input" : path;
-  source.options.parity = Parity::kMaelstrom;
-  std::error_code ignored;
-  std::string file = path == "-" ? "/dev/stdin" : path;
-  if (std::filesystem::is_directory(path, ignored)) {
-    const absl::StatusOr<RunRecord> record = ReadRecord(path);
-    if (!record.ok()) return record.status();
-    source.kind = record->config.workload;
-    source.options = CheckOptionsOf(record->config);
-    file = Concat(path, "/history.jsonl");
-  }
-  absl::StatusOr<std::string> text = ReadFile(file);
-  if (!text.ok()) return text.status();
-  source.text = *std::move(text);
-  return source;
 }
 
 void Count(const Judged& judged, Counts* counts) {
@@ -303,34 +225,21 @@ void Count(const Judged& judged, Counts* counts) {
 }
 
 // Judges all histories of a source; false when one could not be read or judged.
-bool CheckSource(const Request& request, const Source& source, const Console& console, Counts* counts) {
+bool CheckSource(const Request& request, const HistorySource& source, const Console& console, Counts* counts) {
   bool whole = true;
   ReadHistories(source.text, request.notation, [&](LabelledHistory labelled) {
-    Judged judged;
-    judged.kind = !request.flags.workload.empty() ? request.flags.workload
-                  : !source.kind.empty()          ? source.kind
-                                                  : labelled.kind;
-    judged.kind_is_certain = !source.kind.empty() && judged.kind == source.kind;
+    Judged judged(JudgeLabelled(request, source, &labelled));
     judged.name = source.name;
     if (!labelled.id.empty()) {
       judged.name = labelled.id;
     } else if (labelled.line > 1) {
       judged.name += Concat(":", labelled.line);
     }
-    CheckOptions options = source.options;
-    if (labelled.notation == Notation::kGyre) options.parity = Parity::kOurs;
-    if (!request.flags.parity.empty()) {
-      options.parity = request.flags.parity == "maelstrom" ? Parity::kMaelstrom : Parity::kOurs;
-    }
     judged.history = std::move(labelled);
-    const absl::StatusOr<Verdict> verdict = JudgeOne(request, options, judged);
-    judged.verdict = verdict.ok() ? Settled(*verdict, *judged.history.history, options)
-                                  : NotJudged(ToStd(verdict.status().message()));
-    judged.as_others = verdict.ok() ? verdict->valid : judged.verdict.valid;
-    if (!verdict.ok()) {
+    if (!judged.status.ok()) {
       whole = false;
       const std::string where = judged.history.id.empty() ? source.name : Concat(source.name, ": ", judged.name);
-      console.Complain(EscapeForTerminal(Concat(where, ": ", verdict.status().message())));
+      console.Complain(EscapeForTerminal(Concat(where, ": ", judged.status.message())));
     }
     judged.result = PlainResults(judged.verdict.details);
     if (request.flags.expect && judged.history.expected.is_object()) {
@@ -343,7 +252,7 @@ bool CheckSource(const Request& request, const Source& source, const Console& co
       ours.Set("valid?", ToJson(judged.as_others));
       if (Differences(judged.history.expected, ours, compared).empty()) judged.differences.clear();
     }
-    if (verdict.ok() && !request.flags.pictures.empty()) {
+    if (judged.status.ok() && !request.flags.pictures.empty()) {
       absl::StatusOr<std::vector<std::string>> pictures = WritePictures(
           request.flags.pictures, *judged.history.history, judged.verdict.anomalies, &counts->pictures);
       whole = whole && pictures.ok();
@@ -353,8 +262,8 @@ bool CheckSource(const Request& request, const Source& source, const Console& co
     Count(judged, counts);
     if (request.flags.json) {
       console.Print(Concat(ToJson(judged).Dump(), "\n"));
-    } else if (verdict.ok()) {
-      console.Print(ToText(judged, options));
+    } else if (judged.status.ok()) {
+      console.Print(ToText(judged));
     }
   });
   return whole;
@@ -391,14 +300,12 @@ ExitStatus Check(CommandLine<CheckCommandOptions>& line, const Console& console)
   if (!request.ok()) return Refuse(request.status(), console);
   Counts counts;
   bool whole = true;
-  for (const std::string& path : line.positional) {
-    const absl::StatusOr<Source> source = Open(path);
-    if (!source.ok()) {
-      console.Complain(source.status());
-      whole = false;
-      continue;
+  for (const std::string& word : line.positional) {
+    for (const std::string& path : HistoryPathsIn(word)) {
+      const absl::StatusOr<HistorySource> source = OpenHistorySource(path);
+      if (!source.ok()) console.Complain(source.status());
+      whole = source.ok() && CheckSource(*request, *source, console, &counts) && whole;
     }
-    whole = CheckSource(*request, *source, console, &counts) && whole;
   }
   const size_t all = counts.valid + counts.invalid + counts.unknown;
   const bool expect = request->flags.expect;
@@ -410,9 +317,9 @@ const Command<CheckCommandOptions> kCheckCommand(
     {.name = "check",
      .words = "[-w KIND] FILE...",
      .summary = "Check histories from files",
-     .about = "Checks histories from files: a stored run's directory or its history.jsonl; EDN as Jepsen writes it; "
-              "entries or labelled cases as JSON, one per line; a log of Jepsen; - for standard input. Histories of "
-              "other tools are judged as those tools do (--parity maelstrom), ours by our rules.",
+     .about = "Checks histories: the folder of a run of gyre, Jepsen or etcd's robustness tests; Jepsen's history.edn, "
+              "history.txt or log; your own operations as JSON or CSV; - for standard input. Histories of other tools "
+              "are judged as Jepsen does today, ours by our rules.",
      .example = "gyre check -w cas-register --initial 0 history.edn",
      .least = 1,
      .most = CommandForm::kAny,

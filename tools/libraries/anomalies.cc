@@ -9,14 +9,17 @@ namespace gyre {
 namespace {
 
 constexpr char kAnomalies[] = "checkers/anomalies.md";
+constexpr char kFindings[] = "words/findings.md";
 constexpr char kHeading[] = "## ";
 
 }  // namespace
 
 std::vector<std::string> AnomalyNames() {
   std::vector<std::string> names;
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf(kAnomalies)), '\n')) {
-    if (absl::StartsWith(line, kHeading)) names.emplace_back(line.substr(sizeof kHeading - 1));
+  for (const char* file : {kAnomalies, kFindings}) {
+    for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf(file)), '\n')) {
+      if (absl::StartsWith(line, kHeading)) names.emplace_back(line.substr(sizeof kHeading - 1));
+    }
   }
   return names;
 }
@@ -29,7 +32,7 @@ std::string_view AnomalyChapter(std::string_view name) {
     const std::string_view chapter = ChapterOf(TextOf(kAnomalies), Concat(kHeading, name));
     if (!chapter.empty()) return chapter;
   }
-  return "";
+  return ChapterOf(TextOf(kFindings), Concat(kHeading, name));
 }
 
 std::string_view ChapterOf(std::string_view text, std::string_view heading) {

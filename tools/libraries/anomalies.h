@@ -1,4 +1,5 @@
-// What the anomalies of verdicts are: the chapters of checkers/anomalies.md. Pure functions, any thread.
+// What the names in verdicts mean: the chapters of checkers/anomalies.md and tools/words/findings.md.
+// Pure functions, any thread.
 #pragma once
 
 #include <string>

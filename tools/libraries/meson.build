@@ -1,5 +1,5 @@
 # The libraries of nodes, which are copied beside a node's program, and how `gyre new` writes that program.
-text_files = files('../../checkers/anomalies.md', 'answers.txt', 'cpp/node.h', 'cpp/program.txt', 'go/node.go', 'go/program.txt',
+text_files = files('../../checkers/anomalies.md', '../words/findings.md', 'answers.txt', 'cpp/node.h', 'cpp/program.txt', 'go/node.go', 'go/program.txt',
   'java/Node.java', 'java/program.txt', 'javascript/node.js', 'javascript/program.txt', 'python/node.py', 'python/program.txt', 'rust/node.rs', 'rust/program.txt')
 install_data('cpp/node.h', 'go/node.go', 'java/Node.java', 'javascript/node.js', 'python/node.py', 'rust/node.rs',
   preserve_path: true, install_dir: get_option('datadir') / 'gyre/libraries')

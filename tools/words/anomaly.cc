@@ -9,8 +9,8 @@ namespace gyre {
 namespace {
 
 constexpr AnomalyFamily (*kFamilies[])() = {
-    AnswerAnomalies, CommandAnomalies, CounterAnomalies, LinearizableAnomalies, LockAnomalies,        LogAnomalies,
-    QueueAnomalies,  SetAnomalies,     SuccessAnomalies,      TransactionAnomalies,
+    AnswerAnomalies, CommandAnomalies, CounterAnomalies,  LinearizableAnomalies, LockAnomalies,        LogAnomalies,
+    QueueAnomalies,  SetAnomalies,     SnapshotAnomalies, SuccessAnomalies,      TransactionAnomalies,
 };
 
 bool IsOf(std::string_view kind, std::string_view row) {

@@ -49,6 +49,7 @@ AnomalyFamily LockAnomalies();
 AnomalyFamily LogAnomalies();
 AnomalyFamily QueueAnomalies();
 AnomalyFamily SetAnomalies();
+AnomalyFamily SnapshotAnomalies();
 AnomalyFamily SuccessAnomalies();
 AnomalyFamily TransactionAnomalies();
 

@@ -34,6 +34,9 @@ class Facts {
   // Of a part of the witness.
   Facts Of(const Json& part) const { return Facts(part, history_, options_, naming_, most_bytes_); }
 
+  // Whether somebody else has recorded the history, perhaps wrongly.
+  bool is_from_file() const { return options_.nodes.empty(); }
+
   bool complete() const { return complete_; }
   void MarkIncomplete() { complete_ = false; }
 

@@ -65,6 +65,30 @@ class ObjectWords {
   bool keyed_;
 };
 
+constexpr struct {
+  const char* cause;
+  const char* words;
+  const char* advice;  // for histories from files
+} kValueCauses[] = {
+    {"failed-write", " {seen} was written only by {by writer}, which failed",
+     "; if it timed out, its type must be info"},
+    {"failed-writes", " {seen} was written only by operations that failed, last by {by writer}",
+     "; if one timed out, its type must be info"},
+    {"never-invoked", " {seen} was written by {by writer}, but that completion has no invocation and does not count",
+     ""},
+    {"not-initial", " Nobody had written {seen}", "; if the register began with it, say so with --initial"},
+    {"overwritten", " Before it began, {by writer} had written another value, and nobody can have written {seen} since",
+     ""},
+    {"unwritten", " Nobody had written {seen}", ""},
+};
+
+std::string ValueCause(Facts& facts) {
+  for (const auto& [cause, words, advice] : kValueCauses) {
+    if (facts.Get("cause") == cause) return Concat(Filled(words, facts).text, facts.is_from_file() ? advice : "", ".");
+  }
+  return "";
+}
+
 void AddStates(Facts& facts, AnomalyWords* words) {
   const uint32_t wrong = facts.Operation("op");
   const ObjectWords object(facts);
@@ -79,12 +103,14 @@ void AddStates(Facts& facts, AnomalyWords* words) {
     words->what = Marked(key, Filled("{change received}", facts));
     words->how = Concat(" So ", what.text);
   }
+  words->drawing = object.Draw(facts.Operations("operations"), wrong);
+  if (facts.Has("cause") && !facts.Has("sent")) words->how = ValueCause(facts);
+  if (states.empty()) return;
   words->how += Concat(" Every order of all that completed before leaves ", states,
                       facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size())
                           ? " (and others like these)"
                           : "",
                       ", and from there no order of what was pending lets it happen before it completed.");
-  words->drawing = object.Draw(facts.Operations("operations"), wrong);
 }
 
 constexpr AnomalyRow kLinearizableAnomalies[] = {

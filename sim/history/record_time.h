@@ -1,0 +1,17 @@
+// Times as people's own histories have them: numbers in any unit, durations, dates. Pure functions, any thread.
+#pragma once
+
+#include "absl/status/statusor.h"
+#include "sim/base/json.h"
+
+namespace gyre {
+
+struct RecordTime {
+  long double value = 0;  // holds every integer of 64 bits
+  bool has_unit = false;  // `value` is nanoseconds; else its unit is the file's secret
+};
+
+// Reads 12, 1.5, "1.5", "250ms", "11:00:01.250" and dates of ISO 8601. Errors quote the value and say what to write.
+absl::StatusOr<RecordTime> ReadRecordTime(const Json& json);
+
+}  // namespace gyre

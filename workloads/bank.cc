@@ -1,0 +1,91 @@
+// Bank: transfers between accounts neither make nor lose money, and no read sees half of one.
+#include "checkers/bank.h"
+
+#include <memory>
+#include <utility>
+
+#include "workloads/registry.h"
+#include "workloads/rpc_client.h"
+
+namespace gyre::bank {
+namespace {
+
+enum : size_t { kTransfer, kRead };  // places in the protocol
+
+// The protocol's text has these numbers, too. Few accounts make transfers conflict; large amounts empty them.
+constexpr uint64_t kAccounts = 5;
+constexpr int64_t kTotal = 100;
+constexpr int64_t kMostAmount = 10;
+
+std::pair<Atom, Json> MakeOp(uint64_t, const GeneratorContext&, Draw& draw) {
+  if (draw.Below(2) == 0) return {"read", Json()};
+  const uint64_t from = draw.Below(kAccounts);
+  const uint64_t to = (from + 1 + draw.Below(kAccounts - 1)) % kAccounts;
+  return {"transfer", Json::ObjectOf({{"from", from}, {"to", to}, {"amount", draw.Between(1, kMostAmount)}})};
+}
+
+std::pair<Atom, Json> MakeReadOp(uint64_t, const GeneratorContext&, Draw&) { return {"read", Json()}; }
+
+const Protocol& BankProtocol() {
+  static const Protocol* const protocol = new Protocol{
+      "bank",
+      "Five accounts, 0 to 4, that begin with 20 each. The balances always sum to 100, and none is negative.",
+      {{{"transfer",
+         {{"from", FieldType::kInteger, Presence::kRequired, "the account that pays"},
+          {"to", FieldType::kInteger, Presence::kRequired, "another account"},
+          {"amount", FieldType::kInteger, Presence::kRequired, "from 1 to 10"}}},
+        {"transfer_ok", {}},
+        "moves money. Error 22 if the account has too little, error 30 if the transfer conflicts with others."},
+       {{"read", {}},
+        {"read_ok", {{"balances", FieldType::kArray, Presence::kRequired, "five integers, by account"}}},
+        "requests all balances as they were at one moment."}}};
+  return *protocol;
+}
+
+Workload MakeBank(const WorkloadOptions& options) {
+  auto table = std::make_shared<RpcClientTable>();
+  table->forgives = options.parity_maelstrom;
+  table->protocol = &BankProtocol();
+  table->codecs = {{"transfer", kTransfer, Repeatable::kOnce, [](const Json& value) { return value.AsObject(); },
+                    [](const Json& value, Json) { return value; }},
+                   {"read", kRead, Repeatable::kIdempotent, [](const Json&) { return Json::Object(); },
+                    [](const Json&, Json reply) { return reply.Take("balances"); }}};
+  Workload workload;
+  workload.name = "bank";
+  workload.client.make = [table](const ClientContext& context) { return MakeRpcClient(table, context); };
+  workload.generator = Repeat("bank", MakeOp);
+  workload.final_generator = EachThread("final", Repeat("final", MakeReadOp, 1, true));
+  workload.converges = false;
+  workload.census = table->census;
+  return workload;
+}
+
+Verdict Check(const History& history, const CheckOptions&) { return CheckBank(history, {.total = kTotal}); }
+
+absl::StatusOr<Verdict> JudgeBank(const Judge&, const History& history, const CheckOptions& options, const Json& opts) {
+  BankOptions bank;
+  if (!options.nodes.empty()) bank.total = kTotal;  // a stored run
+  if (const Json* total = FindMember(opts, "total-amount")) {
+    if (!total->is_int()) return WrongMember("total-amount", "a whole number", *total);
+    bank.total = total->AsInt();
+  }
+  if (absl::Status status = ReadFlag(opts, "negative-balances?", &bank.negative_balances); !status.ok()) return status;
+  return CheckBank(history, bank);
+}
+
+const RegisteredWorkload kRegistered({.protocol = &BankProtocol(),
+                                      .make = MakeBank,
+                                      .operations = "a mix of `transfer` of 1 to 10 between five accounts and `read` "
+                                                    "of all; at the end one `read` per thread",
+                                      .check = Check,
+                                      .wrong_history = "0:r 0:ok[50,50] 1:transfer{'from':0,'to':1,'amount':3} 0:r "
+                                                       "0:ok[47,50] 1:ok",
+                                      .form = "read transfer",
+                                      .phrases = "read: reads {}\n"
+                                                 "transfer: transfers {}",
+                                      .judge_options = "negative-balances? total-amount",
+                                      .compared = "read-count error-count",
+                                      .judge = JudgeBank});
+
+}  // namespace
+}  // namespace gyre::bank

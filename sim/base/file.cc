@@ -91,6 +91,10 @@ absl::Status FileError(std::string_view action, std::string_view path, int error
 
 absl::StatusOr<std::string> ReadFile(const std::string& path) {
   std::string bytes;
+  struct stat about;
+  if (stat(path.c_str(), &about) == 0 && S_ISREG(about.st_mode)) {
+    bytes.reserve(static_cast<size_t>(std::min<off_t>(about.st_size, about.st_blocks * S_BLKSIZE)));  // without holes
+  }
   const absl::Status status = ReadPieces(path, [&](std::string_view piece) { bytes.append(piece); });
   if (!status.ok()) return status;
   return bytes;

@@ -20,7 +20,9 @@ constexpr size_t kColumns = 72;  // clojure.pprint's right margin: what reaches 
 
 bool IsSpace(char c) { return c == ' ' || c == ',' || (c >= '\t' && c <= '\r'); }
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
-bool EndsToken(char c) { return IsSpace(c) || std::string_view("()[]{}\";").find(c) != std::string_view::npos; }
+bool EndsToken(char c) {
+  return IsSpace(c) || c == '(' || c == ')' || c == '[' || c == ']' || c == '{' || c == '}' || c == '"' || c == ';';
+}
 
 // "line 3, column 5", both from 1.
 std::string Place(std::string_view text, size_t at) {

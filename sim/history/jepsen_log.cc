@@ -16,8 +16,8 @@ namespace gyre {
 namespace {
 
 constexpr std::string_view kLoggers[] = {"jepsen.util", "jepsen.print"};  // the second since 2026
-constexpr std::string_view kGaps = " \t,";
 
+bool IsLogGap(char c) { return c == ' ' || c == '\t' || c == ','; }
 bool Mentions(std::string_view line, std::string_view part) { return line.find(part) != line.npos; }
 
 // The line without colours and no-break spaces, which come with pasting; of --logging-json its logger and message.
@@ -40,10 +40,10 @@ std::string_view PlainLogLine(std::string_view line, std::string* buffer) {
 }
 
 std::string_view TakeLogWord(std::string_view* text) {
-  text->remove_prefix(std::min(text->find_first_not_of(kGaps), text->size()));
-  const std::string_view word = text->substr(0, text->find_first_of(kGaps));
-  text->remove_prefix(word.size());
-  return word;
+  const auto begin = std::find_if_not(text->begin(), text->end(), IsLogGap);
+  const auto end = std::find_if(begin, text->end(), IsLogGap);
+  *text = std::string_view(end, text->end());
+  return std::string_view(begin, end);
 }
 
 bool IsTypeWord(std::string_view word) {
@@ -96,10 +96,11 @@ Edn LoggedText(std::string_view text) { return Edn::Text(Edn::Kind::kString, tex
 // process :type :f value error. The error is printed for people, and the nemesis's value may be any object of Java.
 absl::Status FillFromLog(std::string_view text, Op* op) {
   Edn map = Edn::Collection(Edn::Kind::kMap);
+  map.items.reserve(10);
   for (const char* name : {"process", "type", "f"}) map.Add(name, ParseEdn(TakeLogWord(&text)).value_or(Edn()));
-  const size_t begin = text.find_first_not_of(kGaps);
-  if (begin == text.npos) return absl::InvalidArgumentError("an entry has four words: process, :type, :f and value");
-  const std::string rest = WithoutCellQuotes(text.substr(begin));
+  while (!text.empty() && IsLogGap(text[0])) text.remove_prefix(1);
+  if (text.empty()) return absl::InvalidArgumentError("an entry has four words: process, :type, :f and value");
+  const std::string rest = WithoutCellQuotes(text);
   EdnReader reader(rest);
   Edn value;
   std::string_view error;

@@ -70,7 +70,8 @@ absl::StatusOr<Json> CellValue(const std::string& cell) {
     if (word == nothing) return Json();
   }
   if (word == "true" || word == "false") return Json(word == "true");
-  if (absl::StrContains(cell, "E+") && cell.find_first_not_of("0123456789.,E+") == cell.npos) {
+  // Spreadsheets keep six digits of a number that has twelve or more: 1.74108E+18.
+  if (absl::StrContains(cell, "E+1") && cell.find_first_not_of("0123456789.,E+") == cell.npos) {
     return absl::InvalidArgumentError(
         Concat("a spreadsheet has rounded ", Beginning(cell), "; save the column with all its digits"));
   }

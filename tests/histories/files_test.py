@@ -77,6 +77,9 @@ class Files(unittest.TestCase):
             told = check(lines([operation(0, "write", 1, 1, 5), operation(process, "read", None, start, 9)]))
             self.assertEqual(told.split()[0], verdict, (process, start))
 
+    def test_a_history_from_a_bug_report(self) -> None:
+        self.assertRegex(check(f"```clojure\n{spellings(1)[0]}```\n"), "^INVALID")
+
     def test_members_that_are_not_read_are_named(self) -> None:
         self.assertIn('  Not read: "lost".\n', check(lines([operation(0, "write", 1, 1, 5, lost=True)])))
 

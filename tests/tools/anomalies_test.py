@@ -78,6 +78,13 @@ class Anomalies(unittest.TestCase):
         chapters = set(re.findall(r"^## (.*)", read("checkers/anomalies.md"), re.M))
         self.assertEqual(chapters - kinds, set())
 
+    def test_findings_are_explained(self):
+        kinds = set(re.findall(r"`([a-z0-9]+-[a-z-]+)`(?=,| \|)", read("workloads/README.md").split("\n## ")[1]))
+        self.assertIn("null-list", kinds)
+        for path in glob.glob("sim/host/**/*.cc", root_dir=SOURCE, recursive=True):
+            kinds.update(re.findall(r'node_?\.Find(?:Leak)?\("([\w-]+)", ', read(path)))
+        self.assertEqual([kind for kind in kinds if not doc(kind).stdout.startswith(f"## {kind}\n")], [])
+
     def test_other_words(self):
         self.assertIn("| 22 | precondition-failed | yes |", doc("errors").stdout)
         self.assertIn("`lin-kv`", doc("services").stdout)

@@ -130,9 +130,11 @@ class Trial {
   // Names what gyre chose by itself, and what a system that promises less would need instead.
   void NoteAssumptions() {
     constexpr std::pair<std::string_view, const char*> kWeaker[] = {
-        {"fifo-queue", "If it promises no order: -w unordered-queue, or -w total-queue if it may deliver twice."},
         {"bank", "The total is that of most reads, and no balance may be negative, unless --opts says "
-                 "{:total-amount N} or {:negative-balances? true}."}};
+                 "{:total-amount N} or {:negative-balances? true}."},
+        {"counter", "If reads may be stale: -w pn-counter judges only those that are marked as final."},
+        {"fifo-queue", "If the queue promises no order: -w unordered-queue. If null means empty: --nil-read absent."},
+        {"linear-set", "Each key was judged as a linearizable set, so a stale read counts."}};
     for (const auto& [kind, note] : kWeaker) {
       if (out_.kind_was_found && out_.kind == kind) out_.notes.emplace_back(note);
     }

@@ -65,6 +65,14 @@ absl::StatusOr<std::string> JoinClientFiles(const std::vector<std::string>& file
   return all;
 }
 
+// Takes off the ``` around a text that was copied from a bug report. Lines keep their numbers.
+std::string WithoutFence(std::string text) {
+  if (!text.starts_with("```")) return text;
+  text.erase(0, text.find('\n'));
+  if (const size_t end = text.rfind("\n```"); end != text.npos) text.erase(end, 4);
+  return text;
+}
+
 absl::StatusOr<std::string> ReadHistoryFile(const fs::path& file) {
   if (file.extension() == ".jepsen" || file.extension() == ".fressian") {
     return absl::InvalidArgumentError(
@@ -78,7 +86,7 @@ absl::StatusOr<std::string> ReadHistoryFile(const fs::path& file) {
   }
   absl::StatusOr<std::string> bytes = ReadFile(file);
   if (!bytes.ok()) return bytes;
-  return NormalizeText(*std::move(bytes));
+  return WithoutFence(NormalizeText(*std::move(bytes)));
 }
 
 absl::StatusOr<std::string> ReadFolder(const fs::path& folder, HistorySource* source) {

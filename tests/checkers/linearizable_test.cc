@@ -115,9 +115,9 @@ TEST_CASE("lin-kv judges each key, and names those that fail") {
   REQUIRE(verdict.anomalies.size() == 1);
   CHECK(verdict.anomalies[0].kind == "nonlinearizable");
   CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "key 0: no order of the operations explains read 2 of process 0 (ops 4 to 5, 0.004s to 0.005s). Every order of "
-        "all that completed before leaves 1, and from there no order of what was pending lets it happen before it "
-        "completed.\n"
+        "key 0: no order of the operations explains read 2 of process 0 (ops 4 to 5, 0.004s to 0.005s). Nobody had "
+        "written 2. Every order of all that completed before leaves 1, and from there no order of what was pending "
+        "lets it happen before it completed.\n"
         "  process 0  |--|          write 1\n"
         "  process 0        |--|    read 2   <- this one");
   CHECK(verdict.anomalies[0].witness.Find("prefix")->Dump() == "6");
@@ -391,7 +391,8 @@ History Crashes(uint64_t count, bool good) {
     line += process + ":info ";
     line += "0:write" + std::to_string(i % 5) + " 1:r 0:ok 1:ok" + std::to_string(i % 5) + " ";
   }
-  line += good ? "1:r 1:ok3" : "1:r 1:ok9";
+  // Only a search finds that one write would have to take effect twice.
+  line += good ? "1:r 1:ok3" : "2:write9 2:info 1:r 1:ok9 0:write8 0:ok 1:r 1:ok9";
   return Parse(line);
 }
 

@@ -89,6 +89,9 @@ class Files(unittest.TestCase):
         self.assertRegex(check("{:type :invoke :f :read} {:type :invoke :f :write :value 1}\n"
                                "{:type :ok :f :write :value 1} {:type :ok :f :read :value 1}"), "^VALID")
 
+    def test_what_clojure_prints_beyond_edn(self) -> None:
+        self.assertRegex(check(spellings(2)[0] + '{:process :nemesis :type :info :value [1/3 #object[A 0x1f ""]]}'), "^VALID")
+
     def test_a_console_with_two_runs(self) -> None:
         run = ("INFO jepsen.core: Running test:\n@0 :invoke :write :a\n@0 :info :write :a indeterminate: (broken\n"
                "\tat jepsen.util$f.invoke\n@:nemesis :info :start #object[Foo 0x1f \"x\"]\n@1 :invoke :cas [:a :b]\n"

@@ -230,7 +230,7 @@ TEST_CASE("errors in full") {
        "line 1: the history has format version 2; this gyre reads version 1"},
       {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n\n{\"type\":",
        "line 3: not valid JSON at byte 8: a missing or misplaced comma, colon, bracket, name or value"},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n[]", "line 2: an entry must be an object"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n[7]", "line 2: an entry must be an object"},
       {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"type\":\"done\"}",
        "line 2: \"type\" must be \"invoke\", \"ok\", \"fail\" or \"info\""},
       {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"process\":-1,\"type\":\"ok\"}",

@@ -12,8 +12,10 @@ namespace {
 
 // What there is to say of a word; empty: nothing.
 std::string DocOf(const std::string& word) {
-  if (const WorkloadRow* const workload = FindWorkload(word)) return MakeProtocolDoc({workload->protocol});
   std::string chapter(AnomalyChapter(word));
+  if (const WorkloadRow* const workload = FindWorkload(word)) {
+    return Concat(chapter, chapter.empty() ? "" : "\n\n", MakeProtocolDoc({workload->protocol}));  // long-fork is both
+  }
   if (word == "errors") chapter = ChapterOf(MakeProtocolDoc({}), "### Errors");
   if (word == "services") chapter = ChapterOf(MakeProtocolDoc({}), "### Services");
   return chapter.empty() ? "" : Concat(chapter, "\n");

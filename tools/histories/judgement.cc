@@ -30,13 +30,14 @@ bool Says(const Json& opts, std::string_view name, const Json& value) {
 void RenameToRegister(std::string_view kind, History* history) {
   const Atom cas("cas"), get("get"), put("put"), set("set");
   bool has_others = false;
-  bool is_kv = !kind.ends_with("register") && kind != "lin-kv";
+  bool is_kv = !kind.ends_with("register");
+  if (is_kv && !kind.empty() && kind != "lin-kv") return;
   for (const Op& op : history->ops()) {
     if (op.process == kNemesis) continue;
     if (op.f != cas && op.f != get && op.f != put && op.f != set) return;
     has_others = has_others || op.f != cas;
     const bool has_text = op.value.is_array() && op.value.AsArray().size() == 2 && op.value.AsArray()[1].is_string();
-    if (kind.empty() && (op.f == cas || op.f == set || (op.type == OpType::kOk && !has_text))) is_kv = false;
+    if (op.f == cas || op.f == set || (op.type == OpType::kOk && !has_text)) is_kv = false;
   }
   if (is_kv || !has_others) return;
   std::vector<Op> ops = history->ops();

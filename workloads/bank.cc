@@ -47,6 +47,7 @@ Workload MakeBank(const WorkloadOptions& options) {
   table->forgives = options.parity_maelstrom;
   table->protocol = &BankProtocol();
   table->codecs = {{"transfer", kTransfer, Repeatable::kOnce, [](const Json& value) { return value.AsObject(); },
+                    // NOLINTNEXTLINE(performance-unnecessary-value-param): OpCodec has this signature
                     [](const Json& value, Json) { return value; }},
                    {"read", kRead, Repeatable::kIdempotent, [](const Json&) { return Json::Object(); },
                     [](const Json&, Json reply) { return reply.Take("balances"); }}};

@@ -73,7 +73,7 @@ class GoValue {
   GoValue(const Json& json) : json_(&json) {}
 
   GoValue operator[](std::string_view name) const {
-    static const Json kZero;
+    static const Json kZero{};
     const Json* member = json_->Find(name);
     return member == nullptr ? kZero : *member;
   }

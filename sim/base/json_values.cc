@@ -1,6 +1,7 @@
 #include "sim/base/json_values.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace gyre {
 namespace {
@@ -20,8 +21,9 @@ size_t RecordSize(std::string_view text) {
       if (depth == 1 && text[0] == '{' && text[i - 1] == '\n' && last != ':') return i;
       ++depth;
     } else if (c == '}' || c == ']') {
-      if (depth-- <= 1) return i + 1;
-    } else if (c == '\n' && depth == 0) {
+      if (depth == 0) return std::max<size_t>(i, 1);
+      if (--depth == 0) return i + 1;
+    } else if ((c == '\n' || c == ',') && depth == 0) {
       return i;
     }
     if (c > ' ') last = c;

@@ -12,7 +12,7 @@ namespace {
 
 // Finds a member in any case, as Go does. Null where there is none.
 const Json& GoMember(const Json& object, const char* name) {
-  static const Json kMissing;
+  static const Json kMissing{};
   if (!object.is_object()) return kMissing;
   for (const auto& [each, value] : object.AsObject()) {
     if (absl::EqualsIgnoreCase(each, name)) return value;

@@ -167,7 +167,7 @@ absl::Status RecordFields::FillEntry(Op* op) {
   const std::optional<OpType> type = TypeNamed(Find(RecordField::kType));
   if (!type.has_value()) return absl::InvalidArgumentError(R"("type" must be "invoke", "ok", "fail" or "info")");
   op->type = *type;
-  if (const absl::Status status = FillName(op); !status.ok()) return status;
+  if (absl::Status status = FillName(op); !status.ok()) return status;
   op->value = TakeArgument();
   if (op->value.is_null() && ValueUseOf(op->f) != ValueUse::kArgument) op->value = Take(RecordField::kOutput);
   op->error = Take(RecordField::kError);
@@ -203,7 +203,7 @@ absl::Status RecordFields::FillOutcome(bool answers, Op* completion) {
 }
 
 absl::Status RecordFields::FillOperation(Op* invocation, Op* completion) {
-  if (const absl::Status status = FillName(invocation); !status.ok()) return status;
+  if (absl::Status status = FillName(invocation); !status.ok()) return status;
   const ValueUse use = ValueUseOf(invocation->f);
   const bool has_value = members_[static_cast<size_t>(RecordField::kValue)] != nullptr;
   *completion = *invocation;
@@ -212,7 +212,7 @@ absl::Status RecordFields::FillOperation(Op* invocation, Op* completion) {
   const Json* output = Find(RecordField::kOutput);
   const bool is_outcome = has_value && Find(RecordField::kType) == nullptr && TypeNamed(output).has_value();
   const bool answers = use != ValueUse::kArgument && output != nullptr && !is_outcome;
-  if (const absl::Status status = FillOutcome(answers, completion); !status.ok()) return status;
+  if (absl::Status status = FillOutcome(answers, completion); !status.ok()) return status;
   if (answers) completion->value = Take(RecordField::kOutput);
   if (completion->type != OpType::kOk) completion->value = invocation->value;
   PairWithKey(Find(RecordField::kKey), invocation);

@@ -104,7 +104,7 @@ absl::Status AddTableRow(const TableCells& names, TableCells cells, Records* rec
 bool IsRecordTable(std::string_view text) { return FindTableHeader(text).has_value(); }
 
 absl::Status ReadRecordTable(std::string_view text, Records* records) {
-  if (const absl::Status status = CheckText(text); !status.ok()) return status;
+  if (absl::Status status = CheckText(text); !status.ok()) return status;
   const std::optional<TableHeader> header = FindTableHeader(text);
   if (!header.has_value()) {
     return absl::InvalidArgumentError("the table has no header such as process,f,value,start,end");

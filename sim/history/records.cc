@@ -89,9 +89,9 @@ absl::Status Records::Add(Json record) {
   RecordFields fields(record);
   if (!has_operations_.has_value()) has_operations_ = fields.IsOperation();
   Op op = Following(ops_);
-  if (const absl::Status status = ReadProcess(fields.Find(RecordField::kProcess), &op); !status.ok()) return status;
+  if (absl::Status status = ReadProcess(fields.Find(RecordField::kProcess), &op); !status.ok()) return status;
   if (*has_operations_) return AddOperation(record, fields, std::move(op));
-  if (const absl::Status status = fields.FillEntry(&op); !status.ok()) return status;
+  if (absl::Status status = fields.FillEntry(&op); !status.ok()) return status;
   ops_.push_back(std::move(op));
   return AddTime(fields.Find(RecordField::kTime));
 }

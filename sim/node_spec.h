@@ -37,6 +37,7 @@ struct NodeSpec {
   Program program = {};
   NodeLimits limits = {};
   std::optional<Container> container = {};  // none: the program finds this machine's files
+  std::vector<std::string> files = {};      // absolute paths of what its working directory has copies of at first
 };
 
 }  // namespace gyre

@@ -17,6 +17,7 @@
 #include "sim/host/calls/disk.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
+#include "sim/host/files/given_files.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/host.h"
@@ -177,7 +178,8 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   if (!spec_.program.interpreter.empty()) node.NoteOpened(spec_.program.interpreter[0]);
   Adopt(node, spawned->main);
   FindPrivateDevices(node, OwnPlaces());
-  return absl::OkStatus();
+  if (files == Files::kKept) return absl::OkStatus();
+  return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", node.directory));
 }
 
 std::vector<std::string> ProcessNode::OwnPlaces() const {

@@ -307,6 +307,9 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   for (const auto& [name, program] : config.clients) {
     nodes.push_back({name, NodeRole::kClient, program, config.limits});
   }
+  for (NodeSpec& node : nodes) {
+    if (!node.container.has_value()) node.files = config.files;
+  }
   return nodes;
 }
 
@@ -370,6 +373,7 @@ Json ConfigToJson(const RunConfig& config) {
   }
   if (!config.containers.empty()) json.Set("containers", std::move(containers));
   if (!config.compose.empty()) json.Set("compose", Json::Array(config.compose.begin(), config.compose.end()));
+  if (!config.files.empty()) json.Set("files", Json::Array(config.files.begin(), config.files.end()));
   Json::Array overrides;
   for (const Decision& decision : config.overrides) overrides.emplace_back(ToJsonLine(decision));
   json.Set("overrides", std::move(overrides));
@@ -382,7 +386,7 @@ Json ConfigToJson(const RunConfig& config) {
 absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   Described<RunConfig> described;
   const absl::Status read = ReadMembers(json, described.entries(), {"bin", "seed", "workload"},
-                                        {"args", "clients", "compose", "containers", "faults", "interpreter",
+                                        {"args", "clients", "compose", "containers", "faults", "files", "interpreter",
                                          "overrides", "programs"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
@@ -393,6 +397,7 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   };
   ReadWords(json, &config.program);
   config.compose = TextsIn(json, "compose");
+  config.files = TextsIn(json, "files");
   absl::Status programs = ReadPrograms("programs", json, config.program.env, &config.own_programs);
   if (programs.ok()) programs = ReadPrograms("clients", json, config.program.env, &config.clients);
   if (programs.ok()) programs = ReadContainers(json, &config.containers);

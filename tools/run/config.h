@@ -211,6 +211,7 @@ struct RunConfig {
   ProgramOptions program;                       // of each node that has none of its own
   std::map<std::string, Program> own_programs;  // by node
   std::vector<std::string> compose;             // the files that describe the containers: whole paths
+  std::vector<std::string> files;               // of which programs of this machine get copies: whole paths
   std::map<std::string, ContainerConfig> containers;  // by node
   std::map<std::string, Program> clients;       // that run in the cluster beside those of the workload, by name
 

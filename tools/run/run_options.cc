@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <climits>
 #include <cstdlib>
+#include <filesystem>
 #include <functional>
 #include <iterator>
 #include <map>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -91,6 +93,27 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
   }
   run.faults = run.faults_by_hand = *std::move(faults);
   run.faults_file = options->faults;
+  return absl::OkStatus();
+}
+
+absl::Status ResolveFiles(RunOptions* options) {
+  namespace fs = std::filesystem;
+  std::set<fs::path> names;
+  for (const std::string& file : options->files) {
+    const auto wrong = [&](std::string_view why) {
+      return absl::InvalidArgumentError(Concat("--files: '", EscapeForTerminal(file), "' ", why, "."));
+    };
+    if (!Exists(file)) return wrong("does not exist");
+    std::error_code ignored;
+    fs::path path = fs::absolute(file, ignored).lexically_normal();
+    if (!path.has_filename()) path = path.parent_path();
+    // The store is there, which changes with each run.
+    if ((fs::current_path(ignored) / "").string().starts_with((path / "").string())) {
+      return wrong("holds all of this directory; name the files and folders in it that nodes need");
+    }
+    if (!names.insert(path.filename()).second) return wrong("has the name of another one; name their folders instead");
+    options->config.files.push_back(path);
+  }
   return absl::OkStatus();
 }
 
@@ -324,6 +347,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options) {
     if (absl::Status status = ReadNodeCommands(*options, &run); !status.ok()) return status;
   }
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
+  if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   for (const std::string& target : run.nemesis.targets) {
@@ -404,6 +428,7 @@ std::string ShellCommand(const RunConfig& config) {
   }
   command += config.compose.empty() ? NodeWords(config) : AdapterWords(config);
   if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
+  if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
   command += Concat(" --seed ", config.seed);
   const std::vector<std::string> args = config.compose.empty() ? config.program.args : std::vector<std::string>();
   if (!args.empty()) command += " --";

@@ -63,6 +63,10 @@ struct RunOptions {
   std::string faults = Option(&faults, "", {.name = "faults",
                                             .takes = "FILE",
                                             .help = "File with faults to inject, one JSON object per line"});
+  std::vector<std::string> files =
+      Option(&files, {}, {.name = "files",
+                          .takes = "A,B",
+                          .help = "Files and folders to copy into the working directory of each node"});
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
                                                          .help = "Archives of images (docker save) for --compose"});

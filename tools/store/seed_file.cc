@@ -57,6 +57,7 @@ void WithoutPlaces(const fs::path& directory, RunRecord* record) {
     }
     std::erase_if(program->env, [](const auto& variable) { return IsCallers(variable.first); });
   }
+  for (std::string& path : record->config.files) path = Relative(path, directory);
   for (auto& [path, hash] : record->manifest) path = Relative(path, directory);
   std::sort(record->manifest.begin(), record->manifest.end());
   record->result.store.clear();
@@ -84,6 +85,7 @@ void WithPlaces(const fs::path& directory, RunRecord* record) {
     }
     AddCallersVariables(&program->env);
   }
+  for (std::string& path : record->config.files) path = Absolute(path, directory);
   for (auto& [path, hash] : record->manifest) path = Absolute(path, directory);
   std::sort(record->manifest.begin(), record->manifest.end());
 }

@@ -63,7 +63,7 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     if (was == usual_there && is == usual_here) continue;
     if (name != "env" || VariablesOf(there) != VariablesOf(here)) Compare(name, was, is, differences);
   }
-  for (const char* name : {"programs", "clients"}) {
+  for (const char* name : {"programs", "clients", "files"}) {
     Compare(name, MemberOf(there, name), MemberOf(here, name), differences);
   }
   // Follows from the program, and the first release did not write it down.

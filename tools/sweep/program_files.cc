@@ -40,6 +40,7 @@ absl::StatusOr<ProgramFiles> ProgramFiles::Of(const RunConfig& config) {
     }
     if (program.name_.empty()) program.name_ = own.substr(own.rfind('/') + 1);
   }
+  paths.insert(paths.end(), config.files.begin(), config.files.end());
   for (const std::string& path : paths) {
     const std::string stamp = StampOf(path);
     if (stamp.empty()) continue;

@@ -1,6 +1,7 @@
 // `gyre serve`: a store as a web page.
 #include "sim/base/concat.h"
 #include "tools/commands/command.h"
+#include "tools/store/store.h"
 #include "tools/web/server.h"
 
 namespace gyre {
@@ -18,7 +19,7 @@ struct ServeOptions {
 
 ExitStatus Serve(CommandLine<ServeOptions>& line, const Console& console) {
   ServerOptions options;
-  if (!line.positional.empty()) options.store = line.positional[0];
+  options.store = line.positional.empty() ? DefaultStore() : line.positional[0];
   options.host = line.options.host;
   options.port = static_cast<int>(line.options.port);
   const absl::StatusOr<std::unique_ptr<Server>> server = Server::Listen(options);

@@ -2,10 +2,12 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <ctime>
 #include <filesystem>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
@@ -17,6 +19,13 @@ namespace gyre {
 namespace {
 
 constexpr std::string_view kPartial = ".partial-";  // the leading dot keeps it out of listings
+constexpr char kUsualStore[] = "store";
+constexpr char kOtherStore[] = "gyre-store";
+
+// Patterns of gyre's own files alone: git must go on seeing whatever else is put there.
+constexpr std::string_view kGitignore =
+    "# Runs of gyre. `gyre save` makes a file of one that is to be kept.\n"
+    "/.gitignore\n/latest\n/.latest-*\n/*/.partial-*\n/*/[0-9]*T[0-9][0-9][0-9][0-9][0-9][0-9]-*\n";
 
 // Local time, as in 20300101T120000.
 std::string TimeName() {
@@ -32,11 +41,45 @@ absl::Status CannotStore(const absl::Status& why) {
                                          "; free some space or name another place with --store DIR."));
 }
 
+// Whether the name is that of a run or a sweep, which begins with a TimeName.
+bool IsStoredName(std::string_view name) {
+  constexpr std::string_view kDigits = "0123456789";
+  return name.starts_with(kPartial) ||
+         (name.find_first_not_of(kDigits) == 8 && name[8] == 'T' && name.find_first_not_of(kDigits, 9) == 15);
+}
+
+// Whether something is at `path` that gyre has not made: a file, or a folder with files and without a run.
+bool IsTheUsers(const std::string& path) {
+  if (!IsDirectory(path)) return Exists(path);
+  std::error_code ignored;
+  if (std::filesystem::is_symlink(LatestIn(path), ignored)) return false;
+  const std::vector<std::string> none;
+  bool has_files = false;
+  for (const std::string& name : ListDirectory(path).value_or(none)) {
+    if (name.starts_with('.')) continue;
+    const std::string entry = Concat(path, "/", name);
+    const std::vector<std::string> inner = ListDirectory(entry).value_or(none);
+    if (std::any_of(inner.begin(), inner.end(), IsStoredName)) return false;
+    has_files = has_files || !IsDirectory(entry) || !inner.empty();
+  }
+  return has_files;
+}
+
+// Makes `place`, a directory of the store.
+absl::Status MakePlace(const std::string& store, const std::string& place) {
+  if (absl::Status status = MakeDirectories(place); !status.ok()) return CannotStore(status);
+  const std::string gitignore = Concat(store, "/.gitignore");
+  if (!Exists(gitignore)) WriteFileAtomically(gitignore, kGitignore).IgnoreError();  // Runs do not need it.
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+std::string DefaultStore() { return IsDirectory(kOtherStore) || IsTheUsers(kUsualStore) ? kOtherStore : kUsualStore; }
 
 absl::StatusOr<StoreEntry> StoreEntry::Create(const std::string& store, const std::string& workload) {
   std::string place = Concat(store, "/", workload);
-  if (absl::Status status = MakeDirectories(place); !status.ok()) return CannotStore(status);
+  if (absl::Status status = MakePlace(store, place); !status.ok()) return status;
   absl::StatusOr<OwnedDirectory> directory = OwnedDirectory::Create(place, kPartial);
   if (!directory.ok()) return CannotStore(directory.status());
   return StoreEntry(std::move(place), *std::move(directory));
@@ -56,7 +99,7 @@ absl::StatusOr<std::string> StoreEntry::Commit(uint64_t seed) {
 
 absl::StatusOr<std::unique_ptr<AppendFile>> CreateSweepFile(const std::string& store, const std::string& workload) {
   const std::string directory = Concat(store, "/", kSweepsDirectory);
-  if (absl::Status status = MakeDirectories(directory); !status.ok()) return CannotStore(status);
+  if (absl::Status status = MakePlace(store, directory); !status.ok()) return status;
   const std::string name = Concat(directory, "/", TimeName(), "-", workload);
   for (int number = 1;; ++number) {
     absl::StatusOr<std::unique_ptr<AppendFile>> file =

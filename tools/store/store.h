@@ -15,9 +15,13 @@
 
 namespace gyre {
 
+// The store of the current directory: "store", or "gyre-store" where the user has something else of that name.
+std::string DefaultStore();
+
 // The option of commands that store runs.
 struct StoreOptions {
-  std::string store = Option(&store, "store", {.name = "store", .takes = "DIR", .help = "Directory of the results"});
+  std::string store =
+      Option(&store, DefaultStore(), {.name = "store", .takes = "DIR", .help = "Directory of the results"});
 };
 
 // A run's directory while it is written. Removed with all in it unless committed. One thread.

@@ -42,6 +42,8 @@ cli11 = dependency('CLI11', include_type: 'system')
 # A header alone. Its package has no file for pkg-config, only one for CMake, which need not be installed.
 cpp.check_header('doctest/doctest.h', required: true)
 doctest = declare_dependency()
+# Used as headers alone, which its file for pkg-config would turn off.
+cpp.check_header('toml++/toml.h', required: true)
 threads = dependency('threads')
 
 # Most of a file's compile time goes into the headers of the standard library and abseil, so they are compiled once for

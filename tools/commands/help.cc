@@ -30,6 +30,25 @@ constexpr PageRow kPages[] = {
      "running. When there are none, change the faults, the latency or the rate."},
 };
 
+constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory has named tests. Its keys are the options' names.
+
+  workload = "lin-kv"             # above the first test: for all of them
+  bin = "./server"
+  args = ["--level", "3"]         # what follows -- on a command line
+  env = { LOG = "debug" }
+  node-count = 3
+
+  [calm]
+  time-limit = 10
+
+  [crashes]
+  nemesis = ["kill", "partition"]
+  seeds = "1-100"                 # `gyre test` leaves out what only a sweep has
+
+`gyre test` lists them. `gyre test calm` and `gyre sweep crashes` run one. Options that you type
+replace those of the file, but variables add up.
+)";
+
 // The options of a page, of all commands together.
 std::string OptionsOf(HelpPage page) {
   std::map<std::string, std::string> lines;  // by option
@@ -54,7 +73,7 @@ std::string Overview() {
   }
   return text +
          "\nStart with:  gyre test -w echo --bin ./your-program\n"
-         "More:        gyre COMMAND --help, gyre help faults, or limits, reports, sweeps\n\n" +
+         "More:        gyre COMMAND --help, gyre help faults, or limits, reports, sweeps, gyre.toml\n\n" +
          Concat("Exit status: ", absl::StrReplaceAll(kExitStatuses, {{" 254", "\n             254"}}), "\n");
 }
 
@@ -65,8 +84,8 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
     console.Print(Concat(row.about, "\n\n", OptionsOf(row.page)));
     return ExitStatus::kValid;
   }
-  if (topic == "man") {
-    console.Print(ManPage());
+  if (topic == "man" || topic == "gyre.toml") {
+    console.Print(topic == "man" ? ManPage() : kTestFileHelp);
     return ExitStatus::kValid;
   }
   if (topic != "help") return RunCommand({topic, "--help"}, console);
@@ -75,7 +94,7 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
 }
 
 const Command<NoOptions> kHelp({.name = "help",
-                                .words = "[COMMAND|faults|limits|reports|sweeps|man]",
+                                .words = "[COMMAND|faults|limits|reports|sweeps|gyre.toml|man]",
                                 .summary = "List the commands, or describe one",
                                 .about = "Lists the commands, or describes one of them or a group of options. To read "
                                          "all of it as a manual page: gyre help man | man -l -",

@@ -18,6 +18,7 @@
 #include "sim/base/file.h"
 #include "sim/rules.h"
 #include "tools/commands/command.h"
+#include "tools/commands/named_tests.h"
 #include "tools/run/cores.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/results.h"
@@ -409,7 +410,12 @@ absl::Status TakePart(SweepOptions* options) {
 }
 
 ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
-  if (!line.positional.empty() && IsQuery(line.positional[0])) return QueryResults(line.positional, console);
+  // A query names a file; without one its word may be the name of a test.
+  if (!line.positional.empty() && IsQuery(line.positional[0]) &&
+      (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line).ok())) {
+    return QueryResults(line.positional, console);
+  }
+  if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
   absl::Status status = ResolveRun(&line, &options.run);
   if (status.ok() && !options.seeds.has_value()) {
@@ -436,7 +442,8 @@ const Command<SweepOptions> kSweepCommand(
     {.name = "sweep",
      .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Test many seeds in parallel",
-     .about = "Tests many seeds, one simulation per core, and prints and stores each failure at once.",
+     .about = "Tests many seeds, one simulation per core, and prints and stores each failure at once. "
+              "`gyre sweep NAME` takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
      .example = "gyre sweep -w broadcast --bin ./flood --seeds 1-1000 --jobs 4 --out seeds.jsonl",
      .checks_words = false},
     RunSweep, OtherHelp);

@@ -9,6 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/commands/command.h"
+#include "tools/commands/named_tests.h"
 #include "tools/plot/plots.h"
 #include "tools/run/run_options.h"
 #include "tools/store/results.h"
@@ -227,6 +228,7 @@ class TestRuns {
 };
 
 ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
+  if (const std::optional<ExitStatus> end = TakeNamedTest("test", &line, console)) return *end;
   TestOptions& options = line.options;
   if (const absl::Status status = ResolveRun(&line, &options.run); !status.ok()) return Refuse(status, console);
   options.run.config.seed = options.seed.has_value() ? *options.seed : DrawSeed();
@@ -240,7 +242,8 @@ const Command<TestOptions> kTestCommand(
      .words = "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Run a program as the nodes of a distributed system, and check it",
      .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks what clients saw. "
-              "Times are decimals in the unit shown, or have their own: 50us, 10ms, 2s.",
+              "Times are decimals in the unit shown, or have their own: 50us, 10ms, 2s. `gyre test NAME` takes the "
+              "options from a test in gyre.toml (`gyre help gyre.toml`).",
      .example = "gyre test -w broadcast --bin ./flood --node-count 25 --time-limit 20 --rate 100 --latency 10",
      .checks_words = false},
     Test, [](const CommandLine<TestOptions>& line) { return WorkloadHelp("test", line.options.run.config.workload); });

@@ -104,7 +104,7 @@ class Sweep {
     }
     if (failure.ok()) failure = FinishInOrder(0);
     // A program that is being written cannot be started either: that it has changed is the reason.
-    if (const absl::Status changed = program_.Unchanged(); !failure.ok() && !changed.ok()) failure = changed;
+    if (const absl::Status changed = ProgramsUnchanged(); !failure.ok() && !changed.ok()) failure = changed;
     return End(failure);
   }
 
@@ -114,18 +114,29 @@ class Sweep {
            Clock::now() - start_ >= std::chrono::nanoseconds(options_.time_budget->ns());
   }
 
+  absl::Status ProgramsUnchanged() const {
+    const absl::Status status = program_.Unchanged();
+    return status.ok() ? old_program_.Unchanged() : status;
+  }
+
   // Opens the files. --out is truncated, so it comes last; it also gets the results of seeds that were done before.
   absl::Status OpenAll() {
     absl::StatusOr<ProgramFiles> program = ProgramFiles::Of(options_.run.config);
     if (!program.ok()) return program.status();
     program_ = *std::move(program);
+    if (const std::optional<RunConfig> old = runs_.OldAt(0)) {
+      program = ProgramFiles::Of(*old);
+      if (!program.ok()) return program.status();
+      old_program_ = *std::move(program);
+    }
     if (absl::Status status = OpenDb(); !status.ok()) return status;
     if (absl::Status status = OpenOut(); !status.ok()) return status;
     if (db_ == nullptr) return absl::OkStatus();
-    return db_->ForEach([&](const SweepOutcome& outcome) {
+    return db_->ForEach([&](SweepOutcome outcome) {
       const SeedRange& seeds = *options_.seeds;
       if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
       known_.insert(outcome.seed);
+      if (IsFailure(outcome)) outcome.command = RelativeShellCommand(runs_.At(outcome.seed));
       report_.Add(outcome);
       Record(outcome);
       WriteOut(outcome);
@@ -144,6 +155,7 @@ class Sweep {
                                 {"swarm", options_.swarm},
                                 {"program", program_.digest()}});
     if (!options_.fixed) what.Set("fixed", false);
+    if (options_.against.has_value()) what.Set("against", Concat(old_program_.digest(), " ", *options_.against));
     return db_->Claim(what.Dump());
   }
 
@@ -162,7 +174,7 @@ class Sweep {
   };
 
   absl::Status StartOne(uint64_t seed) {
-    if (absl::Status status = program_.Unchanged(); !status.ok()) return status;
+    if (absl::Status status = ProgramsUnchanged(); !status.ok()) return status;
     Place& place = places_[seed];
     for (std::optional<StoreEntry>* entry : {&place.first, &place.second}) {
       if (!storing_ || (entry == &place.second && !RunsTwice(options_, seed))) continue;
@@ -189,11 +201,29 @@ class Sweep {
     options.write_valid = false;
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
+    const absl::StatusOr<Json> against = RunOld(seed, core);
+    if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     return Json::ObjectOf({{"status", static_cast<int>(run->status)},
+                           {"against", *against},
                            {"result", ToJsonWithCoverage(run->record.result)},
                            {"difference", run->comparison.text},
                            {"files", std::string(run->files.message())}})
         .Dump();
+  }
+
+  // In the child: how the seed ends with the old program; null if there is none.
+  absl::StatusOr<Json> RunOld(uint64_t seed, int core) const {
+    const std::optional<RunConfig> config = runs_.OldAt(seed);
+    if (!config.has_value()) return Json();
+    RunSurroundings surroundings;
+    surroundings.core = core;
+    surroundings.command = ShellCommand(*config);
+    const absl::StatusOr<RunResult> result = Run(*config, surroundings);
+    if (!result.ok()) return result.status();
+    SweepOutcome outcome;
+    outcome.summary = Summarize(*config, *result);
+    outcome.status = StatusOf(outcome.summary);
+    return ToJson(EndOf(outcome));
   }
 
   // Finishes seeds in their order, so that a sweep prints and stores the same however many run at a time. One that
@@ -214,7 +244,8 @@ class Sweep {
     SweepOutcome outcome;
     outcome.seed = ended.job;
     outcome.summary.seed = ended.job;
-    outcome.replay = ShellCommand(runs_.At(ended.job));
+    const RunConfig config = runs_.At(ended.job);
+    outcome.replay = ShellCommand(config);
     outcome.drawn = runs_.UnaskedFaults(ended.job);
     if (ended.line.empty()) {
       outcome.status = ExitStatus::kBug;
@@ -226,6 +257,7 @@ class Sweep {
     } else if (absl::Status status = ReadLine(ended.line, &outcome, place); !status.ok()) {
       return status;
     }
+    if (IsFailure(outcome)) outcome.command = RelativeShellCommand(config);
     Report(outcome);
     return absl::OkStatus();
   }
@@ -238,12 +270,13 @@ class Sweep {
     if (!summary.ok()) return summary.status();
     outcome->summary = *std::move(summary);
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
+    outcome->against = SeedEndFromJson(json->Find("against"));
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
     const std::string& files = json->Find("files")->AsString();
     if (!files.empty()) {
       StopStoring(absl::UnavailableError(files));
-    } else if (IsFailure(*outcome) && place.first.has_value() && report_.GroupSize(*outcome) < options_.keep) {
+    } else if (IsNewFailure(*outcome) && place.first.has_value() && report_.GroupSize(*outcome) < options_.keep) {
       Store(*place.first, outcome);
     }
     return absl::OkStatus();
@@ -315,7 +348,7 @@ class Sweep {
         db_ = nullptr;
       }
     }
-    if (IsFailure(outcome)) console_.Print(FormatFailure(outcome));
+    if (IsNewFailure(outcome)) console_.Print(FormatFailure(outcome));
     WriteOut(outcome);
     progress_.Show(absl::StrFormat("%d of %d seeds, %.0f an hour, %s", report_.count(),
                                    options_.seeds->last - options_.seeds->first + 1, SeedsAnHour(),
@@ -389,6 +422,7 @@ class Sweep {
   StatusLine progress_{console_};
   const Clock::time_point start_ = Clock::now();
   ProgramFiles program_;
+  ProgramFiles old_program_;  // of --against
   std::unique_ptr<SweepDb> db_;
   std::unique_ptr<SweepRecord> record_;
   std::set<uint64_t> known_;  // seeds that had ended before

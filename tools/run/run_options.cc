@@ -436,4 +436,26 @@ std::string ShellCommand(const RunConfig& config) {
   return command;
 }
 
+std::string RelativeShellCommand(RunConfig config) {
+  std::error_code error;
+  const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
+  if (error) return ShellCommand(config);
+  const auto shorten = [&](std::string& path) {
+    if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
+  };
+  for (Program* program : ProgramsOf(config)) shorten(program->bin);
+  for (std::string& path : config.compose) shorten(path);
+  for (std::string& path : config.files) shorten(path);
+  shorten(config.faults_file);
+  if (!config.compose.empty() || config.program.args.empty()) return ShellCommand(config);
+  // Nodes begin elsewhere, so the shell must make the paths among their arguments whole again.
+  std::string arguments;
+  for (const std::string& arg : config.program.args) {
+    arguments += arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size())))
+                                       : Concat(" ", ShellWord(arg));
+  }
+  config.program.args.clear();
+  return Concat(ShellCommand(config), " --", arguments);
+}
+
 }  // namespace gyre

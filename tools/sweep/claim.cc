@@ -86,6 +86,7 @@ std::vector<std::string> DifferencesOf(const Json& there, const Json& here) {
   CompareConfigs(MemberOf(there, "config"), MemberOf(here, "config"), &differences);
   Compare("vary", MemberOf(there, "vary"), MemberOf(here, "vary"), &differences);
   Compare("swarm", MemberOf(there, "swarm"), MemberOf(here, "swarm"), &differences);
+  Compare("against", MemberOf(there, "against"), MemberOf(here, "against"), &differences);
   Compare("fixed", IsFixed(there), IsFixed(here), &differences);
   return differences;
 }

@@ -69,6 +69,7 @@ absl::StatusOr<SweepOutcome> OutcomeFromLine(std::string_view line) {
   outcome.summary = *std::move(summary);
   const Json* replay = json->Find("replay");
   if (replay != nullptr && replay->is_string()) outcome.replay = replay->AsString();
+  outcome.against = SeedEndFromJson(json->Find("against"));
   return outcome;
 }
 

@@ -57,28 +57,37 @@ std::string GroupOf(const SweepOutcome& outcome) {
   return summary.site.empty() ? summary.anomaly : Concat(summary.anomaly, " (", summary.site, ")");
 }
 
+SeedEnd EndOf(const SweepOutcome& outcome) { return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""}; }
+
+bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && outcome.against != EndOf(outcome); }
+
 void SweepReport::Add(const SweepOutcome& outcome) {
   ++count_;
   ++by_status_[outcome.status];
-  status_ = Worst(status_, outcome.status);
+  if (outcome.against.has_value()) changes_.Add(outcome.seed, ChangeBetween(*outcome.against, EndOf(outcome)));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);
-  if (failed) {
+  const bool is_new = IsNewFailure(outcome);
+  if (is_new) {
     ++failures_;
-    Group& group = groups_[GroupOf(outcome)];
+    status_ = Worst(status_, outcome.status);
+  }
+  if (failed) {
+    Group& group = (is_new ? groups_ : old_groups_)[GroupOf(outcome)];
     // Seeds end in any order; the smallest one speaks for its group, so that the summary does not depend on it.
     if (group.count++ == 0 || outcome.seed < group.first_seed) {
       group.first_seed = outcome.seed;
       group.status = outcome.status;
       group.text = outcome.text;
       group.replay = outcome.replay;
+      group.command = outcome.command;
       group.drawn = outcome.drawn;
     }
   }
   if (!keep_all_) return;
   cases_.push_back({outcome.seed, outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
-                    failed ? outcome.text : "", failed ? outcome.replay : ""});
+                    failed ? outcome.text : "", failed ? outcome.command : "", is_new});
 }
 
 uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
@@ -110,12 +119,14 @@ std::string SweepReport::Summary() const {
   if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
     out += Concat("commands that never succeeded: ", useless, "\n");
   }
-  for (const auto& [name, group] : groups_) {
-    absl::StrAppendFormat(&out, "\n  %s, %d %s, for instance seed %d%s: %s\n    %s\n", name, group.count,
-                          group.count == 1 ? "seed" : "seeds", group.first_seed, With(group.drawn),
-                          Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
+  for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
+    for (const auto& [name, group] : *groups) {
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for instance seed %d%s: %s\n    %s\n", EscapeForTerminal(name),
+                            since, group.count, group.count == 1 ? "seed" : "seeds", group.first_seed,
+                            With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
+    }
   }
-  return out;
+  return out + changes_.Summary();
 }
 
 std::string SweepReport::GithubAnnotations(const std::string& workload) const {
@@ -123,7 +134,7 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
   for (const auto& [name, group] : groups_) {
     const std::string title =
         Concat("gyre ", workload, ": ", name, group.count > 1 ? Concat(" in ", group.count, " seeds") : "");
-    const std::string text = Concat("seed ", group.first_seed, ": ", group.text, "\nReplay: ", group.replay);
+    const std::string text = Concat("seed ", group.first_seed, ": ", group.text, "\nReplay: ", group.command);
     out += Concat(group.status == ExitStatus::kUnknown ? "::warning" : "::error", " title=", WorkflowData(title, true),
                   "::", WorkflowData(text, false), "\n");
   }
@@ -144,14 +155,20 @@ std::string SweepReport::JUnit(const std::string& workload) const {
       out += Concat("/>\n");
       continue;
     }
+    if (!each.is_new) {
+      absl::StrAppendFormat(&out, ">\n    <skipped message=\"fails as before: %s\"/>\n  </testcase>\n", Xml(each.text));
+      continue;
+    }
     absl::StrAppendFormat(&out, ">\n    <failure type=\"%s\" message=\"%s\">%s</failure>\n  </testcase>\n",
-                          Xml(each.group), Xml(each.text), Xml(each.replay));
+                          Xml(each.group), Xml(each.text), Xml(each.command));
   }
   return out + "</testsuite>\n";
 }
 
 std::string FormatFailure(const SweepOutcome& outcome) {
-  return absl::StrFormat("seed %d  %s  %s%s: %s\n  %s\n", outcome.seed, Word(outcome.status), GroupOf(outcome),
+  const char* const word =
+      outcome.against.has_value() ? NameOf(ChangeBetween(*outcome.against, EndOf(outcome))) : Word(outcome.status);
+  return absl::StrFormat("seed %d  %s  %s%s: %s\n  %s\n", outcome.seed, word, EscapeForTerminal(GroupOf(outcome)),
                          With(outcome.drawn),
                          Shortened(EscapeForTerminal(outcome.text), kColumns), outcome.replay);
 }
@@ -162,6 +179,7 @@ std::string ToJsonLine(const SweepOutcome& outcome) {
   json.Set("status", static_cast<int>(outcome.status));
   if (IsFailure(outcome)) json.Set("replay", outcome.replay);
   if (outcome.status == ExitStatus::kBug) json.Set("text", outcome.text);
+  if (outcome.against.has_value()) json.Set("against", ToJson(*outcome.against));
   return json.Dump() + "\n";
 }
 

@@ -4,12 +4,14 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/rules.h"
 #include "tools/options/option.h"
 #include "tools/run/summary.h"
+#include "tools/sweep/baseline.h"
 #include "tools/sweep/coverage.h"
 #include "tools/terminal/exit_status.h"
 
@@ -35,15 +37,20 @@ struct SweepOutcome {
   RunSummary summary;  // of a run that ended; only its seed is meant for kBug
   std::string text;    // in a line: what is wrong; empty when nothing is
   std::string replay;  // the command that does it again
+  std::string command;  // the same without the store, which a job of CI takes with it
   std::string drawn;   // faults that the sweep drew by itself: "--p-loss 0.05"
   bool killed = false;  // from outside: it says nothing of the seed, which is still to be done
   int64_t rules = kRules;  // by which the run was done
+  std::optional<SeedEnd> against;  // with the old program
 };
 
 // The group of a failure: its anomaly's kind with the site of the crash if it is one, "not-reproduced" or
 // "internal-error".
 std::string GroupOf(const SweepOutcome& outcome);
 inline bool IsFailure(const SweepOutcome& outcome) { return outcome.status != ExitStatus::kValid; }
+SeedEnd EndOf(const SweepOutcome& outcome);
+// Whether it is a failure, and not the one that the old program has in this seed.
+bool IsNewFailure(const SweepOutcome& outcome);
 
 class SweepReport {
  public:
@@ -54,11 +61,12 @@ class SweepReport {
   // Coverage of the runs so far. Its Expect takes the faults that could occur.
   SweepCoverage& coverage() { return coverage_; }
   uint64_t count() const { return count_; }
+  // New ones.
   uint64_t failures() const { return failures_; }
-  // Failures so far of the group that `outcome` is of.
+  // New failures so far of the group that `outcome` is of.
   uint64_t GroupSize(const SweepOutcome& outcome) const;
-  // The worst of all; kValid at first.
-  ExitStatus status() const { return status_; }
+  // The worst of the new failures; kValid at first.
+  ExitStatus status() const { return changes_.SayNothing() ? Worst(status_, ExitStatus::kUnknown) : status_; }
 
   // "3 failures in 2 groups; 41 orders of messages (2 new in the last 100 seeds), faults: loss"
   std::string Progress() const;
@@ -76,6 +84,7 @@ class SweepReport {
     ExitStatus status = ExitStatus::kUnknown;
     std::string text;
     std::string replay;
+    std::string command;
     std::string drawn;
   };
   struct Case {
@@ -84,7 +93,8 @@ class SweepReport {
     double wall_seconds;
     std::string group;  // of failures
     std::string text;
-    std::string replay;
+    std::string command;
+    bool is_new;
   };
 
   const bool keep_all_;
@@ -95,6 +105,8 @@ class SweepReport {
   SweepCoverage coverage_;
   std::map<ExitStatus, uint64_t> by_status_;
   std::map<std::string, Group> groups_;
+  std::map<std::string, Group> old_groups_;  // of failures that the old program has, too
+  ChangedSeeds changes_;
   std::vector<Case> cases_;
 };
 

@@ -23,6 +23,10 @@ struct SweepOptions {
   std::optional<SeedRange> seeds = Option(&seeds, {}, {.name = "seeds",
                                                        .takes = "A-B",
                                                        .help = "Seeds to run, both ends included"});
+  std::optional<std::string> against =
+      Option(&against, {}, {.name = "against",
+                            .takes = "PROGRAM",
+                            .help = "Run each seed with this older program too; fail only on what broke"});
   std::string out = Option(&out, "", {.name = "out",
                                       .takes = "FILE",
                                       .help = "Write a JSON line for each seed",

@@ -5,6 +5,9 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/run/interpreter.h"
+#include "tools/run/node_command.h"
 #include "tools/run/run_options.h"
 
 namespace gyre {
@@ -19,6 +22,29 @@ absl::StatusOr<RunConfig> ConfigOf(const Words& words, const Words& drawn) {
   return std::move(line->options.run.config);
 }
 
+// The program of --against, with the new one's arguments unless `text` has its own: "java -jar /old/app.jar".
+absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& config) {
+  if (!config.compose.empty()) {
+    return absl::InvalidArgumentError("--against takes the place of --bin, which a run with --compose does not have.");
+  }
+  Words words = {text};
+  if (!Exists(text)) {
+    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--against", Concat("=", text));
+    if (!command.ok() || !command->variables.empty()) {
+      return absl::InvalidArgumentError("--against takes a program, such as ./old or 'java -jar /old/app.jar'.");
+    }
+    words = command->words;
+  }
+  const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
+  if (!bin.ok()) return bin.status();
+  Program old = config.program;
+  std::vector<std::string> notes;  // which --bin has had, too
+  old.bin = BehindShim(*bin, &notes);
+  old.interpreter = InterpreterOf(old.bin, &notes);
+  if (words.size() > 1) old.args.assign(words.begin() + 1, words.end());
+  return old;
+}
+
 }  // namespace
 
 absl::StatusOr<VariedRuns> VariedRuns::Of(const CommandLine<SweepOptions>& line) {
@@ -29,6 +55,11 @@ absl::StatusOr<VariedRuns> VariedRuns::Of(const CommandLine<SweepOptions>& line)
   runs.ranges_ = *ParseRanges(options.vary);
   runs.swarm_ = options.swarm;
   if (!options.fixed) runs.choices_ = UsualChoices(options.run.config, line.given, runs.ranges_);
+  if (options.against.has_value()) {
+    absl::StatusOr<Program> old = OldProgram(*options.against, options.run.config);
+    if (!old.ok()) return old.status();
+    runs.old_ = *std::move(old);
+  }
   // Whether the options take the ends of all ranges.
   for (const bool high : {false, true}) {
     std::vector<OptionRange> ranges = runs.ranges_;
@@ -66,6 +97,13 @@ RunConfig VariedRuns::At(uint64_t seed) const {
   config.seed = seed;
   if (swarm_) TurnOffSome(seed, &config);
   config.faults = FaultsOf(config);
+  return config;
+}
+
+std::optional<RunConfig> VariedRuns::OldAt(uint64_t seed) const {
+  if (!old_.has_value()) return std::nullopt;
+  RunConfig config = At(seed);
+  static_cast<Program&>(config.program) = *old_;
   return config;
 }
 

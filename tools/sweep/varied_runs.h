@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,8 @@ class VariedRuns {
   static absl::StatusOr<VariedRuns> Parse(const Words& words);
 
   RunConfig At(uint64_t seed) const;
+  // The same run with the program of --against, if there is one.
+  std::optional<RunConfig> OldAt(uint64_t seed) const;
   // The faults that nobody asked for and that the seed draws, as they would be typed: "--p-loss 0.05".
   std::string UnaskedFaults(uint64_t seed) const;
 
@@ -32,6 +35,7 @@ class VariedRuns {
   RunConfig config_;  // as far as it is the same for all seeds
   std::vector<OptionRange> ranges_;
   std::vector<OptionChoice> choices_;
+  std::optional<Program> old_;
   bool swarm_ = false;
 };
 

@@ -49,6 +49,25 @@ constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory has named
 replace those of the file, but variables add up.
 )";
 
+constexpr char kServersHelp[] =
+    R"(gyre's clients write requests to the stdin of a node. A server that speaks HTTP or a protocol of
+its own needs an adapter: a short program that starts the server, waits until it works, and passes
+each request on. This writes one, with a small server to try it on:
+
+  gyre new python lin-kv --server
+
+Each node is a machine of its own:
+
+  network    localhost is the node itself, so all servers may use the same port. Other nodes are
+             reached by their names (n0:8080), if they listen on 0.0.0.0. Nothing else is.
+  files      The working directory is private, empty at first, and outlives a kill. --files copies
+             files into it. Whole paths lead to this machine's files, but for /tmp, /run and /var.
+  variables  None of yours: --env NAME passes one on, --env NAME=VALUE sets one.
+
+Containers need no adapter: gyre test --compose docker-compose.yaml
+Adapters for etcd, PostgreSQL, Redis and others are in share/gyre/systems, where gyre is installed.
+)";
+
 // The options of a page, of all commands together.
 std::string OptionsOf(HelpPage page) {
   std::map<std::string, std::string> lines;  // by option
@@ -73,7 +92,7 @@ std::string Overview() {
   }
   return text +
          "\nStart with:  gyre test -w echo --bin ./your-program\n"
-         "More:        gyre COMMAND --help, gyre help faults, or limits, reports, sweeps, gyre.toml\n\n" +
+         "More:        gyre COMMAND --help, gyre help faults, or limits, reports, servers, sweeps, gyre.toml\n\n" +
          Concat("Exit status: ", absl::StrReplaceAll(kExitStatuses, {{" 254", "\n             254"}}), "\n");
 }
 
@@ -84,8 +103,13 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
     console.Print(Concat(row.about, "\n\n", OptionsOf(row.page)));
     return ExitStatus::kValid;
   }
-  if (topic == "man" || topic == "gyre.toml") {
-    console.Print(topic == "man" ? ManPage() : kTestFileHelp);
+  for (const auto& [name, text] : {std::pair("gyre.toml", kTestFileHelp), std::pair("servers", kServersHelp)}) {
+    if (topic != name) continue;
+    console.Print(text);
+    return ExitStatus::kValid;
+  }
+  if (topic == "man") {
+    console.Print(ManPage());
     return ExitStatus::kValid;
   }
   if (topic != "help") return RunCommand({topic, "--help"}, console);
@@ -94,7 +118,7 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
 }
 
 const Command<NoOptions> kHelp({.name = "help",
-                                .words = "[COMMAND|faults|limits|reports|sweeps|gyre.toml|man]",
+                                .words = "[COMMAND|faults|limits|reports|servers|sweeps|gyre.toml|man]",
                                 .summary = "List the commands, or describe one",
                                 .about = "Lists the commands, or describes one of them or a group of options. To read "
                                          "all of it as a manual page: gyre help man | man -l -",

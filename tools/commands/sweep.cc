@@ -20,6 +20,7 @@
 #include "tools/commands/command.h"
 #include "tools/commands/named_tests.h"
 #include "tools/run/cores.h"
+#include "tools/run/hints.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/results.h"
 #include "tools/store/store.h"
@@ -205,6 +206,7 @@ class Sweep {
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     return Json::ObjectOf({{"status", static_cast<int>(run->status)},
                            {"against", *against},
+                           {"hint", HintFor(config, run->result, options.surroundings.directory)},
                            {"result", ToJsonWithCoverage(run->record.result)},
                            {"difference", run->comparison.text},
                            {"files", std::string(run->files.message())}})
@@ -271,6 +273,7 @@ class Sweep {
     outcome->summary = *std::move(summary);
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
+    if (hint_.empty()) hint_ = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
     const std::string& files = json->Find("files")->AsString();
@@ -393,6 +396,7 @@ class Sweep {
     }
     console_.Print(report_.Summary());
     PointToFirstFailure();
+    console_.Print(hint_);
     if (!known_.empty() && options_.engine == "local") {
       console_.Print(Concat("\n", known_.size(), " of these were done before.\n"));
     }
@@ -430,6 +434,7 @@ class Sweep {
   std::optional<std::pair<uint64_t, std::string>> first_stored_;  // failure: its seed, its directory
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
+  std::string hint_;  // of the first failure that has one
   bool storing_ = true;
   FILE* out_ = nullptr;
   WorkerPool pool_;

@@ -11,6 +11,7 @@
 #include "tools/commands/command.h"
 #include "tools/commands/named_tests.h"
 #include "tools/plot/plots.h"
+#include "tools/run/hints.h"
 #include "tools/run/run_options.h"
 #include "tools/store/results.h"
 #include "tools/store/store.h"
@@ -51,19 +52,6 @@ struct TestOptions {
                                                     .help = "Print messages when they arrive",
                                                     .page = HelpPage::kReports});
 };
-
-// Where the nodes did not come up: an argument that names a file from here, and from where nodes begin does not.
-std::string HintOfArguments(const RunConfig& config, const RunResult& result) {
-  if (result.simulation.reason != EndReason::kSetupFailed) return "";
-  for (const Program* program : ProgramsOf(config)) {
-    for (const std::string& arg : program->args) {
-      if (arg.empty() || arg[0] == '/' || arg[0] == '-' || !Exists(arg) || IsDirectory(arg)) continue;
-      return Concat("Hint: the argument ", EscapeForTerminal(ShellWord(arg)),
-                    " is a file here, but nodes begin in a directory of their own: give its whole path.\n");
-    }
-  }
-  return "";
-}
 
 // Whether a node ended before all had answered init.
 bool DiedAtItsStart(const RunResult& result) {
@@ -175,8 +163,8 @@ class TestRuns {
     const bool stays = is_latest_ && config.seed - options_.run.config.seed + 1 == options_.test_count;
     console_.Print(FormatResults(config, run->result, run->record.result, run->comparison, console_.colour,
                                  {stays ? LatestIn(options_.place.store) : "", ""}));
-    console_.Print(HintOfArguments(config, run->result));
-    console_.Print(HintOfHome(config, run->result));
+    const std::string tried = HintOfHome(config, run->result);
+    console_.Print(tried.empty() ? HintFor(config, run->result, run->record.result.store) : tried);
     return run;
   }
 

@@ -1,0 +1,64 @@
+#include "tools/run/hints.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/run/run_files.h"
+#include "tools/terminal/console.h"
+#include "tools/terminal/program_name.h"
+#include "tools/words/missed.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kHintLogBytes = 16'384;  // at the end of a log: room for a long stack trace
+
+// An argument that names a file from here, and from where nodes begin does not.
+std::string HintOfArguments(const NodeSpec& node) {
+  for (const std::string& arg : node.program.args) {
+    if (arg.empty() || arg[0] == '/' || arg[0] == '-' || !Exists(arg) || IsDirectory(arg)) continue;
+    return Concat("the argument ", ShellWord(arg),
+                  " is a file here, but nodes begin in a directory of their own: give its whole path.");
+  }
+  return "";
+}
+
+std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const SimulationResult& simulation,
+                       const std::string& directory) {
+  const auto was_found = [&](std::string_view kind) {
+    return std::any_of(simulation.findings.begin(), simulation.findings.end(),
+                       [&](const RunFinding& finding) { return finding.node == node.name && finding.kind == kind; });
+  };
+  const bool never_up = simulation.reason == EndReason::kSetupFailed;
+  // After a fault, a refused connection or a missing file is what the test is about.
+  const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
+  std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
+  if (hint.empty() && (never_up || died) && !directory.empty()) {
+    const std::string log = ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
+    hint = WhatIsMissed(node, std::string_view(log).substr(log.size() - std::min(log.size(), kHintLogBytes)));
+  }
+  const auto read_nothing = [&](const RunFinding& finding) {
+    const Json* last_read = finding.kind == "unread-input" ? finding.facts.Find("read_ns") : nullptr;
+    return finding.node == node.name && last_read != nullptr && *last_read == Json(0);
+  };
+  if (!hint.empty() || !never_up) return hint;
+  if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
+  return Concat("a node reads requests from stdin. A server that speaks HTTP or a protocol of its own needs an "
+                "adapter: `", ProgramName(), " new python ", config.workload,
+                " --server` writes one, and `gyre help servers` explains it.");
+}
+
+}  // namespace
+
+std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
+  if (result.valid == Validity::kValid) return "";
+  for (const NodeSpec& node : NodesOf(config)) {
+    const std::string hint = node.container.has_value() ? "" : HintOfNode(node, config, result.simulation, directory);
+    if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
+  }
+  return "";
+}
+
+}  // namespace gyre

@@ -1,0 +1,15 @@
+// The line of a program's log that says why it ended. Pure, any thread.
+#pragma once
+
+#include <string_view>
+
+namespace gyre {
+
+// The last line that is not blank, without the space around it.
+std::string_view LastLineOf(std::string_view log);
+
+// The same, but for what runtimes print after the error: a stack trace, their version. Python prints the error last;
+// Go, Java, Node.js, Ruby and Rust do not.
+std::string_view ErrorLineOf(std::string_view log);
+
+}  // namespace gyre

@@ -1,0 +1,15 @@
+// What a program has in its user's shell and misses as a node, guessed from the end of its log: a file, a variable, a
+// server on localhost. Looks at this machine's files and at the caller's variables. One thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/node_spec.h"
+
+namespace gyre {
+
+// A sentence that says what to do; empty if the log names none of these.
+std::string WhatIsMissed(const NodeSpec& node, std::string_view log);
+
+}  // namespace gyre

@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "tools/terminal/console.h"
 #include "tools/words/anomaly.h"
+#include "tools/words/error_line.h"
 
 namespace gyre {
 namespace {
@@ -23,20 +24,17 @@ const std::string& TextIn(const Json& facts, std::string_view name) {
   return fact != nullptr && fact->is_string() ? fact->AsString() : *none;
 }
 
-// Which of several mistakes of one kind it is. Of an assertion its message. Of a death how the node ended, and the last
+// Which of several mistakes of one kind it is. Of an assertion its message. Of a death how the node ended, and a line
 // that it wrote to stderr, "exit 3: cannot open nodes.conf"; numbers as #, since they are pids, lines of a trace,
 // addresses, and differ between two deaths at one place.
-std::string SiteOf(const RunFinding& finding) {
+std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::string_view log)) {
   if (finding.kind == "assertion") return Shortened(TextIn(finding.facts, "message"), kSiteColumns);
   if (finding.kind != "exit" && finding.kind != "signal") return "";
   const std::string& how = TextIn(finding.facts, "how");
-  std::string_view lines = TextIn(finding.facts, "stderr");
-  while (!lines.empty() && lines.back() == '\n') lines.remove_suffix(1);
-  if (const size_t before = lines.rfind('\n'); before != std::string_view::npos) lines.remove_prefix(before + 1);
-  lines.remove_prefix(std::min(lines.find_first_not_of(' '), lines.size()));
-  if (lines.empty()) return how;
+  const std::string_view line = line_of(TextIn(finding.facts, "stderr"));
+  if (line.empty()) return how;
   std::string last;
-  for (const char c : lines) {
+  for (const char c : line) {
     if (c < '0' || c > '9') {
       last.push_back(c);
     } else if (last.empty() || last.back() != '#') {
@@ -64,7 +62,8 @@ void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* sum
   }
   if (named != findings.end() && summary->anomaly.empty()) {
     summary->anomaly = named->kind;
-    summary->site = SiteOf(*named);
+    summary->site = SiteOf(*named, ErrorLineOf);
+    summary->site_by_last_line = SiteOf(*named, LastLineOf);
     text = Concat(named->node, ": ", InWords(*named, WordingOf(config)));
   }
   if (summary->anomaly.empty() && result.valid != Validity::kValid) {

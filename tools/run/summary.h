@@ -29,6 +29,7 @@ struct RunSummary {
   std::string doublecheck;  // "equal", "different", "impossible" (no digest); empty: not done
   // Where the first node crashed, without what varies, or the assertion that was false, if that is what is wrong.
   std::string site;
+  std::string site_by_last_line;  // as earlier releases recorded it; not in JSON
   std::string anomaly;      // the first thing that is wrong: its kind; empty: nothing is
   std::string text;         // and in words, one line
   // Whether an operation shows it that was invoked after the main phase, when the system had time to recover. Not in

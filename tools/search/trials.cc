@@ -131,6 +131,7 @@ std::string RunAndSend(const RunConfig& config, int core, bool named) {
   const RunSummary summary = Summarize(config, *result);
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
+                         {"site_by_last_line", summary.site_by_last_line},
                          {"main_start", result->simulation.main_start.ns()},
                          {"witness", std::move(witness)},
                          {"earliest_witness", std::move(earliest)},
@@ -147,6 +148,7 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended) {
   Trial trial;
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
+  trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
   for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(NamedFromJson(each));
   trial.main_start = Instant(json->Find("main_start")->AsInt());
   for (const Json& each : json->Find("witness")->AsArray()) trial.witness.push_back(each.AsInt());
@@ -173,7 +175,8 @@ absl::Status CheckFailsAsRecorded(const RunSummary& recorded, const RunSummary& 
                                      ToString(now.valid), " now."));
   }
   // Seed files do not keep the site.
-  if (recorded.anomaly == now.anomaly && (recorded.site.empty() || recorded.site == now.site)) return absl::OkStatus();
+  const bool same_site = recorded.site.empty() || recorded.site == now.site || recorded.site == now.site_by_last_line;
+  if (recorded.anomaly == now.anomaly && same_site) return absl::OkStatus();
   return absl::AbortedError(Concat("The run fails otherwise now: it was ", NameOfFailure(recorded), ", and is ",
                                    NameOfFailure(now), " now: ", now.text));
 }

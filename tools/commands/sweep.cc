@@ -316,7 +316,7 @@ class Sweep {
     other.program.interpreter.clear();
     const std::string drawn =
         Concat(absl::StrJoin(options_.vary, ","), options_.swarm ? " swarm" : "", options_.fixed ? "" : " varied");
-    std::string command = "gyre sweep";
+    std::string command = Concat(ProgramName(), " sweep");
     for (const std::string& word : words_) command += Concat(" ", ShellWord(word));
     return {.workload = other.workload,
             .program = program_.name(),

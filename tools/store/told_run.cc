@@ -8,6 +8,7 @@
 #include "sim/history/history_files.h"
 #include "tools/run/run_files.h"
 #include "tools/story/story_json.h"
+#include "tools/story/tellers.h"
 
 namespace gyre {
 namespace {
@@ -74,12 +75,14 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   told->evidence = std::make_unique<Evidence>(told->record.config, *history, index, directory);
   std::vector<Story>& stories = told->stories;
+  std::vector<RunFinding> findings;
+  for (const Json& json : ListIn(*results, "findings")) findings.push_back(FindingIn(json));
   for (const Json& anomaly : ListIn(*results, "anomalies")) {
     if (stories.size() == kMostStories) break;
     stories.push_back(TellAnomaly(AnomalyIn(anomaly), TextIn(anomaly, "text"), *told->evidence));
+    TellWhyNoSuccess(findings, *told->evidence, &stories.back());
   }
-  for (const Json& json : ListIn(*results, "findings")) {
-    const RunFinding finding = FindingIn(json);
+  for (const RunFinding& finding : findings) {
     if (finding.invalidates && stories.size() < kMostStories) {
       stories.push_back(TellFinding(finding, *told->evidence));
     }

@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/fault_plan.h"
 #include "sim/faults/nemesis.h"
+#include "sim/faults/some_nodes.h"
 #include "tools/story/chains.h"
 #include "tools/story/phrases.h"
 #include "workloads/registry.h"
@@ -52,6 +53,17 @@ std::vector<FaultSpan> SpansOf(const std::vector<Fault>& faults, Instant main_st
   return spans;
 }
 
+// A pause is over when the last of its nodes has died: what starts again is not paused.
+void EndPauseByDeaths(const JournalIndex& index, FaultSpan* span) {
+  if (span->fault->f != "pause") return;
+  std::vector<uint32_t> paused;
+  for (const std::string& name : NamesIn(*span->fault)) paused.push_back(index.EndpointOf(name));
+  for (const IndexedEvent& event : index.events()) {
+    if (event.kind != JournalRecord::Kind::kDeath || Instant(event.time) < span->from) continue;
+    if (std::erase(paused, event.node) > 0 && paused.empty()) span->to = std::min(span->to, Instant(event.time));
+  }
+}
+
 // "." of one that ended well.
 std::string EndOfCommand(const Deed& deed) {
   if (deed.end != OpType::kOk) return ", which does not end.";
@@ -85,6 +97,8 @@ Evidence::Evidence(const RunConfig& config, const History& history, const Journa
   if (!directory.empty()) log_ = ReadNodeLogs(directory, config.nodes);
   const Instant end = index_ != nullptr ? Instant(index_->end()) : Instant::Max();
   faults_ = SpansOf(config.faults, MainStart(index_), end);
+  if (index_ == nullptr) return;
+  for (FaultSpan& span : faults_) EndPauseByDeaths(*index_, &span);
 }
 
 std::string Evidence::ClientOf(ProcessId process) const {

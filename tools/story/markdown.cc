@@ -10,6 +10,7 @@
 #include "tools/run/run_options.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
+#include "tools/terminal/program_name.h"
 
 namespace gyre {
 namespace {
@@ -142,7 +143,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   }
   text += "\n## The same run again\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
-  text += Concat("    gyre replay ", ShellWord(std::string(directory)), "\n");
+  text += Concat("    ", ProgramName(), " replay ", ShellWord(std::string(directory)), "\n");
   text += Concat("\n## What the checker says\n\n", Indented(story.reason));
   return text;
 }

@@ -9,6 +9,7 @@
 #include "tools/story/tellers.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
+#include "tools/words/error_line.h"
 
 namespace gyre {
 namespace {
@@ -135,9 +136,15 @@ void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
 // What a node logged last before it died.
 std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
   const LogLine* last = nullptr;
+  std::string log;
   for (const LogLine& line : evidence.log()) {
     if (line.time > finding.time) break;
-    if (evidence.config().nodes[line.node] == finding.node) last = &line;
+    if (evidence.config().nodes[line.node] != finding.node) continue;
+    last = &line;
+    log += Concat(line.text, "\n");
+  }
+  if (const std::string_view error = ErrorLineOf(log); error != LastLineOf(log)) {
+    return Concat("The error that it logged: ", EscapeForTerminal(error));
   }
   return last == nullptr ? "" : Concat("The last line that it logged: ", EscapeForTerminal(AsText(*last)));
 }
@@ -185,6 +192,7 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
     const uint32_t node = evidence.index()->EndpointOf(finding.node);
     if (node != kNoEndpoint) story.messages = CausesOf(*evidence.index(), node, finding.time.ns(), kMostCauses);
   }
+  TellSetup(finding, evidence, &story);
   AddSurroundings(evidence, true, &story);
   return story;
 }

@@ -10,6 +10,7 @@
 #include "tools/story/phrases.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
+#include "tools/terminal/program_name.h"
 
 namespace gyre {
 namespace {
@@ -267,7 +268,7 @@ void SetDirectory(const std::string& directory, Json* stories) {
   Json::Array commands;
   if (const Json* old = stories->Find("commands"); old != nullptr && old->is_array()) commands = old->AsArray();
   if (commands.empty()) commands.emplace_back();
-  commands[0] = Concat("gyre replay ", ShellWord(directory));
+  commands[0] = Concat(ProgramName(), " replay ", ShellWord(directory));
   stories->Set("commands", std::move(commands));
 }
 

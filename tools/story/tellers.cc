@@ -1,6 +1,7 @@
 #include "tools/story/tellers.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/ascii.h"
 #include "checkers/witness.h"
@@ -94,6 +95,39 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
     if (moment.time == last.to) moment.kind = Moment::Kind::kWrong;
   }
   story->operations = std::move(invocations);
+}
+
+void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story) {
+  constexpr size_t kMostOfSetup = 12;
+  const Json* failures = finding.facts.Find("failures");
+  if (evidence.index() == nullptr || failures == nullptr || !failures->is_array()) return;
+  const Json* name = failures->AsArray().empty() ? nullptr : failures->AsArray()[0].Find("node");
+  if (name == nullptr || !name->is_string()) return;
+  const uint32_t node = evidence.index()->EndpointOf(name->AsString());
+  const std::vector<IndexedMessage>& messages = evidence.index()->messages();
+  for (size_t i = messages.size(); i-- > 0 && story->messages.size() < kMostOfSetup;) {
+    const IndexedMessage& message = messages[i];
+    if (message.from != node && message.to != node) continue;
+    story->messages.push_back(static_cast<uint32_t>(i));
+    if (message.fate == Fate::kTaken || !story->why.empty()) continue;
+    story->why = Concat("A message from ", NodesInWords(evidence, {message.from}), " to ",
+                        NodesInWords(evidence, {message.to}),
+                        message.fate == Fate::kLost ? " was lost." : " was still on its way.");
+  }
+}
+
+void TellWhyNoSuccess(const std::vector<RunFinding>& findings, const Evidence& evidence, Story* story) {
+  if (story->kind != "no-success") return;
+  std::map<std::string, size_t> counts;
+  const RunFinding* commonest = nullptr;
+  for (const RunFinding& finding : findings) {
+    if (finding.kind != "reply-to-nobody" && finding.kind != "second-reply" && finding.kind != "unread-input") continue;
+    const size_t count = ++counts[finding.kind];
+    if (commonest == nullptr || count > counts[commonest->kind]) commonest = &finding;
+  }
+  if (commonest == nullptr) return;
+  const std::string words = JoinedLines(InWords(*commonest, WordingOf(evidence.config())));
+  story->why = AsSentence(Concat("The likely cause: ", EscapeForTerminal(words)));
 }
 
 }  // namespace gyre

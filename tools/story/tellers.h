@@ -34,4 +34,9 @@ std::string AsSentence(std::string text);
 // "n1 and n3"; the names of endpoints of the index.
 std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& nodes);
 
+// Of a setup that failed: adds the last messages from and to the first node that did not come up.
+void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story);
+// Of operations without success: adds the commonest of the nodes' mistakes that are no error by themselves.
+void TellWhyNoSuccess(const std::vector<RunFinding>& findings, const Evidence& evidence, Story* story);
+
 }  // namespace gyre

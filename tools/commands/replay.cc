@@ -136,7 +136,9 @@ class Replay {
     if (run.ok() && stood_) return ExitStatus::kInterrupted;
     if (!run.ok()) return Refuse(run.status(), Cannot());
     // The stored run is only named if this was the same run.
-    if (IsTheRecordedRun()) run->record.result.store = recorded->store;
+    if (IsTheRecordedRun() && run->record.result.digest == recorded->record.result.digest) {
+      run->record.result.store = recorded->store;
+    }
     return Report(*recorded, *config, *run, scratch->path());
   }
 
@@ -184,6 +186,15 @@ class Replay {
     return command;
   }
 
+  // Without it `gyre explain` would tell of an older run.
+  std::string KeepCommand() const {
+    std::string command = Concat(ProgramName(), " replay");
+    for (const std::string& word : AppendOptions(line_.typed, {"--store", DefaultStore()})) {
+      command += Concat(" ", ShellWord(word));
+    }
+    return command;
+  }
+
   StoredRunOptions OptionsFor(const std::string& directory) {
     StoredRunOptions options;
     options.surroundings.directory = directory;
@@ -214,7 +225,7 @@ class Replay {
     const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty();
     const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
-                                 {is_latest_ ? LatestIn(flags_.store) : "", again}));
+                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand()}));
     console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const ReplayJudgement judgement = JudgeReplay(recorded.record, recorded.store, run.record, directory, forced);

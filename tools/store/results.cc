@@ -335,6 +335,8 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   out += FormatDoublecheck(summary, doublecheck);
   if (!summary.store.empty()) {
     out += WhereToLook(config, result, names.latest.empty() ? summary.store : names.latest, colour);
+  } else if (!names.keep.empty()) {
+    out += Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
   }
   const std::string replay = EscapeForTerminal(names.again.empty() ? HowToReplay(config, summary) : names.again);
   out += Concat("Seed ", config.seed, ". Replay: ", Painted(Paint::kStrong, replay, colour), "\n");

@@ -17,6 +17,7 @@ std::string FormatStart(const RunConfig& config);
 struct RunNames {
   std::string latest;  // the link that leads to it, "store/latest", where there is one: short, until the next run
   std::string again;   // the command that does it again, where that is not HowToReplay
+  std::string keep = {};  // the command that stores it, where it is not stored
 };
 
 // What came of it, and of its doublecheck if there was one. Ends with the seed and the command that replays it.

@@ -2,8 +2,12 @@
 
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <ctime>
+#include <map>
+#include <set>
 #include <vector>
 
 #include "sim/base/concat.h"
@@ -11,6 +15,7 @@
 #include "tools/run/run_files.h"
 #include "tools/store/call_file.h"
 #include "tools/store/told_run.h"
+#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {
@@ -49,9 +54,27 @@ std::string JournalIn(const std::string& directory, const RunResult& result) {
   return directory.empty() || !result.files.ok() ? "" : Concat(directory, "/", kJournalFile);
 }
 
+// A line for each file of the nodes that was written to after `start`. Hashes alone do not tell: they are taken at the
+// end of a run, so a change during the first is in both.
+std::string FilesChangedSince(const timespec& start, const RunResult& first, const RunResult& second) {
+  std::map<std::string, std::set<std::string>> hashes;
+  for (const RunResult* result : {&first, &second}) {
+    for (const auto& [path, hash] : result->manifest) hashes[path].insert(hash);
+  }
+  std::string text;
+  for (const auto& [path, seen] : hashes) {
+    struct stat status = {};
+    const bool is_newer =
+        stat(path.c_str(), &status) != 0 ||
+        std::pair(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) > std::pair(start.tv_sec, start.tv_nsec);
+    if (is_newer || seen.size() > 1) text += Concat("Changed during the two runs: ", EscapeForTerminal(path), "\n");
+  }
+  return text;
+}
+
 // The second run, different on purpose, compared with the first.
 absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunOptions& options,
-                                       const StoredRun& first) {
+                                       const StoredRun& first, const timespec& start) {
   RunSurroundings surroundings = options.surroundings;
   surroundings.directory = options.second_directory;
   surroundings.differ = true;
@@ -66,7 +89,11 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   ComparedRun b = ComparedOf("second", MakeRecord(config, *result), JournalIn(options.second_directory, *result));
   a.reports = &first.result.nodes;
   b.reports = &result->nodes;
-  return Compare(a, b);
+  Comparison comparison = Compare(a, b);
+  if (!comparison.digest_equal || !comparison.calls_equal) {
+    comparison.text.insert(0, FilesChangedSince(start, first.result, *result));
+  }
+  return comparison;
 }
 
 }  // namespace
@@ -75,6 +102,8 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   RunSurroundings surroundings = options.surroundings;
   if (!surroundings.directory.empty()) surroundings.keep_calls = kMostRecordedCalls;
   if (options.doublecheck) surroundings.keep_calls = kMostComparedCalls;
+  timespec start = {};
+  clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return result.status();
 
@@ -85,7 +114,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   run.files = run.result.files;
   const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;
   if (options.doublecheck && !interrupted) {
-    absl::StatusOr<Comparison> comparison = DoubleCheck(config, options, run);
+    absl::StatusOr<Comparison> comparison = DoubleCheck(config, options, run, start);
     if (!comparison.ok()) return comparison.status();
     run.comparison = *std::move(comparison);
     const bool equal = run.comparison.digest_equal && run.comparison.calls_equal;

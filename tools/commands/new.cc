@@ -18,6 +18,11 @@
 namespace gyre {
 namespace {
 
+struct NewOptions {
+  bool server = Option(&server, false, {.name = "server",
+                                        .help = "Write an adapter for a server that speaks HTTP or the like"});
+};
+
 absl::Status NoneOf(std::string_view what, const std::string& name, const std::vector<std::string>& names) {
   return absl::NotFoundError(Concat("There is no ", what, " '", EscapeForTerminal(name), "'; choose one of ",
                                     absl::StrJoin(names, ", "), "."));
@@ -57,7 +62,7 @@ std::string LanguageOf(const std::string& word) {
   return name;
 }
 
-ExitStatus New(CommandLine<NoOptions>& line, const Console& console) {
+ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   const Words& words = line.positional;
   const std::string language = LanguageOf(words[0]);
   const std::vector<std::string> languages = ProgramLanguages();
@@ -67,26 +72,37 @@ ExitStatus New(CommandLine<NoOptions>& line, const Console& console) {
   const std::vector<std::string> workloads = ProgramWorkloads();
   const bool has_program = std::find(workloads.begin(), workloads.end(), words[1]) != workloads.end();
   if (!has_program) return Refuse(NoneOf("workload", words[1], workloads), console);
+  const bool is_adapter = line.options.server;
+  if (is_adapter && language != "python") {
+    console.Complain(Concat("Adapters are in Python, whatever the language of the server: ", ProgramName(),
+                            " new python ", words[1], " --server"));
+    return ExitStatus::kUsage;
+  }
   const WorkloadRow* const workload = FindWorkload(words[1]);
   const std::string directory = words.size() > 2 ? words[2] : words[1];
   // A path, also where it begins with no directory.
   const std::string shown = ShellWord(directory[0] == '/' || directory[0] == '.' ? directory : Concat("./", directory));
-  const FirstProgram program = MakeFirstProgram(language, *workload->protocol, shown);
+  const FirstProgram program = is_adapter ? MakeFirstAdapter(*workload->protocol, shown)
+                                          : MakeFirstProgram(language, *workload->protocol, shown);
   if (const absl::Status status = WriteNewFiles(directory, program.files); !status.ok()) return Refuse(status, console);
   const std::string commands = absl::StrReplaceAll(
       program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});
   console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ", shown,
                        ". Run it:\n\n    ", commands, "\n"));
+  if (is_adapter) {
+    console.Print(Concat("\n", program.files[2].name, " stands in for your server; ", program.files[0].name,
+                         " says where yours goes.\n"));
+  }
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kNewCommand(
+const Command<NewOptions> kNewCommand(
     {.name = "new",
      .words = "LANGUAGE WORKLOAD [DIR]",
      .summary = "Write a node to start from, and the library of its language",
      .about = "Writes a program that answers every request of a workload from its own memory, and the library that it "
               "uses, into a new directory, and prints the command that runs it. Files that exist are not changed.",
-     .example = "gyre new python lin-kv",
+     .example = "gyre new python lin-kv\ngyre new python lin-kv --server",
      .least = 2,
      .most = 3,
      .question = "Which language, and which workload? gyre new python echo",

@@ -24,11 +24,11 @@ using Names = std::vector<std::pair<std::string, std::string>>;  // "$workload" 
 
 constexpr char kProgramFile[] = "/program.txt";
 
-// What program.txt has under "--- NAME", by name, without blank lines at its end.
-std::map<std::string, std::string> SectionsOf(std::string_view language) {
+// What a file like program.txt has under "--- NAME", by name, without blank lines at its end.
+std::map<std::string, std::string> SectionsOf(std::string_view file) {
   std::map<std::string, std::string> sections;
   std::string* section = nullptr;
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf(Concat(language, kProgramFile))), '\n')) {
+  for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf(file)), '\n')) {
     if (absl::StartsWith(line, "--- ")) {
       section = &sections[std::string(line.substr(4))];
     } else if (section != nullptr) {
@@ -112,8 +112,11 @@ std::string ClassName(std::string_view workload) {
 
 class Writer {
  public:
-  Writer(std::string_view language, const Protocol& protocol)
-      : sections_(SectionsOf(language)), protocol_(protocol), answers_(AnswersOf(protocol.workload)) {}
+  // Sections that the language's `file` lacks are those of its program.txt.
+  Writer(std::string_view language, std::string_view file, const Protocol& protocol)
+      : sections_(SectionsOf(Concat(language, file))), protocol_(protocol), answers_(AnswersOf(protocol.workload)) {
+    sections_.merge(SectionsOf(Concat(language, kProgramFile)));
+  }
 
   std::string Section(const std::string& name, const Names& names) const {
     const auto section = sections_.find(name);
@@ -150,6 +153,13 @@ class Writer {
     return Section(words[0], names);
   }
 
+  // The section once for each field of a body, if there is such a section.
+  std::string ForFields(const std::string& section, const BodyShape& body) const {
+    if (!sections_.contains(section)) return "";
+    return absl::StrJoin(body.fields, ", ",
+                         [&](std::string* out, const Field& field) { *out += Step({section, field.name}); });
+  }
+
   std::string Handler(const RpcShape& rpc) const {
     const auto answer = answers_.requests.find(rpc.request.type);
     CHECK_THAT(answer != answers_.requests.end(), rpc.request.type);
@@ -165,12 +175,13 @@ class Writer {
       fields += Section("field", {{"$field", words[0]}, {"$value", value}});
     }
     const std::string handler = Section(
-        "handler", {{"$request", rpc.request.type}, {"$reply", rpc.reply.type}, {"$fields", fields}});
+        "handler", {{"$request", rpc.request.type}, {"$reply", rpc.reply.type}, {"$fields", fields},
+                    {"$arguments", ForFields("argument", rpc.request)}, {"$results", ForFields("result", rpc.reply)}});
     const std::string described = WithBlock(handler, "$meaning", Wrapped(Capitalized(rpc.meaning)));
     return WithConditions(WithBlock(described, "$steps", absl::StrJoin(steps, "\n")));
   }
 
-  const std::map<std::string, std::string> sections_;
+  std::map<std::string, std::string> sections_;
   const Protocol& protocol_;
   const Answers answers_;
 };
@@ -202,19 +213,29 @@ std::vector<std::string> ProgramWorkloads() {
 }
 
 FirstProgram MakeFirstProgram(std::string_view language, const Protocol& protocol, const std::string& directory) {
-  const Writer writer(language, protocol);
+  const Writer writer(language, kProgramFile, protocol);
   const Names names = {
       {"$workload", protocol.workload}, {"$Workload", ClassName(protocol.workload)}, {"$directory", directory}};
   FirstProgram program;
   program.files.push_back({writer.Section("file", names), writer.Program(names)});
   for (const TextFile& file : TextFiles()) {
     const absl::string_view name = ToAbsl(file.name);
-    if (absl::StartsWith(name, Concat(language, "/")) && !absl::EndsWith(name, kProgramFile)) {
+    if (absl::StartsWith(name, Concat(language, "/")) && !absl::EndsWith(name, ".txt")) {
       program.files.push_back({std::string(file.name.substr(language.size() + 1)), std::string(file.text)});
     }
   }
   program.commands = writer.Section("run", names);
   return program;
+}
+
+FirstProgram MakeFirstAdapter(const Protocol& protocol, const std::string& directory) {
+  const Writer adapter("python", "/adapter.txt", protocol);
+  const Writer server("python", "/server.txt", protocol);
+  const Names names = {{"$workload", protocol.workload}, {"$directory", directory}};
+  return {{{adapter.Section("file", names), adapter.Program(names)},
+           {"adapter.py", std::string(TextOf("systems/adapter.py"))},
+           {server.Section("file", names), server.Program(names)}},
+          adapter.Section("run", names)};
 }
 
 }  // namespace gyre

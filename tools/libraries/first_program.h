@@ -31,4 +31,8 @@ std::vector<std::string> ProgramWorkloads();
 // be, as a word of the shell.
 FirstProgram MakeFirstProgram(std::string_view language, const Protocol& protocol, const std::string& directory);
 
+// The same for a server with a protocol of its own, in Python: an adapter, its library, and an HTTP server to try it
+// on.
+FirstProgram MakeFirstAdapter(const Protocol& protocol, const std::string& directory);
+
 }  // namespace gyre

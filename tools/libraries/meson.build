@@ -1,6 +1,7 @@
 # The libraries of nodes, which are copied beside a node's program, and how `gyre new` writes that program.
 text_files = files('../../checkers/anomalies.md', '../words/findings.md', 'answers.txt', 'cpp/node.h', 'cpp/program.txt', 'go/node.go', 'go/program.txt',
-  'java/Node.java', 'java/program.txt', 'javascript/node.js', 'javascript/program.txt', 'python/node.py', 'python/program.txt', 'rust/node.rs', 'rust/program.txt')
+  'java/Node.java', 'java/program.txt', 'javascript/node.js', 'javascript/program.txt', 'python/node.py', 'python/program.txt', 'rust/node.rs', 'rust/program.txt',
+  'python/adapter.txt', 'python/server.txt', '../../tests/systems/adapter.py')
 install_data('cpp/node.h', 'go/node.go', 'java/Node.java', 'javascript/node.js', 'python/node.py', 'rust/node.rs',
   preserve_path: true, install_dir: get_option('datadir') / 'gyre/libraries')
 text_source = custom_target('text_files', input: text_files, output: 'text_files.cc',

@@ -18,6 +18,12 @@ endif
 # GCC collects its own garbage later than it would, which makes it faster by a twentieth.
 add_project_arguments(cpp.get_supported_arguments('--param=ggc-min-heapsize=1000000'), language: 'cpp')
 add_project_arguments('-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', language: 'cpp')
+# A subproject gets the optimization of the project around it, and that project's compiler may know other warnings.
+optimization = meson.is_subproject() ? '2' : get_option('optimization')
+has_debug_info = get_option('debug') and not meson.is_subproject()
+if meson.is_subproject()
+  add_project_arguments('-O' + optimization, '-g0', '-fPIC', '-w', language: 'cpp')
+endif
 
 root = include_directories('.')
 # For targets whose files use the same names, each for something of its own.
@@ -40,7 +46,7 @@ libcrypto = dependency('libcrypto', include_type: 'system')
 yaml_cpp = dependency('yaml-cpp', include_type: 'system')
 cli11 = dependency('CLI11', include_type: 'system')
 # A header alone. Its package has no file for pkg-config, only one for CMake, which need not be installed.
-cpp.check_header('doctest/doctest.h', required: true)
+cpp.check_header('doctest/doctest.h', required: not meson.is_subproject())
 doctest = declare_dependency()
 # Used as headers alone, which its file for pkg-config would turn off.
 cpp.check_header('toml++/toml.h', required: true)
@@ -49,13 +55,17 @@ threads = dependency('threads')
 # Most of a file's compile time goes into the headers of the standard library and abseil, so they are compiled once for
 # all (Meson's own cpp_pch does it for each target). Whatever depends on `base` includes them.
 precompiled = declare_dependency()
-has_precompiled_headers = get_option('b_sanitize') == 'none'
+has_precompiled_headers = get_option('b_sanitize') == 'none' and (cpp.get_id() == 'gcc' or not meson.is_subproject())
 header_ending = cpp.get_id() == 'clang' ? '.pch' : '.gch'
 header_command = [cpp.cmd_array(), get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE',
-  '-std=' + get_option('cpp_std'), '-pthread', '-Wpedantic', get_option('debug') ? ['-g'] : [], '-x', 'c++-header', '@INPUT@', '-o', '@OUTPUT@']
+  '-std=' + get_option('cpp_std'), '-pthread', '-Wpedantic', has_debug_info ? ['-g'] : [], '-x', 'c++-header', '@INPUT@', '-o', '@OUTPUT@']
 if has_precompiled_headers
   compiled_header = custom_target('precompiled', input: 'sim/base/precompiled.h', output: 'precompiled.h' + header_ending,
-    command: [header_command, '-O' + get_option('optimization'), '-DNOMINMAX'])
+    command: [header_command, '-O' + optimization, '-DNOMINMAX', meson.is_subproject() ? ['-fPIC'] : []])
+  if meson.is_subproject()
+    # GCC reads this copy instead, where the other project adds flags that the compiled header lacks.
+    configure_file(input: 'sim/base/precompiled.h', output: 'precompiled.h', copy: true)
+  endif
   precompiled = declare_dependency(sources: compiled_header,
     compile_args: ['-include', 'precompiled.h', '-fpch-preprocess'], dependencies: threads)
 endif
@@ -73,14 +83,19 @@ subdir('checkers')
 subdir('workloads')
 subdir('tools')
 # Here and not in tools/, so that it is build/gyre, as all texts call it.
-gyre = executable('gyre', 'tools/main.cc', include_directories: root, dependencies: commands, install: true,
+gyre = executable('gyre', 'tools/main.cc', include_directories: root, dependencies: commands, install: not meson.is_subproject(),
   link_args: '-Wl,-z,now')  # Functions are looked up once, and not again in each process that is forked for a run.
+meson.override_find_program('gyre', gyre)
+if meson.is_subproject()
+  subdir_done()
+endif
 custom_target('man_page', output: 'gyre.1', command: [gyre, 'help', 'man'], capture: true,
   install: true, install_dir: get_option('mandir') / 'man1')
 custom_target('bash_completion', output: 'gyre.bash', command: [gyre, 'completion', 'bash'], capture: true,
   install: true, install_dir: get_option('datadir') / 'bash-completion/completions')
 # Adapters of real servers: /usr/local/share/gyre/systems.
-install_subdir('tests/systems', install_dir: get_option('datadir') / 'gyre')
+install_subdir('tests/systems', install_dir: get_option('datadir') / 'gyre', exclude_directories: '__pycache__')
+install_data('tools/install-packages', install_dir: get_option('datadir') / 'gyre/systems')
 subdir('tests')
 executable('bench', bench_sources, override_options: separate_files, include_directories: root, dependencies: [run, workloads],
   cpp_args: '-DGYRE_SOURCE="' + meson.project_source_root() + '"')

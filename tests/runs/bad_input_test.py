@@ -6,6 +6,7 @@ Every message is compared in full, and what the other node did must be in the re
 
 import json
 import os
+import shutil
 import unittest
 
 import runs
@@ -275,7 +276,8 @@ What the nodes did:
     def test_program_that_needs_the_home_directory(self):
         hint = ("Hint: the program needs something in your home directory, and nodes have an empty one: with --env HOME "
                 "they start.\n")
-        self.write("node", f'#!/bin/sh\ntest -f "$HOME/conf" || exit 3\nexec {runs.built("cpp-echo")}\n', 0o755)
+        echo = shutil.copy(runs.built("cpp-echo"), self.scratch)  # Nodes would not see a build below /tmp.
+        self.write("node", f'#!/bin/sh\ntest -f "$HOME/conf" || exit 3\nexec {echo}\n', 0o755)
         os.mkdir(self.path("home"))
         test = (*TEST, "--nodes", "n1,n2", "--bin", "./node")
         env = dict(os.environ, HOME=self.path("home"))

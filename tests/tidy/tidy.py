@@ -46,6 +46,7 @@ MAY_INCLUDE = {
                                    "tools/words"],
     "tools/search": SIM + CHECKERS + ["tools/options", "tools/run", "tools/store", "tools/sweep", "tools/terminal",
                                       "tools/words"],
+    "tools/static": [],
     "tools/store": SIM + CHECKERS + ["tools/options", "tools/plot", "tools/run", "tools/story", "tools/terminal",
                                      "tools/words"],
     "tools/story": SIM + CHECKERS + ["workloads", "tools/run", "tools/terminal", "tools/words"],

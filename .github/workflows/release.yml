@@ -1,0 +1,46 @@
+# Builds the archives and Debian packages of a tag, tries each archive on Ubuntu, and attaches all to a release.
+name: release
+on:
+  push:
+    tags: ['v*']
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  package:
+    strategy:
+      matrix:
+        runner: [ubuntu-22.04, ubuntu-22.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - name: Build on Debian 12
+        run: docker run --rm --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/package /source/dist'
+      - name: Try the archive, without root
+        working-directory: ${{ runner.temp }}
+        run: |
+          tar -xf "$GITHUB_WORKSPACE"/dist/gyre-*.tar.gz --strip-components 1
+          [ "$GITHUB_REF_TYPE" != tag ] || [ "$(bin/gyre version)" = "gyre ${GITHUB_REF_NAME#v}" ]
+          bin/gyre new python lin-kv --server
+          bin/gyre test -w lin-kv --bin lin-kv/lin-kv.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: dist
+  release:
+    if: github.ref_type == 'tag'
+    needs: package
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      - env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          sha256sum gyre* >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes gyre* SHA256SUMS

@@ -142,7 +142,8 @@ class Writer {
     return Concat(Wrapped(protocol_.meaning), "\n\n",
                   Wrapped(Concat("This node answers from its own memory, which is right while it is alone. To go on, "
                                  "let several nodes send each other what they learn, or keep it in a service: the "
-                                 "library beside this file has what they need. `gyre doc ",
+                                 "library beside this file has what they need. Messages between two nodes may "
+                                 "overtake each other. `gyre doc ",
                                  protocol_.workload, "` describes requests, replies and services.")));
   }
 

@@ -12,7 +12,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/tracee/host_config.h"
+#include "sim/host/host.h"
 #include "tools/terminal/console.h"
 #include "tools/words/error_line.h"
 

@@ -1,0 +1,56 @@
+# Sweeps a test of gyre.toml. A pull request fails only on seeds that it broke.
+name: gyre
+on:
+  pull_request:
+  push:
+    branches: [main, master]
+permissions:
+  contents: read
+env:
+  TEST: ci          # a test of gyre.toml
+  PROGRAM: ids.py   # its bin
+  BUILD: 'true'     # the command that builds it, such as: go build -o server .
+  SEEDS: 1-100
+jobs:
+  sweep:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 2
+      - name: Allow user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Install gyre
+        env:
+          GYRE_URL: ${{ vars.GYRE_URL }}
+        run: |
+          [ -z "$GYRE_URL" ] || curl --fail --location --silent --show-error --output .github/gyre.tar.gz "$GYRE_URL"
+          tar -xf .github/gyre.tar.gz -C "$RUNNER_TEMP" --strip-components 1
+          echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
+      - name: Sweep
+        run: |
+          sh -c "$BUILD"
+          against=()
+          if [ "$GITHUB_EVENT_NAME" = pull_request ]; then
+            # A pull request is checked out as a merge, whose first parent is its base.
+            git worktree add --detach "$RUNNER_TEMP/base" HEAD^
+            (cd "$RUNNER_TEMP/base" && sh -c "$BUILD")
+            against=(--against "$RUNNER_TEMP/base/$PROGRAM")
+          fi
+          gyre sweep "$TEST" --seeds "$SEEDS" "${against[@]}" --ci github --junit gyre.xml --store gyre-store --keep 3
+      - name: Explain the first failure
+        if: failure()
+        run: |
+          if [ -e gyre-store/latest ]; then
+            gyre explain >>"$GITHUB_STEP_SUMMARY"
+            gyre explain --html gyre.html
+          fi
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: gyre
+          path: |
+            gyre.xml
+            gyre.html
+            gyre-store

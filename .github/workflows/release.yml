@@ -23,7 +23,7 @@ jobs:
           tar -xf "$GITHUB_WORKSPACE"/dist/gyre-*.tar.gz --strip-components 1
           [ "$GITHUB_REF_TYPE" != tag ] || [ "$(bin/gyre version)" = "gyre ${GITHUB_REF_NAME#v}" ]
           bin/gyre new python lin-kv --server
-          bin/gyre test -w lin-kv --bin lin-kv/lin-kv.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
+          bin/gyre test -w lin-kv --bin lin-kv/lin-kv-adapter.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}

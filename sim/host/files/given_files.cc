@@ -1,11 +1,12 @@
 #include "sim/host/files/given_files.h"
 
+#include <fcntl.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <filesystem>
-#include <system_error>
 #include <vector>
 
 #include "sim/base/concat.h"
@@ -14,15 +15,26 @@
 namespace gyre {
 namespace {
 
+// Returns an errno, or 0. std::filesystem::copy_file would report a full disk as EIO.
+int CopyContent(const std::string& from, const std::string& to, mode_t mode) {
+  const int source = open(from.c_str(), O_RDONLY | O_CLOEXEC);
+  if (source < 0) return errno;
+  const int target = open(to.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  ssize_t sent = target >= 0 && fchmod(target, mode) == 0 ? 1 : -1;
+  while (sent > 0 || (sent < 0 && errno == EINTR)) sent = sendfile(target, source, nullptr, 1 << 30);
+  const int error = sent < 0 ? errno : 0;
+  close(source);
+  if (target >= 0) close(target);
+  return error;
+}
+
 // Returns an errno, or 0. Sockets and pipes are left out.
 int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
   struct stat status = {};
   if (stat(from.c_str(), &status) != 0) return errno;
   if (S_ISREG(status.st_mode)) {
     node.NoteOpened(from);
-    std::error_code error;
-    if (!std::filesystem::copy_file(from, to, error)) return error.value();
-    return chmod(to.c_str(), (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644) == 0 ? 0 : errno;
+    return CopyContent(from, to, (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644);
   }
   if (!S_ISDIR(status.st_mode)) return 0;
   if (mkdir(to.c_str(), 0755) != 0 || chmod(to.c_str(), 0755) != 0) return errno;

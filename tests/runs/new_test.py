@@ -38,12 +38,22 @@ class New(runs.RunsTestCase):
                 with self.subTest(pair):
                     self.assertIn(f"\nVALID  {pair[1]}\n", done)
 
+    def test_every_adapter_runs_at_once(self):
+        for workload in listed("Workloads", self.gyre("new", "--help", status=0).out):
+            with self.subTest(workload):
+                done = self.make_and_run(("python", workload, "--server"))
+                self.assertIn(f"\nVALID  {workload}\n", done)
+                self.assertNotIn("Warning", done)
+        self.assertEqual(self.gyre("new", "go", "echo", "--server", status=254).err,
+                         "gyre: Adapters are in Python, whatever the language of the server: gyre new python echo --server\n")
+
     def make_and_run(self, pair):
         """What is printed by the commands that gyre new prints, for a second of virtual time."""
         told = self.gyre("new", *pair, "-".join(pair), status=0).out
         commands = "\n".join(re.findall(r"^ {4}(.*)$", told, re.M))
         self.assertEqual(len(re.findall(r"\bgyre test\b.* --node-count 1\b", commands)), 1, told)
         # Optimizing takes most of the time here, and gains nothing.
+        commands = commands.replace(" --time-limit 10", "")
         commands = commands.replace(" -O2 ", " -O0 ").replace("gyre test ", f"{runs.GYRE} test --time-limit 1 --rate 200 ")
         done = subprocess.run(["bash", "-ec", commands], cwd=self.scratch, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True, timeout=600, check=False)

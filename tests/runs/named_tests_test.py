@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""gyre.toml: what a name stands for, and each mistake in the file."""
+
+import json
+import pathlib
+import re
+import unittest
+
+import runs
+
+FILE = """workload = "echo"
+bin = "echo/echo.py"
+node-count = 2
+time-limit = 0.3
+env = { A = 1 }
+args = ["-v", "a b"]
+
+[echo]
+seed = 7
+seeds = "1-2"
+
+[failures]
+nodes = ["a"]
+nemesis = ["slow", "clock"]
+p-loss = 1e-5
+env = ["B=x,y"]
+doublecheck = true
+fixed = false
+"""
+LIST = """The tests of gyre.toml:
+
+  echo      --workload echo --bin echo/echo.py --node-count 2 --time-limit 0.3 --env A=1 --seed 7 -- -v 'a b'
+  failures  --workload echo --bin echo/echo.py --time-limit 0.3 --env A=1 --nodes a --nemesis slow,clock \
+--p-loss 0.00001 --env B=x,y --doublecheck -- -v 'a b'
+
+Run one: gyre test echo
+"""
+
+
+class NamedTests(runs.RunsTestCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.gyre("new", "python", "echo", status=0)
+        self.write("gyre.toml", FILE)
+
+    def test_list_however_the_file_was_saved(self) -> None:
+        for encoding, newline in ("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n"), ("utf-8", "\r"):
+            pathlib.Path(self.path("gyre.toml")).write_bytes(FILE.replace("\n", newline).encode(encoding))
+            self.assertEqual(self.gyre("test", status=254).out, LIST)
+
+    def test_a_name_is_its_options(self) -> None:
+        typed = self.gyre("test", "-w", "echo", "--bin", "echo/echo.py", "--node-count", 2, "--time-limit", 0.3, "--seed", 7)
+        self.assertEqual(self.gyre("test", "-w", "echo", "--json", "echo", status=0).digest(), typed.digest())
+        self.assertIn("2 seeds: 2 valid", self.gyre("sweep", "echo", status=0).out)
+        self.assertIn("1 valid; 1 run twice", self.gyre("sweep", "failures", "--seeds", "1-1", status=0).out)
+
+    def test_what_is_typed_goes_first(self) -> None:
+        self.gyre("test", "failures", "--node-count", 1, "--nemesis", "clock", "--env", "A=2", "--", "c", status=0)
+        config = json.loads(self.read("store/latest/run.json"))["config"]
+        self.assertEqual([config[key] for key in ("nodes", "nemesis", "args")], [["n0"], "clock", ["c"]])
+        self.assertLessEqual({"A=2", "B=x,y"}, set(config["env"]))
+
+    def test_example_of_the_help(self) -> None:
+        self.write("gyre.toml", "\n".join(re.findall(r"^  .*", self.gyre("help", "gyre.toml", status=0).out, re.M)))
+        self.assertIn("--nemesis kill,partition --seeds 1-100 -- --level 3\n", self.gyre("sweep").out)
+
+    def test_mistakes(self) -> None:
+        for text, complaint in (
+                ("[b]\n[c]", "There is no test 'a'; gyre.toml has b, c."),
+                ("rate = 1", "gyre.toml has no test; each begins with a line such as [partitions]."),
+                ("[a]\nnode_count = 3", "gyre.toml, line 2: there is no option 'node_count'; the nearest is node-count."),
+                ("w = 'echo'\n[a]", "gyre.toml, line 1: there is no option 'w'; the nearest is workload."),
+                ("[a]\nseeds = [1, 9]", "gyre.toml, line 2: seeds takes one value, not a list."),
+                ("[a]\nfixed = 'yes'", "gyre.toml, line 2: fixed: 'yes' is neither true nor false."),
+                ("[a]\nargs = '-v 3'", 'gyre.toml, line 2: args is a list, such as ["--level", "3"].')):
+            self.write("gyre.toml", text)
+            self.assertEqual(self.gyre("test", "a", status=254).err, f"gyre: {complaint}\n")
+        for text in "seeds = 1-100", "bin = ./a", "[a]", "[", "[=", "x = [}]", "latency = 5ms", "bin = “a”":
+            self.write("gyre.toml", f"[a]\n{text}\n")
+            self.assertRegex(self.gyre("test", "a", status=254).err, r"^gyre: gyre.toml, line 2: this is not TOML .*\n$")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,185 @@
+#!/usr/bin/env python3
+"""What a program misses as a node, the store among the user's files, and what is said of crashes and silence."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import unittest
+
+import runs
+
+NODE = """#!/usr/bin/env python3
+import json, os, socket, sys
+START
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    body.update(type=body["type"] + "_ok", in_reply_to=body["msg_id"])
+    if "echo" in body:
+        ECHO
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
+RUN = ("-w", "echo", "--nodes", "n1", "--time-limit", "1", "--bin", "app/node")
+TEST = ("test", "--seed", "1", *RUN)
+
+
+class WithNode(runs.RunsTestCase):
+    def node(self, start: str = "", echo: str = "pass") -> None:
+        os.makedirs(self.path("app/conf"), exist_ok=True)
+        self.write("app/node", NODE.replace("START", start).replace("ECHO", echo), 0o755)
+
+    def faults(self, *faults: dict) -> tuple[str, str]:
+        return "--faults", self.write("faults", "\n".join(map(json.dumps, faults)))
+
+    def shell(self, command: str) -> str:
+        return subprocess.run(command, shell=True, cwd=self.scratch, capture_output=True, text=True, check=False).stdout
+
+
+class Missed(WithNode):
+    def hint(self, *words: str, **variables: str) -> str:
+        return "".join(re.findall(r"^Hint: (.*)", self.gyre(*words, env={**os.environ, **variables}, status=1).out, re.M))
+
+    def test_file(self) -> None:
+        self.node("open('conf/a b.json')")
+        self.assertEqual(self.hint(*TEST), "")
+        self.write("app/conf/a b.json", "1")
+        for command in TEST, ("sweep", "--seeds", "1-2", *RUN):
+            self.assertEqual(self.hint(*command), "'conf/a b.json' is beside the program, but nodes begin in a directory "
+                                                  "of their own: --files app/conf copies it there.")
+        self.gyre(*TEST, "--files", "app/conf/", "--doublecheck", status=0)
+        self.gyre("save", "store/latest", "app/seed.json", status=0)
+        os.rename(self.path("app"), self.path("moved"))
+        self.write("moved/conf/a b.json", "2")
+        self.assertIn("recorded: SCRATCH/moved/conf/a b.json\n", self.gyre("replay", "moved/seed.json", status=0).out)
+
+    def test_copies_are_the_nodes_own(self) -> None:
+        self.node("with open('data', 'r+') as f: print(f.read(), file=sys.stderr); f.write('b'); f.flush(); os.fsync(f)")
+        self.write("data", "a", 0o400)
+        faults = self.faults({"at": "1s", "f": "kill", "nodes": ["n1"]}, {"at": "2s", "f": "start", "files": "kept"},
+                             {"at": "3s", "f": "kill", "nodes": ["n1"]}, {"at": "4s", "f": "start", "files": "wiped"})
+        self.gyre(*TEST, "--files", "data", "--time-limit", 5, *faults, status=0)
+        self.assertEqual((self.read("store/latest/node-logs/n1.log"), self.read("data")), ("a\nab\na\n", "a"))
+
+    def test_copies_are_on_disk_and_have_virtual_times(self) -> None:
+        self.node("print(os.stat('data'), os.stat('data').st_mtime_ns, open('data').read(), file=sys.stderr)")
+        self.write("data", "whole")
+        logs = []
+        for mode in 0o600, 0o666:
+            os.chmod(self.path("data"), mode)
+            self.gyre(*TEST, "--files", "data", "--time-limit", 20, "--nemesis", "power", "--disk", "posix", status=0)
+            logs.append(self.read("store/latest/node-logs/n1.log"))
+        self.assertRegex(logs[0], r"^(.* whole\n){2,}$")
+        self.assertEqual(*logs)
+
+    def test_files_that_cannot_be_given(self) -> None:
+        self.node()
+        self.write("node", "x" * (2 << 20))
+        for files, complaint in (
+                ("none", "'none' does not exist"),
+                (".", "'.' holds all of this directory; name the files and folders in it that nodes need"),
+                ("node,app/node", "'app/node' has the name of another one; name their folders instead")):
+            self.assertEqual(self.gyre(*TEST, "--files", files, status=254).err, f"gyre: --files: {complaint}.\n")
+        self.assertEqual(self.gyre(*TEST, "--files", "node", "--max-files", 1, status=254).err,
+                         "gyre: starting n1: --files: cannot copy SCRATCH/node: No space left on device; --max-files "
+                         "gives nodes more space.\n")
+
+    def test_variable(self) -> None:
+        self.node(echo="os.environ['DB_URL']")
+        self.assertEqual(self.hint(*TEST), "nodes do not inherit your variables: --env DB_URL=VALUE sets this one.")
+        self.assertEqual(self.hint(*TEST, DB_URL="x"), "nodes do not inherit your variables: --env DB_URL passes this one on.")
+        self.node("{}['LEADER']")
+        self.assertEqual(self.hint(*TEST), "")
+
+    def test_localhost(self) -> None:
+        self.node("socket.create_connection(('localhost', 5432))")
+        self.assertIn("localhost is the node, not this machine", self.hint(*TEST))
+
+    def test_server(self) -> None:
+        self.node("socket.create_server(('', 80)).accept()")
+        self.assertIn("`gyre new python echo --server` writes one", self.hint(*TEST))
+
+
+class Store(WithNode):
+    def test_the_users_own_stays_as_it_is(self) -> None:
+        self.node(echo="body['echo'] = 0")
+        for make in "mkdir store; touch store/a.go", "mkdir -p store/echo; touch store/echo/a.go", "touch store":
+            before = self.shell(f"rm -rf store gyre-store; {make}; find store")
+            self.assertIn("Everything is in gyre-store/latest", self.gyre(*TEST, status=1).out)
+            self.assertIn("gyre replay gyre-store/echo/", self.gyre("explain", status=0).out)
+            self.assertEqual(self.shell("find store"), before)
+
+    @unittest.skipUnless(shutil.which("git"), "git is not installed")
+    def test_git_sees_all_but_runs(self) -> None:
+        self.node()
+        self.gyre("sweep", "--seeds", "1-1", *RUN, status=0)
+        self.gyre(*TEST, status=0)
+        self.write("store/echo/a.go", "")
+        self.assertEqual(self.shell("git init -q; git status --porcelain -uall"), "?? app/node\n?? store/echo/a.go\n")
+
+    def test_replay_says_how_to_explain_the_new_run(self) -> None:
+        self.node(echo="body['echo'] = 0")
+        self.gyre(*TEST, status=1)
+        self.node(echo="sys.exit(7)")
+        for words in ("--bin", "app/node"), ():
+            out = self.gyre("replay", *words, status=1).out
+            self.assertNotIn("Everything is in", out)
+        self.assertIn("\n# n1 ended with exit 7", self.shell(re.search(r"To explain it: (.*)", out).group(1)))
+
+    def test_doublecheck_names_the_file_that_changed(self) -> None:
+        self.node(echo=f"body['more'] = open({self.changing_file()!r}).read()")
+        self.assertEqual(re.findall(r"Changed during the two runs: (.*)", self.gyre(*TEST, "--doublecheck", status=3).out),
+                         ["SCRATCH/changing"])
+
+
+class Explained(WithNode):
+    def explain(self, *words: object) -> str:
+        self.gyre(*TEST, *words)
+        return self.gyre("explain", status=0).out
+
+    def test_the_error_and_not_what_follows_it(self) -> None:
+        for error, rest in (
+                ("TypeError: no text", "    at f (/a.js:5:4)\n\nNode.js v20.2.0"),
+                ("Error: ENOENT", "    at f (/a.js:5:4) {\n  errno: -2\n}\n\nNode.js v20.2.0"),
+                ("Caused by: java.io.IOException", "\tat A.main(A.java:3)\n\t... 2 more"),
+                ("panic: nil map", "\ngoroutine 1 [running]:\nmain.main()\n\t/a.go:5 +0x2e"),
+                ("no leader", "note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace"),
+                ("a.rb: no (RuntimeError)", "\tfrom a.rb:2:in `<main>'")):
+            self.node(echo="sys.exit(%r)" % f"starts\n{error}\n{rest}")
+            self.assertIn(f"\nThe error that it logged: {error}\n", self.explain())
+            self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["site"], f"exit 1: {error}")
+
+    def test_a_crash_that_an_earlier_release_stored_is_shrunk(self) -> None:
+        self.node(echo=r"sys.exit('Error: no\n    at f\nNode.js v20')")
+        self.gyre(*TEST, status=1)
+        record = json.loads(self.read("store/latest/run.json"))
+        record["result"]["site"] = "exit 1: Node.js v#"
+        self.write("store/latest/run.json", json.dumps(record))
+        self.assertEqual(self.gyre("shrink").err, "")
+
+    def test_commands_work_when_pasted(self) -> None:
+        self.node(echo="sys.exit(7)")
+        self.gyre(*TEST, status=1)
+        self.assertIn(f"    {runs.GYRE} replay store/", self.gyre("explain", env={"PATH": "/nowhere"}).out)
+
+    def test_cause_of_timeouts(self) -> None:
+        self.node(echo="body['in_reply_to'] = str(body['msg_id'])")
+        self.assertRegex(self.explain(), r'The likely cause: n1 sent c1 .*: its in_reply_to is the string "1"\. Send the')
+
+    def test_message_that_init_waits_for(self) -> None:
+        request = json.dumps({"src": "n1", "dest": "lin-kv", "body": {"type": "read", "key": 1, "msg_id": 1}})
+        self.node(f"input(); print({request!r}, flush=True); input()")
+        self.assertRegex(self.explain("--latency", "8s"),
+                         r"(?s)A message from lin-kv to n1 was still on its way\..*## What happened.*n1 -> lin-kv")
+
+    def test_pause_ends_with_a_kill(self) -> None:
+        self.node("if os.path.exists('ran'): print('again', file=sys.stderr); sys.exit(1)\n"
+                  "open('ran', 'w'); print('starts', file=sys.stderr)")
+        told = self.explain(*self.faults({"at": "0.1s", "f": "pause", "nodes": ["n1"]}, {"at": "0.2s", "f": "kill", "nodes": ["n1"]},
+                                         {"at": "0.3s", "f": "start", "files": "kept"}, {"at": "0.9s", "f": "resume"}))
+        self.assertRegex(told, r"0\.2\d+ s  fault ends: pause: n1")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -29,6 +29,7 @@ namespace {
 constexpr char kName[] = "eth0";
 constexpr int kMtu = 65521;      // the most that a tap device has
 constexpr uint32_t kQueue = 1 << 16;  // frames that the node may send before we read them
+constexpr uint32_t kShortQueue = (1 << 15) - 1;  // the most that newer kernels allow
 
 // The node's namespaces, and the interface that is made there.
 struct Setup {
@@ -63,11 +64,11 @@ bool AllowSix() {
 
 // Sets how many frames the interface holds until they are read. SIOCSIFTXQLEN would do it for the machine's own root
 // alone; netlink asks for rights in the namespace of the interface.
-bool SetQueueLength() {
+bool SetQueueLength(uint32_t frames) {
   const ScopedFd netlink(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
   NetlinkRequest<ifinfomsg> request(RTM_NEWLINK, 0);
   request.payload.ifi_index = static_cast<int>(if_nametoindex(kName));
-  request.Add(IFLA_TXQLEN, &kQueue, sizeof kQueue);
+  request.Add(IFLA_TXQLEN, &frames, sizeof frames);
   return netlink.valid() && Ask(netlink.get(), request.header);
 }
 
@@ -82,7 +83,7 @@ bool Configure(int tap, uint32_t address) {
   if (!Request(tap, SIOCSIFHWADDR, &interface)) return false;
   interface.ifr_mtu = kMtu;
   if (!Request(fd, SIOCSIFMTU, &interface)) return false;
-  if (!SetQueueLength()) return false;
+  if (!SetQueueLength(kQueue) && !SetQueueLength(kShortQueue)) return false;
   if (!AllowSix()) return false;
   interface = NamedInterface();
   interface.ifr_flags = IFF_UP | IFF_BROADCAST | IFF_MULTICAST | IFF_NOARP;

@@ -100,6 +100,14 @@ class Missed(WithNode):
         self.node("socket.create_server(('', 80)).accept()")
         self.assertIn("`gyre new python echo --server` writes one", self.hint(*TEST))
 
+    def test_server_behind_an_adapter(self) -> None:
+        self.gyre("new", "python", "echo", "--server", ".", status=0)
+        test = (*TEST, "--bin", "./echo-adapter.py")
+        self.write("stand-in.py", "import os; os.environ['DB_URL']")
+        self.assertIn("--env DB_URL=VALUE", self.hint(*test))
+        self.write("stand-in.py", "import socket; socket.create_server(('', 80)).accept()")
+        self.assertRegex(self.gyre(*test, status=2).out, r"Hint: the adapter's prepare\(\) never .*: ConnectionRefusedError")
+
 
 class Store(WithNode):
     def test_the_users_own_stays_as_it_is(self) -> None:

@@ -113,7 +113,7 @@ class InstallPackages(unittest.TestCase):
     def test_an_ordinary_user_without_sudo_learns_the_other_ways(self):
         ways = ("Without root there are these ways:\n"
                 "  - somebody who has it runs: apt-get install missing\n"
-                "  - tools/package makes an archive on another machine, with a gyre that needs no installation\n"
+                "  - the archive of a release, or of tools/package on another machine, has a gyre that needs no installation\n"
                 "  - tools/container/gyre runs it by Docker or Podman\n")
         self.assertEqual(Machine(self, user=1000, sudo=False, lists_days=2).install("missing", "old"),
                          (254, [], f"Missing packages: missing\nThere is no sudo here to install them. {ways}"))

@@ -87,11 +87,11 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   if (const absl::Status status = WriteNewFiles(directory, program.files); !status.ok()) return Refuse(status, console);
   const std::string commands = absl::StrReplaceAll(
       program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});
-  console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ", shown,
-                       ". Run it:\n\n    ", commands, "\n"));
+  console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ",
+                       shown == "." ? "this directory" : shown, ". Run it:\n\n    ", commands, "\n"));
   if (is_adapter) {
-    console.Print(Concat("\n", program.files[2].name, " stands in for your server; ", program.files[0].name,
-                         " says where yours goes.\n"));
+    console.Print(Concat("\n", program.files[2].name, " takes the place of your server; ",
+                         program.files[0].name, " says where yours goes.\n"));
   }
   return ExitStatus::kValid;
 }

@@ -15,6 +15,17 @@ namespace {
 
 constexpr size_t kHintLogBytes = 16'384;  // at the end of a log: room for a long stack trace
 
+std::string LogOfNode(const NodeSpec& node, const std::string& directory) {
+  return directory.empty() ? "" : ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
+}
+
+// What operations were refused with, if none succeeded.
+std::string RefusalIn(const RunResult& result) {
+  if (result.anomalies.empty() || result.anomalies[0].kind != "no-success") return "";
+  const Json* failed = result.anomalies[0].witness.Find("failed");
+  return failed != nullptr && failed->is_string() ? failed->AsString() : "";
+}
+
 // An argument that names a file from here, and from where nodes begin does not.
 std::string HintOfArguments(const NodeSpec& node) {
   for (const std::string& arg : node.program.args) {
@@ -35,8 +46,8 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   // After a fault, a refused connection or a missing file is what the test is about.
   const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
   std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
-  if (hint.empty() && (never_up || died) && !directory.empty()) {
-    const std::string log = ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
+  if (hint.empty() && (never_up || died)) {
+    const std::string log = LogOfNode(node, directory);
     hint = WhatIsMissed(node, std::string_view(log).substr(log.size() - std::min(log.size(), kHintLogBytes)));
   }
   const auto read_nothing = [&](const RunFinding& finding) {
@@ -54,8 +65,11 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
 
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
   if (result.valid == Validity::kValid) return "";
+  const std::string refusal = RefusalIn(result);
   for (const NodeSpec& node : NodesOf(config)) {
-    const std::string hint = node.container.has_value() ? "" : HintOfNode(node, config, result.simulation, directory);
+    if (node.container.has_value()) continue;
+    const std::string hint = refusal.empty() ? HintOfNode(node, config, result.simulation, directory)
+                                             : WhatAdapterAwaits(refusal, LogOfNode(node, directory));
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
   return "";

@@ -95,11 +95,24 @@ std::string MissedServer(std::string_view error) {
 }  // namespace
 
 std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
+  // An adapter has the last word when its server has ended.
+  if (const std::string_view last = LastLineOf(log); MentionsAny(last, {" exited with status "})) {
+    log = log.substr(0, log.rfind(last));
+  }
   const std::string_view error = ErrorLineOf(log);
   std::string missed = MissedFile(node, error);
   if (missed.empty()) missed = MissedServer(error);
   if (missed.empty()) missed = MissedVariable(node.program, log, error);
   return missed;
+}
+
+std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log) {
+  // Both are the words of adapter.py.
+  const size_t line = log.rfind("Waiting for ");
+  if (!refusal.ends_with(" is not up yet") || line == std::string_view::npos) return "";
+  log.remove_prefix(line);
+  return Concat("the adapter's prepare() never succeeded; are its port and its request the server's? It logged: ",
+                Shortened(log.substr(0, log.find('\n')), 160));
 }
 
 }  // namespace gyre

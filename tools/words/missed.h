@@ -12,4 +12,7 @@ namespace gyre {
 // A sentence that says what to do; empty if the log names none of these.
 std::string WhatIsMissed(const NodeSpec& node, std::string_view log);
 
+// The same for an adapter that has refused requests with `refusal`, if that says that its server is not up.
+std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log);
+
 }  // namespace gyre

@@ -173,7 +173,7 @@ class Explained(WithNode):
 
     def test_cause_of_timeouts(self) -> None:
         self.node(echo="body['in_reply_to'] = str(body['msg_id'])")
-        self.assertRegex(self.explain(), r'The likely cause: n1 sent c1 .*: its in_reply_to is the string "1"\. Send the')
+        self.assertRegex(self.explain(), r'The likely cause: n1 sent c1 .*: c1 has sent no request "1"\. .* set in_reply_to')
 
     def test_message_that_init_waits_for(self) -> None:
         request = json.dumps({"src": "n1", "dest": "lin-kv", "body": {"type": "read", "key": 1, "msg_id": 1}})

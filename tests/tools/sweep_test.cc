@@ -31,6 +31,7 @@ SweepOutcome Outcome(uint64_t seed, ExitStatus status, std::string anomaly, std:
   outcome.summary.wall_seconds = 0.25;
   outcome.text = std::move(text);
   outcome.replay = Concat("gyre replay store/echo/", seed);
+  outcome.command = Concat("gyre test --seed ", seed);
   return outcome;
 }
 
@@ -220,7 +221,7 @@ TEST_CASE("an annotation is one command, whatever a node printed") {
   const std::string text = report.GithubAnnotations("echo");
   CHECK(text ==
         "::error title=gyre echo%3A lost%2Ca%3A%3Ab::seed 8: 100%25 of it%0A::error::and more\\r%0A##[error]x%0A"
-        "Replay: gyre replay store/echo/8\n");
+        "Replay: gyre test --seed 8\n");
 }
 
 TEST_CASE("children: lines come back, one that dies costs its seed only") {

@@ -80,7 +80,7 @@ void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::s
 // Names of options, filled into lines below a heading; nothing if there are none.
 void AppendNames(std::string_view heading, const std::vector<std::string>& names, std::string* out) {
   if (names.empty()) return;
-  *out += Concat("\n", heading, "\n");
+  *out += Concat(heading, "\n");
   constexpr size_t kWidth = 100;
   std::string line = "     ";
   for (const std::string& name : names) {
@@ -170,15 +170,15 @@ std::string OptionsHelp(const std::vector<OptionEntry>& entries, const std::vect
 }
 
 std::string CommandOptionsHelp(const std::vector<OptionEntry>& entries) {
-  std::string out = OptionsHelp(entries, HelpPage::kCommand);
+  std::string others;
   for (const auto& [page, heading] : kOtherPages) {
     std::vector<std::string> names;
     for (const OptionEntry& entry : entries) {
       if (IsShown(entry) && entry.spec.page == page) names.push_back(Concat("--", entry.spec.name));
     }
-    AppendNames(heading, names, &out);
+    AppendNames(heading, names, &others);
   }
-  return out;
+  return Concat(OptionsHelp(entries, HelpPage::kCommand), others.empty() ? "" : "\n", others);
 }
 
 }  // namespace gyre

@@ -59,8 +59,6 @@ constexpr Sentence kSentences[] = {
     {"reply-to-nobody", Subject::kName,
      "sent $client $received$at: $client has sent no request $request. " TAKE_REPLIES},
     {"reply-to-nothing", Subject::kName, "sent $client $received$at: it has no in_reply_to. " TAKE_REPLIES},
-    {"reply-to-string", Subject::kName,
-     "sent $client $received$at: its in_reply_to is the string $request. Send the msg_id back as a number."},
     {"second-reply", Subject::kName,
      "sent $client $received$at: request $request of $client was answered before. Answer each request once."},
 

@@ -110,11 +110,7 @@ std::optional<MarkedText> Filled(std::string_view text, const Json& facts, const
 
 const Sentence* SentenceOf(const Json& facts) {
   const Json* what = facts.Find("what");
-  if (what == nullptr || !what->is_string()) return nullptr;
-  // The in_reply_to that fits no request is there as JSON, in which a string begins with a quote.
-  const Json* request = what->AsString() == "reply-to-nobody" ? facts.Find("request") : nullptr;
-  const bool is_string = request != nullptr && request->is_string() && request->AsString().starts_with('"');
-  return FindSentence(is_string ? "reply-to-string" : what->AsString());
+  return what != nullptr && what->is_string() ? FindSentence(what->AsString()) : nullptr;
 }
 
 // What a later release says, or a damaged journal, is shown as it is.

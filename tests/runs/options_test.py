@@ -130,7 +130,8 @@ class Sweep(runs.RunsTestCase):
         done = self.gyre("sweep", *ECHO[1:3], *ECHO[5:], "--seeds", "1-2", "--doublecheck", "--bin", runs.READS_FILE,
                          "--", self.changing_file(), status=3)
         self.assertRegex(done.out, rf"\n2 seeds: 2 not reproduced; 2 run twice\n{runs.COVERED}\n  not-reproduced, 2 seeds, for "
-                                   r"instance seed 1: The first difference is record \d+ of the journal:")
+                                   r"instance seed 1: Changed during the two runs: SCRATCH/changing "
+                                   r"The first difference is record \d+ of the journal:")
 
     def test_program_that_cannot_start(self):
         self.write("node", "no program", 0o755)

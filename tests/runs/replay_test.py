@@ -239,7 +239,8 @@ class Doublecheck(runs.RunsTestCase):
     def assert_caught(self, done):
         self.assertEqual((done.status, done.json()["doublecheck"]), (3, "different"), str(done))
         self.assertRegex(done.out, r"\nDoublecheck: NOT REPRODUCED by a second run in other "
-                                   r"surroundings\.\nThe first difference is record \d+ of the journal:\n  "
+                                   r"surroundings\.\nChanged during the two runs: SCRATCH/changing\n"
+                                   r"The first difference is record \d+ of the journal:\n  "
                                    r"first +\S+s  send  .*\n  second +\S+s  send  .*\n")
         self.assertIn("\nA node depends on something that gyre does not control: look at what it reads there.\n", done.out)
 

@@ -106,7 +106,7 @@ class Missed(WithNode):
         self.write("stand-in.py", "import os; os.environ['DB_URL']")
         self.assertIn("--env DB_URL=VALUE", self.hint(*test))
         self.write("stand-in.py", "import socket; socket.create_server(('', 80)).accept()")
-        self.assertRegex(self.gyre(*test, status=2).out, r"Hint: the adapter's prepare\(\) never .*: ConnectionRefusedError")
+        self.assertRegex(self.hint(*test), r"the adapter's prepare\(\) never .*: ConnectionRefusedError")
 
 
 class Store(WithNode):

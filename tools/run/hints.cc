@@ -21,9 +21,11 @@ std::string LogOfNode(const NodeSpec& node, const std::string& directory) {
 
 // What operations were refused with, if none succeeded.
 std::string RefusalIn(const RunResult& result) {
-  if (result.anomalies.empty() || result.anomalies[0].kind != "no-success") return "";
-  const Json* failed = result.anomalies[0].witness.Find("failed");
-  return failed != nullptr && failed->is_string() ? failed->AsString() : "";
+  for (const Anomaly& anomaly : result.anomalies) {
+    const Json* failed = anomaly.kind == "no-success" ? anomaly.witness.Find("failed") : nullptr;
+    if (failed != nullptr && failed->is_string()) return failed->AsString();
+  }
+  return "";
 }
 
 // An argument that names a file from here, and from where nodes begin does not.
@@ -68,8 +70,8 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
   const std::string refusal = RefusalIn(result);
   for (const NodeSpec& node : NodesOf(config)) {
     if (node.container.has_value()) continue;
-    const std::string hint = refusal.empty() ? HintOfNode(node, config, result.simulation, directory)
-                                             : WhatAdapterAwaits(refusal, LogOfNode(node, directory));
+    std::string hint = HintOfNode(node, config, result.simulation, directory);
+    if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
   return "";

@@ -22,7 +22,9 @@ add_project_arguments('-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', language: 'cpp'
 optimization = meson.is_subproject() ? '2' : get_option('optimization')
 has_debug_info = get_option('debug') and not meson.is_subproject()
 if meson.is_subproject()
-  add_project_arguments('-O' + optimization, '-g0', '-fPIC', '-w', language: 'cpp')
+  add_project_arguments('--optimize=' + optimization, '-g0', '-fPIC', '-w', language: 'cpp')
+  # GCC reads precompiled.h itself, where that project adds flags that the compiled one lacks.
+  add_project_arguments('-idirafter' + meson.current_source_dir() / 'sim/base', language: 'cpp')
 endif
 
 root = include_directories('.')
@@ -62,10 +64,6 @@ header_command = [cpp.cmd_array(), get_option('cpp_args'), '-D_FILE_OFFSET_BITS=
 if has_precompiled_headers
   compiled_header = custom_target('precompiled', input: 'sim/base/precompiled.h', output: 'precompiled.h' + header_ending,
     command: [header_command, '-O' + optimization, '-DNOMINMAX', meson.is_subproject() ? ['-fPIC'] : []])
-  if meson.is_subproject()
-    # GCC reads this copy instead, where the other project adds flags that the compiled header lacks.
-    configure_file(input: 'sim/base/precompiled.h', output: 'precompiled.h', copy: true)
-  endif
   precompiled = declare_dependency(sources: compiled_header,
     compile_args: ['-include', 'precompiled.h', '-fpch-preprocess'], dependencies: threads)
 endif

@@ -68,7 +68,7 @@ class Page(unittest.TestCase):
         return self.browser.js(f"""
             const box = document.querySelector('#diagram').getBoundingClientRect();
             const d = window.gyre.diagram;
-            const m = d.painter.drawn.find((m) => {choose} && Math.min(m.y1, m.y2) > 30 && Math.max(m.y1, m.y2) < d.height - 5
+            const m = d.painter.drawn.find((m) => {choose} && Math.min(m.x1, m.x2) > d.painter.axis + 8 && Math.max(m.x1, m.x2) < d.width - 5
               && d.hit((m.x1 + m.x2) / 2, (m.y1 + m.y2) / 2)?.number === m.number);
             return [box.left + (m.x1 + m.x2) / 2, box.top + (m.y1 + m.y2) / 2, m.number];""")
 
@@ -135,7 +135,7 @@ class Page(unittest.TestCase):
         stride, tiles = self.browser.js("""
             const d = window.gyre.diagram;
             const parts = d.tiles.window(d.view.from, d.view.to);
-            const sent = d.painter.tilePlaces(parts).map((m) => d.time(m.y1));
+            const sent = d.painter.tilePlaces(parts).map((m) => d.time(m.x1));
             return [parts.stride, parts.map((part) => [part.tile.total, sent.filter((t) => t >= part.from && t < part.to).length])];""")
         self.assertGreater(stride, 1)
         self.assertGreater(len(tiles), 1)
@@ -219,7 +219,7 @@ class Page(unittest.TestCase):
         browser.key("+")
         self.assertAlmostEqual(browser.js(span), whole * 0.7, delta=whole / 100)
         before = browser.js("return window.gyre.run.view.from;")
-        browser.key("ArrowDown")
+        browser.key("ArrowRight")
         self.assertGreater(browser.js("return window.gyre.run.view.from;"), before)
         browser.key("Home")
         self.assertEqual(browser.js(span), whole)
@@ -228,15 +228,15 @@ class Page(unittest.TestCase):
         browser.key("Escape")
         self.assertIsNone(browser.js("return window.gyre.run.view.message;"))
         browser.js("window.gyre.run.view.centre(5e9, 1e9); document.querySelector('.frame').scrollIntoView({block: 'center'});")
-        box = browser.js("const b = document.querySelector('#diagram').getBoundingClientRect(); return [b.left, b.top, b.height];")
+        box = browser.js("const b = document.querySelector('#diagram').getBoundingClientRect(); return [b.left, b.top, b.width - window.gyre.diagram.painter.axis];")
         before, cursor = browser.js("const {from, cursor} = window.gyre.run.view; return [from, cursor];")
         x, y = box[0] + 300, box[1] + 300
         browser.mouse("mouseMoved", x, y)
         browser.mouse("mousePressed", x, y, button="left", clickCount=1)
-        browser.mouse("mouseMoved", x, y - 60, button="left", buttons=1)
-        browser.mouse("mouseReleased", x, y - 60, button="left", clickCount=1)
+        browser.mouse("mouseMoved", x - 60, y, button="left", buttons=1)
+        browser.mouse("mouseReleased", x - 60, y, button="left", clickCount=1)
         moved = browser.js("return window.gyre.run.view.from;") - before
-        self.assertAlmostEqual(moved, 60 / (box[2] - 22) * 1e9, delta=5e6)
+        self.assertAlmostEqual(moved, 60 / box[2] * 1e9, delta=5e6)
         self.assertEqual(browser.js("return window.gyre.run.view.cursor;"), cursor)  # a drag is no click
 
     def test_dark(self):

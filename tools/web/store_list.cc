@@ -37,6 +37,9 @@ gyre::Json RowOf(const std::string& path) {
   for (const char* name : kResultMembers) {
     if (const gyre::Json* value = result->Find(name); value != nullptr) row.Set(name, *value);
   }
+  if (const gyre::Json* bin = config->Find("bin"); bin != nullptr && bin->is_string()) {
+    row.Set("program", bin->AsString().substr(bin->AsString().rfind('/') + 1));
+  }
   const gyre::Json* nodes = config->Find("nodes");
   if (nodes != nullptr && nodes->is_array()) row.Set("nodes", uint64_t{nodes->AsArray().size()});
   if (const gyre::Json* nemesis = config->Find("nemesis"); nemesis != nullptr) row.Set("nemesis", *nemesis);

@@ -1,4 +1,4 @@
-// The space-time diagram: a line for each node, service and thread of clients, time down, an arrow for each message, a bar
+// The space-time diagram: a line for each node, service and thread of clients, time to the right, an arrow for each message, a bar
 // on a client's line for each operation. Panned, zoomed, pointed at and clicked; by keys as well.
 import {MESSAGE, get, rows} from "./api.js";
 import {el, replace, seconds, visible} from "./dom.js";
@@ -6,8 +6,7 @@ import {Painter} from "./diagram_draw.js";
 import {Tiles} from "./tiles.js";
 
 const NEAR = 6;       // pixels from the pointer
-const HEAD = 22;      // pixels above the lanes, for their names
-const AXIS = 78;      // pixels at the left, for times
+const HEAD = 22;      // pixels above the lanes, for times
 
 // Which lane each endpoint has. Clients of one thread, one after the other, share theirs.
 export function lanesOf(overview, concurrency) {
@@ -48,7 +47,7 @@ export class Diagram {
     this.frame = el("div", {class: "frame"}, this.canvas, this.tip);
     this.element = el("section", {id: "messages"}, el("h2", {}, "Messages"), this.controls(), this.frame, this.note);
     this.tiles = new Tiles(run.addresses, () => this.dirty());
-    this.painter = new Painter(this, HEAD, AXIS);
+    this.painter = new Painter(this, HEAD);
     this.listen();
     this.filter();
   }
@@ -70,7 +69,7 @@ export class Diagram {
     return el("div", {class: "controls"},
       button("−", "show more time (key -)", () => this.view.zoom(2)), button("+", "show less time (key +)", () => this.view.zoom(0.5)),
       button("all", "show the whole run (key Home)", () => this.view.setWindow(0, this.view.end)),
-      button("↑", "earlier (key up)", () => this.view.pan(-span() / 2)), button("↓", "later (key down)", () => this.view.pan(span() / 2)),
+      button("←", "earlier (key left)", () => this.view.pan(-span() / 2)), button("→", "later (key right)", () => this.view.pan(span() / 2)),
       el("details", {}, el("summary", {}, "nodes"), this.laneBoxes), el("details", {}, el("summary", {}, "types"), this.typeBoxes),
       el("label", {title: "of the operation that is selected"}, this.aloneBox, " only its messages"));
   }
@@ -162,14 +161,14 @@ export class Diagram {
     });
   }
 
-  y(time) { return HEAD + (time - this.view.from) / (this.view.to - this.view.from) * (this.height - HEAD); }
-  time(y) { return this.view.from + (y - HEAD) / (this.height - HEAD) * (this.view.to - this.view.from); }
-  perPixel() { return (this.view.to - this.view.from) / (this.height - HEAD); }
+  x(time) { return this.painter.axis + (time - this.view.from) / this.perPixel(); }
+  time(x) { return this.view.from + (x - this.painter.axis) * this.perPixel(); }
+  perPixel() { return (this.view.to - this.view.from) / (this.width - this.painter.axis); }
 
   grab(e) {
     this.canvas.focus({preventScroll: true});
     this.canvas.setPointerCapture(e.pointerId);
-    this.grabbed = {y: e.offsetY, x: e.offsetX, from: this.view.from, to: this.view.to, moved: false};
+    this.grabbed = {x: e.offsetX, from: this.view.from, to: this.view.to, moved: false};
     const up = (event) => {
       this.canvas.removeEventListener("pointerup", up);
       this.canvas.removeEventListener("pointercancel", up);
@@ -183,10 +182,10 @@ export class Diagram {
 
   point(e) {
     if (this.grabbed) {
-      const by = e.offsetY - this.grabbed.y;
+      const by = e.offsetX - this.grabbed.x;
       if (Math.abs(by) > 3) this.grabbed.moved = true;
       if (this.grabbed.moved) {
-        const ns = by * (this.grabbed.to - this.grabbed.from) / (this.height - HEAD);
+        const ns = by * this.perPixel();
         this.view.setWindow(this.grabbed.from - ns, this.grabbed.to - ns);
       }
       return;
@@ -239,38 +238,40 @@ export class Diagram {
       if (d < near) [near, best] = [d, m];
     }
     if (best) return best;
-    return this.painter.bars.find((bar) => x >= bar.x && x <= bar.x + bar.width && y >= bar.y - 1 && y <= bar.y + bar.height + 1) ?? null;
+    return this.painter.bars.find((bar) => x >= bar.x - 1 && x <= bar.x + bar.width + 1 && y >= bar.y && y <= bar.y + bar.height) ?? null;
   }
 
   click(e) {
     const hit = this.hit(e.offsetX, e.offsetY);
     if (hit?.call) {
       this.view.select({operation: hit.call.invoke});
-      this.view.setCursor(this.time(e.offsetY));
+      this.view.setCursor(this.time(e.offsetX));
     } else if (hit) {
       this.run.selectMessage(hit.number);
     } else {
       this.view.select({});
-      this.view.setCursor(this.time(e.offsetY));
+      this.view.setCursor(this.time(e.offsetX));
     }
   }
 
   wheel(e) {
-    const at = this.time(e.offsetY);
+    const at = this.time(e.offsetX);
     if (e.ctrlKey || e.metaKey || e.altKey) {
       e.preventDefault();
       this.view.zoom(Math.exp(Math.max(Math.min(e.deltaY, 60), -60) / 150), at);
       return;
     }
     // At the run's ends the wheel is the page's again.
-    if (e.deltaY < 0 ? this.view.from <= 0 : this.view.to >= this.view.end) return;
+    const by = Math.abs(e.deltaX) > Math.abs(e.deltaY) ? e.deltaX : e.deltaY;
+    if (by < 0 ? this.view.from <= 0 : this.view.to >= this.view.end) return;
     e.preventDefault();
-    this.view.pan(e.deltaY * (e.deltaMode === 1 ? 20 : 1) * this.perPixel());
+    this.view.pan(by * (e.deltaMode === 1 ? 20 : 1) * this.perPixel());
   }
 
   key(e) {
     const span = this.view.to - this.view.from;
     const keys = {
+      ArrowLeft: () => this.view.pan(-span / 8), ArrowRight: () => this.view.pan(span / 8),
       ArrowUp: () => this.view.pan(-span / 8), ArrowDown: () => this.view.pan(span / 8),
       PageUp: () => this.view.pan(-span * 0.8), PageDown: () => this.view.pan(span * 0.8),
       "+": () => this.view.zoom(0.7), "=": () => this.view.zoom(0.7), "-": () => this.view.zoom(1 / 0.7),

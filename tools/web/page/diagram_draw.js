@@ -9,10 +9,10 @@ const SHARES = {server: 4, service: 2, client: 1};
 const TYPES = ["", "ok", "fail", "info"];
 
 export class Painter {
-  constructor(diagram, head, axis) {
+  constructor(diagram, head) {
     this.diagram = diagram;
     this.head = head;
-    this.axis = axis;
+    this.axis = 0;    // pixels at the left, for the names of lanes
     this.drawn = [];  // messages, where they are: for the pointer
     this.bars = [];   // operations
     this.isPacket = diagram.overview.types.map(isPacket);
@@ -48,37 +48,41 @@ export class Painter {
   }
 
   places() {
-    const {shown, width} = this.diagram;
+    const {shown, width, height} = this.diagram;
+    this.axis = Math.min(Math.ceil(Math.max(0, ...shown.map((lane) => this.c.measureText(lane.name).width))) + 12, width / 3);
     // Many clients leave the nodes room.
     const servers = shown.filter((lane) => lane.role === "server").length;
     // Those that talk over sockets have half of it at least.
     const least = this.isPacket.includes(true) ? (shown.length - servers) / Math.max(servers, 1) : 0;
     const shares = shown.map((lane) => shown.length <= 14 ? 1 : lane.role === "server" ? Math.max(SHARES.server, least) : SHARES[lane.role]);
-    const unit = (width - this.axis - 8) / Math.max(shares.reduce((sum, share) => sum + share, 0), 1);
+    const unit = (height - this.head - 8) / Math.max(shares.reduce((sum, share) => sum + share, 0), 1);
     this.gap = unit;
-    let left = this.axis;
-    this.x = new Map(shown.map((lane, i) => [lane, (left += shares[i] * unit) - shares[i] * unit / 2]));
+    let top = this.head;
+    this.y = new Map(shown.map((lane, i) => [lane, (top += shares[i] * unit) - shares[i] * unit / 2]));
   }
 
   faults() {
     const {c, diagram: d} = this;
     c.fillStyle = this.colours.fault;
     for (const fault of d.run.faults) {
-      const y = Math.max(d.y(fault.from), this.head);
-      const end = Math.min(d.y(fault.to), d.height);
-      if (end < this.head || y > d.height) continue;
+      const x = Math.max(d.x(fault.from), this.axis);
+      const end = Math.min(d.x(fault.to), d.width);
+      if (end < this.axis || x > d.width) continue;
       c.globalAlpha = 0.1;
-      c.fillRect(this.axis, y, d.width, Math.max(end - y, 1));
+      c.fillRect(x, this.head, Math.max(end - x, 1), d.height);
       c.globalAlpha = 1;
     }
   }
 
   // Over whatever else is there.
   faultNames() {
-    const {diagram: d} = this;
+    const {c, diagram: d} = this;
+    let free = this.axis;
     for (const fault of d.run.faults) {
-      const y = Math.max(d.y(fault.from), this.head);
-      if (Math.min(d.y(fault.to), d.height) - y > 14) this.halo(fault.name, this.axis + 2, y + 12, this.colours.fault);
+      const x = Math.max(d.x(fault.from), this.axis);
+      if (x < free || Math.min(d.x(fault.to), d.width) - x <= 14) continue;
+      this.halo(fault.name, x + 2, this.head + 12, this.colours.fault);
+      free = x + c.measureText(fault.name).width + 8;
     }
   }
 
@@ -95,7 +99,7 @@ export class Painter {
   grid() {
     const {c, diagram: d} = this;
     const span = d.view.to - d.view.from;
-    const rough = span / Math.max(d.height / 60, 2);
+    const rough = span / Math.max(d.width / 110, 2);
     const decade = 10 ** Math.floor(Math.log10(rough));
     const step = Math.max([1, 2, 5, 10].find((times) => times * decade >= rough) * decade, 1);
     c.strokeStyle = this.colours.line;
@@ -103,18 +107,18 @@ export class Painter {
     c.lineWidth = 1;
     c.beginPath();
     for (let t = Math.ceil(d.view.from / step) * step; t < d.view.to; t += step) {
-      const y = Math.round(d.y(t)) + 0.5;
-      c.moveTo(this.axis, y);
-      c.lineTo(d.width, y);
-      c.fillText(seconds(Math.round(t)), 2, Math.min(Math.max(y + 4, this.head + 11), d.height - 4));
+      const x = Math.round(d.x(t)) + 0.5;
+      c.moveTo(x, 4);
+      c.lineTo(x, d.height);
+      c.fillText(seconds(Math.round(t)), x + 4, 15);
     }
     c.stroke();
     c.strokeStyle = this.colours.dim;
     c.globalAlpha = 0.6;
     c.beginPath();
-    for (const x of this.x.values()) {
-      c.moveTo(x, this.head);
-      c.lineTo(x, d.height);
+    for (const y of this.y.values()) {
+      c.moveTo(this.axis, y);
+      c.lineTo(d.width, y);
     }
     c.stroke();
     c.globalAlpha = 1;
@@ -124,17 +128,17 @@ export class Painter {
   density(parts) {
     if (parts.stride === 1) return;
     const {c, diagram: d} = this;
-    const rates = ratesOf(parts, d.laneOf).filter(({lane}) => this.x.has(lane));
+    const rates = ratesOf(parts, d.laneOf).filter(({lane}) => this.y.has(lane));
     const most = rates.reduce((highest, {rate}) => Math.max(highest, rate), 0);
     c.fillStyle = this.colours.accent;
     c.globalAlpha = 0.22;
     for (const {lane, from, to, rate} of rates) {
       // In whole pixels, which are filled several times as fast.
-      const y = Math.round(d.y(from));
-      const height = Math.round(d.y(to)) - y;
-      if (y > d.height || y + height < this.head) continue;
+      const x = Math.round(d.x(from));
+      const width = Math.round(d.x(to)) - x;
+      if (x > d.width || x + width < this.axis) continue;
       const half = Math.max(Math.round(rate / most * this.gap * 0.4), 1);
-      c.fillRect(Math.round(this.x.get(lane)) - half, y, 2 * half, Math.max(height, 1));
+      c.fillRect(x, Math.round(this.y.get(lane)) - half, Math.max(width, 1), 2 * half);
     }
     c.globalAlpha = 1;
   }
@@ -143,21 +147,21 @@ export class Painter {
     const {c, diagram: d} = this;
     this.bars = [];
     const {list, latestEnds} = d.run.calls;
-    const byThread = new Map(d.shown.filter((lane) => lane.thread >= 0).map((lane) => [lane.thread, this.x.get(lane)]));
-    const byName = new Map(d.shown.filter((lane) => lane.f !== undefined).map((lane) => [lane.f, this.x.get(lane)]));
-    const lowest = new Map();
-    const width = Math.max(Math.round(Math.min(this.gap * 0.4, 14)), 3);
+    const byThread = new Map(d.shown.filter((lane) => lane.thread >= 0).map((lane) => [lane.thread, this.y.get(lane)]));
+    const byName = new Map(d.shown.filter((lane) => lane.f !== undefined).map((lane) => [lane.f, this.y.get(lane)]));
+    const rightmost = new Map();
+    const height = Math.max(Math.round(Math.min(this.gap * 0.4, 14)), 3);
     for (let i = firstAtLeast(latestEnds, d.view.from); i < list.length; ++i) {
       const call = list[i];
       if (call.from > d.view.to) break;
-      const x = byName.get(call.f) ?? byThread.get(call.process % d.run.concurrency);
-      if (x === undefined || call.to < d.view.from) continue;
-      const y = Math.round(d.y(call.from));
-      const height = Math.max(Math.round(d.y(call.to)) - y, 2);
+      const y = byName.get(call.f) ?? byThread.get(call.process % d.run.concurrency);
+      if (y === undefined || call.to < d.view.from) continue;
+      const x = Math.round(d.x(call.from));
+      const width = Math.max(Math.round(d.x(call.to)) - x, 2);
       // Within a pixel of the one before on this line, nothing more is to be seen.
-      if (y + height < (lowest.get(x) ?? -1) + 1) continue;
-      lowest.set(x, y + height);
-      this.bars.push({call, x: Math.round(x - width / 2), y, width, height});
+      if (x + width < (rightmost.get(y) ?? -1) + 1) continue;
+      rightmost.set(y, x + width);
+      this.bars.push({call, x, y: Math.round(y - height / 2), width, height});
     }
     c.globalAlpha = 0.65;
     TYPES.forEach((name, type) => {
@@ -185,13 +189,13 @@ export class Painter {
     const d = this.diagram;
     const sourceLane = d.laneOf[from];
     const targetLane = d.laneOf[to];
-    const x1 = this.x.get(sourceLane);
-    let x2 = this.x.get(targetLane);
-    if (x1 === undefined || x2 === undefined) return null;
-    const y1 = d.y(sent);
-    let y2 = d.y(ended);
-    if (sourceLane === targetLane) x2 = x1 + Math.min(18, this.gap / 2);
-    else if (fate === 2) [x2, y2] = [x1 + Math.sign(x2 - x1) * Math.min(this.gap / 2, 40), y1 + 8];
+    const y1 = this.y.get(sourceLane);
+    let y2 = this.y.get(targetLane);
+    if (y1 === undefined || y2 === undefined) return null;
+    const x1 = d.x(sent);
+    let x2 = d.x(ended);
+    if (sourceLane === targetLane) y2 = y1 + Math.min(18, this.gap / 2);
+    else if (fate === 2) [x2, y2] = [x1 + 8, y1 + Math.sign(y2 - y1) * Math.min(this.gap / 2, 40)];
     return {number, x1, y1, x2, y2, type, fate, sourceLane, targetLane, kind: this.kindOf(type, fate, sourceLane, targetLane)};
   }
 
@@ -275,16 +279,16 @@ export class Painter {
     let phase = -Infinity;
     for (const event of d.overview.events) {
       if (event.time < d.view.from || event.time > d.view.to || event.kind === "fault") continue;
-      const y = d.y(event.time);
+      const x = d.x(event.time);
       if (event.kind === "phase") {
         c.fillStyle = this.colours.dim;
-        c.fillRect(this.axis, y, d.width, 1);
-        if (y > phase + 12) this.halo(event.text, d.width - 60, y + 12, this.colours.dim);
-        phase = y;
+        c.fillRect(x, this.head, 1, d.height);
+        if (x > phase + 60) this.halo(event.text, x + 4, d.height - 4, this.colours.dim);
+        phase = x;
         continue;
       }
-      const x = this.x.get(d.laneOf[event.node]);
-      if (x === undefined) continue;
+      const y = this.y.get(d.laneOf[event.node]);
+      if (y === undefined) continue;
       c.fillStyle = this.colours[event.kind === "start" ? "ok" : "fail"];
       c.beginPath();
       c.arc(x, y, event.kind === "hold" ? 2 : 4, 0, 7);
@@ -338,34 +342,31 @@ export class Painter {
   cursor() {
     const {c, diagram: d} = this;
     if (d.view.cursor === null) return;
-    const y = d.y(d.view.cursor);
-    if (y < this.head || y > d.height) return;
-    c.strokeStyle = c.fillStyle = this.colours.accent;
-    c.beginPath();
-    c.moveTo(0, y);
-    c.lineTo(d.width, y);
-    c.stroke();
-    c.fillRect(0, y - 8, this.axis - 4, 16);
+    const x = d.x(d.view.cursor);
+    if (x < this.axis || x > d.width) return;
+    const text = seconds(d.view.cursor).slice(0, 11);
+    const width = c.measureText(text).width + 6;
+    const left = Math.min(x, d.width - width);
+    c.fillStyle = this.colours.accent;
+    c.fillRect(x - 0.5, 3, 1, d.height);
+    c.fillRect(left, 3, width, 16);
     c.fillStyle = this.colours.page;
-    c.fillText(seconds(d.view.cursor).slice(0, 11), 2, y + 4);
+    c.fillText(text, left + 3, 15);
   }
 
   names() {
     const {c, diagram: d} = this;
     c.fillStyle = this.colours.page;
-    c.fillRect(0, 0, d.width, this.head);
-    c.textAlign = "center";
-    let last = -1;
-    for (const [lane, x] of this.x) {
-      const width = c.measureText(lane.name).width;
-      if (x - width / 2 < last) continue;
+    c.fillRect(0, 0, this.axis, d.height);
+    let last = -Infinity;
+    for (const [lane, y] of this.y) {
+      if (y < last + 11) continue;
       c.fillStyle = this.colours[lane.role];
-      c.fillText(lane.name, x, 15);
-      last = x + width / 2 + 3;
+      c.fillText(lane.name, 4, y + 4, this.axis - 8);
+      last = y;
     }
-    c.textAlign = "start";
     c.fillStyle = this.colours.line;
-    c.fillRect(0, this.head - 1, d.width, 1);
+    c.fillRect(this.axis - 1, 0, 1, d.height);
   }
 
   // Below the diagram. While it moves, ten times a second are enough: new words cost a layout of the page.

@@ -9,6 +9,7 @@ const REFRESH = 5000;   // ms
 const COLUMNS = [
   {key: "verdict", title: "verdict", value: (run) => run.error ? 0 : {invalid: 1, unknown: 2, valid: 3}[verdictOf(run.valid)]},
   {key: "workload", title: "workload", value: (run) => run.workload},
+  {key: "program", title: "program", value: (run) => run.program ?? ""},
   {key: "time", title: "time", value: (run) => run.name},
   {key: "seed", title: "seed", value: (run) => run.seed ?? -1, number: true},
   {key: "grade", title: "grade", value: (run) => run.grade ?? ""},
@@ -93,10 +94,10 @@ class List {
 
   chosen() {
     const words = this.search.toLowerCase().split(/\s+/).filter(Boolean);
-    const column = COLUMNS.find((each) => each.key === this.sort) ?? COLUMNS[2];
+    const column = COLUMNS.find((each) => each.key === this.sort) ?? COLUMNS.find((each) => each.key === "time");
     const chosen = this.runs.filter((run) => (!this.verdict || stateOf(run) === this.verdict) &&
       (!this.workload || run.workload === this.workload) &&
-      words.every((word) => [run.id, run.seed, run.anomaly, run.text, run.nemesis].join(" ").toLowerCase().includes(word)));
+      words.every((word) => [run.id, run.program, run.seed, run.anomaly, run.text, run.nemesis].join(" ").toLowerCase().includes(word)));
     const keyed = chosen.map((run) => [column.value(run), run]);
     keyed.sort(([a, x], [b, y]) => (a < b ? -1 : a > b ? 1 : x.name < y.name ? -1 : 1) * (this.down ? -1 : 1));
     return keyed.map(([, run]) => run);

@@ -189,6 +189,7 @@ struct JournalWriter::State {
   uint64_t count = 0;
   Instant previous;
   std::string payload;  // kept for its capacity
+  std::function<void(const JournalRecord&)> listener;
 };
 
 JournalWriter::JournalWriter() : state_(std::make_unique<State>()) {}
@@ -204,8 +205,13 @@ absl::StatusOr<std::unique_ptr<JournalWriter>> JournalWriter::Open(const std::st
   return writer;
 }
 
+void JournalWriter::Listen(std::function<void(const JournalRecord&)> listener) {
+  state_->listener = std::move(listener);
+}
+
 void JournalWriter::Append(const JournalRecord& record) {
   State& state = *state_;
+  if (state.listener) state.listener(record);
   EncodePayload(record, state.previous, state.payload);
   state.previous = record.time;
   ++state.count;

@@ -59,6 +59,8 @@ class JournalWriter {
 
   // REQUIRES: no words.
   void Append(const JournalRecord& record);
+  // Has each later record passed to `listener` as well.
+  void Listen(std::function<void(const JournalRecord&)> listener);
   // Records so far.
   uint64_t count() const;
   // The hash of all records' canonical bytes, without facts.

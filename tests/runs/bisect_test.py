@@ -9,56 +9,47 @@ import runs
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 
-# Workload, program, its --bug, options; what decides, and how it was decided in the run that fails, and in the other.
-ROWS = [
-    ("broadcast", "cpp-broadcast-flood", None, runs.CUT, r'n\d -> n\d \{"message":\d+,"type":"broadcast"\}, sent at \S+s',
-     "lost", r"arrives after \S+s"),
-    ("lin-kv", "cpp-lin-kv-proxy", "reads-seq-kv", runs.CUT, r"which state a service answers from at \S+s", r"number \d+",
-     "the newest"),
-    # It fails whatever the nodes say to each other; without the addition there is nothing to count twice.
-    ("pn-counter", "cpp-pn-counter", "double-counts", runs.CUT, r"process \d+ at n\d add -?\d+", "invoked",
-     "not invoked"),
-]
-
 
 class Bisect(runs.RunsTestCase):
     def shrunk(self, workload, program, bug, options):
         """A small failing run, as store/latest."""
         self.gyre("shrink", self.convict(workload, program, bug, options), "--time-budget", "120", status=1, timeout=200)
 
-    def test_the_decision(self):
-        for workload, program, bug, options, what, fails, passes in ROWS if runs.ALL else ROWS[-1:]:
-            with self.subTest(f"{program} {bug}"):
-                self.shrunk(workload, program, bug, options)
-                done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
-                self.assertRegex(done.out, rf"\nThis decides:    {what}\n  fails:   {fails}\n  passes:  {passes}\n"
-                                           r"(Without it no operation is left that would show anything\.\n)?"
-                                           r"Of reruns with fresh randomness after it \d+ of 20 fail, otherwise \d+ of "
-                                           r"20\.\nThe two runs differ in this decision alone\.\n")
-                self.assertRegex(done.out, r"\nVisible from     \S+s on: process \d+ (cas|read) ")
-                passing = re.search(r"\nThe run that passes: (\S+)\n", done.out).group(1)
-                # It does pass, and again; and gyre diff tells the decision, and the verdicts. With so few operations it may
-                # be that none of a kind succeeds.
-                self.assertIn("\nReproduced: digest ", self.gyre("replay", passing, "--strict").out)
-                both = self.gyre("diff", "store/latest", passing, status=1)
-                self.assertRegex(both.out, r"\nVerdicts:\n  first   invalid \(\S+\): .*\n  second  (valid|(invalid|unknown) "
-                                           r"\(no-success\): .*)\n$")
-
-    def test_when_it_is_inevitable(self):
-        # A value is told to a neighbour once. From when that message is lost on nothing can help.
-        self.shrunk(*ROWS[0][:4])
+    def test_a_decision_where_there_is_no_cause_to_name(self):
+        # It fails whatever the nodes say to each other; without the addition there is nothing to count twice.
+        self.shrunk("pn-counter", "cpp-pn-counter", "double-counts", runs.CUT)
         done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
-        told = re.search(r"\nInevitable from  (\S+)s on: all 30 reruns failed: a chance below 10% to pass, with 95% "
-                         r"confidence\nAvoidable until  (\S+)s: \d+ of 30 reruns passed\n\nThis decides: .*, sent at "
-                         r"(\S+)s\n", done.out)
-        self.assertTrue(told, done.out)
-        inevitable, avoidable, sent = map(float, told.groups())
-        self.assertLess(avoidable, inevitable)
-        self.assertLessEqual(sent, inevitable)
+        self.assertNotIn("Why:", done.out)
+        self.assertRegex(done.out, r"\nThis decides:    process \d+ at n\d add -?\d+\n  fails:   invoked\n  passes:  not invoked\n"
+                                   r"(Without it no operation is left that could show the failure\.\n)?"
+                                   r"Of reruns with fresh randomness after it \d+ of 20 fail, otherwise \d+ of "
+                                   r"20\.\nThe two runs differ in this decision alone\.\n")
+        self.check_the_run_that_passes(done)
 
     @runs.wide
-    def test_it_is_the_nearest_to_the_failure(self):
-        """A node votes twice in term 2. The second vote decides, and none of the many messages before it."""
+    def test_the_cause_of_a_shrunk_run(self):
+        for workload, program, bug, why in (
+                ("broadcast", "cpp-broadcast-flood", None, r"n\d sent broadcast \(message \d+\) to n\d at \S+ s\. It was lost"),
+                ("lin-kv", "cpp-lin-kv-proxy", "reads-seq-kv", r"seq-kv answered .* from an old state")):
+            with self.subTest(program):
+                self.shrunk(workload, program, bug, runs.CUT)
+                done = self.gyre("bisect", "store/latest", "--time-budget", "120", status=0, timeout=200)
+                self.assertRegex(done.out, rf"\nWhy: {why}")
+                self.check_the_run_that_passes(done)
+
+    def check_the_run_that_passes(self, done):
+        self.assertRegex(done.out, r"\nVisible from     \S+s on: process \d+ (cas|read) ")
+        passing = re.search(r"\nThe run that passes: (\S+)\n", done.out).group(1)
+        # It does pass, and again; and gyre diff tells the decision, and the verdicts. With so few operations it may
+        # be that none of a kind succeeds.
+        self.assertIn("\nReproduced: digest ", self.gyre("replay", passing, "--strict").out)
+        both = self.gyre("diff", "store/latest", passing, status=1)
+        self.assertRegex(both.out, r"\nVerdicts:\n  first   invalid \(\S+\): .*\n  second  (valid|(invalid|unknown) "
+                                   r"\(no-success\): .*)\n$")
+
+    @runs.wide
+    def test_a_second_vote(self):
+        """A node votes twice in term 2. That is named, and none of the many messages before it."""
         if not os.path.samefile(os.path.join(ROOT, "build"), os.environ.get("GYRE_BUILD", "build")):
             self.skipTest("seeds/ names programs in build/, and this is another build directory")
         store = self.path("store")
@@ -66,8 +57,8 @@ class Bisect(runs.RunsTestCase):
                       ("bisect", f"{store}/latest", "--time-budget", "120")):
             done = runs.subprocess.run([runs.GYRE, *words, "--store", store], cwd=ROOT, capture_output=True, text=True,
                                        timeout=200, check=False)
-        self.assertRegex(done.stdout, r'\nThis decides: +n2 -> n0 \{"granted":true,"term":2,"type":"vote"\}, sent at 3\.4\d*s\n'
-                                      r"  fails:   arrives after \S+s\n  passes:  lost\n")
+        self.assertRegex(done.stdout, r"\nWhy: n2 sent vote \(term 2, granted true\) to n1 at \S+ s, and, after its restart "
+                                      r"at \S+ s, also to n0 at 3\.4\d* s\.\n")
 
     def test_it_fails_whatever_is_decided(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("bad/init-error.py"), "--seed", "1", "--node-count", "1",
@@ -80,7 +71,7 @@ class Bisect(runs.RunsTestCase):
         self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-flood"), "--seed", "10", "--time-limit", "4",
                   "--rate", "30", "--latency", "200", "--p-loss", "0.004", status=1)
         done = self.gyre("bisect", "store/latest", "--time-budget", "1")
-        element = int(re.search(r"^lost: element (\d+) is lost", done.out).group(1))
+        element = int(re.search(r"^lost: Element (\d+) was ", done.out).group(1))
         visible = re.search(r"\nVisible from     (\S+)s on: process \d+ read ", done.out).group(1)
         history = self.history()
         invoked, reads = {}, []  # where a read was invoked, where it ended, whether it has the element

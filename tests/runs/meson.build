@@ -7,6 +7,7 @@ foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'clusters', 'con
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs',
     timeout: 300)
 endforeach
+test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',
   timeout: 300)

@@ -18,7 +18,7 @@ CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/tra
 NODE = ["sim/container.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "files", "disk", "network", "code", "calls", "threads", "start")]
-TOOLS = ["tools/compose", "tools/images", "tools/libraries", "tools/options", "tools/plot", "tools/run", "tools/search",
+TOOLS = ["tools/cause", "tools/compose", "tools/images", "tools/libraries", "tools/options", "tools/plot", "tools/run", "tools/search",
          "tools/store", "tools/story", "tools/sweep", "tools/terminal", "tools/web", "tools/words"]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
@@ -35,6 +35,7 @@ MAY_INCLUDE = {
     "sim/net": ["sim/base", "sim/history"],
     "sim/services": ["sim/base", "sim/history", "sim/node.h"],
     "tools": ["tools/commands", "tools/terminal", "tools/run"],
+    "tools/cause": SIM + ["tools/run", "tools/words"],
     "tools/commands": SIM + CHECKERS + ["workloads", "tools/histories"] + TOOLS,
     "tools/compose": SIM + ["tools/images", "tools/terminal"],
     "tools/histories": SIM + CHECKERS + ["workloads", "tools/run", "tools/store", "tools/words"],
@@ -45,11 +46,11 @@ MAY_INCLUDE = {
     "tools/run": SIM + CHECKERS + ["workloads", "tools/compose", "tools/images", "tools/options", "tools/terminal",
                                    "tools/words"],
     "tools/search": SIM + CHECKERS + ["tools/options", "tools/run", "tools/store", "tools/sweep", "tools/terminal",
-                                      "tools/words"],
+                                      "tools/words", "tools/cause", "tools/story"],
     "tools/static": [],
-    "tools/store": SIM + CHECKERS + ["tools/options", "tools/plot", "tools/run", "tools/story", "tools/terminal",
+    "tools/store": SIM + CHECKERS + ["tools/cause", "tools/options", "tools/plot", "tools/run", "tools/story", "tools/terminal",
                                      "tools/words"],
-    "tools/story": SIM + CHECKERS + ["workloads", "tools/run", "tools/terminal", "tools/words"],
+    "tools/story": SIM + CHECKERS + ["workloads", "tools/cause", "tools/run", "tools/terminal", "tools/words"],
     "tools/sweep": SIM + CHECKERS + ["tools/options", "tools/run", "tools/store", "tools/terminal"],
     "tools/terminal": SIM,
     "tools/web": SIM + CHECKERS + ["tools/plot", "tools/run", "tools/store", "tools/story", "tools/words"],
@@ -68,7 +69,7 @@ BANS = [
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
-     "tools/run tools/search tools/store tools/story tools/sweep tools/web", "",
+     "tools/cause tools/run tools/search tools/store tools/story tools/sweep tools/web", "",
      "a text is not searched for what it says: ask tools/words for the part, or whoever wrote it for the fact"),
     (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc",
      "finish it or leave it out"),

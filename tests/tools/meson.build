@@ -1,5 +1,5 @@
 tools_test = executable('tools_test',
-  'anomaly_pictures_test.cc',
+  'anomaly_pictures_test.cc', 'cause_test.cc',
   'bisector_test.cc', 'call_file_test.cc', 'causes_test.cc', 'changes_test.cc', 'check_test.cc', 'connections_test.cc', 'console_test.cc', 'containers_test.cc',
   'cycle_picture_test.cc', 'decimal_test.cc', 'delta_debugging_test.cc', 'documents_test.cc', 'fault_file_test.cc', 'golden.cc', 'index_test.cc',
   'interpreter_test.cc', 'journal_text_test.cc', 'kinds_test.cc', 'messages_test.cc', 'options_test.cc', 'plot_test.cc',

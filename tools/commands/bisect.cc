@@ -1,5 +1,4 @@
 // `gyre bisect`: what made a run fail.
-#include <cmath>
 #include <cstdio>
 
 #include "absl/strings/str_format.h"
@@ -9,6 +8,8 @@
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
 #include "tools/store/stored_run.h"
+#include "tools/store/told_run.h"
+#include "tools/story/cause_words.h"
 #include "tools/terminal/interrupt.h"
 #include "tools/terminal/program_name.h"
 #include "tools/terminal/progress.h"
@@ -20,16 +21,6 @@ struct BisectOptions {
   SearchOptions search;
   StoreOptions place;
 };
-
-// If all reruns fail, an upper bound of the probability to pass, with 95% confidence.
-std::string HowSure(const Reruns& reruns) {
-  if (reruns.tried == 0) return "nothing is left to chance";
-  if (reruns.failed < reruns.tried)
-    return absl::StrFormat("%d of %d reruns passed", reruns.tried - reruns.failed, reruns.tried);
-  const double chance = 1 - std::pow(0.05, 1.0 / static_cast<double>(reruns.tried));
-  return absl::StrFormat("all %d reruns failed: a chance below %.0f%% to pass, with 95%% confidence", reruns.tried,
-                         100 * chance);
-}
 
 class BisectRun {
  public:
@@ -47,12 +38,10 @@ class BisectRun {
     if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
-    Bisector bisector(config, &trials, [this](const std::string& text) {
-      progress_.Clear();
-      console_.Print(Concat(text, "\n"));
-    });
-    trials.progress = [&] { progress_.Show(Concat(trials.runs(), " runs")); };
-    const absl::Status status = bisector.Bisect(same_rules ? &recorded->record.result : nullptr);
+    Bisector bisector(config, &trials);
+    const char* sought = "the cause";
+    trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
+    const absl::Status status = bisector.FindCause(same_rules ? &recorded->record.result : nullptr);
     progress_.Clear();
     if (absl::IsAborted(status)) {
       console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",
@@ -60,16 +49,19 @@ class BisectRun {
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
-    console_.Print(Concat(bisector.failure().anomaly, ": ", EscapeForTerminal(bisector.failure().text), "\n\n"));
-    PrintWhenVisible(bisector.config(), bisector.failure());
-    PrintWhenInevitable(bisector);
+    console_.Print(Concat(bisector.failure().anomaly, ": ", bisector.headline(), "\n\n"));
+    PrintCause(bisector.cause());
+    sought = "a decision that mends the run";
+    bisector.FindDecision();
+    progress_.Clear();
+    if (!Interrupted() && !bisector.cause().is_elsewhere) PrintWhenVisible(config, bisector.failure());
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
     } else if (trials.stopped()) {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
                                    : "The time budget is used up: the search is incomplete.\n");
     }
-    const ExitStatus end = bisector.flip().has_value() ? PrintFlip(*bisector.flip()) : PrintNoFlip(bisector);
+    const ExitStatus end = Conclude(bisector, *recorded);
     console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
                                    std::chrono::duration<double>(Trials::Clock::now() - start).count()));
     return Interrupted() ? ExitStatus::kInterrupted : Worst(end, StatusOf(trials.failure()));
@@ -100,19 +92,58 @@ class BisectRun {
     }
   }
 
-  void PrintWhenInevitable(const Bisector& bisector) const {
-    if (!bisector.inevitable().has_value()) return;
-    const Reruns& from = *bisector.inevitable();
-    // A run that passes by a later decision shows that it was only likely.
-    const std::optional<Flip>& flip = bisector.flip();
-    const bool refuted = flip.has_value() && flip->away == 0 && flip->decision.at >= from.from;
-    console_.Print(Concat(from.failed == from.tried && !refuted ? "Inevitable from  " : "Likely from      ",
-                          ToString(bisector.inevitable()->from), " on: ", HowSure(*bisector.inevitable()), "\n"));
-    console_.Print(
-        Concat("Avoidable until  ", ToString(bisector.avoidable()->from), ": ", HowSure(*bisector.avoidable()), "\n"));
+  void PrintCause(const Cause& cause) const {
+    const CauseWords words = InWords(cause);
+    if (words.label.empty()) return;
+    console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
+                          std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
+    std::fflush(console_.out);
   }
 
-  ExitStatus PrintFlip(const Flip& flip) const {
+  // Stores the two runs, and the cause with each run that fails by it.
+  ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) const {
+    const std::optional<Flip>& flip = bisector.flip();
+    Cause cause = bisector.cause();
+    // The files of a run that does something else today say nothing about this cause.
+    const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
+    if (!flip.has_value()) {
+      console_.Print(Concat("No decision was found that makes the run pass: ", bisector.why_not(), ".\n"));
+      Keep(cause, given);
+      return ExitStatus::kUnknown;
+    }
+    if (!cause.blame.has_value()) PrintDecision(*flip);
+    const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
+    const absl::StatusOr<std::string> failing = is_given ? given : Store(flip->failing);
+    const absl::StatusOr<std::string> passing = failing.ok() ? Store(flip->passing) : failing;
+    if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
+    std::string explained = Keep(cause, given) && !cause.is_elsewhere ? given : "";
+    if (!passing.ok()) {
+      console_.Complain(passing.status());
+      return ExitStatus::kValid;
+    }
+    const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
+    if (!is_given) console_.Print(Concat("The run that fails:  ", ShellWord(*failing), "\n"));
+    console_.Print(Concat(is_clean ? "The run that passes: " : "The run without it:  ", ShellWord(*passing),
+                          "\nSide by side:        ", ProgramName(), " diff ", ShellWord(*failing), " ",
+                          ShellWord(*passing), "\n"));
+    if (flip->cut_short) cause.cut_short.reset();
+    cause.is_elsewhere = false;
+    if (!is_given && flip->away == 0 && Keep(cause, *failing) && explained.empty()) explained = *failing;
+    if (!explained.empty()) {
+      console_.Print(Concat("The whole story:     ", ProgramName(), " explain ", ShellWord(explained), "\n"));
+    }
+    return ExitStatus::kValid;
+  }
+
+  // Whether there was something to write, and it is written.
+  bool Keep(const Cause& cause, const std::string& directory) const {
+    if (directory.empty() || InWords(cause).label.empty()) return false;
+    const absl::Status written = WriteCause(directory, cause);
+    if (!written.ok()) console_.Complain(written);
+    return written.ok();
+  }
+
+  void PrintDecision(const Flip& flip) const {
     const Change& decision = flip.decision;
     console_.Print(Concat("\nThis decides:    ", EscapeForTerminal(decision.what), "\n  fails:   ", decision.was,
                           "\n  passes:  ", decision.becomes, "\n"));
@@ -123,35 +154,13 @@ class BisectRun {
       console_.Print(absl::StrFormat("Of reruns with fresh randomness after it %d of %d fail, otherwise %d of %d.\n",
                                      after.failed, after.tried, otherwise.failed, otherwise.tried));
     }
-    std::string failing = line_.positional[0];
-    if (flip.away == 0 && !flip.cut_short) {
-      console_.Print("The two runs differ in this decision alone.\n");
-    } else if (flip.away == 0) {
-      const absl::StatusOr<std::string> path = Store(flip.failing);
-      failing = path.value_or(failing);
-      console_.Print(Concat("The two runs differ in this decision alone. Both end soon after the failure.\n"
-                            "The run that fails:  ",
-                            ShellWord(failing), "\n"));
+    if (flip.away == 0) {
+      console_.Print(Concat("The two runs differ in this decision alone.",
+                            flip.cut_short ? " Both end soon after the failure." : "", "\n"));
     } else {
-      const absl::StatusOr<std::string> path = Store(flip.failing);
-      failing = path.value_or(failing);
       console_.Print(Concat("The two runs, both ", flip.away, flip.away == 1 ? " decision" : " decisions",
-                            " away from this one, differ in this decision alone.\nThe run that fails:  ",
-                            ShellWord(failing), "\n"));
+                            " away from this one, differ in this decision alone.\n"));
     }
-    const absl::StatusOr<std::string> path = Store(flip.passing);
-    if (!path.ok()) {
-      console_.Complain(path.status());
-      return ExitStatus::kValid;
-    }
-    console_.Print(Concat("The run that passes: ", ShellWord(*path), "\nSide by side:        ", ProgramName(),
-                          " diff ", ShellWord(failing), " ", ShellWord(*path), "\n"));
-    return ExitStatus::kValid;
-  }
-
-  ExitStatus PrintNoFlip(const Bisector& bisector) const {
-    console_.Print(Concat("No decision was found that makes the run pass: ", bisector.why_not(), ".\n"));
-    return ExitStatus::kUnknown;
   }
 
   absl::StatusOr<std::string> Store(const RunConfig& config) const {
@@ -178,11 +187,12 @@ ExitStatus Bisect(CommandLine<BisectOptions>& line, const Console& console) {
 const Command<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE]",
-     .summary = "Find the decision that made a run fail",
-     .about = "Explains why the stored run in DIR (store/latest, if it is not named), or the run of the seed "
-              "file FILE, failed: when the failure can first be seen, when it became inevitable, and the one decision "
-              "without which the run passes. That passing run is stored. It is faster after `gyre shrink`. The exit "
-              "status is 0 if a decision was found, else 2.",
+     .summary = "Find out why a run failed",
+     .about = "Names the cause of the failure of the stored run in DIR (store/latest, if it is not named), or of the "
+              "run of the seed file FILE, and shows that the run passes without it. Where no cause can be named, it "
+              "says when chance decided, and finds one decision without which the run passes. The passing run is "
+              "stored, and `gyre explain` and `gyre serve` begin with the answer from then on. The exit status is 0 "
+              "if a cause or a decision was found, else 2.",
      .example = "gyre bisect",
      .takes_run = true,
      .most = 1,

@@ -60,7 +60,7 @@ class ShrinkRun {
     }
     console_.Print(absl::StrFormat("%s\nof %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
                                    ToString(shrinker.original_size()), trials.runs(), seconds));
-    return Worst(Store(shrinker), StatusOf(trials.failure()));
+    return Worst(Store(shrinker, recorded->store), StatusOf(trials.failure()));
   }
 
  private:
@@ -74,8 +74,17 @@ class ShrinkRun {
     return StoreEntry::Create(line_.options.place.store, workload).status();
   }
 
-  // Runs the smallest run once more, stores it, and prints its story.
-  ExitStatus Store(const Shrinker& shrinker) {
+  // For the page of the larger run. That run may lie where nothing can be written, and is no worse without the pointer.
+  static void PointToSmaller(const std::string& given, const std::string& path, const RunSize& size) {
+    const std::string id = path.substr(path.rfind('/', path.rfind('/') - 1) + 1);
+    const Json pointer = Json::ObjectOf({{"id", id}, {"operations", size.operations}, {"faults", size.faults}});
+    if (Exists(Concat(given, "/../../", id))) {
+      WriteFileAtomically(Concat(given, "/smaller.json"), pointer.Dump()).IgnoreError();
+    }
+  }
+
+  // Runs the smallest run once more, stores it, and prints its story. `given`: the directory of the larger run, if any.
+  ExitStatus Store(const Shrinker& shrinker, const std::string& given) {
     const RunConfig& config = shrinker.best();
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
     if (!entry.ok()) return Refuse(entry.status());
@@ -94,6 +103,7 @@ class ShrinkRun {
     }
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status());
+    if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
     console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Everything is in ",

@@ -206,8 +206,9 @@ class Zoo {
                         shrinker.original_size().operations, shrinker.original_size().faults, Since(start));
     start = Trials::Clock::now();
     Trials bisecting(options_.search);
-    Bisector bisector(shrinker.best(), &bisecting, quiet);
-    const absl::Status status = bisector.Bisect();
+    Bisector bisector(shrinker.best(), &bisecting);
+    const absl::Status status = bisector.FindCause();
+    if (status.ok()) bisector.FindDecision();
     failed_ = failed_ || !bisecting.failure().ok();
     const std::string flip = !bisecting.failure().ok() ? NoResult(bisecting)
                              : status.ok()             ? Flipped(bisector)
@@ -221,6 +222,7 @@ class Zoo {
     if (!bisector.flip().has_value()) return Concat("nothing: ", bisector.why_not());
     const Flip& found = *bisector.flip();
     (found.away == 0 ? single_ : near_) += 1;
+    if (bisector.cause().blame.has_value()) return found.decision.what.substr(0, found.decision.what.rfind('.'));
     const std::string away = found.away == 0 ? "" : Concat(found.away, " away: ");
     return Concat(away, found.decision.what, ": ", found.decision.was, ", not ", found.decision.becomes);
   }

@@ -142,6 +142,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
                         Decisions& decisions, CheckScope& scope) {
   SimulationHooks hooks;
   hooks.journal = &files.journal();
+  hooks.journal->Listen(surroundings.recorded);
   hooks.decisions = &decisions;
   hooks.interrupted = surroundings.interrupted;
   hooks.progress = [&](const Progress& progress) {
@@ -150,6 +151,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   };
   hooks.log = [&, names = NodeNames(config)](size_t node, Instant time, std::string_view bytes) {
     files.Log(node, time, bytes);
+    if (surroundings.logged) surroundings.logged(node, time, bytes);
     if (!surroundings.log_stderr || !surroundings.console) return;
     while (!bytes.empty() && bytes.back() == '\n') bytes.remove_suffix(1);
     for (size_t end = 0; end != std::string_view::npos;

@@ -35,6 +35,9 @@ struct RunSurroundings {
   // For searches: each decision that is not the default, and before those of a message the message.
   std::function<void(const Decision&)> decided;
   std::function<void(const Message& message, const Roster& roster)> sent;
+  // For the search for a cause: each record of the journal, and the bytes that nodes write to stderr.
+  std::function<void(const JournalRecord&)> recorded;
+  std::function<void(size_t node, Instant time, std::string_view bytes)> logged;
   const volatile int* interrupted = nullptr;
   std::string trace_node;  // the node whose system calls go to `console`; empty: none
   // The run stops after that instant. `at_until` gets the stopped processes of the nodes, and

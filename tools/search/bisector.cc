@@ -1,19 +1,17 @@
 // How the decision is found. Keys do not count anything, so any set of decisions of one run can be forced upon another.
 //
-// 1. From an instant on all that is left to chance is drawn anew (a reseed), some times. Where none of these reruns
-//    passes, the failure has become inevitable, as sure as their number makes it; that instant is searched for by
-//    halving.
-// 2. From the failure backwards, one thing at a time is decided otherwise, with all else as it was: a message between
-//    nodes is lost, or delivered; a thread has its turn; a service answers from the newest; a fault does not happen.
-//    The first that makes the run pass is the nearest to the failure. While an operation that shows the failure is
-//    under way, it must not do so by keeping that from its answer: a run in which nobody reads passes too. If the time
-//    is over before one is found, the search begins again where the failure became inevitable.
-// 3. A fault that does not happen, if the time was over before the search came to it.
+// 1. The inquiry (inquiry.h) looks for a cause that can be named. Its remedy is the decision. The rest is for failures
+//    that have none.
+// 2. From the turning point backwards, or else from the failure, one thing at a time is decided otherwise, with all
+//    else as it was: a message between nodes is lost, or delivered; a thread has its turn; a service answers from the
+//    newest; a fault does not happen. The first that makes the run pass is taken. While an operation that shows the
+//    failure is under way, it must not do so by keeping that from its answer: a run in which nobody reads passes too.
+// 3. A fault that does not happen, if that search did not come to it.
 // 4. Between a run that fails and one that passes, which differ in a list of decisions, lie those that take the first k
 //    from the one that passes and the rest from the one that fails: the first of them fails, the last passes, so
 //    somewhere a run that fails stands beside one that passes. That is a decision that flips the verdict, though of a
-//    run on the way and not of the one that was given. The run that passes is a rerun from just before the failure was
-//    inevitable, and delta debugging finds some of its decisions of which none can be left out.
+//    run on the way and not of the one that was given. The run that passes is a rerun from just before the turning
+//    point, and delta debugging finds some of its decisions of which none can be left out.
 // 5. An operation that is not invoked.
 // 6. On the way to the run without any fault and operation: there is nothing nearer for a node that is wrong whatever
 //    is decided, and the way always has an end, but that of a failure without any operation.
@@ -24,11 +22,13 @@
 #include "tools/search/bisector.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "sim/base/concat.h"
 #include "tools/search/delta_debugging.h"
+#include "tools/search/inquiry.h"
+#include "tools/story/cause_words.h"
+#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {
@@ -37,6 +37,7 @@ constexpr size_t kRerunsToSearch = 20;
 constexpr size_t kRerunsToBeSure = 30;
 constexpr uint64_t kPassingRuns = 3;  // whose differences are looked at
 constexpr size_t kSingleOperations = 60;
+constexpr size_t kNearestChanges = 60;
 
 std::vector<size_t> FirstOf(size_t count) {
   std::vector<size_t> first(count);
@@ -72,6 +73,10 @@ std::optional<size_t> FirstToMiss(const History& history, const Json& lost) {
   return std::nullopt;
 }
 
+std::string HeadlineIn(const Trial& trial) {
+  return trial.first.headline.empty() ? EscapeForTerminal(trial.summary.text) : trial.first.headline;
+}
+
 }  // namespace
 
 // By halving, since an anomaly stays once it is there. The exception is an element of a set, which may be missed by one
@@ -79,9 +84,8 @@ std::optional<size_t> FirstToMiss(const History& history, const Json& lost) {
 std::optional<size_t> FirstVisible(const RunConfig& config, const History& history, const std::string& anomaly) {
   const std::vector<Op>& ops = history.ops();
   const std::vector<Anomaly> anomalies = JudgeHistory(config, history).anomalies;
-  const auto whole = std::find_if(anomalies.begin(), anomalies.end(),
-                                  [&](const Anomaly& each) { return each.kind == anomaly; });
-  if (whole == anomalies.end()) return std::nullopt;
+  const Anomaly* whole = EarliestOf(anomalies, anomaly);
+  if (whole == nullptr) return std::nullopt;
   if (whole->kind == "lost") return FirstToMiss(history, whole->witness);
   const auto visible = [&](size_t length) {
     const absl::StatusOr<History> part =
@@ -100,10 +104,10 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
   return seen - 1;
 }
 
-Bisector::Bisector(RunConfig config, Trials* trials, std::function<void(const std::string& line)> print)
-    : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials), print_(std::move(print)) {}
+Bisector::Bisector(RunConfig config, Trials* trials)
+    : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials) {}
 
-absl::Status Bisector::Bisect(const RunSummary* recorded) {
+absl::Status Bisector::FindCause(const RunSummary* recorded) {
   absl::StatusOr<Trial> trial = trials_->Once(config_);
   if (!trial.ok()) return trial.status();
   trial_ = *std::move(trial);
@@ -114,18 +118,50 @@ absl::Status Bisector::Bisect(const RunSummary* recorded) {
     return absl::FailedPreconditionError(Concat("The run is ", ToString(trial_.summary.valid),
                                                 "; bisect needs an invalid run."));
   }
+  digest_ = trial_.summary.digest;
+  headline_ = HeadlineIn(trial_);
   FindWitnesses();
-  CutShort();
+  trials_->BeginPhase(0.25);
+  const Instant given = trial_.first.shown;
+  const bool is_late = given >= trial_.main_start + time_limit_;
+  if (!is_late) {
+    CutShort();
+  } else if (trial_.first.object.is_null() || trial_.first.object.Find("kind") != nullptr) {
+    HalveTime();
+  } else {
+    CutAfterLastWitness();
+  }
+  trials_->BeginPhase(1);
+  Inquiry inquiry(config_, trial_, time_limit_, trials_);
+  cause_ = inquiry.Find();
+  trials_->BeginPhase(1);
+  if (cause_.blame.has_value()) {
+    const CauseWords words = InWords(cause_);
+    const Change remedy{{}, std::nullopt, words.why, "", words.remedy, cause_.blame->changed.sent};
+    Keep({remedy, 0, config_, inquiry.passing(), false, {}, {}, false});
+    Lengthen();
+  }
+  if (flip_.has_value() ? flip_->cut_short : is_late && config_.time_limit < time_limit_) {
+    cause_.cut_short = trial_.main_start + config_.time_limit;
+    const bool is_behind_cut = cause_.blame.has_value() && cause_.blame->event.sent > *cause_.cut_short;
+    cause_.is_elsewhere = is_behind_cut || (!is_late && trial_.first.shown < given);
+    if (cause_.is_elsewhere) headline_ = HeadlineIn(trial_);
+  }
+  return absl::OkStatus();
+}
+
+void Bisector::FindDecision() {
+  if (flip_.has_value()) return;
   const auto begin = [&](double share) {
     trials_->BeginPhase(share);
-    return !flip_.has_value() || flip_->away > 0;
+    return !flip_.has_value();
   };
-  if (begin(0.3)) FindInevitable();
-  if (begin(0.6)) FindNearest(shown_);
-  if (begin(0.4) && too_late_ < shown_) FindNearest(too_late_);
+  const std::optional<TurningPoint>& turn = cause_.turning_point;
+  const bool needs_luck = cause_.calm.of == 0 || cause_.calm.count < cause_.calm.of;
+  if (begin(0.6) && needs_luck) FindNearest(turn.has_value() ? turn->to : shown_);
   if (begin(0.3)) FindOneOf(FaultsLeftOut(config_, trial_), Bar::kPasses);
-  if (begin(0.5) && avoidable_.has_value()) FindByPassingRuns();
-  if (begin(0.5) && !flip_.has_value()) FindByOperation();
+  if (begin(0.5) && turn.has_value()) FindByPassingRuns();
+  if (begin(0.5)) FindByOperation();
   trials_->BeginPhase(1);
   if (!flip_.has_value()) {
     Changes all = FaultsLeftOut(config_, trial_);
@@ -140,29 +176,13 @@ absl::Status Bisector::Bisect(const RunSummary* recorded) {
   } else if (why_not_.empty()) {
     why_not_ = trials_->failure().ok() ? "the time budget was used up" : "a run of the search had no result";
   }
-  return absl::OkStatus();
-}
-
-// All as it was before `from`; chance is drawn anew from there on.
-RunConfig Bisector::Reseeded(const RunConfig& base, Instant from, uint64_t seed) const {
-  RunConfig config = base;
-  std::map<std::pair<std::string, std::string>, int64_t> taken;  // when
-  for (const NamedDecision& named : trial_.decisions) {
-    taken[{named.decision.kind, named.decision.key}] = named.decision.at;
-  }
-  std::erase_if(config.overrides, [&](const Decision& each) {
-    const auto found = taken.find({each.kind, each.key});
-    return IsChance(each) && found != taken.end() && found->second >= from.ns();
-  });
-  config.overrides.push_back({"reseed", "", static_cast<int64_t>(seed), from.ns()});
-  return config;
 }
 
 Reruns Bisector::Rerun(const RunConfig& base, Instant from, size_t times) const {
   Reruns reruns;
   reruns.from = from;
   const std::vector<RunSummary> summaries =
-      trials_->All(times, [&](size_t i) { return Reseeded(base, from, config_.seed + 1000 + i); });
+      trials_->All(times, [&](size_t i) { return Reseeded(base, trial_, from, config_.seed + 1000 + i); });
   reruns.tried = summaries.size();
   for (const RunSummary& each : summaries) {
     if (each.valid == Validity::kInvalid && !Reaches(Bar::kPasses, each)) ++reruns.failed;
@@ -173,7 +193,7 @@ Reruns Bisector::Rerun(const RunConfig& base, Instant from, size_t times) const 
 // A seed, at least `first`, with which the rerun from that instant on passes.
 std::optional<uint64_t> Bisector::PassingSeed(Instant from, size_t times, uint64_t first) const {
   const std::optional<size_t> found = FirstThatReaches(
-      Bar::kPasses, times, [&](size_t i) { return Reseeded(config_, from, first + i); });
+      Bar::kPasses, times, [&](size_t i) { return Reseeded(config_, trial_, from, first + i); });
   if (!found.has_value()) return std::nullopt;
   return first + *found;
 }
@@ -205,18 +225,53 @@ void Bisector::FindWitnesses() {
   if (last >= 0) shown_ = Instant(last);
 }
 
-// Has the run end soon after the last of them.
-void Bisector::CutShort() {
-  constexpr Duration kAfter = Milliseconds(100);
-  const Duration needed = shown_ - trial_.main_start + kAfter;
-  if (witnesses_.empty() || trial_.summary.at_end || needed >= config_.time_limit) return;
+// Goes on with the run of that time limit, if it is shorter and fails alike.
+bool Bisector::EndAt(Duration time_limit) {
+  if (time_limit >= config_.time_limit || time_limit <= Duration()) return false;
   RunConfig shorter = config_;
-  shorter.time_limit = needed;
+  shorter.time_limit = time_limit;
   absl::StatusOr<Trial> trial = trials_->Once(shorter);
-  if (!trial.ok() || !FailsLike(trial_.summary, trial->summary)) return;
+  if (!trial.ok() || !FailsLike(trial_.summary, trial->summary)) return false;
+  const bool is_earlier = trial->first.shown < std::min(trial_.first.shown, trial_.main_start + time_limit);
+  if (trial->first.object != trial_.first.object && !is_earlier) return false;
   config_ = std::move(shorter);
   trial_ = *std::move(trial);
   FindWitnesses();
+  return true;
+}
+
+// Has the run end right after its first failure, or else soon after the last operation that the checker needs for it.
+void Bisector::CutShort() {
+  constexpr int kMostCuts = 4;  // checkers name only some failures, so a cut may bring an earlier one to light
+  int cuts = 0;
+  do {
+    trial_.summary.at_end = false;  // later failures may have been
+  } while (EndAt(trial_.first.shown - trial_.main_start + Milliseconds(1)) && ++cuts < kMostCuts);
+  if (cuts == 0 && !witnesses_.empty()) EndAt(shown_ - trial_.main_start + Milliseconds(100));
+}
+
+// An element or a key that the final reads find wrong has mostly gone wrong soon after it was last touched.
+void Bisector::CutAfterLastWitness() {
+  Duration last;
+  for (const NamedDecision& named : trial_.decisions) {
+    const std::vector<int64_t>& own = trial_.first.operations;
+    const Duration at = Instant(named.decision.at) - trial_.main_start;
+    if (at < time_limit_ && std::count(own.begin(), own.end(), named.position) > 0) last = at;
+  }
+  if (!EndAt(last + Seconds(1))) EndAt(last + Seconds(4));
+}
+
+// A failure that only the final reads show may have struck many times, and then no single change mends the run. That
+// is likely if other chances fail too. The shortest run that fails has it once.
+void Bisector::HalveTime() {
+  constexpr size_t kProbes = 3;
+  constexpr Duration kPrecision = Milliseconds(10);
+  if (witnesses_.empty() || Rerun(config_, Instant(), kProbes).failed < kProbes) return;
+  for (Duration passes; config_.time_limit - passes > kPrecision && !trials_->stopped();) {
+    // Short runs are cheap, and frequent failures come early.
+    const Duration middle = passes + (config_.time_limit - passes) / (passes == Duration() ? 8 : 2);
+    if (!EndAt(middle)) passes = middle;
+  }
 }
 
 // The two runs that were found take as long as the given one did, unless the one that passes would fail later on.
@@ -251,37 +306,6 @@ bool Bisector::AnswersWitnesses(const RunConfig& config) const {
   });
 }
 
-void Bisector::FindInevitable() {
-  std::vector<Instant> instants;
-  for (const NamedDecision& named : trial_.decisions) {
-    const Instant at(named.decision.at);
-    if (IsChance(named.decision) && at < shown_) instants.push_back(at);
-  }
-  instants.erase(std::unique(instants.begin(), instants.end()), instants.end());
-  if (instants.empty() || !PassingSeed(instants[0], kRerunsToBeSure, config_.seed + 1).has_value()) {
-    if (!trials_->stopped()) print_("It fails whatever chance decides: no rerun with fresh randomness passed.");
-    return;
-  }
-  size_t open = 0;                  // from here on some pass
-  size_t closed = instants.size();  // from here on all fail; behind the last there is nothing to decide
-  while (closed - open > 1 && !trials_->stopped()) {
-    const size_t middle = open + (closed - open) / 2;
-    const bool passes = PassingSeed(instants[middle], kRerunsToSearch, config_.seed + 1).has_value();
-    if (!passes && trials_->stopped()) break;
-    (passes ? open : closed) = middle;
-  }
-  if (closed < instants.size()) too_late_ = instants[closed];
-  if (trials_->stopped()) {
-    // A rerun from here on passes, though others from later on may too.
-    avoidable_ = Reruns{instants[open], 0, 0};
-    return;
-  }
-  // Reruns of other seeds than those that the search went by: they may all have failed by chance.
-  avoidable_ = Rerun(config_, instants[open], kRerunsToBeSure);
-  inevitable_ = closed < instants.size() ? Rerun(config_, instants[closed], kRerunsToBeSure)
-                                         : Reruns{instants.back() + Nanoseconds(1), 0, 0};
-}
-
 // The nearest counts.
 void Bisector::Keep(Flip flip) {
   if (!flip_.has_value() || flip.away < flip_->away) flip_ = std::move(flip);
@@ -303,6 +327,7 @@ void Bisector::FindNearest(Instant from) {
   changes.insert(changes.end(), faults.begin(), faults.end());
   std::erase_if(changes, [&](const Change& change) { return change.at > from; });
   std::stable_sort(changes.begin(), changes.end(), [](const Change& a, const Change& b) { return a.at > b.at; });
+  if (changes.size() > kNearestChanges) changes.resize(kNearestChanges);
   const auto with = [&](size_t i) { return With(config_, changes, {i}); };
   for (size_t begin = 0; begin < changes.size(); ++begin) {
     const std::optional<size_t> found =
@@ -317,10 +342,11 @@ void Bisector::FindNearest(Instant from) {
 void Bisector::FindByPassingRuns() {
   uint64_t seed = config_.seed + 1;
   for (uint64_t i = 0; i < kPassingRuns && !trials_->stopped(); ++i) {
-    const std::optional<uint64_t> found = PassingSeed(avoidable_->from, kRerunsToBeSure, seed);
+    const std::optional<uint64_t> found = PassingSeed(cause_.turning_point->from, kRerunsToBeSure, seed);
     if (!found.has_value()) return;
     seed = *found + 1;
-    const absl::StatusOr<Trial> passing = trials_->Once(Reseeded(config_, avoidable_->from, *found));
+    const absl::StatusOr<Trial> passing =
+        trials_->Once(Reseeded(config_, trial_, cause_.turning_point->from, *found));
     if (!passing.ok()) return;
     FindOnTheWay(DifferencesByChance(trial_, *passing), Bar::kPasses);
     if (flip_.has_value() && flip_->away == 0) return;

@@ -1,14 +1,14 @@
-// Bisector: what made a run fail. From when on the failure was inevitable, when it was seen, and which one decision
-// turns the run into one that passes. A search over decisions. One thread.
+// Bisector: what made a run fail. Its cause, where one can be named, and the one decision that turns the run into one
+// that passes. One thread.
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "tools/cause/cause.h"
 #include "tools/search/changes.h"
 #include "tools/search/trials.h"
 
@@ -38,37 +38,39 @@ struct Flip {
 
 class Bisector {
  public:
-  // `trials` is borrowed; `print` gets a line for each finding.
-  Bisector(RunConfig config, Trials* trials, std::function<void(const std::string& line)> print);
+  // `trials` is borrowed.
+  Bisector(RunConfig config, Trials* trials);
 
   // An error when the run cannot be done, or does not fail. What is not known when time is over is left empty.
   // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
-  absl::Status Bisect(const RunSummary* recorded = nullptr);
+  absl::Status FindCause(const RunSummary* recorded = nullptr);
+  // Searches for a flip, unless the cause has brought one. REQUIRES: FindCause has succeeded.
+  void FindDecision();
 
-  // The first instant from which it always fails, and the last before it from which it does not; none when it fails
-  // from the beginning, whatever is decided.
-  const std::optional<Reruns>& inevitable() const { return inevitable_; }
-  const std::optional<Reruns>& avoidable() const { return avoidable_; }
+  const Cause& cause() const { return cause_; }
   const std::optional<Flip>& flip() const { return flip_; }
   const RunSummary& failure() const { return trial_.summary; }
-  // The run, as short as shows the failure.
-  const RunConfig& config() const { return config_; }
+  // The failure that is explained, in a sentence that is safe for a terminal.
+  const std::string& headline() const { return headline_; }
+  // The digest that the given run has today.
+  const std::string& digest() const { return digest_; }
   // Why there is no flip.
   const std::string& why_not() const { return why_not_; }
 
  private:
   bool Reaches(Bar bar, const RunSummary& run) const { return gyre::Reaches(bar, trial_.summary, run); }
   std::optional<size_t> FirstThatReaches(Bar bar, size_t count, absl::FunctionRef<RunConfig(size_t i)> make) const;
-  RunConfig Reseeded(const RunConfig& base, Instant from, uint64_t seed) const;
   Reruns Rerun(const RunConfig& base, Instant from, size_t times) const;
   std::optional<uint64_t> PassingSeed(Instant from, size_t times, uint64_t first) const;
   std::optional<RunSummary> Summary(const RunConfig& config) const;
   void FindWitnesses();
+  bool EndAt(Duration time_limit);
   void CutShort();
+  void CutAfterLastWitness();
+  void HalveTime();
   void Lengthen();
   bool IsWitnessUnderWay(Instant at) const;
   bool AnswersWitnesses(const RunConfig& config) const;
-  void FindInevitable();
   void FindNearest(Instant from);
   bool FindOneOf(const Changes& changes, Bar bar);
   void FindByPassingRuns();
@@ -81,13 +83,12 @@ class Bisector {
   RunConfig config_;
   const Duration time_limit_;  // of the run that was given
   Trials* const trials_;
-  const std::function<void(const std::string& line)> print_;
   Trial trial_;  // of config_
   std::vector<NamedDecision> witnesses_;  // the operations that show the failure,
   Instant shown_ = Instant::Max();        // and when the last of them was answered
-  Instant too_late_ = Instant::Max();     // no rerun from here on has passed
-  std::optional<Reruns> inevitable_;
-  std::optional<Reruns> avoidable_;
+  std::string digest_;
+  std::string headline_;
+  Cause cause_;
   std::optional<Flip> flip_;
   std::string why_not_;
 };

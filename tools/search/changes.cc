@@ -151,6 +151,20 @@ Changes OperationsLeftOut(const Trial& run) {
   return ByTime(std::move(changes));
 }
 
+RunConfig Reseeded(const RunConfig& base, const Trial& run, Instant from, uint64_t seed) {
+  RunConfig config = base;
+  std::map<std::pair<std::string, std::string>, int64_t> taken;  // when
+  for (const NamedDecision& named : run.decisions) {
+    taken[{named.decision.kind, named.decision.key}] = named.decision.at;
+  }
+  std::erase_if(config.overrides, [&](const Decision& each) {
+    const auto found = taken.find({each.kind, each.key});
+    return IsChance(each) && found != taken.end() && found->second >= from.ns();
+  });
+  config.overrides.push_back({"reseed", "", static_cast<int64_t>(seed), from.ns()});
+  return config;
+}
+
 RunConfig With(const RunConfig& config, const Changes& changes, const std::vector<size_t>& which) {
   RunConfig changed = config;
   std::vector<bool> stays(config.faults.size(), true);

@@ -43,6 +43,9 @@ Changes BeginningsLeftOut(const RunConfig& config, const Trial& run);
 // Each operation is not invoked.
 Changes OperationsLeftOut(const Trial& run);
 
+// All as it was in `run` before `from`; chance is drawn anew from there on.
+RunConfig Reseeded(const RunConfig& base, const Trial& run, Instant from, uint64_t seed);
+
 // `config` with those of the changes that `which` names.
 RunConfig With(const RunConfig& config, const Changes& changes, const std::vector<size_t>& which);
 

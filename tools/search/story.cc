@@ -13,6 +13,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/journal.h"
 #include "tools/run/summary.h"
+#include "tools/story/story.h"
 #include "tools/terminal/console.h"
 #include "tools/words/anomaly.h"
 
@@ -220,8 +221,13 @@ std::string StoryTeller::Tell(const RunResult& result, const std::string& journa
   for (const Line& line : lines) absl::StrAppendFormat(&text, "%14s  %s\n", ToString(line.time), line.text);
   text += RestOfOperations(result.simulation.history, operations);
   text += RestOfMessages(messages, chosen);
+  if (std::any_of(chosen.begin(), chosen.end(), [&](const Sent& sent) { return singled_.contains(sent.id); })) {
+    text += "* marks a message that kept its own delay, loss or duplication; all others travel alike.\n";
+  }
   if (result.anomalies.empty()) return text;
   const Anomaly& first = result.anomalies[0];
+  const std::string headline = HeadlineOf(first, config_, result.simulation.history);
+  if (!headline.empty()) text = Concat(headline, "\n\n", text);
   const std::string words = TextOf(first, result.simulation.history, CheckOptionsOf(config_));
   return Concat(text, first.kind, ": ", EscapeLines(words), "\n");
 }

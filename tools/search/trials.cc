@@ -1,12 +1,12 @@
 #include "tools/search/trials.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "tools/run/run_options.h"
+#include "tools/story/story.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/interrupt.h"
 
@@ -98,24 +98,43 @@ NamedDecision NamedFromJson(const Json& json) {
   return named;
 }
 
-// The witness that ends first, of the anomalies that are of the kind of the first one.
-std::vector<int64_t> EarliestWitness(const std::vector<Anomaly>& anomalies) {
-  std::vector<int64_t> earliest;
-  for (const Anomaly& anomaly : anomalies) {
-    if (anomaly.kind != anomalies[0].kind) continue;
-    std::vector<int64_t> named = NamedOperations(anomaly.witness);
-    if (!named.empty() && (earliest.empty() || named.back() < earliest.back())) earliest = std::move(named);
+// REQUIRES: there is an anomaly.
+const Anomaly& Earliest(const std::vector<Anomaly>& anomalies) { return *EarliestOf(anomalies, anomalies[0].kind); }
+
+Json ObjectOf(const Anomaly& anomaly) {
+  for (const char* name : {"element", "key"}) {
+    if (const Json* object = anomaly.witness.Find(name)) return Json::ObjectOf({{name, *object}});
   }
-  return earliest;
+  return Json::ObjectOf({{"kind", anomaly.kind}});
 }
 
-// In a child.
-std::string RunAndSend(const RunConfig& config, int core, bool named) {
+// [subject, shown, object, headline, operations...]
+Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunSummary& summary) {
+  if (!result.anomalies.empty()) {
+    const Evidence evidence(config, result.simulation.history, nullptr, "");
+    const Story story = TellAnomaly(Earliest(result.anomalies), "", evidence);
+    Json::Array json{story.subject, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns(),
+                     ObjectOf(Earliest(result.anomalies)), story.headline.text};
+    for (const uint32_t position : story.operations) json.emplace_back(uint64_t{position});
+    return json;
+  }
+  for (const RunFinding& finding : result.simulation.findings) {
+    if (!finding.invalidates || finding.kind != summary.anomaly) continue;
+    return Json::Array{finding.node, finding.time.ns(), nullptr, ""};
+  }
+  return {};
+}
+
+// In a child. REQUIRES: not both `named` and `report`.
+std::string RunAndSend(const RunConfig& config, int core, bool named,
+                       const std::function<Json(Trace recorded)>& report = nullptr) {
   RunSurroundings surroundings;
   surroundings.core = core;
   surroundings.command = ShellCommand(config);
   Namer namer(config);
   if (named) namer.Listen(&surroundings);
+  TraceRecorder recorder;
+  if (report) recorder.Listen(&surroundings);
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return Json::ObjectOf({{"failure", std::string(result.status().message())}}).Dump();
   Json::Array decisions;
@@ -125,9 +144,11 @@ std::string RunAndSend(const RunConfig& config, int core, bool named) {
     for (const NamedDecision& each : namer.Take(*result)) decisions.push_back(ToJson(each));
     if (!result->anomalies.empty()) {
       for (const int64_t position : NamedOperations(result->anomalies[0].witness)) witness.push_back(position);
-      for (const int64_t position : EarliestWitness(result->anomalies)) earliest.push_back(position);
+      for (const int64_t position : NamedOperations(Earliest(result->anomalies).witness)) earliest.push_back(position);
     }
   }
+  Json::Array objects;
+  for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
   const RunSummary summary = Summarize(config, *result);
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
@@ -135,12 +156,15 @@ std::string RunAndSend(const RunConfig& config, int core, bool named) {
                          {"main_start", result->simulation.main_start.ns()},
                          {"witness", std::move(witness)},
                          {"earliest_witness", std::move(earliest)},
+                         {"first", named ? FirstFailureOf(config, *result, summary) : Json()},
+                         {"objects", std::move(objects)},
+                         {"report", report ? report(recorder.Take()) : Json()},
                          {"decisions", std::move(decisions)}})
       .Dump();
 }
 
-absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended) {
-  const absl::StatusOr<Json> json = ParseJson(ended.line);
+absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
+  absl::StatusOr<Json> json = ParseJson(ended.line);
   if (!json.ok()) return absl::InternalError("a run of the search was ended by a bug in gyre; its message is above");
   if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
   absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
@@ -153,6 +177,13 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended) {
   trial.main_start = Instant(json->Find("main_start")->AsInt());
   for (const Json& each : json->Find("witness")->AsArray()) trial.witness.push_back(each.AsInt());
   for (const Json& each : json->Find("earliest_witness")->AsArray()) trial.earliest_witness.push_back(each.AsInt());
+  if (const Json* first = json->Find("first"); first->is_array()) {
+    const Json::Array& parts = first->AsArray();
+    trial.first = {parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[2], parts[3].AsString()};
+    for (size_t i = 4; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
+  }
+  trial.objects = json->Find("objects")->AsArray();
+  if (report != nullptr) *report = json->Take("report");
   return trial;
 }
 
@@ -162,6 +193,18 @@ std::string NameOfFailure(const RunSummary& summary) {
 }
 
 }  // namespace
+
+const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind) {
+  const auto end = [](const Anomaly& anomaly) {
+    const std::vector<int64_t> named = NamedOperations(anomaly.witness);
+    return named.empty() ? INT64_MAX : named.back();
+  };
+  const Anomaly* earliest = nullptr;
+  for (const Anomaly& anomaly : anomalies) {
+    if (anomaly.kind == kind && (earliest == nullptr || end(anomaly) < end(*earliest))) earliest = &anomaly;
+  }
+  return earliest;
+}
 
 bool FailsLike(const RunSummary& failure, const RunSummary& run) {
   return run.valid == Validity::kInvalid && run.anomaly == failure.anomaly && run.site == failure.site &&
@@ -236,11 +279,11 @@ uint64_t Trials::runs_left() const {
 
 bool Trials::stopped() const { return Interrupted() || !failure_.ok() || Clock::now() >= phase_deadline_; }
 
-absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended) {
+absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* report) {
   ++runs_;
   cpu_seconds_ += ended.cpu_seconds;
   if (progress) progress();
-  absl::StatusOr<Trial> trial = Receive(ended);
+  absl::StatusOr<Trial> trial = Receive(ended, report);
   failure_.Update(trial.status());
   return trial;
 }
@@ -257,6 +300,11 @@ absl::StatusOr<Trial> Trials::Once(const RunConfig& config) {
 
 std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                     absl::FunctionRef<bool(const RunSummary& summary)> wanted) {
+  return FirstTrial(count, make, [&](const Trial& trial) { return wanted(trial.summary); });
+}
+
+std::optional<size_t> Trials::FirstTrial(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
+                                         absl::FunctionRef<bool(const Trial& trial)> wanted) {
   WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, false); });
   std::optional<size_t> best;
   size_t next = 0;
@@ -275,14 +323,21 @@ std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(si
     if (!pool.WaitOne(&ended)) continue;
     std::erase(open, ended.job);
     const absl::StatusOr<Trial> trial = ResultOf(ended);
-    if (trial.ok() && wanted(trial->summary) && (!best.has_value() || ended.job < *best)) best = ended.job;
+    if (trial.ok() && wanted(*trial) && (!best.has_value() || ended.job < *best)) best = ended.job;
   }
   return best;
 }
 
 std::vector<RunSummary> Trials::All(size_t count, absl::FunctionRef<RunConfig(size_t i)> make) {
-  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, false); });
-  std::map<size_t, RunSummary> ended_runs;
+  std::vector<RunSummary> summaries;
+  for (Examined& run : Examine(count, make, nullptr)) summaries.push_back(std::move(run.trial.summary));
+  return summaries;
+}
+
+std::vector<Trials::Examined> Trials::Examine(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
+                                              const std::function<Json(Trace recorded)>& report) {
+  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, false, report); });
+  std::vector<Examined> runs;
   size_t next = 0;
   while (!stopped() && (next < count || !pool.idle())) {
     if (next < count && !pool.full()) {
@@ -291,11 +346,12 @@ std::vector<RunSummary> Trials::All(size_t count, absl::FunctionRef<RunConfig(si
     }
     WorkerPool::Ended ended;
     if (!pool.WaitOne(&ended)) continue;
-    if (absl::StatusOr<Trial> trial = ResultOf(ended); trial.ok()) ended_runs[ended.job] = std::move(trial->summary);
+    Json reported;
+    absl::StatusOr<Trial> trial = ResultOf(ended, &reported);
+    if (trial.ok()) runs.push_back({ended.job, *std::move(trial), std::move(reported)});
   }
-  std::vector<RunSummary> summaries;
-  for (auto& [i, summary] : ended_runs) summaries.push_back(std::move(summary));
-  return summaries;
+  std::sort(runs.begin(), runs.end(), [](const Examined& a, const Examined& b) { return a.number < b.number; });
+  return runs;
 }
 
 }  // namespace gyre

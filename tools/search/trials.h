@@ -11,6 +11,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
+#include "tools/cause/trace.h"
 #include "tools/run/run.h"
 #include "tools/run/summary.h"
 #include "tools/run/worker_pool.h"
@@ -30,6 +31,15 @@ struct NamedDecision {
   std::vector<std::string> objects = {};
 };
 
+// The earliest failure of the kind that a run is convicted of, as its story has it.
+struct FirstFailure {
+  std::string subject;              // "key 3"
+  std::vector<int64_t> operations;  // positions of their invocations; none for a finding
+  Instant shown = Instant::Max();
+  Json object;           // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
+  std::string headline;  // empty for a finding
+};
+
 struct Trial {
   RunSummary summary;
   std::vector<NamedDecision> decisions;  // in order
@@ -38,7 +48,12 @@ struct Trial {
   std::vector<int64_t> witness;
   // The same of that anomaly of its kind whose last operation is the earliest: a run may fail at several objects.
   std::vector<int64_t> earliest_witness;
+  FirstFailure first;
+  Json::Array objects;  // of all anomalies, as FirstFailure::object
 };
+
+// The anomaly of that kind whose witness ends first, or nullptr.
+const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind);
 
 // Whether two runs fail the same way: invalid, of the same kind, and crashed at the same place if they did. Where one
 // shows it by what was asked at the end, so must the other: before, a right system may not be there yet.
@@ -85,8 +100,20 @@ class Trials {
   // The first of `count` candidates that `wanted` wants.
   std::optional<size_t> First(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                               absl::FunctionRef<bool(const RunSummary& summary)> wanted);
+  // The same for a wish that needs Trial::objects.
+  std::optional<size_t> FirstTrial(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
+                                   absl::FunctionRef<bool(const Trial& trial)> wanted);
   // What becomes of each; fewer when there is no more time.
   std::vector<RunSummary> All(size_t count, absl::FunctionRef<RunConfig(size_t i)> make);
+
+  struct Examined {
+    size_t number = 0;
+    Trial trial;  // its summary and objects
+    Json report;
+  };
+  // The same, with a report on each run's trace. `report` is called in the child process that made the run.
+  std::vector<Examined> Examine(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
+                                const std::function<Json(Trace recorded)>& report);
 
   // From now on no more than `share` of the time that is left may be used, until the next phase begins.
   void BeginPhase(double share);
@@ -106,7 +133,7 @@ class Trials {
   std::function<void()> progress;
 
  private:
-  absl::StatusOr<Trial> ResultOf(const WorkerPool::Ended& ended);
+  absl::StatusOr<Trial> ResultOf(const WorkerPool::Ended& ended, Json* report = nullptr);
 
   const size_t jobs_;
   const Clock::time_point begun_ = Clock::now();

@@ -1,5 +1,7 @@
 #include "tools/store/told_run.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -7,6 +9,7 @@
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "tools/run/run_files.h"
+#include "tools/story/cause_story.h"
 #include "tools/story/story_json.h"
 #include "tools/story/tellers.h"
 
@@ -43,6 +46,32 @@ RunFinding FindingIn(const Json& json) {
   finding.facts = facts != nullptr ? *facts : Said(TextIn(json, "text"));
   finding.invalidates = invalidates == nullptr || !invalidates->is_bool() || invalidates->AsBool();
   return finding;
+}
+
+// NotFound: nobody has looked for one.
+absl::StatusOr<Cause> ReadCause(const std::string& directory) {
+  const std::string path = Concat(directory, "/", kCauseFile);
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok()) return text.status();
+  const absl::StatusOr<Json> json = ParseJson(*text);
+  absl::StatusOr<Cause> cause = json.ok() ? CauseFromJson(*json) : json.status();
+  if (cause.ok()) return cause;
+  return absl::DataLossError(
+      Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
+}
+
+// The failure that has an explanation is the easiest to read, so it comes first.
+void PutCauseFirst(const Cause& cause, ToldRun* told) {
+  std::vector<Story>& stories = told->stories;
+  if (stories.empty() || stories[0].kind != cause.anomaly) return;
+  const auto rank = [&](const Story& story) {
+    const bool is_other = story.kind != cause.anomaly || story.subject != cause.subject || story.moments.empty();
+    return is_other ? Instant::Max() : story.moments.back().time;
+  };
+  const auto first = std::min_element(stories.begin(), stories.end(),
+                                      [&](const Story& a, const Story& b) { return rank(a) < rank(b); });
+  std::rotate(stories.begin(), first, first + 1);
+  AddCause(cause, *told->evidence, stories.data());
 }
 
 }  // namespace
@@ -96,6 +125,9 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   std::stable_partition(stories.begin(), stories.end(),
                         [&](const Story& story) { return story.kind == summary.anomaly; });
+  const absl::StatusOr<Cause> cause = ReadCause(directory);
+  if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
+  if (cause.ok()) PutCauseFirst(*cause, told.get());
   return told;
 }
 
@@ -119,6 +151,24 @@ absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory) {
 absl::Status WriteStories(const std::string& directory) {
   const absl::StatusOr<std::string> stories = StoriesOf(directory);
   return stories.ok() ? WriteFileAtomically(Concat(directory, kStoryFile), *stories) : stories.status();
+}
+
+absl::Status WriteCause(const std::string& directory, Cause cause) {
+  const absl::StatusOr<Cause> known = ReadCause(directory);
+  if (known.ok() && known->blame.has_value() && !cause.blame.has_value()) return absl::OkStatus();
+  const auto write = [&] { return WriteFileAtomically(Concat(directory, "/", kCauseFile), ToJson(cause).Dump()); };
+  absl::Status written = write();
+  if (written.ok() && !cause.passing_run.empty()) {
+    const absl::StatusOr<std::unique_ptr<ToldRun>> failing = TellRun(directory);
+    const absl::StatusOr<std::unique_ptr<ToldRun>> passing = TellRun(cause.passing_run);
+    if (failing.ok() && passing.ok() && !(*failing)->stories.empty() && (*failing)->stories[0].cause.has_value()) {
+      const Evidence& other = *(*passing)->evidence;
+      cause.passing_picture = ToJson(PassingStory((*failing)->stories[0], *(*failing)->evidence, other), other);
+      written = write();
+    }
+  }
+  if (written.ok() && unlink(Concat(directory, kStoryFile).c_str()) == 0) return WriteStories(directory);
+  return written;
 }
 
 }  // namespace gyre

@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/packet_text.h"
 #include "tools/run/run_options.h"
+#include "tools/story/cause_words.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/program_name.h"
@@ -71,8 +72,9 @@ void AddMessages(const Story& story, const Evidence& evidence, std::vector<Line>
   const JournalIndex& index = *evidence.index();
   for (const uint32_t number : story.messages) {
     const IndexedMessage& m = index.messages()[number];
-    std::string text = Concat("  ", index.endpoints()[m.from].name, " -> ", index.endpoints()[m.to].name, "  ",
-                              BodyOf(index, number));
+    const bool is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number);
+    std::string text = Concat(is_blamed ? "* " : "  ", index.endpoints()[m.from].name, " -> ",
+                              index.endpoints()[m.to].name, "  ", BodyOf(index, number));
     text += FateOf(index, m, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns());
     lines->push_back({m.sent, 1, std::move(text)});
   }
@@ -131,7 +133,9 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   const RunConfig& config = evidence.config();
   std::string text = Concat("# ", story.headline.text, "\n\n");
   if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
-  if (!story.why.empty()) text += Concat(story.why, "\n\n");
+  const CauseWords cause = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
+  if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
+  if (!story.why.empty() && cause.remedy.empty()) text += Concat(story.why, "\n\n");
   text += Concat("Workload ", config.workload, ", ", config.nodes.size(), config.nodes.size() == 1 ? " node" : " nodes",
                  ", seed ", config.seed, ": ", story.kind, ".\n\n");
   for (size_t i = 0; i < story.moments.size() && story.moments.size() > 1; ++i) {
@@ -139,7 +143,12 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
     text += absl::StrFormat("%d. **%.3f s**  %s\n", i + 1, static_cast<double>(moment.time.ns()) / 1e9, moment.text);
   }
   if (const std::string timeline = Timeline(story, evidence); !timeline.empty()) {
-    text += Concat("\n## What happened\n\n", timeline, OtherTraffic(story, evidence));
+    text += Concat("\n## What happened\n\n", timeline, story.blamed.empty() ? "" : "\n`*` marks the cause.\n",
+                   OtherTraffic(story, evidence));
+  }
+  if (!cause.remedy.empty() && !story.cause->passing_run.empty()) {
+    text += Concat("\n## The run without the cause\n\n    ", ProgramName(), " replay ",
+                   ShellWord(story.cause->passing_run), "\n");
   }
   text += "\n## The same run again\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");

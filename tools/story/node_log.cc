@@ -10,8 +10,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
-#include "sim/base/json.h"
 #include "tools/run/run_files.h"
+#include "tools/words/log_line.h"
 
 namespace gyre {
 namespace {
@@ -68,18 +68,7 @@ void AddLines(const std::string& path, uint32_t node, std::vector<LogLine>* line
 
 }  // namespace
 
-std::string AsText(const LogLine& line) {
-  if (!line.text.starts_with('{')) return line.text;
-  const absl::StatusOr<Json> json = ParseJson(line.text);
-  const Json* message = json.ok() ? json->Find("msg") : nullptr;
-  if (message == nullptr || !message->is_string()) return line.text;
-  std::string text = message->AsString();
-  for (const auto& [name, value] : json->AsObject()) {
-    const bool is_known = name == "msg" || name == "level" || name == "ts" || name == "time" || name == "caller";
-    if (!is_known) text += Concat(" ", name, "=", value.is_string() ? value.AsString() : value.Dump());
-  }
-  return text;
-}
+std::string AsText(const LogLine& line) { return LogLineInWords(line.text); }
 
 std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vector<std::string>& nodes) {
   std::vector<LogLine> lines;
@@ -90,8 +79,10 @@ std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vecto
   absl::flat_hash_map<uint64_t, uint32_t> alike;  // looked up only
   std::vector<uint64_t> shapes;
   shapes.reserve(lines.size());
-  for (const LogLine& line : lines) {
-    shapes.push_back(Hash64(ShapeOfLine(AsText(line))));
+  for (LogLine& line : lines) {
+    const std::string text = AsText(line);
+    line.is_known = !MeaningOfLogLine(text).empty();
+    shapes.push_back(Hash64(ShapeOfLine(text)));
     ++alike[shapes.back()];
   }
   for (size_t i = 0; i < lines.size(); ++i) lines[i].alike = alike[shapes[i]];

@@ -15,6 +15,7 @@ struct LogLine {
   uint32_t node = 0;   // of the names that were asked for
   std::string text;    // raw, without its newline
   uint32_t alike = 0;  // how many lines of all logs differ from it at most in numbers, itself included
+  bool is_known = false;  // it has a meaning in tools/words/log_line.h
 };
 
 // Of the run in `directory`; of long logs only the last kMostLogRead bytes. A log that is missing has no lines.

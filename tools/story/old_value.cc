@@ -168,7 +168,7 @@ std::string WhyApart(const Evidence& evidence, const Deed& before, const Deed& w
   const bool is_read = before.f == "read";
   const std::string first = Concat(before.node, is_read ? " gave the first answer" : " confirmed the change");
   const std::string late = LateAnswer(evidence, wrong);
-  if (heard) return Concat(first, ". ", who, " gave the last answer.", late);
+  if (heard) return late.empty() ? "" : late.substr(1);  // who answered is no reason
   if (lost != nullptr) {
     return Concat(first, index.reasons()[lost->lost].starts_with("partition") ? ". A partition kept the news from "
                                                                               : ". Messages were lost on the way to ",
@@ -176,6 +176,47 @@ std::string WhyApart(const Evidence& evidence, const Deed& before, const Deed& w
   }
   return Concat(first, ". Nothing that ", NodesInWords(evidence, knew), " sent since had reached ", who,
                 ", which gave the last answer.", late);
+}
+
+// Whether the JSON, or an object within it, gives the value to the key: {"key": 3, "value": 1}, {"3": 1}. An answer
+// that names no key has that of its request.
+bool Carries(const Json& json, const Json* implied, const Json& key, const std::string& value) {
+  if (json.is_array()) {
+    return std::any_of(json.AsArray().begin(), json.AsArray().end(),
+                       [&](const Json& each) { return Carries(each, nullptr, key, value); });
+  }
+  if (!json.is_object()) return false;
+  const Json* own = json.Find("key") != nullptr ? json.Find("key") : implied;
+  return std::any_of(json.AsObject().begin(), json.AsObject().end(), [&](const Json::Member& member) {
+    const auto& [name, inner] = member;
+    const bool is_value = name == key.Dump() || (own != nullptr && *own == key && (name == "value" || name == "to"));
+    return (is_value && Brief(inner) == value) || Carries(inner, nullptr, key, value);
+  });
+}
+
+// The last message that brought the wrong value to the node that answered, back to the request that it followed from.
+void AddSource(const std::string& value, const Json& key, const Evidence& evidence, const Deed& wrong, Story* story) {
+  constexpr size_t kMostRead = 2000;  // bodies
+  constexpr size_t kMostSteps = 4;
+  if (evidence.index() == nullptr || evidence.index()->has_packets()) return;
+  const JournalIndex& index = *evidence.index();
+  const std::vector<IndexedMessage>& messages = index.messages();
+  const uint32_t node = index.EndpointOf(wrong.node);
+  const auto body = [&](size_t number) { return ParseJson(index.Body(number).value_or("")).value_or(Json()); };
+  size_t read = 0;
+  for (size_t i = index.FirstSent(wrong.to.ns()); i-- > 0 && read < kMostRead;) {
+    const IndexedMessage& m = messages[i];
+    if (m.to != node || m.fate != Fate::kTaken || m.ended > wrong.to.ns()) continue;
+    ++read;
+    const Json asked = m.cause == kNoMessageIndex ? Json() : body(m.cause);
+    if (!Carries(body(i), asked.Find("key"), key, value)) continue;
+    auto number = static_cast<uint32_t>(i);
+    for (size_t step = 0; step < kMostSteps && number != kNoMessageIndex; ++step, number = messages[number].cause) {
+      story->messages.push_back(number);
+      if (index.endpoints()[messages[number].from].role == NodeRole::kClient) break;
+    }
+    return;
+  }
 }
 
 }  // namespace
@@ -214,6 +255,7 @@ bool TellOldValue(const Anomaly& anomaly, const Evidence& evidence, Story* story
     story->operations.push_back(before->invoke);
   }
   if (!shown.is_absent) story->why = WhoAskedFor(shown.what, *key, evidence, wrong, story);
+  if (!shown.is_absent) AddSource(shown.what, *key, evidence, wrong, story);
   if (story->why.empty() && before.has_value()) story->why = WhyApart(evidence, *before, wrong, story);
   story->moments.push_back(MomentOf(evidence, wrong, true));
   story->operations.push_back(wrong.invoke);

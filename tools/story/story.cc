@@ -1,6 +1,7 @@
 #include "tools/story/story.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "sim/base/concat.h"
@@ -10,6 +11,7 @@
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
 #include "tools/words/error_line.h"
+#include "tools/words/log_line.h"
 
 namespace gyre {
 namespace {
@@ -54,7 +56,7 @@ void AddFault(const Evidence& evidence, const Stretch& stretch, Story* story) {
 }
 
 bool IsRare(const LogLine& line, const Evidence& evidence) {
-  return line.alike <= std::max<size_t>(3, evidence.log().size() / 50);
+  return line.is_known || line.alike <= std::max<size_t>(3, evidence.log().size() / 50);
 }
 
 // The rare lines of the stretch, or all where they are few, and the rarest as a moment; but a finding is one itself.
@@ -70,16 +72,19 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   if (near.size() > kMostLines) {
     std::erase_if(near, [&](uint32_t i) { return !IsRare(log[i], evidence); });
   }
-  // Of equally rare ones the later ones are nearer to the failure.
+  // Lines with a known meaning come first. Of equally rare ones the later ones are nearer to the failure.
   std::stable_sort(near.begin(), near.end(), [&](uint32_t a, uint32_t b) {
-    return std::pair(log[a].alike, log[b].time) < std::pair(log[b].alike, log[a].time);
+    return std::tuple(!log[a].is_known, log[a].alike, log[b].time) <
+           std::tuple(!log[b].is_known, log[b].alike, log[a].time);
   });
   if (near.size() > kMostLines) near.resize(kMostLines);
   if (!near.empty() && IsRare(log[near.front()], evidence) && !is_finding) {
     const LogLine& rarest = log[near.front()];
-    story->moments.push_back({rarest.time, Moment::Kind::kLog,
-                              Concat(evidence.config().nodes[rarest.node], " logs: ",
-                                     Shortened(EscapeForTerminal(AsText(rarest)), kLogColumns))});
+    const std::string text = AsText(rarest);
+    const std::string does = rarest.is_known ? Concat(MeaningOfLogLine(text), ".")
+                                             : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
+    const std::string& node = evidence.config().nodes[rarest.node];
+    story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does)});
     if (evidence.index() != nullptr) {
       const std::vector<uint32_t> causes =
           CausesOf(*evidence.index(), rarest.node, rarest.time.ns(), kMostCauses);

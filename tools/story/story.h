@@ -4,11 +4,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "checkers/verdict.h"
 #include "sim/findings.h"
+#include "tools/cause/cause.h"
 #include "tools/story/evidence.h"
 #include "tools/story/possible_values.h"
 #include "tools/words/marked_text.h"
@@ -16,7 +18,7 @@
 namespace gyre {
 
 struct Moment {
-  enum class Kind : uint8_t { kOperation, kFault, kLog, kWrong };
+  enum class Kind : uint8_t { kOperation, kFault, kLog, kWrong, kCause };
   Instant time;
   Kind kind = Kind::kOperation;
   std::string text;  // a sentence
@@ -46,6 +48,8 @@ struct Story {
   std::vector<uint32_t> messages;    // of the journal's index: those of the operations, and what led to the moments
   std::vector<uint32_t> lines;       // of the evidence's log: rare ones, near the moments
   std::string reason;                // what the checker says, whole
+  std::optional<Cause> cause;        // if `gyre bisect` has looked for it
+  std::vector<uint32_t> blamed;      // the messages that it names, ascending
 };
 
 // `text`: the anomaly in words, as the run's results have it.

@@ -7,10 +7,12 @@
 #include "sim/base/concat.h"
 #include "sim/history/packet_text.h"
 #include "tools/run/run_options.h"
+#include "tools/story/cause_words.h"
 #include "tools/story/phrases.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/program_name.h"
+#include "tools/words/log_line.h"
 
 namespace gyre {
 namespace {
@@ -21,7 +23,7 @@ constexpr size_t kMostRare = 16;    // packets between two moments
 constexpr size_t kPacketColumns = 100;
 constexpr size_t kParts = 240;  // of a run in its strip
 
-constexpr const char* kMomentKinds[] = {"operation", "fault", "log", "wrong"};
+constexpr const char* kMomentKinds[] = {"operation", "fault", "log", "wrong", "cause"};
 constexpr const char* kFates[] = {"taken", "lost", "under way"};
 
 // The headline cut where its emphasis changes.
@@ -116,6 +118,7 @@ Json LineOf(const LogLine& line, bool rare, const Evidence& evidence) {
   return Json::ObjectOf({{"time", line.time.ns()},
                          {"node", evidence.config().nodes[line.node]},
                          {"text", AsText(line).substr(0, kMostBody)},
+                         {"meaning", MeaningOfLogLine(AsText(line))},
                          {"rare", rare}});
 }
 
@@ -223,12 +226,43 @@ Json WholeRun(const Evidence& evidence) {
   return Json::ObjectOf({{"end", end}, {"ends", std::move(ends)}, {"faults", std::move(faults)}});
 }
 
+Json ValueLanesOf(const std::vector<ValueLane>& lanes) {
+  Json::Object all;
+  for (const ValueLane& lane : lanes) {
+    Json::Array values;
+    // As text: JavaScript would round a large number.
+    for (const auto& [from, value] : lane.values) {
+      values.push_back(Json::ObjectOf({{"from", from.ns()}, {"text", Concat(value)}}));
+    }
+    all.emplace_back(lane.node, std::move(values));
+  }
+  return all;
+}
+
+Json CauseIn(const Story& story) {
+  const CauseWords words = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
+  if (words.label.empty()) return {};
+  const Blame blame = story.cause->blame.value_or(Blame());
+  return Json::ObjectOf({{"label", words.label},
+                         {"why", words.why},
+                         {"evidence", words.evidence},
+                         {"remedy", words.remedy},
+                         {"number", blame.number},
+                         {"lanes", ValueLanesOf(blame.lanes)},
+                         {"passing_lanes", ValueLanesOf(blame.passing_lanes)},
+                         {"passing", story.cause->passing_picture}});
+}
+
 }  // namespace
 
 Json ToJson(const Story& story, const Evidence& evidence) {
   const JournalIndex* index = evidence.index();
   const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
+  Json::Array blamed;
+  for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
   return Json::ObjectOf({{"kind", story.kind},
+                         {"cause", CauseIn(story)},
+                         {"blamed", std::move(blamed)},
                          {"subject", story.subject},
                          {"headline", HeadlineOf(story)},
                          {"printed", story.printed},

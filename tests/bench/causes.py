@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Prints what `gyre bisect` says about each bug of a table, and the processor time that it took. Run it from the root.
+
+A failing run of each bug is kept below --runs, so that a second call only bisects. The output has a row for each bug,
+between tabs: group, program, what is wrong, processor seconds, the answer, its evidence.
+"""
+
+from __future__ import annotations
+
+import argparse
+import re
+import resource
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+
+@dataclass
+class Bug:
+    group: str
+    options: list[str]
+    command: list[str]
+    what: str
+
+    @property
+    def name(self) -> str:
+        return " ".join(Path(word).name for word in self.command if word != "--bug")
+
+
+def bugs_in(table: Path) -> Iterator[Bug]:
+    options: dict[str, list[str]] = {}
+    for line in table.read_text().splitlines():
+        fields = line.split("\t")
+        if fields[0] == "options":
+            options[fields[1]] = fields[2].split()
+        elif fields[0] == "bug":
+            yield Bug(fields[1], options[fields[1]], fields[2].split(), fields[5])
+
+
+def failing_run(gyre: str, bug: Bug, store: Path) -> Path | None:
+    """The run of the bug's kept seed file, of the seed that its row names, or of the first seed that fails."""
+    kept = Path("seeds") / f"rare-{bug.name.replace(' ', '-')}.json"
+    named = re.search(r"; seed (\d+)$", bug.what)
+    arguments = [str(Path(word).resolve()) if "/" in word else word for word in bug.command[1:]]
+    seeds = ["--seeds", f"{named[1]}-{named[1]}"] if named else ["--seeds", "1-200", "--fixed"]
+    command = ["replay", str(kept)] if kept.exists() else [
+        "sweep", *bug.options, *seeds, "--stop-after", "1", "--jobs", "1", "--doublecheck-ratio", "0",
+        "--time-budget", "120", "--bin", bug.command[0], "--", *arguments]
+    if not (store / "latest").exists():
+        subprocess.run([gyre, command[0], "--store", str(store), *command[1:]], capture_output=True, check=False)
+    return store / "latest" if (store / "latest").exists() else None
+
+
+def used_seconds() -> float:
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("table", type=Path, help="in the notation of tests/zoo.tsv")
+    parser.add_argument("pattern", nargs="?", default="", help="only bugs whose group and program match")
+    parser.add_argument("--gyre", default="build/gyre")
+    parser.add_argument("--runs", type=Path, default=Path("build/causes"))
+    parser.add_argument("--time-budget", default="120", help="of each bisect, in seconds")
+    options = parser.parse_args()
+    for bug in bugs_in(options.table):
+        if not re.search(options.pattern, f"{bug.group} {bug.name}"):
+            continue
+        store = options.runs / re.sub(r"\W+", "-", f"{bug.group} {bug.name}")
+        run = failing_run(options.gyre, bug, store)
+        before = used_seconds()
+        said = ["no failing run"]
+        if run is not None:
+            done = subprocess.run([options.gyre, "bisect", str(run), "--store", str(store), "--time-budget",
+                                   options.time_budget], capture_output=True, text=True, check=False)
+            (store / "bisect.txt").write_text(done.stderr + done.stdout)
+            answer = re.search(r"^(Wh(?:y|en): .*)\n +(.*)", done.stdout, re.MULTILINE)
+            said = list(answer.groups()) if answer else ["nothing" if done.returncode in (0, 2) else "bisect failed"]
+        print(bug.group, bug.name, bug.what, f"{used_seconds() - before:.1f}", *said, sep="\t", flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""The cause of a failure: gyre bisect names it and proves it, and gyre explain gives the same answer."""
+
+import json
+import os
+import re
+import unittest
+
+import runs
+
+CACHE = "-w lin-kv --node-count 1 --time-limit 5 --rate 10 --concurrency 4"
+
+# Program, bug, options of a sweep, its seed; the sentence, and the experiment.
+ROWS = [
+    ("cpp-txn-2pl", "frees-early", "-w txn-list-append --node-count 3 --time-limit 2 --rate 15", 3,
+     r"lin-kv got write \(key value-9, .* after write \(key lock-9, value free\)", "in the order of sending, this run passes"),
+    ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 20,
+     r"In a power failure at \S+ s, n0 lost the renaming of snapshot\.new", "If the power failure takes nothing, this run passes"),
+    ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 30,
+     r"n0 was killed at \S+ s, \d+ ms after it answered c\d+ with generate_ok", "If the kill comes 300 ms later, this run passes"),
+]
+
+
+class Cause(runs.RunsTestCase):
+    def fail_once(self, program: str, bug: str, options: str, seed: int) -> None:
+        self.gyre("sweep", *options.split(), "--seeds", f"{seed}-{seed}", "--bin", runs.built(program), "--", "--bug", bug, status=1)
+
+    def answer(self, *words: str) -> tuple[str, str, str]:
+        """The sentence, the evidence and the whole output."""
+        out = self.gyre("bisect", *words, "--time-budget", "200", status=0, timeout=300).out
+        said = re.search(r"\n\nWhy: (.*)\n     (.*)\n\n", out)
+        self.assertTrue(said, out)
+        return said[1], said[2], out
+
+    def test_it_is_named_and_the_run_passes_without_it(self) -> None:
+        for program, bug, options, seed, sentence, experiment in ROWS:
+            with self.subTest(bug):
+                self.fail_once(program, bug, options, seed)
+                why, evidence, out = self.answer()
+                self.assertRegex(why, sentence)
+                self.assertIn(experiment, evidence)
+                self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", self.gyre("explain", status=0).out)
+                passing = re.search(r"\nThe run that passes: (\S+)\n", out)[1]
+                self.assertIn("\nReproduced: digest ", self.gyre("replay", passing, "--strict", status=0).out)
+                self.assertEqual(self.gyre("explain", passing).out, "Nothing is wrong in this run.\n")
+
+    def test_it_stays_with_one_of_two_failures_whatever_the_number_of_jobs(self) -> None:
+        self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)
+        self.assertRegex(self.gyre("explain").out, r"^# Key 0 ")
+        why, evidence, out = self.answer("--jobs", "1")
+        self.assertEqual(self.answer("--jobs", "3")[:2], (why, evidence))
+        self.assertEqual(why, "n0 got read_ok (value 2) from lin-kv, sent at 1.017 s, after write_ok, sent at 1.122 s.")
+        self.assertIn("this failure is gone, though the run has others; of 8 changes to other messages, none had", evidence)
+        story = self.gyre("explain").out
+        self.assertRegex(story, r"^# Key 1 had become 0\.")
+        self.assertRegex(story, r'\* lin-kv -> n0  \{"type":"read_ok","value":2,')
+        self.assertNotIn("Key 1", self.gyre("explain", re.search(r"\nThe run without it:  (\S+)\n", out)[1]).out)
+
+        # A search without time keeps the answer that is there.
+        self.gyre("bisect", "--time-budget", "0.001")
+        self.assertIn(why, self.gyre("explain").out)
+
+        self.write("store/latest/cause.json", json.dumps({"format": 1, "blame": {"event": {"time": "noon"}}}))
+        self.assertRegex(self.gyre("explain", status=254).err, r'^gyre: \S+/cause\.json cannot be read: its member "time" is '
+                                                               r"damaged; remove it, or run gyre bisect again")
+        self.assertEqual(self.answer()[0], why)
+
+    def test_a_seed_file_gets_a_stored_run_with_the_answer(self) -> None:
+        self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)
+        self.gyre("save", "store/latest", "kept.json", status=0)
+        why, _, out = self.answer("kept.json")
+        self.assertFalse(os.path.exists(self.path("store/latest/cause.json")))
+        self.assertIn(why, self.gyre("explain", re.search(r"\nThe whole story: +\S+ explain (\S+)\n", out)[1]).out)
+
+    def test_nothing_is_blamed_where_it_always_fails(self) -> None:
+        self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-no-gossip"), "--node-count", "2", "--rate", "10",
+                  "--time-limit", "2", "--seed", "1", status=1)
+        out = self.gyre("bisect").out
+        self.assertIn("\n\nWhen: In ordinary operation: the failure needs no fault", out)
+        self.assertNotIn("Why:", out)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

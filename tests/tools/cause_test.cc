@@ -1,0 +1,164 @@
+#include "tools/cause/cause.h"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "tools/cause/blame.h"
+#include "tools/story/cause_words.h"
+#include "tools/words/log_line.h"
+
+namespace gyre::cause_test {
+namespace {
+
+// Events between "; ", each with its time in ms: "1 send n0 n1 {...}", "5 get 0" and "5 drop 0" of the first message,
+// "6 log n1 text", "7 start n1", "7 death n1", "8 fault {...}". Bodies have ' for ".
+Trace TraceOf(std::string script) {
+  using Kind = TraceEvent::Kind;
+  std::replace(script.begin(), script.end(), '\'', '"');
+  Trace trace;
+  trace.names = {"n0", "n1", "n2", "c1"};
+  trace.roles = {NodeRole::kServer, NodeRole::kServer, NodeRole::kServer, NodeRole::kClient};
+  std::vector<TraceEvent> sends;
+  for (const absl::string_view line : absl::StrSplit(script, "; ")) {
+    const std::vector<std::string> words = absl::StrSplit(line, absl::MaxSplits(' ', 3));
+    const Instant time = Instant() + Milliseconds(std::stoi(words[0]));
+    const uint32_t node = trace.EndpointOf(words[2]);
+    if (words[1] == "send") {
+      if (trace.IsClient(node)) trace.events.push_back({Kind::kDecision, time, 0, 0, 0, "operation", words[0], 1});
+      const uint32_t peer = trace.EndpointOf(words[3].substr(0, 2));
+      sends.push_back({Kind::kSend, time, node, peer, sends.size(), words[3].substr(3)});
+      trace.events.push_back(sends.back());
+    } else if (words[1] == "get" || words[1] == "drop") {
+      const TraceEvent& send = sends.at(std::stoul(words[2]));
+      const bool is_lost = words[1] == "drop";
+      trace.events.push_back({Kind::kDecision, time, 0, 0, send.message, "delay", words[2], (time - send.time).ns()});
+      trace.events.push_back(
+          {is_lost ? Kind::kDrop : Kind::kReceive, time, send.peer, send.node, send.message, is_lost ? "loss" : ""});
+    } else if (words[1] == "fault") {
+      trace.events.push_back({Kind::kFault, time, 0, 0, 0, words[2]});
+    } else {
+      const Kind kind = words[1] == "log" ? Kind::kLog : words[1] == "start" ? Kind::kStart : Kind::kDeath;
+      trace.events.push_back({kind, time, node, 0, 0, words.size() > 3 ? words[3] : ""});
+    }
+  }
+  return Linked(TraceFromJson(ToJson(trace)));
+}
+
+// The sentence about the first fact of that pattern, after a way through cause.json; empty if there is none.
+std::string SentenceOf(const char* script, std::string_view pattern) {
+  const Trace trace = TraceOf(script);
+  const Symptom symptom{{}, trace.size() - 1};
+  const RunFacts facts(trace, symptom);
+  for (const auto& [id, trait] : facts.traits()) {
+    if (trait.pattern->name != pattern || trait.facts.empty()) continue;
+    Cause cause;
+    cause.blame = BlameOf({trait.pattern, trait.facts[0], 0, {}, {}}, {"newest", 0}, facts, trace);
+    const Cause read = CauseFromJson(ToJson(cause)).value();
+    CHECK(ToJson(read) == ToJson(cause));
+    return InWords(read).why;
+  }
+  return "";
+}
+
+TEST_CASE("facts of a run, in words") {
+  const struct {
+    const char* pattern;
+    const char* script;
+    const char* sentence;
+  } kRows[] = {
+      {"overtaken", "1 send n0 n1 {'type':'sum','n':1}; 2 send n0 n1 {'type':'sum','n':2}; 3 get 1; 9 get 0",
+       "n1 got sum (n 1) from n0, sent at 0.001 s, after sum (n 2), sent at 0.002 s."},
+      {"overtaken", "1 send n0 n1 {'type':'sum'}; 2 send n0 n1 {'type':'sum'}; 3 get 0; 9 get 1", ""},
+      {"twice", "1 send n0 n1 {'type':'add'}; 3 get 0; 9 get 0",
+       "n1 got add from n0 twice, at 0.003 s and at 0.009 s: the network had duplicated it."},
+      {"lost-for-good", "1 send n0 n1 {'type':'\\u001b[2J{e}'}; 1 drop 0",
+       "n0 sent \\x1b[2J{e} to n1 at 0.001 s. It was lost, and was never sent again."},
+      {"lost-for-good", "1 send n0 n1 {'type':'a','msg_id':1}; 1 drop 0; 5 send n0 n1 {'type':'a','msg_id':2}", ""},
+      {"asked-again",
+       "1 send n0 n1 {'type':'add'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 2 drop 1; 8 send n0 n1 {'type':'add'}; "
+       "9 get 2",
+       "n1 got add from n0 twice, at 0.002 s and at 0.009 s: n0 sent it again, as the answer was lost."},
+      {"asked-again",
+       "1 send n0 n1 {'type':'hi'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 3 get 1; 8 send n0 n1 {'type':'hi'}; 9 get 2",
+       ""},
+      {"answered-early",
+       "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 c1 {'type':'ok'}; 9 get 1",
+       "n0 answered c1 with ok at 0.002 s, before copy from n0 had reached n1: that arrived only at 0.009 s."},
+      {"forgets", "0 start n0; 1 log n0 in term 8; 2 death n0; 3 start n0; 4 log n0 in term 2",
+       R"(After its restart at 0.003 s, n0 logged "in term 2" at 0.004 s, though at 0.001 s it logged "in term 8".)"},
+      {"falls", "1 send n0 n1 {'type':'a','key':1,'v':5}; 2 send n0 n1 {'type':'a','key':2,'v':1}", ""},
+      {"two-nodes", "1 log n0 leads term 3; 5 log n1 leads term 3",
+       R"(Two nodes claimed the same term: n0 logged "leads term 3" at 0.001 s, and n1 logged "leads term 3" at )"
+       "0.005 s."},
+      {"old-trigger", "1 send n2 n1 {'type':'vote','term':2}; 7 get 0; 7 log n1 leads term 3",
+       R"(n1 logged "leads term 3" at 0.007 s upon an outdated vote (term 2) from n2, sent at 0.001 s.)"},
+      {"clock-back", "1 fault {'f':'skew-clock','clocks':{'n1':{'jump':2000000000}}}; 5 fault {'f':'reset-clock'}",
+       "The clock of n1 went back by 2.0 s at 0.005 s."},
+      {"cut-off",
+       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'read'}; 21 get 0; "
+       "21 send n0 c1 {'type':'ok'}",
+       "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
+       "for 20 ms."},
+  };
+  for (const auto& row : kRows) {
+    CAPTURE(row.script);
+    CHECK(SentenceOf(row.script, row.pattern) == row.sentence);
+  }
+}
+
+TEST_CASE("a message that is put in order arrives just before the one that overtook it") {
+  const Trace trace = TraceOf("1 send n0 n1 {}; 2 send n0 n1 {}; 5 get 1; 9 get 0");
+  const RunConfig config;
+  Remedies remedies(config, trace);
+  remedies.InOrder(3, OvertakerOf(trace, 3));
+  REQUIRE(remedies.all().size() == 1);
+  CHECK(remedies.all()[0].overrides.back().key == "0");
+  CHECK(remedies.all()[0].overrides.back().value == Microseconds(3999).ns());
+}
+
+TEST_CASE("conduct is suspect only if runs that fail share it and runs that pass do not") {
+  const Trace wrong = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 3");
+  const Trace right = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 4");
+  const Symptom symptom{{}, 1};
+  const RunFacts facts(wrong, symptom);
+  const auto suspects = [&](size_t failing, const Trace& passing) {
+    std::vector<Peer> peers(failing, {Peer::Group::kOtherSeed, Instant(), true, TalliesFor(facts, facts)});
+    peers.resize(20, {Peer::Group::kOtherSeed, Instant(), false, TalliesFor(facts, RunFacts(passing, symptom))});
+    return Suspects(facts, peers).size();
+  };
+  CHECK(suspects(6, right) == 1);
+  CHECK(suspects(6, wrong) == 0);
+  CHECK(suspects(0, right) == 0);
+}
+
+TEST_CASE("the turning point is a step from passing to failing") {
+  const auto words = [](std::string_view fails) {
+    std::vector<Peer> peers;
+    for (const char each : fails) {
+      peers.push_back({Peer::Group::kNearest, Instant() + Seconds(std::ssize(peers)), each == 'x', {}});
+    }
+    Cause cause;
+    cause.turning_point = TurningPointOf(peers);
+    return InWords(cause).evidence;
+  };
+  CHECK(words(".x....xxxx") ==
+        "With other chances from 5.000 s or earlier on, 1 of 6 runs fail; from 6.000 s or later on, 4 of 4.");
+  for (const char* none : {"xxxxxxxx", "........", "xxxx....", ".x.x.x.x.x."}) CHECK(words(none).empty());
+}
+
+TEST_CASE("numbers of a log line are named by the word before them") {
+  const Utterance line = UtteranceOfLine("2030-01-01 00:00:02 leads term 3; last=17 of term 1.");
+  CHECK(line.type == "# leads term # last # of term # ");
+  CHECK(line.Find("term")->value == Json(3));
+  CHECK(line.Find("last")->value == Json(17));
+  CHECK(line.Find("term 2")->value == Json(1));
+  CHECK(MeaningOfLogLine("2af2725a469ab74d became leader at term 31") == "becomes leader of term 31");
+  CHECK(MeaningOfLogLine("leads term 3").empty());
+}
+
+}  // namespace
+}  // namespace gyre::cause_test

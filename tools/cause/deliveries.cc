@@ -1,0 +1,150 @@
+// Facts about the fate of messages: overtaken, delivered twice, lost, late.
+#include <algorithm>
+
+#include "tools/cause/facts.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostOvertakers = 6;  // of one message
+constexpr size_t kLookBack = 64;       // deliveries among which they are sought
+// A message is late if it takes this many times as long as the fastest quarter, and at least kLeastLate.
+constexpr int64_t kTimesLate = 12;
+constexpr Duration kLeastLate = Milliseconds(20);
+
+void PutInOrder(const Fact& fact, Remedies* remedies) { remedies->InOrder(fact.event, fact.earlier); }
+void DeliverInTime(const Fact& fact, Remedies* remedies) { remedies->InTime(fact.event); }
+
+// Also lifts the fault that held the message up.
+void Hurry(EventId end, Remedies* remedies) {
+  const size_t before = remedies->all().size();
+  remedies->InTime(end);
+  if (end == kNoEvent || remedies->all().size() > before) return;
+  const Trace& trace = remedies->trace();
+  const EventId lag = LastFault(trace, trace[end].send, "start-lag");
+  const EventId over = LastFault(trace, trace[end].send, "stop-lag");
+  if (over == kNoEvent || over < lag) remedies->Without(lag);
+}
+void HurryEvent(const Fact& fact, Remedies* remedies) { Hurry(fact.event, remedies); }
+
+// event: a delivery; earlier: that of a later message of the same sender.
+constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder};
+// The same; third: the line that the node logged on reading it.
+constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder};
+// As the first, with two senders.
+constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder};
+// event, earlier: the deliveries of a message that the network has duplicated.
+constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
+                         [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); }};
+// event, earlier: the deliveries of a request that was sent again; third: the end of the first answer.
+constexpr Pattern kAskedAgain{"asked-again", Pattern::Sort::kMishap, 7, [](const Fact& fact, Remedies* remedies) {
+                                Hurry(fact.third, remedies);
+                                remedies->Lost(fact.event);
+                              }};
+// event: a drop.
+constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, DeliverInTime};
+// event: the drop of an answer; earlier: the delivery of its request.
+constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime};
+// event: a delivery.
+constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent};
+// event: the late delivery of a message that is older than a request; earlier: the answer to that request.
+constexpr Pattern kOldNews{"old-news", Pattern::Sort::kMishap, 6, HurryEvent};
+// event: the end of a message that followed from a request; earlier: the answer to that request.
+constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent};
+
+Duration LeastLate(const Trace& trace) {
+  std::vector<Duration> delays;
+  for (const TraceEvent& event : trace.events) {
+    if (event.kind != TraceEvent::Kind::kReceive || !trace.IsBetweenNodes(event)) continue;
+    delays.push_back(event.time - trace[event.send].time);
+  }
+  if (delays.empty()) return kLeastLate;
+  const auto quarter = delays.begin() + static_cast<std::ptrdiff_t>(delays.size() / 4);
+  std::nth_element(delays.begin(), quarter, delays.end());
+  return std::max(*quarter * kTimesLate, kLeastLate);
+}
+
+// `taken`: the node's deliveries before this one.
+void FindOvertakers(EventId id, const std::vector<EventId>& taken, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& late = trace[id];
+  size_t found = 0;
+  for (size_t i = taken.size(); i-- > 0 && taken[i] > late.send && taken.size() - i <= kLookBack;) {
+    const TraceEvent& other = trace[taken[i]];
+    if (other.send <= late.send || (++found > kMostOvertakers && !facts->symptom().Involves(other))) continue;
+    facts->Note(other.peer == late.peer ? kOvertaken : kCrossed, {late.shape, other.shape}, {id, taken[i]});
+  }
+}
+
+void FindRepeatedRequest(EventId id, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const EventId send = trace[id].send;
+  if (trace[send].repeats == kNoEvent) return;
+  const TraceEvent& first = trace[trace[send].repeats];
+  if (first.end == kNoEvent || trace[first.end].kind != TraceEvent::Kind::kReceive) return;
+  if (first.answer == kNoEvent || trace[first.answer].end == kNoEvent) return;
+  const EventId answered = trace[first.answer].end;
+  // A heartbeat is repeated though it was answered.
+  if (answered < send && trace[answered].kind == TraceEvent::Kind::kReceive) return;
+  facts->Note(kAskedAgain, {first.shape}, {std::max(id, first.end), std::min(id, first.end), answered});
+}
+
+void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& send = trace[id];
+  const TraceEvent& end = trace[send.end];
+  if (end.kind == TraceEvent::Kind::kReceive) {
+    if (end.time - send.time >= late) facts->Note(kLate, {send.shape}, {send.end});
+  } else if (send.request != kNoEvent) {
+    facts->Note(kLostAnswer, {send.shape}, {send.end, trace[send.request].end});
+  } else if (!is_repeated) {
+    facts->Note(kLostForGood, {send.shape}, {send.end});
+  }
+  if (send.root == kNoEvent || send.request != kNoEvent) return;
+  const EventId answer = trace[send.root].answer;
+  if (answer < send.end) facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
+}
+
+void FindOldNews(EventId answer, Duration late, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& event = trace[answer];
+  if (event.trigger == kNoEvent || event.root == kNoEvent) return;
+  const TraceEvent& news = trace[event.trigger];
+  if (news.send < event.root && news.time - trace[news.send].time >= late) {
+    facts->Note(kOldNews, {event.shape, news.shape}, {event.trigger, answer});
+  }
+}
+
+}  // namespace
+
+void FindDeliveries(RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const Duration late = LeastLate(trace);
+  std::vector<bool> is_repeated(trace.size());
+  for (const TraceEvent& event : trace.events) {
+    if (event.repeats != kNoEvent) is_repeated[event.repeats] = true;
+  }
+  std::vector<std::vector<EventId>> taken(trace.names.size());
+  for (EventId id = 0; id < facts->horizon(); ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.kind == TraceEvent::Kind::kSend && trace.IsClient(event.peer)) FindOldNews(id, late, facts);
+    if (event.kind == TraceEvent::Kind::kSend && trace.IsBetweenNodes(event) && event.end != kNoEvent) {
+      FindOfMessage(id, is_repeated[id], late, facts);
+    }
+    if (event.kind == TraceEvent::Kind::kLog && event.trigger != kNoEvent && trace[event.trigger].is_overtaken) {
+      facts->Note(kOvertakenAndLogged, {event.shape}, {event.trigger, OvertakerOf(trace, event.trigger), id});
+    }
+    if (event.kind != TraceEvent::Kind::kReceive || !trace.IsBetweenNodes(event)) continue;
+    const TraceEvent& send = trace[event.send];
+    if (send.kind == TraceEvent::Kind::kPacket) continue;
+    if (send.end != id) {
+      facts->Note(kTwice, {event.shape}, {id, send.end});
+      continue;
+    }
+    FindOvertakers(id, taken[event.node], facts);
+    FindRepeatedRequest(id, facts);
+    taken[event.node].push_back(id);
+  }
+}
+
+}  // namespace gyre

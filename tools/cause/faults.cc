@@ -1,0 +1,230 @@
+// Facts about faults: what a node had just done when it was ended, what its disk and its clock did to it, and what it
+// answered while it was cut off.
+#include <algorithm>
+#include <cstdlib>
+
+#include "tools/cause/facts.h"
+
+namespace gyre {
+namespace {
+
+constexpr Duration kSoon = Milliseconds(250);
+static_assert(kSoon < kPostponed);
+
+// Spares the node, or else all: the others that a fault strikes may fail in the same way.
+void Spare(EventId fault, uint32_t node, Remedies* remedies) {
+  remedies->Spares(fault, node);
+  remedies->Without(fault);
+}
+
+void SpareDeath(const Fact& fact, Remedies* remedies) {
+  Spare(FaultOfDeath(remedies->trace(), fact.event), remedies->trace()[fact.event].node, remedies);
+}
+
+void MendDisk(const Fact& fact, Remedies* remedies) {
+  const uint32_t node = remedies->trace()[fact.event].node;
+  Spare(LastFault(remedies->trace(), fact.event, "start-disk-fault", node), node, remedies);
+}
+
+void KeepWrites(const Fact& fact, Remedies* remedies) {
+  const Trace& trace = remedies->trace();
+  std::vector<EventId> decisions;
+  for (EventId id = fact.event; id-- > 0 && trace[id].time + kSoon >= trace[fact.event].time;) {
+    if (trace[id].kind == TraceEvent::Kind::kDecision && trace[id].text == "disk") decisions.push_back(id);
+  }
+  remedies->Default("nothing-lost", decisions);
+}
+
+void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
+
+// event: a death; earlier: a message that the node had just sent.
+constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, [](const Fact& fact, Remedies* remedies) {
+                               remedies->Later(FaultOfDeath(remedies->trace(), fact.event));
+                               SpareDeath(fact, remedies);
+                             }};
+// event: a death; earlier: the start before it; third: the start after it; nodes: the others that ended with it.
+constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath};
+// event: the finding that says between which calls a node was ended.
+constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
+// event: the finding that says what a power failure took; earlier: an answer that the node had given.
+constexpr Pattern kLostWrites{"lost-writes", Pattern::Sort::kMishap, 7, KeepWrites};
+// event: the finding of a disk's fault; earlier: the next answer; third: the finding of the next power failure.
+constexpr Pattern kBadDisk{"bad-disk", Pattern::Sort::kMishap, 10, MendDisk};
+// event: the fault that sets the clock; third: the one that began it; amount: ns, or millionths of a drift.
+constexpr Pattern kClockBack{"clock-back", Pattern::Sort::kMishap, 8, SpareThird};
+constexpr Pattern kClockAhead{"clock-ahead", Pattern::Sort::kMishap, 6, SpareThird};
+constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird};
+constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareThird};
+// event: a node's message soon after a pause; third: the pause; amount: its length in ns.
+constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird};
+// event: an answer to a client; third: a partition; nodes: those out of the node's reach, at least half of all.
+constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4,
+                          [](const Fact& fact, Remedies* remedies) { remedies->Without(fact.third); }};
+
+bool Lists(const Json* names, const std::string& name) {
+  return names != nullptr && std::count(names->AsArray().begin(), names->AsArray().end(), Json(name)) > 0;
+}
+
+class FaultFinder {
+ public:
+  explicit FaultFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()) {
+    while (lives_.size() < trace_.roles.size() && trace_.roles[lives_.size()] == NodeRole::kServer) {
+      lives_.emplace_back();
+    }
+  }
+
+  void Add(EventId id) {
+    const TraceEvent& event = trace_[id];
+    if (event.kind == TraceEvent::Kind::kFault) return Strike(id);
+    if (event.node >= lives_.size()) return;
+    Life& life = lives_[event.node];
+    if (event.kind == TraceEvent::Kind::kSend) Send(id, &life);
+    if (event.kind == TraceEvent::Kind::kFinding) Find(id, &life);
+    if (event.kind == TraceEvent::Kind::kDeath) Die(id, &life);
+    if (event.kind != TraceEvent::Kind::kStart) return;
+    if (life.death != kNoEvent) {
+      const bool is_brief = event.time - trace_[life.start].time < Seconds(1);
+      facts_->Note(kRestarted, {uint64_t{is_brief}}, {life.death, life.start, id, {}, EndedWith(event.node)});
+    }
+    life.start = id;
+  }
+
+  void Finish() {
+    for (Life& life : lives_) CloseDiskFaults(kNoEvent, &life);
+  }
+
+ private:
+  struct Life {
+    EventId start = kNoEvent;
+    EventId death = kNoEvent;
+    EventId promise = kNoEvent;  // the last answer for one of the failure's operations
+    std::vector<Fact> disk_faults;  // since the last power failure
+    EventId skew = kNoEvent;
+    int64_t ahead = 0;  // ns, of its clock
+    EventId pause = kNoEvent;
+    Instant resumed = Instant::Max();
+    bool has_spoken = false;  // since then
+    std::vector<uint32_t> out_of_reach;
+  };
+
+  void Send(EventId id, Life* life) {
+    const TraceEvent& event = trace_[id];
+    const bool involved = facts_->symptom().Involves(event);
+    if (involved && event.request != kNoEvent) life->promise = id;
+    if (event.time >= life->resumed && event.time - life->resumed <= kSoon &&
+        (!std::exchange(life->has_spoken, true) || involved)) {
+      const Duration length = life->resumed - trace_[life->pause].time;
+      facts_->Note(kWokeUp, {}, {.event = id, .third = life->pause, .nodes = {event.node}, .amount = length.ns()});
+    }
+    if (!trace_.IsClient(event.peer) || event.root == kNoEvent || event.said.type == "error") return;
+    for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
+    if (2 * life->out_of_reach.size() < lives_.size() || event.root < partition_) return;
+    Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
+    if (!involved && trace_[event.root].said.type == "read") {
+      ++trait.tally.hits;  // another read changes nothing, so it is no suspect
+    } else {
+      facts_->Note(trait, {.event = id, .third = partition_, .nodes = life->out_of_reach});
+    }
+  }
+
+  void Die(EventId id, Life* life) {
+    life->death = id;
+    life->pause = kNoEvent;
+    life->resumed = Instant::Max();
+    bool is_last = true;
+    for (EventId before = id; before-- > 0 && trace_[before].time + kSoon >= trace_[id].time;) {
+      const TraceEvent& sent = trace_[before];
+      if (sent.kind != TraceEvent::Kind::kSend || sent.node != trace_[id].node || sent.root == kNoEvent) continue;
+      if (sent.said.type == "error") continue;
+      if (std::exchange(is_last, false) || facts_->symptom().Involves(sent)) {
+        facts_->Note(kDiedAfter, {}, {id, before});
+      }
+      if (facts_->symptom().Involves(sent)) return;
+    }
+  }
+
+  std::vector<uint32_t> EndedWith(uint32_t node) const {
+    std::vector<uint32_t> others;
+    for (uint32_t other = 0; other < lives_.size(); ++other) {
+      if (other == node || lives_[other].death == kNoEvent) continue;
+      if (trace_[lives_[other].death].time == trace_[lives_[node].death].time) others.push_back(other);
+    }
+    return others;
+  }
+
+  void Find(EventId id, Life* life) {
+    const Json details = DetailsOf(trace_[id]);
+    const Json* what = details.Find("what");
+    if (what == nullptr) return;
+    if (*what == "crash") facts_->Note(kCrashPoint, {details.Find("call")->Hash()}, {id});
+    if (*what == "disk-error" || *what == "flipped-bit") life->disk_faults.push_back({id});
+    if (*what != "power") return;
+    facts_->Note(kLostWrites, {}, {id, std::exchange(life->promise, kNoEvent)});
+    CloseDiskFaults(id, life);
+  }
+
+  void CloseDiskFaults(EventId power_failure, Life* life) {
+    for (Fact& fault : std::exchange(life->disk_faults, {})) {
+      fault.third = power_failure;
+      facts_->Note(kBadDisk, {}, std::move(fault));
+    }
+  }
+
+  void Strike(EventId id) {
+    const Json fault = DetailsOf(trace_[id]);
+    const std::string& f = fault.Find("f")->AsString();
+    if (f == "start-partition") partition_ = id;
+    for (uint32_t node = 0; node < lives_.size(); ++node) {
+      Life& life = lives_[node];
+      if (f == "start-partition" || f == "stop-partition") life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
+      if (f == "skew-clock") Skew(id, fault.Find("clocks")->Find(trace_.names[node]), node);
+      if (f == "reset-clock" && life.ahead != 0) Jump(id, -life.ahead, node);
+      if (f == "resume" && life.pause != kNoEvent) life.resumed = std::min(life.resumed, trace_[id].time);
+      if (f != "pause" || !Lists(fault.Find("nodes"), trace_.names[node])) continue;
+      life.pause = id;
+      life.resumed = Instant::Max();
+      life.has_spoken = false;
+    }
+  }
+
+  std::vector<uint32_t> OutOfReach(const Json* grudge, uint32_t node) const {
+    std::vector<uint32_t> others;
+    for (uint32_t other = 0; other < lives_.size() && grudge != nullptr; ++other) {
+      const std::string& one = trace_.names[node];
+      const std::string& two = trace_.names[other];
+      if (Lists(grudge->Find(one), two) || Lists(grudge->Find(two), one)) others.push_back(other);
+    }
+    return others;
+  }
+
+  void Skew(EventId id, const Json* clock, uint32_t node) {
+    if (clock == nullptr) return;
+    lives_[node].skew = id;
+    if (const Json* jump = clock->Find("jump")) return Jump(id, jump->AsInt() - lives_[node].ahead, node);
+    const Json* strobe = clock->Find("strobe");
+    const int64_t amount = strobe != nullptr ? std::abs(strobe->AsInt()) : clock->Find("drift-ppm")->AsInt();
+    facts_->Note(strobe != nullptr ? kClockStrobes : kClockDrifts, {},
+                 {.event = id, .third = id, .nodes = {node}, .amount = amount});
+  }
+
+  void Jump(EventId id, int64_t by, uint32_t node) {
+    lives_[node].ahead += by;
+    facts_->Note(by < 0 ? kClockBack : kClockAhead, {},
+                 {.event = id, .third = lives_[node].skew, .nodes = {node}, .amount = std::abs(by)});
+  }
+
+  RunFacts* const facts_;
+  const Trace& trace_;
+  std::vector<Life> lives_;  // of the nodes under test, which are the first endpoints
+  EventId partition_ = kNoEvent;
+};
+
+}  // namespace
+
+void FindFaults(RunFacts* facts) {
+  FaultFinder finder(facts);
+  for (EventId id = 0; id < facts->horizon(); ++id) finder.Add(id);
+  finder.Finish();
+}
+
+}  // namespace gyre

@@ -1,0 +1,157 @@
+#include "tools/cause/remedy.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/fault_plan.h"
+
+namespace gyre {
+namespace {
+
+constexpr Duration kJustBefore = Microseconds(1);
+
+bool IsAct(const Json& fault, std::string_view f) {
+  const Json* act = fault.Find("f");
+  return act != nullptr && *act == Json(f);
+}
+
+}  // namespace
+
+RunConfig Remedy::AppliedTo(RunConfig config) const {
+  config.overrides.insert(config.overrides.end(), overrides.begin(), overrides.end());
+  if (faults.has_value()) config.faults = *faults;
+  return config;
+}
+
+std::string Remedy::Identity() const {
+  std::string identity;
+  for (const Decision& decision : overrides) AppendJsonLine(decision, &identity);
+  for (const Fault& fault : faults.value_or(std::vector<Fault>())) ToJson(fault).AppendTo(identity);
+  return identity;
+}
+
+void Remedies::Delay(const char* how, EventId about, const TraceEvent& send, Duration delay) {
+  if (send.key.empty() || delay.ns() == send.value) return;
+  all_.push_back({how, about, {{"loss", send.key, 0, 0}, {"delay", send.key, delay.ns(), 0}}});
+}
+
+void Remedies::InOrder(EventId delivery, EventId other) {
+  if (delivery == kNoEvent || other == kNoEvent) return;
+  const TraceEvent& late = trace_[trace_[delivery].send];
+  const TraceEvent& early = trace_[trace_[other].send];
+  // A busy node reads a message later than it arrives, and a lag adds to its delay: the larger gap covers both.
+  const Duration gap = kJustBefore + std::max(trace_[delivery].time - trace_[other].time,
+                                              late.time - early.time + Duration(late.value - early.value));
+  if (gap.ns() < late.value) return Delay("in-order", delivery, late, Duration(late.value) - gap);
+  Delay("in-order", delivery, early, Duration(early.value) + gap);
+}
+
+void Remedies::InTime(EventId end) {
+  if (end == kNoEvent) return;
+  const TraceEvent& event = trace_[end];
+  const TraceEvent& send = trace_[event.send];
+  if (event.kind == TraceEvent::Kind::kReceive) {
+    // No override shortens the time that a lag or a pause adds.
+    if (2 * send.value >= (event.time - send.time).ns()) Delay("at-once", end, send, kJustBefore);
+    return;
+  }
+  if (event.text == "loss") {
+    return Delay("arrives", end, send, config_.network.latency + config_.network.jitter / 2 + kJustBefore);
+  }
+  const std::optional<size_t> place = PlaceInPlan(LastFault(trace_, end, "start-partition"));
+  if (event.text != "partition" || !place.has_value()) return;
+  // Partitions are judged on arrival, so one that opens for a nanosecond lets this message through.
+  const Duration at = event.time - trace_.main_start;
+  Fault again = config_.faults[*place];
+  again.at = at + Nanoseconds(1);
+  all_.push_back({"arrives", end, {}, Merged(config_.faults, {{at, "stop-partition", ""}, again})});
+}
+
+void Remedies::Once(EventId delivery) {
+  const std::string& key = trace_[trace_[delivery].send].key;
+  if (!key.empty()) all_.push_back({"once", delivery, {{"duplicate", key, 0, 0}}});
+}
+
+void Remedies::Lost(EventId delivery) {
+  if (delivery == kNoEvent || trace_[delivery].kind != TraceEvent::Kind::kReceive) return;
+  const TraceEvent& send = trace_[trace_[delivery].send];
+  // TCP would send a packet again, and a client without an answer sees nothing.
+  if (send.key.empty() || send.kind != TraceEvent::Kind::kSend || !trace_.IsBetweenNodes(send)) return;
+  all_.push_back({"lost", delivery, {{"loss", send.key, 1, 0}, {"duplicate", send.key, 0, 0}}});
+}
+
+void Remedies::Default(const char* how, const std::vector<EventId>& decisions) {
+  if (decisions.empty()) return;
+  Remedy& remedy = all_.emplace_back(Remedy{how, decisions.front()});
+  for (const EventId id : decisions) remedy.overrides.push_back({trace_[id].text, trace_[id].key, 0, 0});
+}
+
+void Remedies::After(EventId request, EventId other) {
+  const EventId answer = trace_[other].answer;
+  if (answer == kNoEvent || trace_[answer].end == kNoEvent) return;
+  const Instant at = trace_[trace_[answer].end].time + kJustBefore;
+  all_.push_back({"one-by-one", request, {{"operation", trace_[request].operation, at.ns(), 0}}});
+}
+
+std::optional<size_t> Remedies::PlaceInPlan(EventId fault) const {
+  if (fault == kNoEvent) return std::nullopt;
+  const Json details = DetailsOf(trace_[fault]);
+  for (size_t i = 0; i < config_.faults.size(); ++i) {
+    const Fault& planned = config_.faults[i];
+    if (trace_.main_start + planned.at == trace_[fault].time && IsAct(details, planned.f)) return i;
+  }
+  return std::nullopt;
+}
+
+void Remedies::Without(EventId fault) {
+  const std::optional<size_t> place = PlaceInPlan(fault);
+  if (!place.has_value()) return;
+  std::vector<Fault> faults = config_.faults;
+  faults.erase(faults.begin() + static_cast<std::ptrdiff_t>(*place));
+  all_.push_back({"without", fault, {}, std::move(faults)});
+}
+
+void Remedies::Spares(EventId fault, uint32_t node) {
+  const std::optional<size_t> place = PlaceInPlan(fault);
+  if (!place.has_value()) return;
+  const std::optional<Fault> rest = WithoutNode(trace_.names[node], config_.faults[*place]);
+  if (!rest.has_value()) return Without(fault);
+  std::vector<Fault> faults = config_.faults;
+  faults[*place] = *rest;
+  if (faults != config_.faults) all_.push_back({"spares", fault, {}, std::move(faults), trace_.names[node]});
+}
+
+void Remedies::Later(EventId fault) {
+  const std::optional<size_t> place = PlaceInPlan(fault);
+  // Faults behind the time limit do not happen at all.
+  if (!place.has_value() || config_.faults[*place].at + kPostponed >= config_.time_limit) return;
+  std::vector<Fault> faults = config_.faults;
+  for (size_t i = *place; i < faults.size(); ++i) faults[i].at = faults[i].at + kPostponed;
+  all_.push_back({"later", fault, {}, std::move(faults)});
+}
+
+Json DetailsOf(const TraceEvent& event) {
+  if (event.kind != TraceEvent::Kind::kFault && event.kind != TraceEvent::Kind::kFinding) return {};
+  return ParseJson(event.text).value_or(Json());
+}
+
+EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::optional<uint32_t> node) {
+  for (EventId id = event; id-- > 0;) {
+    if (trace[id].kind != TraceEvent::Kind::kFault) continue;
+    const Json fault = DetailsOf(trace[id]);
+    if (!IsAct(fault, f)) continue;
+    const Json* nodes = fault.Find("nodes");
+    if (!node.has_value() || nodes == nullptr) return id;
+    if (std::count(nodes->AsArray().begin(), nodes->AsArray().end(), Json(trace.names[*node])) > 0) return id;
+  }
+  return kNoEvent;
+}
+
+EventId FaultOfDeath(const Trace& trace, EventId death) {
+  if (death == kNoEvent) return kNoEvent;
+  const EventId kill = LastFault(trace, death, "kill", trace[death].node);
+  const EventId power = LastFault(trace, death, "power-off", trace[death].node);
+  return kill == kNoEvent ? power : power == kNoEvent ? kill : std::max(kill, power);
+}
+
+}  // namespace gyre

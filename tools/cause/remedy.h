@@ -1,0 +1,68 @@
+// Remedy: one small change to a run, to see whether it then passes. Plain values.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/cause/trace.h"
+
+namespace gyre {
+
+struct Remedy {
+  std::string how;           // a stable word: "in-order", "once", ...
+  EventId about = kNoEvent;  // the message, fault or decision that is changed
+  std::vector<Decision> overrides = {};
+  std::optional<std::vector<Fault>> faults = {};  // in place of the run's
+  std::string node = {};                          // that a fault spares
+
+  RunConfig AppliedTo(RunConfig config) const;
+  // Equal for remedies that make the same run.
+  std::string Identity() const;
+};
+
+// Collects the remedies for one fact, those first that change least. A remedy that cannot be had is left out, as is one
+// for kNoEvent.
+class Remedies {
+ public:
+  // Both are borrowed; the trace is that of the config's run.
+  Remedies(const RunConfig& config, const Trace& trace) : config_(config), trace_(trace) {}
+
+  // The message of `delivery` arrives just before that of `other`.
+  void InOrder(EventId delivery, EventId other);
+  // The message of `end` arrives: at once if it was delivered, after the usual time if it was dropped.
+  void InTime(EventId end);
+  void Once(EventId delivery);
+  void Lost(EventId delivery);
+  // The decisions take their defaults: no preemption, the newest state, nothing lost from a disk.
+  void Default(const char* how, const std::vector<EventId>& decisions);
+  // The operation of `request` is invoked when that of `other` is over.
+  void After(EventId request, EventId other);
+  void Without(EventId fault);
+  void Spares(EventId fault, uint32_t node);
+  // The fault, and all later ones, come kPostponed later.
+  void Later(EventId fault);
+
+  const Trace& trace() const { return trace_; }
+  const std::vector<Remedy>& all() const { return all_; }
+
+ private:
+  void Delay(const char* how, EventId about, const TraceEvent& send, Duration delay);
+  std::optional<size_t> PlaceInPlan(EventId fault) const;
+
+  const RunConfig& config_;
+  const Trace& trace_;
+  std::vector<Remedy> all_;
+};
+
+inline constexpr Duration kPostponed = Milliseconds(300);
+
+// The JSON of a fault or of a finding's facts; null for other events.
+Json DetailsOf(const TraceEvent& event);
+// The last fault before `event` whose act is `f`, or kNoEvent. With a node: the last one that names it.
+EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::optional<uint32_t> node = {});
+// The kill or power failure that ended a node.
+EventId FaultOfDeath(const Trace& trace, EventId death);
+
+}  // namespace gyre

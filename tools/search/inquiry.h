@@ -1,0 +1,46 @@
+// Inquiry: the runs that find the cause of a failure. Runs for comparison rank the facts of the failing run
+// (tools/cause); experiments then undo one fact at a time, until the run passes and a control does not. One thread.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "tools/cause/cause.h"
+#include "tools/cause/contrast.h"
+#include "tools/search/trials.h"
+
+namespace gyre {
+
+class Inquiry {
+ public:
+  // All are borrowed. `trial` is that of the config's run, which fails; `whole` its time limit before it was cut short.
+  Inquiry(const RunConfig& config, const Trial& trial, Duration whole, Trials* trials)
+      : config_(config), trial_(trial), whole_(whole), trials_(trials) {}
+
+  // As much as is known when the search ends, or its time does.
+  Cause Find();
+  // The run with the remedy. REQUIRES: the cause has a blame.
+  const RunConfig& passing() const { return *passing_; }
+
+ private:
+  std::optional<Trace> TraceOf(const RunConfig& config, RunSummary* summary = nullptr) const;
+  Symptom SymptomIn(const Trace& trace) const;
+  RunConfig ConfigOf(const Peer& peer, uint64_t number) const;
+  void Compare(const RunFacts& facts, std::vector<Peer> wanted);
+  std::optional<Blame> Experiment(const RunFacts& facts);
+  std::optional<Blame> Confirm(const RunFacts& facts, const Suspect& suspect, const Remedy& remedy);
+  Share RunCalmly() const;
+  bool FailsAlike(const RunSummary& run) const;
+  bool IsMended(const Trial& run) const;
+  bool Passes(const RunSummary& run) const { return Reaches(Bar::kPasses, trial_.summary, run); }
+
+  const RunConfig& config_;
+  const Trial& trial_;
+  const Duration whole_;
+  Trials* const trials_;
+  uint64_t compared_ = 0;  // runs, also those that neither pass nor fail alike
+  std::vector<Peer> peers_;
+  std::optional<RunConfig> passing_;
+};
+
+}  // namespace gyre

@@ -131,6 +131,29 @@ class Story(unittest.TestCase):
         self.assertEqual(browser.text("#headline"), second)
         self.assertEqual(browser.text(".tabs [aria-pressed=true]"), f"element {re.match(sentence, second)[1]}")
 
+    def test_it_begins_at_the_cause(self):
+        browser = self.browser
+        run = make_run(self.store, "-w", "lin-kv", "--concurrency", "4", "--latency", "50", "--latency-dist", "exponential",
+                       "--node-count", "1", "--rate", "10", "--time-limit", "5", "--seed", "53", "--bin", f"{NODES}/cpp-cached-kv",
+                       "--", "--bug", "keeps-late-reads")
+        for command in ("bisect", "shrink"):
+            subprocess.run([GYRE, command, os.path.join(self.store, run), "--store", self.store], capture_output=True, check=False)
+        self.open(run)
+        self.assertRegex(browser.text("#cause .answer"), r"^Why: n0 got read_ok \(value 2\) from lin-kv, .* after write_ok")
+        least, text = browser.js(CONTRASTS, "#story")[0]
+        self.assertGreaterEqual(least, 4.5, text)
+        arrow = "const line = document.querySelector('.blamed line'); return [line.x1.baseVal.value, line.x2.baseVal.value];"
+        sent, arrived = browser.js(arrow)
+        browser.click("#which-run button:last-child")
+        self.hash("passes=1")
+        self.assertEqual(browser.js(arrow)[0], sent)
+        self.assertLess(browser.js(arrow)[1], arrived)
+        self.assertIsNone(browser.js("return document.querySelector('.operation.wrong');"))
+        browser.key("p")
+        self.assertEqual(browser.js(arrow), [sent, arrived])
+        browser.wait("document.querySelector('#smaller a')")
+        self.assertIn(os.readlink(os.path.join(self.store, "latest")), browser.js("return document.querySelector('#smaller a').href;"))
+
     def test_the_picture(self):
         browser = self.browser
         self.open(self.stale)

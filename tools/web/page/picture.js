@@ -1,5 +1,6 @@
 // The picture of a failure: operations as bars, messages as arrows, faults hatched and log lines as dots, on one time axis.
 // Drawn anew for each frame: it has some hundred elements at most.
+import {valueStretches} from "./cause.js";
 import {duration, svg, visible} from "./dom.js";
 import {BAND, HEAD, lanesOf, placeOf, wallsOf} from "./picture_lanes.js";
 import {evenScale, trueScale} from "./scale.js";
@@ -31,20 +32,23 @@ function packetLabel({label, sent, ended}) {
 }
 
 export class Picture {
-  // `story`: of the server's answer. `nodes`: all of the run, in their order.
-  constructor(story, nodes) {
+  // `story`: of the server's answer. `nodes`: all of the run, in their order. `alike`: the stories that share the time axis
+  // and the lanes, so that from one picture to the other only the differences move.
+  constructor(story, nodes, alike) {
     this.story = story;
+    const all = (member) => alike.flatMap((each) => each[member]);
+    this.cast = {messages: all("messages"), faults: alike[0].faults};
     this.nodes = nodes;
     this.even = false;
     this.share = 1;    // of the glide to that spacing
     this.cursor = null;
     this.hot = null;   // the key of the event that is pointed at
-    this.end = Math.max(...story.moments.map(({time}) => time));
+    this.end = Math.max(...all("moments").map(({time}) => time), ...alike.map(({end}) => end ?? 0));
     const clipped = (from, to) => [from, Math.max(Math.min(to, this.end), from)];
-    this.open = story.operations.map(({from, to}) => clipped(from, to));
+    this.open = all("operations").map(({from, to}) => clipped(from, to));
     const instants = (times) => times.map((time) => [time, time]);
-    this.spans = [...instants(this.open.flat()), ...instants(story.moments.map(({time}) => time)),
-      ...story.messages.filter(({sent}) => sent < this.end).flatMap(({sent, ended, port}) =>
+    this.spans = [...instants(this.open.flat()), ...instants(all("moments").map(({time}) => time)),
+      ...all("messages").filter(({sent}) => sent < this.end).flatMap(({sent, ended, port}) =>
         port && ended - sent > LATE ? instants(clipped(sent, ended)) : [clipped(sent, ended)])];
     this.begin = Math.min(...this.spans.map(([from]) => from));
     this.element = svg("svg", {class: "picture-of-failure", role: "img", "aria-label": this.words()});
@@ -64,7 +68,7 @@ export class Picture {
     this.left = this.narrow ? 44 : 92;
     const wordsOf = (operation) => operationText(operation) +
       (isWrong(this.story, operation) && this.story.expected ? `, expected ${this.story.expected}` : "");
-    this.layout = lanesOf(this.story, this.nodes, width - this.left - 8, (text) => widthOf(text, WORDS), wordsOf);
+    this.layout = lanesOf({...this.story, ...this.cast}, this.nodes, width - this.left - 8, (text) => widthOf(text, WORDS), wordsOf);
     this.walls = wallsOf(this.story, this.layout);
     const [from, to] = [this.left + 14, width - 14];
     const {scale, bursts} = trueScale(this.spans, this.open, from, to, this.narrow ? 46 : 88, this.narrow ? 40 : 84);
@@ -106,10 +110,15 @@ export class Picture {
     }
     const operations = story.operations.map((operation, i) => this.operation(operation, i));  // their words take room first
     const sights = this.sights();
+    const values = this.values();
+    // The labels of the blamed messages take room first.
+    const isBlamed = (i) => story.blamed?.includes(story.messages[i].number) ?? false;
+    const messages = [...story.messages.keys()].sort((a, b) => isBlamed(b) - isBlamed(a));
     this.element.replaceChildren(
       svg("defs", {}, svg("pattern", {id: "hatch", width: 6, height: 6, patternUnits: "userSpaceOnUse", patternTransform: "rotate(45)"},
         svg("line", {y2: 6, class: "hatch"}))),
-      ...this.lanes(), ...this.moments(), ...this.band(), ...this.faults(), ...this.axis(), ...story.messages.map((message, i) => this.message(message, i)).filter(Boolean),
+      ...this.lanes(), ...values, ...this.moments(), ...this.band(), ...this.faults(), ...this.axis(),
+      ...messages.map((i) => this.message(story.messages[i], i, isBlamed(i))).filter(Boolean),
       ...this.lines(), ...sights, ...operations,
       ...(this.cursor === null ? [] : [svg("line", {class: "cursor", x1: this.x(this.cursor), x2: this.x(this.cursor), y1: HEAD - 24, y2: layout.height})]));
   }
@@ -166,6 +175,21 @@ export class Picture {
         words ? svg("text", {x: x + 6, y: HEAD + 16}, words) : null);
     });
     return [svg("text", {x: 0, y: HEAD + 16}, svg("tspan", {class: "name"}, subject), this.narrow ? "" : " is"), ...parts.filter(Boolean)];
+  }
+
+  // Below each node's lane, the number that the cause is about.
+  values() {
+    const {number, lanes} = this.story.cause ?? {};
+    return valueStretches(lanes ?? {}).filter(({node}) => this.layout.lanes.has(node)).map(({node, from, to, text, apart}) => {
+      const [x, y] = [Math.max(this.x(from), this.left + 14), this.layout.lanes.get(node).y + 2];
+      const width = (to === null ? this.width : this.x(to)) - x;
+      if (width < 1) return null;
+      const whole = visible(`${number} ${text}`);
+      const words = [apart ? `${whole}, behind` : whole, whole, visible(text)].find((each) => widthOf(each, LABEL) + 6 < width);
+      if (words) this.taken.push([x, y, x + widthOf(words, LABEL) + 6, y + 14]);
+      return svg("g", {class: `value${apart ? " apart" : ""}${this.later(from)}`}, svg("title", {}, whole),
+        svg("rect", {x, y, width: Math.max(width - 1, 1), height: 14}), words ? svg("text", {x: x + 3, y: y + 11}, words) : null);
+    }).filter(Boolean);
   }
 
   // Their numbers above, each as near to its instant as the others leave room.
@@ -250,7 +274,7 @@ export class Picture {
     }).filter(Boolean);
   }
 
-  message(message, i) {
+  message(message, i, blamed) {
     if (message.sent >= this.end) return null;
     const [x1, x2] = [this.x(message.sent), this.x(Math.max(message.ended, message.sent))];
     const y1 = placeOf(message.from, message.sent, this.story, this.layout);
@@ -273,12 +297,12 @@ export class Picture {
     if (!arrived) this.taken.push([x - 7, y - 7, x + 7, y + 7]);
     const together = this.story.messages.filter((other) => other.from === message.from && other.sent === message.sent);
     const isMany = together.length > 3 && together[0] !== message;  // of a fan one is named
-    const labelled = wrong || says || (!ofClient && !isMany && this.story.messages.length <= LEFT_OUT);
+    const labelled = blamed || wrong || says || (!ofClient && !isMany && this.story.messages.length <= LEFT_OUT);
     const label = message.port ? packetLabel(message) : message.label;
-    return this.thing(`message ${i}`, message.sent, `message${ofClient ? " client" : ""}${wrong ? " wrong" : ""}${arrived || isLate ? "" : " lost"}`,
+    return this.thing(`message ${i}`, message.sent, `message${ofClient ? " client" : ""}${wrong ? " wrong" : ""}${arrived || isLate ? "" : " lost"}${blamed ? " blamed" : ""}`,
       svg("line", {class: "reach", x1, y1, x2: x, y2: y}), svg("line", {x1, y1, x2: x, y2: y}), end,
       wrong || says ? svg("circle", {class: "answer", cx: x1, cy: y1, r: 6}) : null,
-      labelled && label ? this.label(visible(label), ofClient, x1, y1, reach, y2) : null);
+      labelled && label ? this.label(visible(label), ofClient || blamed, x1, y1, reach, y2) : null);
   }
 
   // On its arrow, where it covers nothing else; else it is left to the bubble.

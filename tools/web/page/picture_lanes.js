@@ -44,7 +44,7 @@ export function lanesOf(story, nodes, room, widthOf, wordsOf) {
   const named = new Set(story.operations.map((operation) => operation.client));
   const others = nodes.filter((node) => !named.has(node));  // a container with test commands has their rows
   const shown = nodes.length > MOST_NODES || !story.operations.length ? others.filter((node) => taking.has(node)) : others;
-  let y = HEAD + (story.values.length ? BAND : -6);
+  let y = HEAD + (story.values.length || story.keepsBand ? BAND : -6);
   const rows = story.operations.map((operation, i) => {
     const lines = wrapped(wordsOf(operation), room, widthOf);
     y += 12 + LINE * lines.length + 12 + (i && story.sights.length ? SIGHTS : 0);

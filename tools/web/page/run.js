@@ -3,6 +3,7 @@ import {addresses, get} from "./api.js";
 import {Anomalies} from "./anomaly.js";
 import {Charts} from "./charts.js";
 import {Details} from "./details.js";
+import {link} from "./list.js";
 import {Diagram} from "./diagram.js";
 import {Moment} from "./moment.js";
 import {StoryView} from "./story.js";
@@ -174,7 +175,18 @@ async function showStory(run, place, told) {
   };
   new StoryView(place, answer, {message: (number) => show(() => run.selectMessage(number)),
     operation: (position) => show(() => run.selectOperation(position))});
+  place.prepend(...await smallerRun(run));
   return true;
+}
+
+// A link to what `gyre shrink` has made of the run, which is easier to read.
+async function smallerRun(run) {
+  if (!run.stored.files.some(({path}) => path === "smaller.json")) return [];
+  const smaller = await get(run.addresses.file("smaller.json")).catch(() => null);
+  if (typeof smaller?.id !== "string") return [];
+  const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
+  return [el("p", {id: "smaller", class: "card"}, el("a", {href: link(smaller)}, "Begin with the smallest run that fails this way"),
+    `: ${counted(smaller.operations, "operation")} and ${counted(smaller.faults, "fault")}.`)];
 }
 
 // Until what there is now is on the screen; a page in the background is not drawn at all.

@@ -44,9 +44,9 @@ export class StoryLog {
     for (const line of lines) {
       if (line.time !== undefined) packets(line.time);
       if (line.time !== undefined) headings(line.time - 1);
-      if (line.rare && next > 0) fold();
-      if (line.rare && next > 0) rows.push(this.line(line));
-      else common.push(line);  // as is what came before the story
+      if (line.rare) fold();
+      if (line.rare) rows.push(this.line(line));
+      else common.push(line);
     }
     packets(Infinity);
     headings(Infinity);
@@ -64,7 +64,8 @@ export class StoryLog {
     const number = this.story.moments.findIndex((moment) => moment.kind === "log" && moment.time === line.time && moment.text.startsWith(line.node));
     return el("li", {class: line.rare ? "rare" : "common", "data-time": line.time, onclick: () => this.choose(line.time)},
       el("time", {}, (line.time / 1e9).toFixed(3)), el("b", {}, line.node),
-      el("span", {}, number < 0 ? null : el("span", {class: "badge log"}, number + 1), visible(line.text)));
+      el("span", {title: line.meaning ? visible(line.text) : null}, number < 0 ? null : el("span", {class: "badge log"}, number + 1),
+        visible(line.meaning || line.text)));
   }
 
   // A button that unfolds what has the key, or folds it again.

@@ -6,10 +6,11 @@ fs = import('fs')
 nlohmann_json = dependency('nlohmann_json', required: false)
 if nlohmann_json.found()
   cpp_sources = []
-  foreach name : ['block-ids', 'boot-ids', 'broadcast-flood', 'broadcast-no-gossip', 'broadcast-threads', 'cached-kv', 'clock-ids',
-      'disk-kv', 'durable-raft', 'durable-set', 'echo', 'echo-pool', 'g-counter', 'g-set', 'kafka',
-      'kafka-lin-kv', 'lin-kv-proxy', 'log-kv', 'pn-counter', 'raft', 'seq-kv-counter', 'txn-2pl', 'txn-local', 'txn-lww',
-      'txn-occ', 'txn-replicas', 'txn-root', 'txn-thunks', 'unique-ids']
+  foreach name : ['batch-counter', 'block-ids', 'boot-ids', 'broadcast-flood', 'broadcast-no-gossip',
+      'broadcast-threads', 'cached-kv', 'clock-ids', 'delta-set', 'disk-kv', 'durable-raft', 'durable-set', 'echo',
+      'echo-pool', 'g-counter', 'g-set', 'kafka', 'kafka-lin-kv', 'lease-kv', 'lin-kv-proxy', 'log-kv', 'paxos-kv',
+      'pn-counter', 'quorum-kv', 'raft', 'segment-log', 'seq-kv-counter', 'sequencer-queue', 'txn-2pc', 'txn-2pl',
+      'txn-local', 'txn-lww', 'txn-occ', 'txn-replicas', 'txn-root', 'txn-thunks', 'unique-ids']
     cpp_sources += 'cpp' / name + '.cc'
   endforeach
   foreach name : ['flood-stderr', 'flood-stdout', 'fork-bomb', 'racy-ids', 'spins']

@@ -9,7 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/spelling.h"
-#include "tools/compose/text_file.h"
+#include "sim/base/text_file.h"
 #include "tools/options/test_file.h"
 #include "tools/terminal/program_name.h"
 
@@ -73,7 +73,7 @@ absl::Status CheckSetting(const TestSetting& setting) {
 absl::StatusOr<std::vector<NamedTest>> ReadNamedTests() {
   const absl::StatusOr<std::string> bytes = ReadFile(kTestFile);
   if (!bytes.ok()) return bytes.status();
-  const absl::StatusOr<std::string> text = compose::DecodeText(*bytes);
+  const absl::StatusOr<std::string> text = DecodeText(*bytes);
   if (!text.ok()) return absl::InvalidArgumentError(Concat(kTestFile, ": ", text.status().message(), "."));
   absl::StatusOr<std::vector<NamedTest>> tests = ParseTestFile(*text);
   if (!tests.ok()) return tests;

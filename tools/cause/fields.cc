@@ -48,7 +48,7 @@ std::string UnusedName(std::string_view word, const Utterance& utterance) {
 }  // namespace
 
 const NamedValue* Utterance::Find(std::string_view name) const {
-  const auto found = std::find_if(fields.begin(), fields.end(), [&](const NamedValue& each) { return each.name == name; });
+  const auto found = std::find_if(fields.begin(), fields.end(), [&](const auto& each) { return each.name == name; });
   return found == fields.end() ? nullptr : &*found;
 }
 

@@ -6,6 +6,7 @@
 #include "tools/store/told_run.h"
 #include "tools/story/markdown.h"
 #include "tools/story/story_json.h"
+#include "tools/terminal/program_name.h"
 #include "tools/web/report.h"
 
 namespace gyre {
@@ -43,6 +44,9 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
   console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
+  if (!stories[0].cause.has_value() && (*told)->record.result.valid == Validity::kInvalid) {
+    console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
+  }
   if (stories.size() > 1) {
     console.Print(Concat("\n## Other failures of this run\n\n"));
     for (size_t i = 0; i < stories.size(); ++i) {

@@ -18,28 +18,28 @@ constexpr char kPreempt[] = "preempt";
 constexpr char kDisk[] = "disk";
 
 // What became of a message, or what was drawn of threads and services.
-struct Fate {
+struct Drawn {
   bool lost = false;
   bool of_client = false;
   int64_t value = 0;  // delay, the thread's place in its queue, instructions until it is preempted, a state's age
   std::string what = {};
   int64_t at = 0;
 };
-using Fates = std::map<std::pair<std::string, std::string>, Fate>;  // by kind (a message's is delay) and key
+using AllDrawn = std::map<std::pair<std::string, std::string>, Drawn>;  // by kind (a message's is delay) and key
 
-Fates FatesOf(const Trial& trial) {
-  Fates fates;
+AllDrawn DrawnIn(const Trial& trial) {
+  AllDrawn fates;
   for (const NamedDecision& named : trial.decisions) {
     const Decision& decision = named.decision;
     if (!IsChance(decision)) continue;
     const bool lost = decision.kind == kLoss;
-    Fate& fate = fates[{lost ? kDelay : decision.kind, decision.key}];
+    Drawn& fate = fates[{lost ? kDelay : decision.kind, decision.key}];
     fate = {lost, named.of_client, lost ? 0 : decision.value, named.what, decision.at};
   }
   return fates;
 }
 
-std::string OutcomeInWords(const std::string& kind, const Fate& fate) {
+std::string OutcomeInWords(const std::string& kind, const Drawn& fate) {
   if (kind == kThread) return fate.value == 0 ? "in its turn" : Concat("out of turn by ", fate.value);
   if (kind == kPreempt) return fate.value == 0 ? "never" : Concat("after ", fate.value, " instructions");
   if (kind == kDisk) return fate.value == 0 ? "nothing" : Concat("the last ", fate.value);
@@ -48,7 +48,7 @@ std::string OutcomeInWords(const std::string& kind, const Fate& fate) {
   return fate.lost ? "lost" : Concat("arrives after ", ToString(Instant(fate.value)));
 }
 
-std::string Subject(const std::string& kind, const Fate& fate) {
+std::string Subject(const std::string& kind, const Drawn& fate) {
   const std::string when = Concat(" at ", ToString(Instant(fate.at)));
   if (kind == kThread) return Concat("the choice of a thread", when);
   if (kind == kPreempt) return Concat("when a thread is preempted", when);
@@ -57,7 +57,7 @@ std::string Subject(const std::string& kind, const Fate& fate) {
   return Concat(fate.what, ", sent", when);
 }
 
-std::vector<Decision> Overrides(const std::string& kind, const std::string& key, const Fate& fate) {
+std::vector<Decision> Overrides(const std::string& kind, const std::string& key, const Drawn& fate) {
   if (kind != kDelay) return {{kind, key, fate.value, 0}};
   if (fate.lost) return {{kLoss, key, 1, 0}};
   return {{kLoss, key, 0, 0}, {kDelay, key, fate.value, 0}};
@@ -73,36 +73,36 @@ Changes ByTime(Changes changes) {
 bool IsChance(const Decision& decision) { return decision.kind != kOperationKind && decision.kind != "reseed"; }
 
 Changes DifferencesByChance(const Trial& run, const Trial& other) {
-  const Fates ours = FatesOf(run);
-  const Fates theirs = FatesOf(other);
+  const AllDrawn ours = DrawnIn(run);
+  const AllDrawn theirs = DrawnIn(other);
   Changes changes;
-  const auto add = [&](const std::string& kind, const std::string& key, const Fate& from, const std::string& was,
-                       const Fate& to) {
+  const auto add = [&](const std::string& kind, const std::string& key, const Drawn& from, const std::string& was,
+                       const Drawn& to) {
     changes.push_back(
         {Overrides(kind, key, to), std::nullopt, Subject(kind, from), was, OutcomeInWords(kind, to), Instant(to.at)});
   };
   for (const auto& [id, fate] : theirs) {
     const auto own = ours.find(id);
     if (own == ours.end()) {
-      add(id.first, id.second, fate, id.first == kDelay ? "not sent" : OutcomeInWords(id.first, Fate()), fate);
+      add(id.first, id.second, fate, id.first == kDelay ? "not sent" : OutcomeInWords(id.first, Drawn()), fate);
     } else if (own->second.lost != fate.lost || own->second.value != fate.value) {
       add(id.first, id.second, own->second, OutcomeInWords(id.first, own->second), fate);
     }
   }
   for (const auto& [id, fate] : ours) {
     if (id.first == kDelay || theirs.contains(id)) continue;
-    add(id.first, id.second, fate, OutcomeInWords(id.first, fate), Fate{.at = fate.at});
+    add(id.first, id.second, fate, OutcomeInWords(id.first, fate), Drawn{.at = fate.at});
   }
   return ByTime(std::move(changes));
 }
 
 Changes ChanceOtherwise(const RunConfig& config, const Trial& run) {
   Changes changes;
-  for (const auto& [id, fate] : FatesOf(run)) {
+  for (const auto& [id, fate] : DrawnIn(run)) {
     const bool message = id.first == kDelay;
     if (message && fate.of_client) continue;
     const int64_t delay = fate.lost ? config.network.latency.ns() + config.network.jitter.ns() / 2 : 0;
-    const Fate other{.lost = message && !fate.lost, .value = message ? delay : 0};
+    const Drawn other{.lost = message && !fate.lost, .value = message ? delay : 0};
     changes.push_back({Overrides(id.first, id.second, other), std::nullopt, Subject(id.first, fate),
                        OutcomeInWords(id.first, fate), OutcomeInWords(id.first, other), Instant(fate.at)});
   }

@@ -167,11 +167,14 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
     const bool is_mishap = trait.pattern->sort == Pattern::Sort::kMishap;
     const Standing standing = StandingOf(trait, place++, OriginOf(failing.trace(), trait.facts[0]), peers);
     if (!is_mishap && !standing.stands_out) continue;
+    const bool tells_apart = standing.contrast >= 1;
+    if (trait.pattern->is_commonplace && !standing.stands_out) continue;
     const double base = trait.pattern->weight + (is_mishap ? 0.6 : 1.5) * std::max(standing.contrast, -2.0);
     std::vector<Suspect> own;
     for (const Fact& fact : trait.facts) {
       const double ties = TiesOf(fact, failing, turn) * (is_mishap ? 1 : 0.5);
-      own.push_back({trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out});
+      own.push_back(
+          {trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out, tells_apart});
     }
     // Among equals the last mishap has the best claim, as the run was right until then; and the first misconduct, as
     // the later ones follow from it.

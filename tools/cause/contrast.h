@@ -36,6 +36,7 @@ struct Suspect {
   Share passing;     // peers with the trait
   Share failing;     // the same, and the failing run itself
   bool stands_out = false;  // the peers alone make the trait remarkable
+  bool tells_apart = false;  // less: they show it clearly more often when they fail
 };
 
 // The facts that score high enough to be named if an experiment agrees, the best first.

@@ -32,7 +32,7 @@ constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder}
 // The same; third: the line that the node logged on reading it.
 constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder};
 // As the first, with two senders.
-constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder};
+constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder, true};
 // event, earlier: the deliveries of a message that the network has duplicated.
 constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
                          [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); }};
@@ -46,7 +46,7 @@ constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, Deliv
 // event: the drop of an answer; earlier: the delivery of its request.
 constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime};
 // event: a delivery.
-constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent};
+constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, true};
 // event: the late delivery of a message that is older than a request; earlier: the answer to that request.
 constexpr Pattern kOldNews{"old-news", Pattern::Sort::kMishap, 6, HurryEvent};
 // event: the end of a message that followed from a request; earlier: the answer to that request.

@@ -28,6 +28,8 @@ struct Pattern {
   Sort sort;
   double weight;  // how much such a fact tells a reader, on the scale of scores (contrast.h)
   void (*remedy)(const Fact& fact, Remedies* remedies);
+  // A mishap whose remedy mends almost any race, whatever its cause. It has to stand out as conduct does.
+  bool is_commonplace = false;
 };
 
 // The meaning of the events is the pattern's.

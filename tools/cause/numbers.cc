@@ -157,6 +157,8 @@ class NumberFinder {
         const Pattern& pattern = !is_same       ? (whose == kAnyNode ? kBelowOthers : kBelowOwn)
                                  : is_forgotten ? kForgets
                                                 : kFalls;
+        // A number that falls anyway is not forgotten.
+        if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
         // Runs without a restart show that the number does not fall, too.
         if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
         if (is_echo && !is_forgotten) continue;  // the number is the asker's

@@ -15,7 +15,6 @@ constexpr int64_t kRounds = 8;  // each with another seed, a mild run, two neare
 constexpr uint64_t kLeastToCompare = 24;  // runs for which there is time
 constexpr size_t kMostExperiments = 32;
 constexpr size_t kControls = 8;
-constexpr double kStrongScore = 7;  // below it, no control at all may mend the run
 constexpr size_t kManyEvents = 30'000;  // runs with more get half the runs for comparison
 constexpr size_t kMostRefuted = 4;  // experiments that pass and prove nothing
 constexpr size_t kCalmRuns = 4;
@@ -242,7 +241,8 @@ std::optional<Blame> Inquiry::Confirm(const RunFacts& facts, const Suspect& susp
     blame.control.count += IsMended(run.trial) ? 1 : 0;
     ++blame.control.of;
   }
-  const uint64_t tolerated = suspect.score >= kStrongScore ? blame.control.of / 3 : 0;
+  // Where the runs for comparison say nothing, the experiment has to stand alone.
+  const uint64_t tolerated = suspect.tells_apart ? blame.control.of / 4 : 0;
   const bool is_proven = blame.control.count <= tolerated && (blame.control.of > 0 || controls.empty());
   // In a fragile run only a trait that no passing run has is still worth naming.
   if (!is_proven && !(suspect.stands_out && suspect.passing.count == 0)) return std::nullopt;

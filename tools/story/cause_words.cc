@@ -25,7 +25,7 @@ using CauseSentence = std::pair<std::string_view, std::string_view>;
 constexpr CauseSentence kCauseSentences[] = {
     {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
     {"asked-again", "{e} twice, at {b.time} and at {e.time}: {e.peer} sent it again, as the answer {c.fate}."},
-    {"bad-disk", "At {e.time} {e}.[ It started again at {r.time}.][ Yet it {b.did} at {b.time}.][ In a power failure "
+    {"bad-disk", "At {e.time} {e}.[ It started again at {r.time}.][ It {b.did} at {b.time}.][ In a power failure "
                  "at {c.time}, {c}.]"},
     {"below-others", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} {b}."},
     {"below-own", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} it {b.did}."},

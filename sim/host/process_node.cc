@@ -402,6 +402,7 @@ void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
 void ProcessNode::CrashAt(const Crash& crash) { disk_->CrashAt(crash); }
 
 std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t chance) {
+  if (disk_ == nullptr) return {};  // the run only repairs disks, and breaks none
   if (fault != DiskFault::kFlippedBit) {
     disk_->SetFault(fault);
     return {};

@@ -59,6 +59,12 @@ class Faults(runs.RunsTestCase):
         echo = ("-w", "echo", "--bin", f"{runs.HERE}/asks_in_init.py", "--time-limit", "1")
         self.gyre("test", *echo, "--seed", "1", "--p-loss", "0.5", "--p-duplicate", "0.5", status=0)
 
+    def test_the_end_of_a_fault_that_never_began(self):
+        """Searches leave out single faults, and so may people."""
+        ends = ("join", "power-on", "reset-clock", "resume", "stop-disk-fault", "stop-lag", "stop-partition", "stop-slow")
+        self.write("faults", "".join(f'{{"at": "1s", "f": "{end}"}}\n' for end in ends) + START)
+        self.gyre("test", *ECHO, "--bin", runs.built("cpp-echo"), "--seed", "7", "--faults", "faults", status=0)
+
     def test_times_with_units(self):
         echo = ("test", *ECHO, "--bin", runs.built("cpp-echo"), "--seed", "7", "--faults", "faults")
         self.write("faults", KILL + START)

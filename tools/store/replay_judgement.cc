@@ -32,6 +32,19 @@ std::string Named(const std::vector<std::string>& changed) {
   return text;
 }
 
+// A file that only the replay read may be the reason for a difference, as a new .pth file of Python is, or its effect.
+std::string NewlyRead(const RunRecord& recorded, const RunRecord& again) {
+  if (recorded.manifest.empty()) return "";
+  std::string text;
+  size_t shown = 0;
+  for (const auto& file : again.manifest) {
+    const auto same_path = [&](const auto& entry) { return entry.first == file.first; };
+    if (std::any_of(recorded.manifest.begin(), recorded.manifest.end(), same_path)) continue;
+    if (++shown <= kChangedShown) text += Concat("Only the replay read ", EscapeForTerminal(file.first), "\n");
+  }
+  return text;
+}
+
 // Whether programs have other arguments, or are others' where nodes have their own.
 bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
   return again.program.args != recorded.program.args || again.own_programs != recorded.own_programs;
@@ -66,7 +79,7 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
     judgement.text += Concat("Reproduced, with other system calls (a failure with --strict).\n", comparison.text);
   } else {
     judgement.reproduction = Reproduction::kNotReproduced;
-    judgement.text += Concat("NOT REPRODUCED\n", comparison.text);
+    judgement.text += Concat("NOT REPRODUCED\n", comparison.text, NewlyRead(recorded, again));
   }
   return judgement;
 }

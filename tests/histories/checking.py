@@ -1,5 +1,7 @@
 """Runs `gyre check` on files that a test has made. The last argument of the test is the program."""
 
+from __future__ import annotations
+
 import json
 import os
 import pathlib

@@ -10,6 +10,7 @@ from __future__ import annotations
 import argparse
 import re
 import resource
+import signal
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -52,6 +53,19 @@ def failing_run(gyre: str, bug: Bug, store: Path) -> Path | None:
     return store / "latest" if (store / "latest").exists() else None
 
 
+def answer_of(bisect: list[str]) -> list[str]:
+    """The answer and its evidence. Ctrl-C ends the search for a decision that follows where no cause is named."""
+    with subprocess.Popen(bisect, stdout=subprocess.PIPE, text=True) as process:
+        assert process.stdout is not None
+        lines = [process.stdout.readline().strip() for _ in range(4)]  # the failure and an empty line come first
+        if lines[2].startswith("When: "):
+            process.send_signal(signal.SIGINT)
+        process.stdout.read()
+    if lines[2].startswith(("Why: ", "When: ")):
+        return lines[2:]
+    return ["nothing" if process.returncode in (0, 2) else "bisect failed"]
+
+
 def used_seconds() -> float:
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
@@ -71,13 +85,8 @@ def main() -> None:
         store = options.runs / re.sub(r"\W+", "-", f"{bug.group} {bug.name}")
         run = failing_run(options.gyre, bug, store)
         before = used_seconds()
-        said = ["no failing run"]
-        if run is not None:
-            done = subprocess.run([options.gyre, "bisect", str(run), "--store", str(store), "--time-budget",
-                                   options.time_budget], capture_output=True, text=True, check=False)
-            (store / "bisect.txt").write_text(done.stderr + done.stdout)
-            answer = re.search(r"^(Wh(?:y|en): .*)\n +(.*)", done.stdout, re.MULTILINE)
-            said = list(answer.groups()) if answer else ["nothing" if done.returncode in (0, 2) else "bisect failed"]
+        said = ["no failing run"] if run is None else answer_of(
+            [options.gyre, "bisect", str(run), "--store", str(store), "--time-budget", options.time_budget])
         print(bug.group, bug.name, bug.what, f"{used_seconds() - before:.1f}", *said, sep="\t", flush=True)
 
 

@@ -41,8 +41,10 @@ class Cause(runs.RunsTestCase):
                 self.assertIn(experiment, evidence)
                 self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", self.gyre("explain", status=0).out)
                 passing = re.search(r"\nThe run that passes: (\S+)\n", out)[1]
-                self.assertIn("\nReproduced: digest ", self.gyre("replay", passing, "--strict", status=0).out)
-                self.assertEqual(self.gyre("explain", passing).out, "Nothing is wrong in this run.\n")
+                again = self.gyre("replay", passing, "--strict").out
+                self.assertIn("\nReproduced: digest ", again)
+                # With so few operations it may be that none of a kind succeeds.
+                self.assertRegex(again, r"\nVALID  |\nUNKNOWN  \S+\n\nLook at this first:\n  no-success: ")
 
     def test_it_stays_with_one_of_two_failures_whatever_the_number_of_jobs(self) -> None:
         self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)

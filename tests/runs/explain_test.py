@@ -41,12 +41,13 @@ class Explain(runs.RunsTestCase):
         told = {name: self.explained(os.path.join(folder, name)) for name in seeds}
         told = {name: text and runs.timeless(text[:text.index(end_of(name))]) for name, text in told.items()}
         path = os.path.join(ROOT, "tests/golden", golden_name)
-        if os.environ.get("GYRE_UPDATE_GOLDEN"):
-            self.assertNotIn(None, told.values())
-            with open(path, "w", encoding="utf-8") as file:
-                file.write("\n".join(f"<!-- {name} -->\n{text}" for name, text in told.items()))
         with open(path, encoding="utf-8") as file:
             golden = dict(re.findall(r"^<!-- ([^\n]*) -->\n(.*?)(?=\n<!-- |\Z)", file.read(), re.M | re.S))
+        if os.environ.get("GYRE_UPDATE_GOLDEN"):
+            # A run that this machine cannot repeat keeps its story.
+            golden = {name: text or golden[name] for name, text in told.items()}
+            with open(path, "w", encoding="utf-8") as file:
+                file.write("\n".join(f"<!-- {name} -->\n{text}" for name, text in golden.items()))
         self.assertEqual(sorted(golden), seeds)
         for name, text in told.items():
             with self.subTest(name):

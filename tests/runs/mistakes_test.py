@@ -168,7 +168,8 @@ class Commands(runs.RunsTestCase):
                 place = re.search(r"Replay: \S+ replay (\S+)", said).group(1)
                 self.assertTrue(said.endswith(
                     "Everything is in store/latest: results.json, history.txt, node-logs/\n"
-                    f"Every message: {name} journal\nWhat happened: {name} explain\nA smaller run with this failure: {name} shrink\n"
+                    f"Every message: {name} journal\nWhat happened: {name} explain\nWhy: {name} bisect\n"
+                    f"A smaller run with this failure: {name} shrink\n"
                     f"On a web page: {name} serve\nSeed 1. Replay: {name} replay {place}\n"), said)
                 for command, status in ((f"{name} journal", 0), (f"{name} explain", 0), (f"{name} replay {place}", 1)):
                     self.assertEqual(self.pasted(command, env), status)

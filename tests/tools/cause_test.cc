@@ -51,7 +51,8 @@ Trace TraceOf(std::string script) {
 // The sentence about the first fact of that pattern, after a way through cause.json; empty if there is none.
 std::string SentenceOf(const char* script, std::string_view pattern) {
   const Trace trace = TraceOf(script);
-  const Symptom symptom{{}, trace.size() - 1};
+  Symptom symptom{{}, trace.size() - 1};
+  if (trace.events.back().root != kNoEvent) symptom.requests = {trace.events.back().root};
   const RunFacts facts(trace, symptom);
   for (const auto& [id, trait] : facts.traits()) {
     if (trait.pattern->name != pattern || trait.facts.empty()) continue;
@@ -98,14 +99,18 @@ TEST_CASE("facts of a run, in words") {
        R"(n1 logged "leads term 3" at 0.007 s upon an outdated vote (term 2) from n2, sent at 0.001 s.)"},
       {"clock-back", "1 fault {'f':'skew-clock','clocks':{'n1':{'jump':2000000000}}}; 5 fault {'f':'reset-clock'}",
        "The clock of n1 went back by 2.0 s at 0.005 s."},
+      {"replaced",
+       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 log n2 * MASTER MODE enabled; "
+       "9 fault {'f':'stop-partition'}; 20 send c1 n0 {'type':'put'}; 21 get 0; 21 send n0 c1 {'type':'ok'}",
+       "n0 answered c1 with ok at 0.021 s, though n2 had taken over at 0.005 s, while a partition cut n0 off."},
       {"cut-off",
-       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'read'}; 21 get 0; "
+       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
        "21 send n0 c1 {'type':'ok'}",
        "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
        "for 20 ms."},
   };
   for (const auto& row : kRows) {
-    CAPTURE(row.script);
+    CAPTURE(std::string(row.script));
     CHECK(SentenceOf(row.script, row.pattern) == row.sentence);
   }
 }

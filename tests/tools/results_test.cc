@@ -119,7 +119,7 @@ TEST_CASE("the picture of the first anomaly that has one is named") {
   const std::string latest = FormatResults(Config(), result, summary, Comparison(), false, {"store/latest", ""});
   CHECK(latest.ends_with("Everything is in store/latest: results.json, history.txt, node-logs/\n"
                          "Picture: store/latest/anomalies/G-single-item-1.svg\nEvery message: gyre journal\n"
-                         "What happened: gyre explain\nA smaller run with this failure: gyre shrink\n"
+                         "What happened: gyre explain\nWhy: gyre bisect\nA smaller run with this failure: gyre shrink\n"
                          "On a web page: gyre serve\nSeed 42. Replay: gyre replay store/broadcast/x\n"));
   result.anomalies.resize(1);
   CHECK(Shown(result, "my store/x").find("Picture") == std::string::npos);

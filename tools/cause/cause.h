@@ -84,6 +84,8 @@ struct Cause {
   Share calm;               // runs that fail without faults, losses and reordering; made if there is no blame
   std::string passing_run;  // its directory; empty: it is not stored
   Json passing_picture;     // that run as the page draws it (tools/story/story_json.h), or null
+
+  bool needs_no_luck() const { return calm.of > 0 && calm.count == calm.of; }
 };
 
 // The file in a run's directory.

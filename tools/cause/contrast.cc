@@ -19,6 +19,7 @@ namespace gyre {
 namespace {
 
 constexpr double kLeastScore = 3.5;
+constexpr double kTellingWeight = 4;
 constexpr double kLeastContrast = 1.8;  // of a trait that stands out
 constexpr uint64_t kLeastFailing = 5;   // runs: any single run has traits that no other has
 constexpr uint64_t kLeastTested = 4;    // passing runs
@@ -79,8 +80,9 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
     if (peer.group == Peer::Group::kMild) Count(tally.hits > 0, &mild);
     usual = {usual.tests + tally.tests, usual.level + tally.level, usual.hits + tally.hits};
   }
-  // Without either of the two, the trait may be a peculiarity of this seed.
-  if (passing.of < kLeastTested || failing_strangers + passing_siblings < 2) return standing;
+  // Without either of the two, the trait may be a peculiarity of this seed. Telling conduct counts all the same.
+  const bool is_telling = sort != Pattern::Sort::kMishap && trait.pattern->weight >= kTellingWeight;
+  if (passing.of < kLeastTested || (failing_strangers + passing_siblings < 2 && !is_telling)) return standing;
   const double normal = mild.of < kLeastTested ? ChanceOf(passing) : std::min(ChanceOf(passing), ChanceOf(mild));
   // A cause is in all runs that fail, so its absence from them weighs double.
   standing.contrast = std::log2(ChanceOf(failing) * ChanceOf(failing) / std::sqrt(ChanceOf(passing) * normal));
@@ -106,7 +108,7 @@ double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<Tur
   const bool other = fact.earlier != kNoEvent && symptom.Involves(trace[fact.earlier]);
   double ties = own || other ? kOfOperation : 0;
   if (own && other && event.root != trace[fact.earlier].root) ties += kOfSecondOperation;
-  if (fact.event == symptom.wrong) ties += kIsWrongAnswer;
+  if (fact.event == symptom.wrong || fact.earlier == symptom.wrong) ties += kIsWrongAnswer;
   const NamedValue* key = KeyOf(trace, symptom.wrong);
   for (const EventId id : {fact.event, fact.earlier}) {
     const NamedValue* its = KeyOf(trace, id);

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "tools/cause/facts.h"
+#include "tools/words/log_line.h"
 
 namespace gyre {
 namespace {
@@ -35,6 +36,7 @@ void KeepWrites(const Fact& fact, Remedies* remedies) {
   remedies->Default("nothing-lost", decisions);
 }
 
+void LiftThird(const Fact& fact, Remedies* remedies) { remedies->Without(fact.third); }
 void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
 
 // event: a death; earlier: a message that the node had just sent.
@@ -58,8 +60,10 @@ constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareT
 // event: a node's message soon after a pause; third: the pause; amount: its length in ns.
 constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird};
 // event: an answer to a client; third: a partition; nodes: those out of the node's reach, at least half of all.
-constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4,
-                          [](const Fact& fact, Remedies* remedies) { remedies->Without(fact.third); }};
+constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4, LiftThird};
+// event: a node's answer for one of the failure's operations; earlier: the line by which another node had taken over;
+// third: the partition that kept this from the first.
+constexpr Pattern kReplaced{"replaced", Pattern::Sort::kMishap, 5, LiftThird};
 
 bool Lists(const Json* names, const std::string& name) {
   return names != nullptr && std::count(names->AsArray().begin(), names->AsArray().end(), Json(name)) > 0;
@@ -79,6 +83,7 @@ class FaultFinder {
     if (event.node >= lives_.size()) return;
     Life& life = lives_[event.node];
     if (event.kind == TraceEvent::Kind::kSend) Send(id, &life);
+    if (event.kind == TraceEvent::Kind::kLog) Log(id, &life);
     if (event.kind == TraceEvent::Kind::kFinding) Find(id, &life);
     if (event.kind == TraceEvent::Kind::kDeath) Die(id, &life);
     if (event.kind != TraceEvent::Kind::kStart) return;
@@ -105,7 +110,26 @@ class FaultFinder {
     Instant resumed = Instant::Max();
     bool has_spoken = false;  // since then
     std::vector<uint32_t> out_of_reach;
+    Fact replaced;  // without its event; nothing once the node has logged a role
   };
+
+  void Log(EventId id, Life* life) {
+    const LoggedRole role = RoleInLogLine(trace_[id].text);
+    if (role != LoggedRole::kNone) life->replaced = {};
+    if (role != LoggedRole::kLeader) return;
+    for (const uint32_t other : life->out_of_reach) lives_[other].replaced = {kNoEvent, id, partition_};
+  }
+
+  // An adapter passes on the answer of whichever server it has asked.
+  void FindReplaced(EventId answer) {
+    const EventId read = trace_[answer].trigger;
+    for (const EventId id : {answer, read == kNoEvent ? kNoEvent : trace_[read].send}) {
+      if (id == kNoEvent || trace_[id].node >= lives_.size()) continue;
+      Fact fact = lives_[trace_[id].node].replaced;
+      fact.event = id;
+      if (fact.earlier < id) return facts_->Note(kReplaced, {}, std::move(fact));
+    }
+  }
 
   void Send(EventId id, Life* life) {
     const TraceEvent& event = trace_[id];
@@ -118,6 +142,7 @@ class FaultFinder {
     }
     if (!trace_.IsClient(event.peer) || event.root == kNoEvent || event.said.type == "error") return;
     for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
+    if (involved || facts_->symptom().wrong == kNoEvent) FindReplaced(id);
     if (2 * life->out_of_reach.size() < lives_.size() || event.root < partition_) return;
     Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
     if (!involved && trace_[event.root].said.type == "read") {

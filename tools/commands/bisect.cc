@@ -57,7 +57,7 @@ class BisectRun {
     if (!Interrupted() && !bisector.cause().is_elsewhere) PrintWhenVisible(config, bisector.failure());
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
-    } else if (trials.stopped()) {
+    } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
                                    : "The time budget is used up: the search is incomplete.\n");
     }

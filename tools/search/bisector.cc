@@ -73,6 +73,10 @@ std::optional<size_t> FirstToMiss(const History& history, const Json& lost) {
   return std::nullopt;
 }
 
+Instant LastToldBy(const Blame& blame) {
+  return std::max({blame.event.sent, blame.earlier.value_or(Sighting()).sent, blame.third.value_or(Sighting()).sent});
+}
+
 std::string HeadlineIn(const Trial& trial) {
   return trial.first.headline.empty() ? EscapeForTerminal(trial.summary.text) : trial.first.headline;
 }
@@ -135,15 +139,18 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   Inquiry inquiry(config_, trial_, time_limit_, trials_);
   cause_ = inquiry.Find();
   trials_->BeginPhase(1);
+  // Faults end at the cut, so from there on the short run is not the given one.
+  const bool is_behind_cut = config_.time_limit < time_limit_ && cause_.blame.has_value() &&
+                             LastToldBy(*cause_.blame) >= trial_.main_start + config_.time_limit;
   if (cause_.blame.has_value()) {
     const CauseWords words = InWords(cause_);
     const Change remedy{{}, std::nullopt, words.why, "", words.remedy, cause_.blame->changed.sent};
     Keep({remedy, 0, config_, inquiry.passing(), false, {}, {}, false});
-    Lengthen();
+    flip_->cut_short = is_behind_cut;
+    if (!is_behind_cut) Lengthen();
   }
   if (flip_.has_value() ? flip_->cut_short : is_late && config_.time_limit < time_limit_) {
     cause_.cut_short = trial_.main_start + config_.time_limit;
-    const bool is_behind_cut = cause_.blame.has_value() && cause_.blame->event.sent > *cause_.cut_short;
     cause_.is_elsewhere = is_behind_cut || (!is_late && trial_.first.shown < given);
     if (cause_.is_elsewhere) headline_ = HeadlineIn(trial_);
   }
@@ -157,11 +164,11 @@ void Bisector::FindDecision() {
     return !flip_.has_value();
   };
   const std::optional<TurningPoint>& turn = cause_.turning_point;
-  const bool needs_luck = cause_.calm.of == 0 || cause_.calm.count < cause_.calm.of;
-  if (begin(0.6) && needs_luck) FindNearest(turn.has_value() ? turn->to : shown_);
+  if (begin(0.6) && !cause_.needs_no_luck()) FindNearest(turn.has_value() ? turn->to : shown_);
   if (begin(0.3)) FindOneOf(FaultsLeftOut(config_, trial_), Bar::kPasses);
   if (begin(0.5) && turn.has_value()) FindByPassingRuns();
-  if (begin(0.5)) FindByOperation();
+  // Among many operations, a program that is wrong all the time fails without any single one.
+  if (begin(0.5) && (!cause_.needs_no_luck() || trial_.summary.operations <= kSingleOperations)) FindByOperation();
   trials_->BeginPhase(1);
   if (!flip_.has_value()) {
     Changes all = FaultsLeftOut(config_, trial_);

@@ -275,7 +275,8 @@ std::string WhereToLook(const RunConfig& config, const RunResult& result, const 
   if (result.valid != Validity::kInvalid || result.simulation.reason == EndReason::kSetupFailed) return out;
   std::filesystem::path home = std::filesystem::path(place).parent_path();
   if (home.filename() == config.workload) home = home.parent_path();  // and not store/latest
-  return Concat(out, line("What happened", "explain", run), line("A smaller run with this failure", "shrink", run),
+  return Concat(out, line("What happened", "explain", run), line("Why", "bisect", run),
+                line("A smaller run with this failure", "shrink", run),
                 line("On a web page", "serve", home == store ? "" : Concat(" ", ShellWord(home.string()))));
 }
 

@@ -14,6 +14,7 @@ constexpr size_t kMostForerunners = 3;  // messages that led to a blamed one
 constexpr size_t kMostFollowers = 4;
 constexpr size_t kLinesAtCause = 6;  // before it, and as many after it
 constexpr size_t kMostOfOperation = 16;
+constexpr size_t kMostAtTurningPoint = 10;
 constexpr Duration kAroundCause = Seconds(1);
 
 // Ids count each sender's messages, so two runs agree on them until they part.
@@ -73,6 +74,30 @@ void AddLinesAround(const Sighting& seen, const Evidence& evidence, Instant end,
   SortUnique(&story->lines);
 }
 
+// A moment for the stretch, and the messages between nodes that were sent in it: of many those of the rarest types.
+void AddTurningPoint(const TurningPoint& turn, const Evidence& evidence, Story* story) {
+  const auto later = std::find_if(story->moments.begin(), story->moments.end(),
+                                  [&](const Moment& moment) { return moment.time > turn.from; });
+  if (later == story->moments.end()) return;
+  const std::string words = Concat("Chance decides within the next ", LengthInWords(turn.to - turn.from), ".");
+  story->moments.insert(later, {turn.from, Moment::Kind::kCause, words});
+  if (evidence.index() == nullptr || evidence.index()->has_packets()) return;
+  const JournalIndex& index = *evidence.index();
+  const std::vector<IndexedMessage>& messages = index.messages();
+  std::vector<size_t> of_type(index.types().size());
+  for (const IndexedMessage& message : messages) ++of_type[message.type];
+  const auto is_client = [&](uint32_t endpoint) { return index.endpoints()[endpoint].role == NodeRole::kClient; };
+  std::vector<uint32_t> sent;
+  for (size_t i = index.FirstSent(turn.from.ns()), end = index.FirstSent(turn.to.ns()); i < end; ++i) {
+    if (!is_client(messages[i].from) && !is_client(messages[i].to)) sent.push_back(static_cast<uint32_t>(i));
+  }
+  std::stable_sort(sent.begin(), sent.end(),
+                   [&](uint32_t a, uint32_t b) { return of_type[messages[a].type] < of_type[messages[b].type]; });
+  sent.resize(std::min(sent.size(), kMostAtTurningPoint));
+  story->messages.insert(story->messages.end(), sent.begin(), sent.end());
+  SortUnique(&story->messages);
+}
+
 // An operation of the other run with the same request, begun nearest in time.
 std::optional<uint32_t> SameOperation(const Op& op, const History& other) {
   std::optional<uint32_t> best;
@@ -91,7 +116,12 @@ std::optional<uint32_t> SameOperation(const Op& op, const History& other) {
 
 void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   story->cause = cause;
-  if (!cause.blame.has_value() || story->moments.empty() || cause.is_elsewhere) return;
+  if (story->moments.empty() || cause.is_elsewhere) return;
+  if (!cause.blame.has_value()) {
+    const std::optional<TurningPoint>& turn = cause.turning_point;
+    if (turn.has_value() && !cause.needs_no_luck()) AddTurningPoint(*turn, evidence, story);
+    return;
+  }
   const Blame& blame = *cause.blame;
   const Instant end = story->moments.back().time;
   // The last fault and the rarest line were guesses.

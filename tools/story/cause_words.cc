@@ -55,6 +55,7 @@ constexpr CauseSentence kCauseSentences[] = {
     {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}[, and {c.did}]."},
     {"preempted", "A thread was preempted after {amount} instructions at {c.time}[, while {e.node} worked on {e.what} "
                   "of {e.peer}][ and on {b.what} of {b.peer}]."},
+    {"replaced", "{e} at {e.time}, though {b.node} had taken over at {b.time}, while a partition cut {e.node} off."},
     {"restarted", "{e} at {e.time}[ along with {nodes}], {b.gap} after its start, and started again {c.gap} later."},
     {"twice", "{e} twice, at {b.time} and at {e.time}: the network had duplicated it."},
     {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}[, upon {t.news}]."},
@@ -265,7 +266,7 @@ CauseWords InWords(const Cause& cause) {
     const std::string where = is_elsewhere ? Concat(" (So it is in this run when ", CutShort(cause), ".)") : "";
     if (!why.empty() && !remedy.empty()) return {"Why", Concat(why, where), EvidenceOf(cause, remedy), remedy};
   }
-  if (cause.calm.of > 0 && cause.calm.count == cause.calm.of) {
+  if (cause.needs_no_luck()) {
     return {"When", "In ordinary operation: the failure needs no fault, and no lost or overtaken message.",
             Concat("Without these, all ", cause.calm.of, " other seeds fail the same way."), ""};
   }

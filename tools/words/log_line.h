@@ -1,6 +1,7 @@
 // Log lines of nodes as people read them. Pure functions, any thread.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -12,5 +13,9 @@ std::string LogLineInWords(std::string_view line);
 // The meaning of a line of a well-known server, to follow the node's name: "becomes leader of term 3". Empty for all
 // other lines. `words` is a result of LogLineInWords.
 std::string MeaningOfLogLine(std::string_view words);
+
+// The role that a server takes on by such a line.
+enum class LoggedRole : uint8_t { kNone, kLeader, kFollower };
+LoggedRole RoleInLogLine(std::string_view words);
 
 }  // namespace gyre

@@ -1,7 +1,6 @@
 #include "tools/images/file_facts.h"
 
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -10,6 +9,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/open_in_root.h"
 
 namespace gyre {
 
@@ -41,11 +41,8 @@ Place PlaceOf(const std::string& path) {
 std::string PathBelow(int directory, const std::string& name) { return Concat("/proc/self/fd/", directory, "/", name); }
 
 int OpenBelow(int root, const std::string& directory, Links links) {
-  open_how how = {};
-  how.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
-  how.resolve = RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS | (links == Links::kRefused ? RESOLVE_NO_SYMLINKS : 0);
-  const char* const path = directory.empty() ? "." : directory.c_str();
-  return static_cast<int>(syscall(SYS_openat2, root, path, &how, sizeof how));
+  return OpenInRoot(root, directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC,
+                    RESOLVE_NO_MAGICLINKS | (links == Links::kRefused ? RESOLVE_NO_SYMLINKS : 0));
 }
 
 }  // namespace gyre

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <limits.h>
-#include <linux/openat2.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -16,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/open_in_root.h"
 #include "sim/host/tracee/virtual_pids.h"
 
 namespace gyre {
@@ -44,11 +44,8 @@ ScopedFd Resolve(const NodeState& node, const Process& process, const std::strin
   const std::string root = RootOf(process);
   const bool is_below = !root.empty() && absl::StartsWith(path, root + "/");
   const ScopedFd own(is_below ? openat(node.root.get(), root.c_str() + 1, O_PATH | O_CLOEXEC) : -1);
-  open_how how{};
-  how.flags = static_cast<uint64_t>(O_PATH | O_CLOEXEC | (follow ? 0 : O_NOFOLLOW));
-  how.resolve = RESOLVE_IN_ROOT;
-  return ScopedFd(static_cast<int>(syscall(SYS_openat2, is_below ? own.get() : node.root.get(),
-                                           path.c_str() + (is_below ? root.size() : 0), &how, sizeof how)));
+  return ScopedFd(OpenInRoot(is_below ? own.get() : node.root.get(), path.c_str() + (is_below ? root.size() : 0),
+                             O_PATH | O_CLOEXEC | (follow ? 0 : O_NOFOLLOW)));
 }
 
 // What a symbolic link says, of which this is a descriptor (O_PATH).

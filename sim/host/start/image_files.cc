@@ -3,7 +3,6 @@
 #include "sim/host/start/image_files.h"
 
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <sys/mount.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
@@ -13,6 +12,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "sim/base/open_in_root.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/setup_report.h"
 #include "sim/host/tracee/host_config.h"
@@ -23,10 +23,7 @@ namespace {
 constexpr size_t kLongestPath = 4096;
 
 int OpenBelow(int root, const char* path, uint64_t flags) {
-  open_how how{};
-  how.flags = flags | O_PATH | O_CLOEXEC;
-  how.resolve = RESOLVE_IN_ROOT;
-  return static_cast<int>(syscall(SYS_openat2, root, path, &how, sizeof how));
+  return OpenInRoot(root, path, flags | O_PATH | O_CLOEXEC);
 }
 
 // Makes `length` characters of the path a directory, with all that lead to it, and enters it.

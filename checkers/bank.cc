@@ -43,7 +43,7 @@ std::vector<BankRead> BankReadsOf(const History& history) {
   return reads;
 }
 
-// Of totals that are equally common, the one that was so first.
+// Ties go to the total that reached its count first.
 int64_t CommonestTotal(const std::vector<BankRead>& reads) {
   std::map<int64_t, size_t> counts;
   int64_t commonest = 0;

@@ -65,7 +65,7 @@ class LinearModel {
     uint32_t value = 0;
   };
   virtual std::optional<std::vector<Access>> UniqueWrites(const LinearProblem&) { return std::nullopt; }
-  // Of registers: the one state that calls of a kind need, and the one that they write. Other models have neither.
+  // Registers only: the state that calls of a kind need, and the one that they write. Other models have neither.
   struct Flow {
     std::optional<uint32_t> needs;
     std::optional<uint32_t> leaves;

@@ -57,7 +57,7 @@ bool BeginsAsEntry(std::string_view text) {
   return IsTypeWord(type) && !process.ends_with(":type");
 }
 
-// What a logger of entries says in the line; empty if it is another's.
+// The message of a line from a logger of entries; empty for other loggers.
 std::string_view LoggedMessage(std::string_view line) {
   for (const std::string_view logger : kLoggers) {
     const size_t at = line.find(logger);

@@ -21,7 +21,7 @@ bool IsJepsenLog(std::string_view text);
 struct LoggedRun {
   std::vector<Op> ops;
   size_t line = 1;  // on which it begins
-  // Whether it has the layout of 2014 and no failed cas with an error, as the logs that Porcupine's tests judge.
+  // True for the layout of 2014 with no failed cas with an error, as the logs that Porcupine's tests judge.
   bool like_porcupines = true;
 };
 

@@ -35,7 +35,7 @@ absl::Status TakeMember(const Edn& map, std::string_view name, Json* json) {
   return absl::OkStatus();
 }
 
-// Of "1500", "1.5s" or #inst "2025-03-04T11:00:01Z".
+// Parses "1500", "1.5s" or #inst "2025-03-04T11:00:01Z".
 std::optional<Instant> WrittenInstant(const Edn& edn) {
   const absl::StatusOr<RecordTime> time = ReadRecordTime(ToJson(edn).value_or(Json()));
   if (!time.ok() || std::fabs(time->value) > 0x1p62L) return std::nullopt;

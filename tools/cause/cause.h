@@ -19,7 +19,7 @@ struct Sighting {
   std::string node;
   std::string text;  // the type of a message, a log line, the reason for a death
   Json details;      // the members of a message that are worth quoting, the facts of a finding, a fault
-  // Of messages, deliveries and drops.
+  // Set for messages, deliveries and drops only.
   std::string peer;
   uint64_t message = 0;
   Instant sent;

@@ -15,7 +15,7 @@ namespace gyre {
 // Whether the words leave it to gyre.toml what to run.
 bool AsksForNamedTest(const OtherWords& words);
 
-// What was typed, with the test's options in place of its name. Options that were typed go before the file's, and those
+// The arguments, with the test's options in place of its name. Options that were typed go before the file's, and those
 // that only the other command has are left out. Errors are one sentence.
 absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWords& words);
 

@@ -201,7 +201,7 @@ Judgement JudgeLabelled(const JudgementRequest& request, const HistorySource& so
     RenameToRegister(out.kind, &*labelled->history);
     verdict = Trial(request, source, *labelled, &out).Run();
   } else {
-    // What looks like no notation is taken for EDN, and may not be text at all.
+    // A file in no known notation is taken for EDN, and may not be text at all.
     absl::Status status = labelled->notation == Notation::kEdn ? CheckText(source.text) : absl::OkStatus();
     status.Update(labelled->history.status());
     verdict = status;

@@ -12,7 +12,7 @@
 
 namespace gyre {
 
-// What the command line says. It goes before what the file says.
+// Settings from the command line, which override those of the file.
 struct JudgementRequest {
   std::string kind;
   Json opts = Json(Json::Object());

@@ -1,4 +1,4 @@
-// What the requests of lin-kv do to the value of one key.
+// The effect of lin-kv's requests on the value of one key.
 #pragma once
 
 #include <string>

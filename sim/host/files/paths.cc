@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 #include <vector>
 
@@ -39,13 +40,15 @@ std::string RootOf(const Process& process) {
   return length <= 1 || length == sizeof root ? "" : std::string(root, static_cast<size_t>(length));
 }
 
-// What an absolute path of the node's leads to. Links lead the process from its own root on.
-ScopedFd Resolve(const NodeState& node, const Process& process, const std::string& path, bool follow) {
+// What an absolute path of the node's leads to. Links lead the process from its own root on. `resolve`: as of
+// OpenInRoot.
+ScopedFd Resolve(const NodeState& node, const Process& process, const std::string& path, bool follow,
+                 uint64_t resolve = 0) {
   const std::string root = RootOf(process);
   const bool is_below = !root.empty() && absl::StartsWith(path, root + "/");
   const ScopedFd own(is_below ? openat(node.root.get(), root.c_str() + 1, O_PATH | O_CLOEXEC) : -1);
   return ScopedFd(OpenInRoot(is_below ? own.get() : node.root.get(), path.c_str() + (is_below ? root.size() : 0),
-                             O_PATH | O_CLOEXEC | (follow ? 0 : O_NOFOLLOW)));
+                             O_PATH | O_CLOEXEC | (follow ? 0 : O_NOFOLLOW), resolve));
 }
 
 // What a symbolic link says, of which this is a descriptor (O_PATH).
@@ -130,7 +133,11 @@ ScopedFd ResolvePath(const NodeState& node, const Process& process, int dirfd, c
 
 OpenedPath FollowPath(const NodeState& node, const Process& process, const std::string& path, bool follow) {
   if (path.empty() || !node.root.valid()) return {ScopedFd(), Normal(path)};
-  OpenedPath opened{Resolve(node, process, path, follow), Normal(path)};
+  OpenedPath opened{ScopedFd(), Normal(path)};
+  opened.file = Resolve(node, process, path, follow, RESOLVE_NO_SYMLINKS);
+  // Runtimes look for each module in many places. A path that ends before any link needs no walk part by part.
+  if (!opened.file.valid() && errno == ENOENT && !absl::StrContains(path, "..")) return opened;
+  if (!opened.file.valid()) opened.file = Resolve(node, process, path, follow);
   if (IsOfKernel(opened.name)) return opened;
   struct stat status;
   const bool found = opened.file.valid() && fstat(opened.file.get(), &status) == 0;

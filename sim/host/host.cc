@@ -125,7 +125,8 @@ class ProcessHost : public Host {
     const auto [made, is_new] = filters_.try_emplace(watch_memory);
     FilterOptions options{.watch_memory = watch_memory,
                           .file_changes = config_.disk_use.changes,
-                          .file_reads = config_.disk_use.reads};
+                          .file_reads = config_.disk_use.reads,
+                          .closing = true};
     if (is_new) {
       made->second.usual = MakeFilter(options);
       options.virtual_pids = true;

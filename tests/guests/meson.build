@@ -31,6 +31,7 @@ guest_names = [
   'clone3',
   'clone_parent',
   'clone_signal',
+  'closed_meanwhile',
   'cond_broadcast',
   'cond_timed',
   'cwd_private',

@@ -84,8 +84,9 @@ int RefusalOf(uint32_t nr) {
 }  // namespace
 
 TEST_CASE("the program decides as the table says, in few steps") {
-  for (const int bits : {0, 1, 2, 3}) {
-    const FilterOptions options = {.watch_memory = (bits & 1) != 0, .virtual_pids = (bits & 2) != 0};
+  for (int bits = 0; bits < 8; ++bits) {
+    const FilterOptions options = {
+        .watch_memory = (bits & 1) != 0, .virtual_pids = (bits & 2) != 0, .closing = (bits & 4) != 0};
     const std::vector<sock_filter> program = MakeFilter(options);
     CHECK(program.size() < 1000);
     for (uint32_t nr = 0; nr < kCallLimit + 100; ++nr) {

@@ -41,7 +41,7 @@ foreach name, command : guest_lang
 endforeach
 # Those whose threads or processes meet, once more in an order drawn from the seed. What they check holds in every order.
 foreach i : range(guest_names.length())
-  if guest_names[i] in ['barrier', 'cond_broadcast', 'cond_timed', 'epoll_shared', 'exclusives', 'exec_thread', 'exit_group_threads',
+  if guest_names[i] in ['barrier', 'closed_meanwhile', 'cond_broadcast', 'cond_timed', 'epoll_shared', 'exclusives', 'exec_thread', 'exit_group_threads',
       'fifo_open', 'flags_saved', 'fork_wait', 'futex_pi', 'futex_requeue', 'mutex_contended', 'mutex_robust',
       'mutex_robust_killed', 'popen_large', 'rwlock_timed', 'sem_timed', 'sigio', 'signal_target', 'stdin_thread', 'thread_cancel', 'thread_cleartid',
       'thread_many', 'vfork_exec', 'wait_stopped']
@@ -50,7 +50,7 @@ foreach i : range(guest_names.length())
 endforeach
 # Those that use descriptors, once more where gyre cannot take them by pidfd_getfd.
 foreach i : range(guest_names.length())
-  if guest_names[i] in ['datagram_whole', 'epoll_edge', 'epoll_pwait2', 'epoll_shared', 'eventfd', 'fcntl_lock',
+  if guest_names[i] in ['closed_meanwhile', 'datagram_whole', 'epoll_edge', 'epoll_pwait2', 'epoll_shared', 'eventfd', 'fcntl_lock',
       'fifo_open', 'flock', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
       'poll', 'poll_events', 'ppoll', 'pselect6', 'select_remaining', 'sigio', 'signalfd', 'signalfd_edge', 'socket_names', 'socket_options',
       'socketpair_message', 'socketpair_send_timeout', 'spin_poll_peer', 'splice', 'stat_fields', 'stdin_dup',

@@ -60,6 +60,8 @@ bool IsNeeded(const CallRow& row, const FilterOptions& options) {
       return options.file_changes;
     case StopsFor::kFileReads:
       return options.file_reads;
+    case StopsFor::kCopies:
+      return options.closing;
   }
   CHECK(false);
 }

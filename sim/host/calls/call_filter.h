@@ -14,6 +14,7 @@ struct FilterOptions {
   bool virtual_pids = false;    // calls that take or return ids stop too: there is no pid namespace
   bool file_changes = false;    // calls that change or sync files stop too: faults strike them
   bool file_reads = false;      // the same of calls that read files
+  bool closing = false;         // calls that close descriptors stop too (closing.h)
 };
 std::vector<sock_filter> MakeFilter(const FilterOptions& options);
 // The program under which every call stops; and whether a call would stop under the other.

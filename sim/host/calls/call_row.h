@@ -25,6 +25,7 @@ enum class StopsFor : uint8_t {
   kVirtualPids,   // ids, where there is no pid namespace
   kFileChanges,   // faults that strike at changes and syncs of files
   kFileReads,     // faults that strike at reads of files
+  kCopies,        // our copies of descriptors, which go before the node's own
 };
 enum class ArgTest : uint8_t { kNone, kEqual, kAtMost, kAbove, kHasBits };
 
@@ -104,6 +105,7 @@ inline constexpr char kMayBlock[] = "may block: held until it cannot";
 
 // The rows of each family; call_table.cc puts them together.
 absl::Span<const CallRow> AioCalls();
+absl::Span<const CallRow> ClosingCalls();
 absl::Span<const CallRow> DiskCalls();
 absl::Span<const CallRow> FilesCalls();
 absl::Span<const CallRow> FutexCalls();

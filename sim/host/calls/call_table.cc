@@ -240,7 +240,8 @@ absl::Span<const CallRow> Others() { return kOthers; }
 constexpr absl::Span<const CallRow> (*kFamilies[])() = {
     AioCalls, FilesCalls, FutexCalls, InotifyCalls, IoCalls, LockCalls, MemoryCalls, PidTranslationCalls, PollCalls,
     ProcessCalls, ProcessorCalls, SignalCalls, SocketCalls, SockoptCalls, StatCalls, StreamsCalls, TimeCalls,
-    TimerCalls, TransferCalls, Others, DiskCalls,  // the last: rules of the same calls that always hold go first
+    TimerCalls, TransferCalls, Others,
+    ClosingCalls, DiskCalls,  // the last: rules of the same calls that always hold go first
 };
 
 // Sorted by number, without the calls that this architecture does not have. Rows of one call stay in their order.

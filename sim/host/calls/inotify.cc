@@ -23,7 +23,7 @@ Outcome OnInotify(Call& call) {
 }  // namespace
 
 bool IsInotify(const NodeState& node, const Process& process, int fd) {
-  return node.has_inotify && IsNamed(process.pid, fd, "anon_inode:inotify");
+  return node.has_inotify && IsNamed(process, fd, "anon_inode:inotify");
 }
 
 namespace {

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sim/host/calls/call_row.h"
@@ -77,15 +78,22 @@ std::vector<pollfd> SelectEntries(const Call& call) {
 
 class PollWait : public Wait {
  public:
-  bool Ready(Call& call) override { return AnyReady(call, Entries(call)); }
+  explicit PollWait(std::vector<pollfd> entries) : entries_(std::move(entries)) {}
+
+  bool Ready(Call& call) override {
+    if (!AnyReady(call, entries_)) return false;
+    // The kernel will read them anew, and must not block then.
+    entries_ = Entries(call);
+    return AnyReady(call, entries_);
+  }
   // No descriptor is ready.
   int64_t Expired(Call& call) override {
     if (LeavesRemaining(call)) WriteRemaining(call, deadline);
     ClearResults(call);
     return 0;
   }
-  void AddDescriptors(Call& call, std::vector<pollfd>* entries) override {
-    for (const pollfd& entry : Entries(call)) {
+  void AddDescriptors(Call&, std::vector<pollfd>* entries) override {
+    for (const pollfd& entry : entries_) {
       if (entry.fd >= 0) entries->push_back(entry);
     }
   }
@@ -98,9 +106,15 @@ class PollWait : public Wait {
       WriteValue(call.pid(), call.args[0] + i * sizeof(pollfd) + offsetof(pollfd, revents), none);
     }
   }
+
+  std::vector<pollfd> entries_;  // as they were when the thread was held
 };
 
 class SelectWait : public PollWait {
+ public:
+  using PollWait::PollWait;
+
+ private:
   std::vector<pollfd> Entries(const Call& call) override { return SelectEntries(call); }
   void ClearResults(const Call& call) override {
     const std::vector<uint8_t> zeros((std::min<uint64_t>(call.args[0], kMostDescriptors) + 7) / 8);
@@ -118,7 +132,7 @@ class EpollWait : public Wait {
   }
 
  private:
-  ScopedFd copy_;
+  std::shared_ptr<DescriptorCopy> copy_;
 };
 
 // Whether the call that is looked at once more was just found ready, and nothing has run since.
@@ -126,7 +140,7 @@ bool WasFoundReady(const Call& call) {
   return call.waited != nullptr && call.waited->found_ready_at == call.node.stops;
 }
 
-// What the call does now: it passes if something is ready, or if it would not wait.
+// What the call does now: it passes if something is ready, or if it would not wait. REQUIRES: `wait`, unless `ready`.
 Outcome PassOrHold(Call& call, std::unique_ptr<Wait> wait, bool ready, int64_t timeout) {
   if (timeout == 0) {
     if (ready) {
@@ -164,8 +178,10 @@ Outcome OnPoll(Call& call) {
   } else if (!ReadTimeout(call, call.args[2], &timeout)) {
     return Return(-EFAULT);
   }
-  const bool ready = WasFoundReady(call) || AnyReady(call, PollEntries(call));
-  return PassOrHold(call, std::make_unique<PollWait>(), ready, timeout);
+  if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
+  std::vector<pollfd> entries = PollEntries(call);
+  const bool ready = AnyReady(call, entries);
+  return PassOrHold(call, std::make_unique<PollWait>(std::move(entries)), ready, timeout);
 }
 
 Outcome OnSelect(Call& call) {
@@ -179,8 +195,10 @@ Outcome OnSelect(Call& call) {
   } else if (!ReadTimeout(call, call.args[4], &timeout)) {
     return Return(-EFAULT);
   }
-  const bool ready = WasFoundReady(call) || AnyReady(call, SelectEntries(call));
-  return PassOrHold(call, std::make_unique<SelectWait>(), ready, timeout);
+  if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
+  std::vector<pollfd> entries = SelectEntries(call);
+  const bool ready = AnyReady(call, entries);
+  return PassOrHold(call, std::make_unique<SelectWait>(std::move(entries)), ready, timeout);
 }
 
 Outcome OnEpollWait(Call& call) {

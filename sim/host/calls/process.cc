@@ -16,6 +16,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/calls/call_row.h"
+#include "sim/host/calls/closing.h"
 #include "sim/host/calls/futex.h"
 #include "sim/host/calls/processor.h"
 #include "sim/host/calls/signal.h"
@@ -168,6 +169,7 @@ Outcome OnPrctl(Call& call) {
   if (call.args[0] == PR_GET_TSC || call.args[0] == PR_SET_TSC) return Return(-EINVAL);
   if (call.args[0] == PR_SET_CHILD_SUBREAPER) process.reaps_orphans = value != 0;
   if (call.args[0] == PR_SET_PDEATHSIG && value >= 0 && value <= kLastSignal) process.death_signal = value;
+  if (process.death_signal == SIGKILL) KeepNoCopies(process);
   return Pass();
 }
 

@@ -3,6 +3,7 @@
 #include <sys/epoll.h>
 #include <sys/syscall.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <fstream>
@@ -77,7 +78,9 @@ class DescriptorWait : public Wait {
   int64_t Expired(Call&) override { return -EAGAIN; }
   // A write may have to wait again before it is done, and the kernel ends it with what there is room for.
   bool EndsBeforeSignal(Call& call) override { return events_ != POLLOUT && Ready(call); }
-  void AddDescriptors(Call&, std::vector<pollfd>* entries) override { entries->push_back({fd_, events_, 0}); }
+  void AddDescriptors(Call&, std::vector<pollfd>* entries) override {
+    if (!is_stdin_.value_or(false)) entries->push_back({fd_, events_, 0});
+  }
 
  private:
   const int fd_;
@@ -108,7 +111,7 @@ bool AnyReady(Call& call, const std::vector<pollfd>& entries) {
   return false;
 }
 
-bool EpollReady(Call& call, int epoll, ScopedFd* copy) {
+bool EpollReady(Call& call, int epoll, std::shared_ptr<DescriptorCopy>* copy) {
   ShowTimerfds(call.node, call.thread);
   if (call.thread.process->polled_stdin) call.node.in.FeedOneLine();
   const EpollSignals signals = SignalsInEpoll(call.thread, epoll);
@@ -123,6 +126,27 @@ int64_t TakeEdgeSignals(Call& call) {
   if (edge == 0) return 0;
   call.thread.edge_signals |= edge;
   return InjectCall(call.thread, SYS_epoll_pwait, {call.args[0], call.args[1], call.args[2], 0, 0, 0});
+}
+
+void AskForHeld(NodeState& node) {
+  const auto& timers = node.descriptor_timers;
+  const bool is_to_show = std::any_of(timers.begin(), timers.end(), [](const auto& timer) { return timer.unshown; });
+  if (node.getfd_denied || node.reaches_outside || is_to_show) return;
+  static thread_local std::vector<pollfd> entries;
+  static thread_local std::vector<Question> questions;
+  questions.clear();
+  for (const auto& thread : node.threads) {
+    // A signalfd is asked before the epoll descriptor that has it, and stdin is fed before it is asked.
+    if (thread->state != ThreadState::kHeld || thread->process->has_signalfd) continue;
+    if (thread->process->polled_stdin && node.in.waiting()) continue;
+    Call call = CallOf(node, *thread);
+    entries.clear();
+    thread->wait->AddDescriptors(call, &entries);
+    for (const pollfd& entry : entries) {
+      questions.push_back({thread->process, entry.fd, entry.events, entries.size() == 1});
+    }
+  }
+  AskCopies(node, questions);
 }
 
 Outcome HoldForDescriptor(Call& call, int fd, short events, int64_t deadline) {

@@ -20,6 +20,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/calls/call_row.h"
+#include "sim/host/calls/closing.h"
 #include "sim/host/calls/futex.h"
 #include "sim/host/calls/process.h"
 #include "sim/host/calls/timer.h"
@@ -144,6 +145,7 @@ void SendTimerSignal(NodeState& node, const SignalTimer& timer, Thread* thread) 
 }
 
 void PrepareEnd(NodeState& node, Process& process) {
+  KeepNoCopies(process);
   SearchBeforeEnd(node, process);
   CollectExitFutexesOf(node, process);
 }

@@ -48,16 +48,20 @@ SignalTimer* NamedTimer(Call& call) {
 constexpr int64_t kMark = 1'000'000'000;
 
 // 0 if it is no timer of ours.
-int64_t TimerNumberAt(pid_t pid, int fd) {
-  if (!IsNamed(pid, fd, "anon_inode:[timerfd]")) return 0;
-  const std::string interval = FieldOf(absl::StrCat("/proc/", pid, "/fdinfo/", fd), "it_interval");  // "(1, 0)"
+int64_t TimerNumberAt(const Process& process, int fd) {
+  if (!IsNamed(process, fd, "anon_inode:[timerfd]")) return 0;
+  const std::shared_ptr<DescriptorCopy> copy = KeptCopy(process, fd);
+  if (copy != nullptr && copy->timer_number.has_value()) return *copy->timer_number;
+  const std::string interval = FieldOf(absl::StrCat("/proc/", process.pid, "/fdinfo/", fd), "it_interval");  // "(1, 0)"
   const size_t start = interval.find('(');
   const int64_t seconds = start == std::string::npos ? 0 : std::strtoll(interval.c_str() + start + 1, nullptr, 10);
-  return std::max<int64_t>(seconds - kMark, 0);
+  const int64_t number = std::max<int64_t>(seconds - kMark, 0);
+  if (copy != nullptr) copy->timer_number = number;
+  return number;
 }
 
 DescriptorTimer* FindTimerfd(NodeState& node, Process* process, int fd) {
-  const int64_t number = node.descriptor_timers.empty() ? 0 : TimerNumberAt(process->pid, fd);
+  const int64_t number = node.descriptor_timers.empty() ? 0 : TimerNumberAt(*process, fd);
   for (DescriptorTimer& timer : node.descriptor_timers) {
     if (number == 0 || timer.number != number) continue;
     timer.process = process;
@@ -229,9 +233,12 @@ Outcome OnAlarm(Call& call) {
 
 // Arms the real timer so that it is readable, and waits until it is; or disarms it.
 void SetReal(Thread& thread, DescriptorTimer& timer, bool due) {
+  timer.unshown = false;
+  if (!due && timer.at_rest) return;
   const ScopedFd real = BorrowDescriptor(thread, timer.fd);
   timer.unshown = due && !real.valid();
   if (!real.valid()) return;
+  timer.at_rest = !due;
   itimerspec spec{};
   spec.it_interval.tv_sec = kMark + timer.number;
   spec.it_value.tv_nsec = due ? 1 : 0;
@@ -244,7 +251,7 @@ void SetReal(Thread& thread, DescriptorTimer& timer, bool due) {
 
 // Where the process has the timer, -1: nowhere.
 int DescriptorIn(const Process& process, const DescriptorTimer& timer) {
-  if (TimerNumberAt(process.pid, timer.fd) == timer.number) return timer.fd;
+  if (TimerNumberAt(process, timer.fd) == timer.number) return timer.fd;
   std::set<int> descriptors;
   std::error_code error;
   for (std::filesystem::directory_iterator at(absl::StrCat("/proc/", process.pid, "/fd"), error), end;
@@ -252,7 +259,7 @@ int DescriptorIn(const Process& process, const DescriptorTimer& timer) {
     descriptors.insert(std::atoi(at->path().filename().c_str()));
   }
   for (const int fd : descriptors) {
-    if (TimerNumberAt(process.pid, fd) == timer.number) return fd;
+    if (TimerNumberAt(process, fd) == timer.number) return fd;
   }
   return -1;
 }

@@ -42,8 +42,10 @@
 #include "sim/host/calls/call_table.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
+#include "sim/host/calls/closing.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/pid_translation.h"
+#include "sim/host/calls/readiness.h"
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/clock/virtual_clock.h"
@@ -147,6 +149,7 @@ class Runner {
   Patience patience_;
   const int64_t start_;
   uint64_t calls_of_turn_ = 0;
+  bool only_closes_ = false;  // the running thread has stopped for our copies of descriptors alone
   int64_t steps_left_ = 0;  // single steps until the running thread is preempted; 0: it is not
 };
 
@@ -308,6 +311,7 @@ bool Runner::Continue(Thread& thread) {
     Call call = CallOf(node_, thread);
     TranslatePids(call);
   }
+  DropCopiesBeforeRun(thread, signal);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
   const auto request = to_exit ? PTRACE_SYSCALL : steps_left_ > 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
   thread.stops_at_exit = false;
@@ -374,6 +378,7 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     thread.loop_steps = 0;
     if (node_.awaits_packets) AwaitPackets();
     if (const std::optional<Turn> ended = OnStop(thread, status)) return *ended;
+    if (std::exchange(only_closes_, false)) continue;
     if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
     if (TimeIsUp()) return Turn::kCutOff;
     if (IsGivenUp(thread)) return Turn::kStuck;
@@ -456,6 +461,8 @@ std::optional<Turn> Runner::OnCall(Thread& thread) {
   thread.leaving = Leaving::kNot;
   Call call = CallOf(node_, thread);
   const CallRow* row = FindCall(call.nr, call.args);
+  only_closes_ = row != nullptr && row->stops_for == StopsFor::kCopies && !SeesAll();
+  if (only_closes_) return std::nullopt;
   if (node_.trace != nullptr && IsOnlyTraced(thread, row)) return std::nullopt;
   if (node_.spec->limits.memory_bytes != 0 && IsMemoryCall(call.nr)) {
     call.AtExit(ReportRefusedMemory);
@@ -542,6 +549,7 @@ bool Runner::ProbeHeld() {
   if (node_.probe_needed && node_.awaits_packets) AwaitPackets();
   if (node_.probe_needed) ++node_.changes;
   node_.probe_needed = false;
+  AskForHeld(node_);
   bool any = false;
   for (const auto& thread : node_.threads) {
     if (thread->state != ThreadState::kHeld) continue;

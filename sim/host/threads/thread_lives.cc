@@ -16,6 +16,7 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
+#include "sim/host/calls/closing.h"
 #include "sim/host/calls/futex.h"
 #include "sim/host/calls/pid_translation.h"
 #include "sim/host/calls/process.h"
@@ -209,6 +210,7 @@ void OnDeath(NodeState& node, Thread& thread, int status) {
   ReapSiblings(node, thread, 0);
   if (!was_leader) waitpid(process.pid, &leader_status, __WALL);
   process.alive = false;
+  KeepNoCopies(process);
   RemoveSignalTimers(node, process);
   for (const auto& other : node.threads) {
     if (other->process != &process) continue;

@@ -2,14 +2,14 @@
 // that call, and a socket, an eventfd or an epoll set cannot be opened a second time through /proc; but a thread that
 // is stopped before a call can be made to make others (injected_call.h). So it sends us the descriptor over a socket,
 // unix(7), or, where we only want to know whether it is ready, polls it for us. Both are the same in effect, and the
-// program cannot tell. What is copied is given back at once: a socket that we kept would never close.
+// program cannot tell. A copy that is asked about is kept for the next question (descriptor_copies.h).
 //
 // The socket's name is a file, since abstract names end at the border of a network namespace; it is there only while
 // the descriptor is on its way.
 //
-// Such a poll is two stops, and that of a copy three calls. So the former asks for all threads of the process that
-// wait, and the answers of both are kept until a thread of the node runs, or we write to stdin or show a timer: between
-// two stops the same is asked twice, by the call and before the node counts as quiescent.
+// One poll asks for all threads that wait: ours for those of the node, a thread's, which is two stops, for those of its
+// process. The answers are kept until a thread of the node runs, or we write to stdin or show a timer: between two
+// stops the same is asked twice, by the call and before the node counts as quiescent.
 #include "sim/host/tracee/descriptors.h"
 
 #include <dirent.h>
@@ -40,6 +40,18 @@ ScopedFd TakeDescriptor(const Process& process, int fd, bool* denied) {
   ScopedFd taken(static_cast<int>(syscall(SYS_pidfd_getfd, process.pidfd.get(), fd, 0)));
   *denied = !taken.valid() && (errno != EBADF || !process.pidfd.valid());
   return taken;
+}
+
+// The same, kept from an earlier time or for a later one. nullptr if there is none.
+std::shared_ptr<DescriptorCopy> CopyOf(const Process& process, int fd, bool* denied) {
+  *denied = false;
+  DescriptorCopies& copies = process.descriptors->copies;
+  if (std::shared_ptr<DescriptorCopy> kept = copies.Find(fd)) return kept;
+  ScopedFd taken = TakeDescriptor(process, fd, denied);
+  if (!taken.valid()) return nullptr;
+  auto copy = std::make_shared<DescriptorCopy>(std::move(taken));
+  if (process.keeps_copies) copies.Keep(fd, copy);
+  return copy;
 }
 
 // A message with one descriptor, as it lies in the sender's memory.
@@ -146,9 +158,12 @@ bool IsFresh(const NodeState& node, const Answers& answers) {
          !node.probe_needed && !node.reaches_outside;
 }
 
-const pollfd* KnownAnswer(const NodeState& node, const Answers& answers, int fd, short events) {
-  if (!IsFresh(node, answers)) return nullptr;
-  for (const pollfd& entry : answers.entries) {
+// Questions mostly come in the order of their answers.
+const pollfd* KnownAnswer(const NodeState& node, Answers* answers, int fd, short events) {
+  if (!IsFresh(node, *answers)) return nullptr;
+  for (size_t left = answers->entries.size(); left > 0; --left) {
+    if (answers->next >= answers->entries.size()) answers->next = 0;
+    const pollfd& entry = answers->entries[answers->next++];
     if (entry.fd == fd && entry.events == events) return &entry;
   }
   return nullptr;
@@ -156,27 +171,39 @@ const pollfd* KnownAnswer(const NodeState& node, const Answers& answers, int fd,
 
 void Remember(const NodeState& node, Answers* answers, const pollfd& answer) {
   if (node.probe_needed) return;
-  if (!IsFresh(node, *answers)) *answers = {node.stops, node.changes, node.in.fed(), {}};
+  if (!IsFresh(node, *answers)) {
+    answers->stops = node.stops;
+    answers->changes = node.changes;
+    answers->fed = node.in.fed();
+    answers->entries.clear();
+  }
   answers->entries.push_back(answer);
 }
 
 // What poll says of it, whose number with us is another one.
-pollfd PollBorrowed(const ScopedFd& borrowed, int fd, short events) {
-  if (!borrowed.valid()) return {fd, events, POLLNVAL};
-  pollfd entry{borrowed.get(), events, 0};
+pollfd PollCopy(const DescriptorCopy* copy, int fd, short events) {
+  if (copy == nullptr) return {fd, events, POLLNVAL};
+  pollfd entry{copy->get(), events, 0};
   poll(&entry, 1, 0);
   return {fd, events, entry.revents};
 }
 
-void Identify(int fd, DescriptorFacts* facts) {
-  struct stat status;
-  if (fstat(fd, &status) != 0) return;
-  facts->fifo = S_ISFIFO(status.st_mode);
-  facts->inode = facts->fifo ? status.st_ino : 0;
-}
-
 std::string PathOf(const Process& process, const char* directory, int fd) {
   return absl::StrCat("/proc/", process.pid, "/", directory, "/", fd);
+}
+
+// A copy, or where that is denied one that is only good to look at. nullptr if it is not open.
+std::shared_ptr<DescriptorCopy> ViewOf(const Process& process, int fd) {
+  bool denied;
+  std::shared_ptr<DescriptorCopy> copy = CopyOf(process, fd, &denied);
+  if (!denied) return copy;
+  ScopedFd seen(open(PathOf(process, "fd", fd).c_str(), O_PATH | O_CLOEXEC));
+  return seen.valid() ? std::make_shared<DescriptorCopy>(std::move(seen)) : nullptr;
+}
+
+// The signals that a signalfd is for, in hexadecimal; "" if it is something else.
+std::string MaskOfSignalfd(const Process& process, int fd) {
+  return IsNamed(process, fd, "anon_inode:[signalfd]") ? FieldOf(PathOf(process, "fdinfo", fd), "sigmask") : "";
 }
 
 }  // namespace
@@ -197,9 +224,16 @@ ScopedFd BorrowDescriptor(Thread& thread, int fd) {
   return denied && thread.at_call ? SendDescriptor(thread, fd) : std::move(taken);
 }
 
-bool IsNamed(pid_t pid, int fd, const char* name) {
+std::shared_ptr<DescriptorCopy> KeptCopy(const Process& process, int fd) {
+  return process.descriptors->copies.Find(fd);
+}
+
+bool IsNamed(const Process& process, int fd, const char* name) {
+  bool denied;
+  const std::shared_ptr<DescriptorCopy> copy = CopyOf(process, fd, &denied);
+  if (!denied) return copy != nullptr && copy->anonymous_name() == name;
   char target[32] = {};
-  const std::string link = absl::StrCat("/proc/", pid, "/fd/", fd);
+  const std::string link = PathOf(process, "fd", fd);
   return readlink(link.c_str(), target, sizeof target - 1) > 0 && std::strcmp(target, name) == 0;
 }
 
@@ -210,9 +244,9 @@ ScopedFd SeeDescriptor(const Process& process, int fd) {
   return ScopedFd(open(PathOf(process, "fd", fd).c_str(), O_PATH | O_CLOEXEC));
 }
 
-bool IsAnswered(const NodeState& node, const Process& process, const std::vector<pollfd>& entries) {
+bool IsAnswered(const NodeState& node, Process& process, const std::vector<pollfd>& entries) {
   return std::all_of(entries.begin(), entries.end(), [&](const pollfd& entry) {
-    return KnownAnswer(node, process.answers, entry.fd, entry.events) != nullptr;
+    return KnownAnswer(node, &process.answers, entry.fd, entry.events) != nullptr;
   });
 }
 
@@ -221,57 +255,75 @@ void AskTogether(NodeState& node, Thread& thread, std::vector<pollfd> entries) {
   thread.process->answers = {node.stops, node.changes, node.in.fed(), std::move(entries)};
 }
 
+void AskCopies(NodeState& node, const std::vector<Question>& questions) {
+  static thread_local std::vector<pollfd> entries;
+  static thread_local std::vector<const Question*> asked;
+  entries.clear();
+  asked.clear();
+  for (const Question& question : questions) {
+    const std::shared_ptr<DescriptorCopy> copy = KeptCopy(*question.process, question.fd);
+    if (copy == nullptr || IsFresh(node, question.process->answers)) continue;
+    // Polling an epoll descriptor tidies its list of events, which can show in their order: never without need.
+    if (!question.is_only && copy->anonymous_name() == "anon_inode:[eventpoll]") continue;
+    entries.push_back({copy->get(), question.events, 0});
+    asked.push_back(&question);
+  }
+  if (entries.empty() || poll(entries.data(), entries.size(), 0) < 0) return;
+  for (size_t i = 0; i < asked.size(); ++i) {
+    Remember(node, &asked[i]->process->answers, {asked[i]->fd, asked[i]->events, entries[i].revents});
+  }
+}
+
 int FlagsOf(Thread& thread, int fd) {
   bool denied;
-  const ScopedFd taken = TakeDescriptor(*thread.process, fd, &denied);
-  if (!denied) return fcntl(taken.get(), F_GETFL);
+  const std::shared_ptr<DescriptorCopy> copy = CopyOf(*thread.process, fd, &denied);
+  if (!denied) return copy == nullptr ? -1 : fcntl(copy->get(), F_GETFL);
   return static_cast<int>(std::strtol(FieldOf(PathOf(*thread.process, "fdinfo", fd), "flags").c_str(), nullptr, 8));
 }
 
 DescriptorFacts Probe(NodeState& node, Thread& thread, int fd, short events) {
-  ScopedFd copy;
+  std::shared_ptr<DescriptorCopy> copy;
   return ProbeCopy(node, thread, fd, events, &copy);
 }
 
-DescriptorFacts ProbeCopy(NodeState& node, Thread& thread, int fd, short events, ScopedFd* copy) {
-  if (const pollfd* known = KnownAnswer(node, thread.process->answers, fd, events)) return FactsOf(*known);
+DescriptorFacts ProbeCopy(NodeState& node, Thread& thread, int fd, short events,
+                          std::shared_ptr<DescriptorCopy>* copy) {
+  // The number may be another file's by now, and what is known of it is not about the copy.
+  const bool is_same = *copy == nullptr || *copy == KeptCopy(*thread.process, fd);
+  const pollfd* known = is_same ? KnownAnswer(node, &thread.process->answers, fd, events) : nullptr;
+  if (known != nullptr) return FactsOf(*known);
   bool denied = false;
-  if (!copy->valid()) *copy = TakeDescriptor(*thread.process, fd, &denied);
+  if (*copy == nullptr) *copy = CopyOf(*thread.process, fd, &denied);
   // Of a process that has just been killed it says nothing of the machine.
   node.getfd_denied = node.getfd_denied || (denied && errno != ESRCH);
   const pollfd answer =
-      denied && thread.at_call ? PollOneByThread(thread, fd, events) : PollBorrowed(*copy, fd, events);
-  Remember(node, &thread.process->answers, answer);
+      denied && thread.at_call ? PollOneByThread(thread, fd, events) : PollCopy(copy->get(), fd, events);
+  if (is_same) Remember(node, &thread.process->answers, answer);
   return FactsOf(answer);
 }
 
 DescriptorFacts Inspect(Thread& thread, int fd, short events, bool with_identity) {
   bool denied;
-  ScopedFd taken = TakeDescriptor(*thread.process, fd, &denied);
-  DescriptorFacts facts;
-  if (denied && thread.at_call) {
-    facts = FactsOf(PollOneByThread(thread, fd, events));
-    if (!facts.open) return facts;
-    facts.flags = FlagsOf(thread, fd);
-    if (with_identity) taken = SeeDescriptor(*thread.process, fd);
-  } else {
-    facts = FactsOf(PollBorrowed(taken, fd, events));
-    if (!facts.open) return facts;
-    facts.flags = fcntl(taken.get(), F_GETFL);
-  }
-  if (with_identity) Identify(taken.get(), &facts);
+  std::shared_ptr<DescriptorCopy> copy = CopyOf(*thread.process, fd, &denied);
+  const bool by_thread = denied && thread.at_call;
+  DescriptorFacts facts = FactsOf(by_thread ? PollOneByThread(thread, fd, events) : PollCopy(copy.get(), fd, events));
+  if (!facts.open) return facts;
+  facts.flags = by_thread ? FlagsOf(thread, fd) : fcntl(copy->get(), F_GETFL);
+  if (!with_identity) return facts;
+  if (by_thread) copy = ViewOf(*thread.process, fd);
+  facts.fifo = copy != nullptr && S_ISFIFO(copy->kind());
+  facts.inode = facts.fifo ? copy->inode() : 0;
   return facts;
 }
 
 void AskSignalfd(const Thread& thread, int fd, DescriptorFacts* facts) {
   if (!thread.process->has_signalfd || !facts->open) return;
-  // Only a signalfd's fdinfo has the line.
-  const std::string mask = FieldOf(PathOf(*thread.process, "fdinfo", fd), "sigmask");
+  const std::string mask = MaskOfSignalfd(*thread.process, fd);
   if (!mask.empty()) facts->ready = HasPending(thread, std::strtoull(mask.c_str(), nullptr, 16));
 }
 
 uint64_t SignalsAt(const Thread& thread, int fd) {
-  const std::string mask = FieldOf(PathOf(*thread.process, "fdinfo", fd), "sigmask");
+  const std::string mask = MaskOfSignalfd(*thread.process, fd);
   return mask.empty() ? 0 : PendingOf(thread) & std::strtoull(mask.c_str(), nullptr, 16);
 }
 
@@ -281,9 +333,8 @@ bool IsStdin(NodeState& node, Thread& thread, int fd) {
 }
 
 uint64_t InodeOfPipe(const Process& process, int fd) {
-  DescriptorFacts facts;
-  Identify(SeeDescriptor(process, fd).get(), &facts);
-  return facts.inode;
+  const std::shared_ptr<DescriptorCopy> file = ViewOf(process, fd);
+  return file != nullptr && S_ISFIFO(file->kind()) ? file->inode() : 0;
 }
 
 bool IsOutput(const NodeState& node, uint64_t inode) {

@@ -4,6 +4,7 @@
 #include <poll.h>
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 #include "sim/host/tracee/node_state.h"
@@ -17,8 +18,10 @@ std::vector<int> OpenDescriptors(pid_t pid);
 // if it is not open. Where the machine denies pidfd_getfd the thread is made to send it; REQUIRES then that it stands
 // before a call (Thread::at_call), else it cannot be had.
 ScopedFd BorrowDescriptor(Thread& thread, int fd);
+// The copy that is kept of it; nullptr if there is none.
+std::shared_ptr<DescriptorCopy> KeptCopy(const Process& process, int fd);
 // Whether it is of an object without a path that /proc calls so: "anon_inode:inotify".
-bool IsNamed(pid_t pid, int fd, const char* name);
+bool IsNamed(const Process& process, int fd, const char* name);
 
 // The file that the descriptor leads to, to look at (fstat and the like) but not to use. From any stop.
 ScopedFd SeeDescriptor(const Process& process, int fd);
@@ -35,12 +38,20 @@ struct DescriptorFacts {
 DescriptorFacts Inspect(Thread& thread, int fd, short events, bool with_identity);
 // The same without flags and identity: a call of ours less.
 DescriptorFacts Probe(NodeState& node, Thread& thread, int fd, short events);
-// The same with a copy that is kept from one question to the next. Only for an epoll descriptor of a thread that waits
-// at it: no other process notices that it stays open.
-DescriptorFacts ProbeCopy(NodeState& node, Thread& thread, int fd, short events, ScopedFd* copy);
+// The same with a copy that outlives the node's descriptor. Only for an epoll descriptor of a thread that waits at it:
+// no other process notices that it stays open.
+DescriptorFacts ProbeCopy(NodeState& node, Thread& thread, int fd, short events, std::shared_ptr<DescriptorCopy>* copy);
+// Asks about all of these whose copies are kept in one go, for Probe to find the answers.
+struct Question {
+  Process* process;
+  int fd;
+  short events;
+  bool is_only;  // of its thread, so that Probe will be asked for it whatever the others are
+};
+void AskCopies(NodeState& node, const std::vector<Question>& questions);
 // Where pidfd_getfd is denied: whether nothing has happened since these questions were last asked; and asks them in one
 // go, for Probe to find the answers. REQUIRES: thread.at_call there.
-bool IsAnswered(const NodeState& node, const Process& process, const std::vector<pollfd>& entries);
+bool IsAnswered(const NodeState& node, Process& process, const std::vector<pollfd>& entries);
 void AskTogether(NodeState& node, Thread& thread, std::vector<pollfd> entries);
 // The flags of an open descriptor (F_GETFL).
 int FlagsOf(Thread& thread, int fd);

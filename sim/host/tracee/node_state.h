@@ -27,6 +27,7 @@
 #include "sim/host/arch/registers.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/assertion_file.h"
+#include "sim/host/tracee/descriptor_copies.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/host/tracee/pipes.h"
@@ -73,11 +74,13 @@ struct Answers {
   uint64_t changes = 0;
   uint64_t fed = 0;
   std::vector<pollfd> entries;
+  size_t next = 0;  // behind the entry that was last looked up
 };
 
 // A table of descriptors. Processes may share one (CLONE_FILES); threads always do.
 struct DescriptorTable {
   bool stdin_moved = false;     // descriptor 0 may no longer be the node's stdin: it is known by inode then
+  DescriptorCopies copies;
 };
 
 struct Process {
@@ -92,7 +95,8 @@ struct Process {
   std::shared_ptr<DescriptorTable> descriptors = std::make_shared<DescriptorTable>();
   uint32_t watched_writes = 0;  // descriptors 1 and 2 whose writes stop, for they may be other files: bit n for n
   bool has_signalfd = false;    // made one at some time
-  Answers answers;              // where it polls its descriptors itself
+  bool keeps_copies = false;    // of its descriptors, from one stop to the next
+  Answers answers;
   bool shares_memory = false;   // has mappings that other processes may share: futexes by file
   bool reaped = false;          // its parent has waited for it
   bool stopped = false;         // by SIGSTOP, until SIGCONT: its threads get no turn
@@ -183,6 +187,7 @@ struct DescriptorTimer {
   bool cancelled = false;       // which it was, and no read has failed yet
   uint64_t expirations = 0;     // not yet read
   bool unshown = false;         // the real one is yet to be made readable
+  bool at_rest = false;         // it carries the number and is not readable
 };
 
 // The numbers by which the two events of a rename know each other, inotify(7): the kernel's count for the whole

@@ -37,6 +37,8 @@ Process& AddProcess(NodeState& node, pid_t pid, Process* parent) {
   process->parent = parent;
   process->pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
   process->address_space = ++node.address_spaces;
+  // The second run of a double check does without: they must make no difference.
+  process->keeps_copies = !node.config->differ;
   node.processes.push_back(std::move(process));
   return *node.processes.back();
 }
@@ -82,6 +84,7 @@ void ForgetTheDead(NodeState& node) {
 
 void KillAll(NodeState& node) {
   for (const auto& process : node.processes) {
+    process->descriptors->copies.DropAll();
     if (process->alive) kill(process->pid, SIGKILL);
   }
   for (const bool leaders : {false, true}) {

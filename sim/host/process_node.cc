@@ -20,6 +20,7 @@
 #include "sim/host/files/given_files.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/reserved_room.h"
 #include "sim/host/host.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/start/container_init.h"
@@ -215,6 +216,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (!inbox.empty()) node.clock.EndEmptyPolls();
   node.in.Append(inbox);
   node.probe_needed = true;
+  AllocateIfShort(node, 0);
   AllowPreemption(node);
   if (node.network != nullptr) node.network->SendProbes(start);
   bool cut_off = RunUntilQuiescent(node, watchdog_);

@@ -54,6 +54,7 @@ guest_names = [
   'exec_thread',
   'exit_group_threads',
   'fallocate_long',
+  'fallocate_room',
   'fcntl_lock',
   'fds_open',
   'fifo_open',

@@ -25,6 +25,7 @@
 #include "sim/host/disk/disk.h"
 #include "sim/host/disk/power_failure.h"
 #include "sim/host/files/paths.h"
+#include "sim/host/files/reserved_room.h"
 #include "sim/host/tracee/descriptors.h"
 
 namespace gyre {
@@ -301,9 +302,26 @@ void RepeatInterrupted(Call& call) {
   if (call.result() == -EINTR) call.thread.regs.RepeatCall();
 }
 
+// The kernel allocates only the last byte of a large range: with that it checks the call and grows the file.
+void ReserveWithoutPages(Call& call) {
+  const uint64_t from = call.args[2], to = from + call.args[3];
+  if ((call.args[1] & ~uint64_t{FALLOC_FL_KEEP_SIZE}) != 0) return AllocateReserved(call.node);
+  ScopedFd file = SeeDescriptor(*call.thread.process, static_cast<int>(call.args[0]));
+  if (call.args[1] != 0 || to > INT64_MAX) return AllocateIfShort(call.node, call.args[3]);
+  if (!MayAllocateLater(call.node, file.get(), from, to)) return;
+  call.ReplaceArgument(2, to - 1);
+  call.ReplaceArgument(3, 1);
+  call.AtExit([file = std::move(file), from, to](Call& call) {
+    if (call.result() == 0) AllocateLater(call.node, file.get(), from, to);
+  });
+}
+
 Outcome OnFallocate(Call& call) {
   const Outcome outcome = call.node.disk == nullptr ? Pass() : AllocateOnDisk(call);
-  return outcome.kind == Outcome::Kind::kPass ? PassThen(call, RepeatInterrupted) : outcome;
+  if (outcome.kind != Outcome::Kind::kPass) return outcome;
+  call.AtExit(RepeatInterrupted);
+  ReserveWithoutPages(call);
+  return PassToExit();
 }
 
 // Which arguments of a call name what. A directory of -1 is the working directory.

@@ -30,6 +30,7 @@
 #include "sim/host/calls/transfer.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/reserved_room.h"
 #include "sim/host/network/lost_connection.h"
 #include "sim/host/tracee/descriptors.h"
 
@@ -89,6 +90,7 @@ Outcome Write(Call& call) {
   if (!facts.open || IsOutput(call.node, facts.inode)) return Pass();
   const bool durable = call.nr == SYS_pwritev2 && (call.args[5] & (RWF_DSYNC | RWF_SYNC)) != 0;
   if (const auto fault = BeforeWrite(call, fd, -1, TotalSize(buffers), durable)) return *fault;
+  if (facts.regular) AllocateIfShort(call.node, TotalSize(buffers));
   PrepareSend(call, fd);
   if ((facts.flags & O_NONBLOCK) != 0) return Pass();
   struct stat status;

@@ -29,6 +29,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/reserved_room.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/processors.h"
 #include "sim/host/tracee/virtual_pids.h"
@@ -288,7 +289,10 @@ void SealStatfs(Call& call) {
   WriteValue(call.pid(), call.args[1], status);
 }
 
-Outcome OnStatfs(Call& call) { return call.node.private_files ? PassThen(call, SealStatfs) : Pass(); }
+Outcome OnStatfs(Call& call) {
+  AllocateReserved(call.node);
+  return call.node.private_files ? PassThen(call, SealStatfs) : Pass();
+}
 
 // One struct linux_dirent64 of a listing: its fixed part is inode, offset, length and type.
 struct Entry {

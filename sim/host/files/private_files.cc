@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/rng.h"
@@ -99,14 +100,16 @@ KeptFiles KeepFileNumbers(NodeState& node) {
   kept.real_start = node.real_start;
   kept.numbers = node.file_numbers;
   kept.files = std::move(node.files);
+  kept.reserved = std::move(node.reserved);
   absl::erase_if(kept.files, [&](const auto& entry) { return entry.first.first != node.volume_device; });
   return kept;
 }
 
-void GoOnWith(NodeState& node, const KeptFiles& kept) {
+void GoOnWith(NodeState& node, KeptFiles& kept) {
   node.real_start = kept.real_start;
   node.file_numbers = kept.numbers;
   node.files = kept.files;
+  node.reserved = std::exchange(kept.reserved, {});
 }
 
 bool IsPrivate(const NodeState& node, const struct stat& status) {

@@ -23,9 +23,11 @@ struct KeptFiles {
   int64_t real_start = 0;
   uint64_t numbers = 0;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;
+  std::vector<ReservedRange> reserved;
 };
 KeptFiles KeepFileNumbers(NodeState& node);
-void GoOnWith(NodeState& node, const KeptFiles& kept);
+// Takes the reserved ranges out of `kept`.
+void GoOnWith(NodeState& node, KeptFiles& kept);
 // Whether the numbers of such a file are the node's own: private files, pipes, sockets, and others without a path.
 bool IsPrivate(const NodeState& node, const struct stat& status);
 // The file by its numbers from the kernel. A new one gets the next number.

@@ -311,6 +311,7 @@ DescriptorFacts Inspect(Thread& thread, int fd, short events, bool with_identity
   facts.flags = by_thread ? FlagsOf(thread, fd) : fcntl(copy->get(), F_GETFL);
   if (!with_identity) return facts;
   if (by_thread) copy = ViewOf(*thread.process, fd);
+  facts.regular = copy != nullptr && S_ISREG(copy->kind());
   facts.fifo = copy != nullptr && S_ISFIFO(copy->kind());
   facts.inode = facts.fifo ? copy->inode() : 0;
   return facts;

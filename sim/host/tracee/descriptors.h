@@ -31,6 +31,7 @@ struct DescriptorFacts {
   bool ready = false;      // for the events asked
   short revents = 0;
   int flags = 0;           // of F_GETFL
+  bool regular = false;    // a file with content
   bool fifo = false;
   uint64_t inode = 0;
 };

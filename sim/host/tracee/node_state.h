@@ -32,6 +32,7 @@
 #include "sim/host/tracee/logged_call.h"
 #include "sim/host/tracee/pipes.h"
 #include "sim/host/tracee/remote.h"
+#include "sim/host/tracee/reserved_range.h"
 #include "sim/host/tracee/wait.h"
 #include "sim/node.h"
 
@@ -237,6 +238,7 @@ struct NodeState {
   std::set<uint64_t> unnamed_devices;                   // and of files without a path: these, memfds, pidfds, ...
   uint64_t volume_device = 0;    // the one that holds all it writes
   uint64_t volume_blocks = 0;
+  std::vector<ReservedRange> reserved;  // on the volume, and not yet allocated
   int64_t real_start = 0;        // when it was started by the machine's clock, since 1970
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;  // by device and inode; looked up only
   uint64_t file_numbers = 0;     // given so far

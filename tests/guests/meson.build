@@ -183,6 +183,7 @@ guest_names = [
   'spin_clock_peer',
   'spin_memory_counts',
   'spin_memory_peer',
+  'spin_poll_go',
   'spin_poll_peer',
   'splice',
   'stat_fields',

@@ -10,8 +10,10 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "sim/host/calls/call_row.h"
+#include "sim/host/calls/go_runtime.h"
 #include "sim/host/clock/virtual_clock.h"
 
 namespace gyre {
@@ -105,6 +107,11 @@ Outcome OnNanosleep(Call& call) {
   timespec time;
   if (!ReadTimespec(call, call.args[0], &time)) return Return(-EFAULT);
   if (!IsValid(time)) return Return(-EINVAL);
+  if (MayMonitorRest(call, FromTimespec(time))) {
+    auto rest = std::make_unique<SleepWait>();
+    rest->is_rest = true;
+    return Hold(call, std::move(rest), call.node.clock.DeadlineAfter(kMonitorRest));
+  }
   return Sleep(call, call.node.clock.DeadlineAfter(LengthOfSleep(call, time)));
 }
 

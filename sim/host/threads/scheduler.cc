@@ -43,6 +43,7 @@
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/closing.h"
+#include "sim/host/calls/go_runtime.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/pid_translation.h"
 #include "sim/host/calls/readiness.h"
@@ -323,6 +324,7 @@ bool Runner::Continue(Thread& thread) {
 
 Turn Runner::RunThread(Thread& thread) {
   calls_of_turn_ = 0;
+  thread.free_polls = FreePollsOf(node_, thread);
   ++node_.turns;
   ShowClock(node_, thread);
   BeginTurn();
@@ -499,13 +501,16 @@ std::optional<Turn> Runner::Apply(Thread& thread, const Outcome& outcome, const 
     case Outcome::Kind::kHold:
       if (node_.trace != nullptr) node_.trace->Hold(node_, thread);
       thread.state = ThreadState::kHeld;
+      AlertMonitor(node_, thread);
       return Turn::kHeld;
     case Outcome::Kind::kPass:
     case Outcome::Kind::kYieldPass:
       if (SeesAll()) thread.stops_at_exit = true;
       if (node_.trace != nullptr) node_.trace->Pass(node_, thread);
       if (outcome.kind == Outcome::Kind::kPass) return std::nullopt;
-      break;
+      if (thread.free_polls == 0) break;
+      --thread.free_polls;
+      return std::nullopt;
     case Outcome::Kind::kYieldReturn:
       break;
   }

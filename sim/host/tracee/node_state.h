@@ -147,6 +147,7 @@ struct Thread {
   uint64_t edge_signals = 0;      // that an edge-triggered epoll has reported, still pending: bit n-1 for signal n
   ExitFutexes exit_futexes;
   Leaving leaving = Leaving::kNot;
+  uint32_t free_polls = 0;        // without result, that it may still make in this turn (calls/go_runtime.h)
   bool yielded = false;           // its last slice ended with nothing but a yield
   uint32_t yields = 0;            // turns in a row in which it did nothing else
   uint32_t most_yields = 4096;    // after so many of them it waits for what others do

@@ -2,12 +2,14 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 #include <utility>
 #include <vector>
 
@@ -82,12 +84,22 @@ std::string WithVirtualPids(const NodeState& node, const std::string& directory)
   return absl::StrJoin(parts, "/");
 }
 
-// Writes the bytes at the address until the call's exit. What is there may be a constant.
+// What is there may be a constant, which only a tracer can write to.
+bool Overwrite(const Thread& thread, uint64_t at, const void* bytes, size_t size) {
+  // A word, such as the stand-in's name, takes one call of ours either way.
+  if (uint64_t word = 0; size == sizeof word) {
+    std::memcpy(&word, bytes, size);
+    if (ptrace(PTRACE_POKEDATA, thread.tid, at, word) == 0) return true;
+  }
+  return WriteMemory(thread.process->pid, at, bytes, size) || WriteCode(thread.process->pid, at, bytes, size);
+}
+
+// Writes the bytes at the address until the call's exit.
 bool LendAt(Call& call, uint64_t at, const void* bytes, size_t size) {
   std::string before(size, '\0');
-  if (!ReadMemory(call.pid(), at, before.data(), size) || !WriteCode(call.pid(), at, bytes, size)) return false;
+  if (!ReadMemory(call.pid(), at, before.data(), size) || !Overwrite(call.thread, at, bytes, size)) return false;
   call.AtExit([at, before = std::move(before)](Call& call) {
-    WriteCode(call.pid(), at, before.data(), before.size());
+    Overwrite(call.thread, at, before.data(), before.size());
   });
   return true;
 }

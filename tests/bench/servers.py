@@ -24,7 +24,7 @@ from typing import Any, NamedTuple
 
 ADAPTERS = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "systems")
 NAMES = ("n0", "n1", "n2")
-RATE = 50  # Operations a second.
+RATE, RARE = 50, 0.2  # Operations a second.
 SETTLE = 3  # Seconds after the start that are in no figure: runtimes still compile, and servers still meet.
 WORKLOADS = {"etcd": "lin-kv", "nats": "kafka", "postgresql": "txn-list-append", "redis": "lin-kv", "zookeeper": "lin-kv"}
 ROWS = ("start", "idle second", f"second with {RATE} operations", "operation")
@@ -151,7 +151,8 @@ def natively(adapter: str, seconds: int, requests: Sequence[Request]) -> Costs:
         succeeded = sum(reply.endswith("_ok") for machine in machines.values() for reply in machine.replies)
         if succeeded < len(requests) / 3:
             sys.exit(f"{adapter}: only {succeeded} of {len(requests)} requests succeeded")
-        return Costs(start, (rested - settled) / seconds, busy / seconds)
+        idle = (rested - settled) / seconds
+        return Costs(start, idle, idle + RATE * (busy - idle * seconds) / len(requests))
 
 
 def children_seconds() -> float:
@@ -159,23 +160,38 @@ def children_seconds() -> float:
     return used.ru_utime + used.ru_stime
 
 
+class Run(NamedTuple):
+    processor_seconds: float
+    virtual_seconds: float
+    operations: int
+
+
 def in_gyre(gyre: str, adapter: str, workload: str, seconds: int) -> tuple[Costs, list[Request]]:
     """The costs, of which those of a second are the difference of a longer and a shorter run; and the requests."""
     with tempfile.TemporaryDirectory() as store:
-        def cost(rate: float, length: float) -> float:
+        def measure(rate: float, length: float) -> Run:
             begin = children_seconds()
             done = subprocess.run([gyre, "test", "-w", workload, "--bin", adapter, "--node-count", str(len(NAMES)), "--seed", "7",
                                    "--rate", str(rate), "--time-limit", str(length), "--latency", "1", "--store", store],
                                   capture_output=True, text=True, check=False)
-            if "determinism exact" not in done.stdout:
+            found = re.search(r"operations +(\d+) .* ([\d.]+) s virtual.*determinism exact", done.stdout, re.DOTALL)
+            if not found:
                 sys.exit(done.stdout + done.stderr)
-            return children_seconds() - begin
+            return Run(children_seconds() - begin, float(found[2]), int(found[1]))
 
-        # Virtual seconds are cheap, and a long difference drowns the noise of the start.
-        idle_seconds, rare = 4 * seconds, 0.001
-        start, settled, rested = (cost(rare, length) for length in (0.001, SETTLE, SETTLE + idle_seconds))
-        busy = cost(RATE, seconds) - start
-        return Costs(start, (rested - settled) / idle_seconds, busy / seconds), requests_in(gyre, f"{store}/latest", seconds)
+        def between(short: Run, long: Run) -> tuple[float, float]:
+            """Processor time and operations, each a virtual second."""
+            span = long.virtual_seconds - short.virtual_seconds
+            return (long.processor_seconds - short.processor_seconds) / span, (long.operations - short.operations) / span
+
+        # A run ends with its last operation, so an idle one has a few, whose cost is taken off. It is long, to drown the
+        # noise of the start.
+        start = measure(RARE, 0.001)
+        calm, few = between(measure(RARE, 4 * SETTLE), measure(RARE, 4 * (SETTLE + seconds)))
+        busy, many = between(start, measure(RATE, seconds))
+        operation = (busy - calm) / (many - few)
+        idle = calm - few * operation
+        return Costs(start.processor_seconds, idle, idle + RATE * operation), requests_in(gyre, f"{store}/latest", seconds)
 
 
 def requests_in(gyre: str, stored: str, seconds: int) -> list[Request]:

@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/call_handler.h"
 #include "sim/host/calls/call_filter.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/call_table.h"
@@ -118,6 +119,23 @@ TEST_CASE("the program of a moved stdout or stderr only adds writes to it") {
         if (writes) CHECK(IsWatched(nr, args, options));
       }
     }
+  }
+}
+
+TEST_CASE("the handler's calls pass at its gate, and no others, and nowhere else") {
+  if (GateAddress() == 0) return;
+  const uint64_t args[6] = {3};
+  const std::vector<sock_filter> program = MakeFilter({});
+  const auto decision = [&](uint32_t nr, uint64_t place) {
+    seccomp_data data = CallData(nr, args);
+    data.instruction_pointer = place;
+    size_t steps = 0;
+    return Decision(program, data, &steps);
+  };
+  const std::set<uint32_t> passing = {SYS_epoll_pwait, SYS_ppoll, SYS_recvfrom, SYS_sendto};
+  for (uint32_t nr = 0; nr < kCallLimit; ++nr) {
+    CHECK(decision(nr, GateAddress()) == (passing.count(nr) != 0 ? SECCOMP_RET_ALLOW : decision(nr, 0)));
+    for (int bit = 0; bit < 64; ++bit) CHECK(decision(nr, GateAddress() ^ uint64_t{1} << bit) == decision(nr, 0));
   }
 }
 

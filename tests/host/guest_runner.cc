@@ -1,9 +1,10 @@
 // Runs one guest (tests/guests) under the host, twice with one seed, the second time different on purpose, and
-// compares. Usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-l TEXT] PROGRAM [ARGUMENT...]; -r interleaves its threads at
-// random, -g runs it where pidfd_getfd is denied, -c where all is denied that default containers deny. Exit status 0
-// when both runs ended with status 0, printed the same and have the same call digest, and took far less wall time than
-// virtual time; and when both are exact or, with -l, leaky for a reason in which TEXT stands. (With -c all are leaky.)
-// With -t it is 77, skipped, where reads of the counter cannot be made to fault.
+// compares. Usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]; -r interleaves its
+// threads at random, -g runs it where pidfd_getfd is denied, -c where all is denied that default containers deny. Exit
+// status 0 when both runs ended with status 0, printed the same and have the same call digest, and took far less wall
+// time than virtual time; and when both are exact or, with -l, leaky for a reason in which TEXT stands. (With -c all
+// are leaky.) With -t it is 77, skipped, where reads of the counter cannot be made to fault. With -s a third of the
+// calls at least must have made no stop in the first run.
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -188,10 +189,11 @@ int Main(int argc, char** argv) {
     std::printf("SKIPPED: reading the counter cannot be made to fault here\n");
     return 77;
   }
+  const bool spares_stops = flag("-s");
   std::string leak = contained ? "no pid namespace" : "";
   if (flag("-l") && argc > first) leak = argv[first++];
   if (argc <= first) {
-    std::fprintf(stderr, "usage: guest_runner [-v] [-r] [-g] [-c] [-l TEXT] PROGRAM [ARGUMENT...]\n");
+    std::fprintf(stderr, "usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]\n");
     return 254;
   }
   std::vector<unsigned> denied;
@@ -222,7 +224,8 @@ int Main(int argc, char** argv) {
   const auto graded = [&](const GuestRun& run) {
     return run.report.leak.is_null() == leak.empty() && Told(run.report.leak).find(leak) != std::string::npos;
   };
-  const bool good = a.good && b.good && same && !a.out.empty() && graded(a) && graded(b);
+  const bool is_spared = !spares_stops || 3 * a.report.stops <= 2 * a.report.calls;
+  const bool good = a.good && b.good && same && !a.out.empty() && graded(a) && graded(b) && is_spared;
   std::printf("%s: %s, virtual %s, wall %s, %llu stops, digest %s\n", good ? "ok" : "FAILED", a.end.c_str(),
               ToString(Duration(a.last.ns())).c_str(), ToString(Duration(a.wall / 1000000 * 1000000)).c_str(),
               static_cast<unsigned long long>(a.report.stops), a.report.call_digest.Hex().c_str());
@@ -230,6 +233,7 @@ int Main(int argc, char** argv) {
     if (!run->report.leak.is_null()) std::printf("leaky: %s\n", Told(run->report.leak).c_str());
   }
   if (!graded(a) || !graded(b)) std::printf("expected is a leak with \"%s\" in it, or none\n", leak.c_str());
+  if (!is_spared) std::printf("too many stops for %llu calls\n", static_cast<unsigned long long>(a.report.calls));
   if (!same) std::printf("the runs differ: end %s, digest %s\n", b.end.c_str(), b.report.call_digest.Hex().c_str());
   if (verbose || !good) std::printf("--- stdout\n%s--- log\n%s", a.out.c_str(), a.log.c_str());
   if (a.out != b.out) std::printf("--- stdout of the second run\n%s--- log\n%s", b.out.c_str(), b.log.c_str());

@@ -12,6 +12,7 @@
 #include "absl/types/span.h"
 #include "sim/base/check.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/call_handler.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/call_table.h"
 #include "sim/host/calls/memory.h"
@@ -79,13 +80,24 @@ Body BodyOfWrites(uint32_t watched) {
   return body;
 }
 
+// Lets the calls of the handler (handled_calls.cc) pass, which it makes at its gate.
+Body BodyOfGate(uint64_t nr) {
+  const uint64_t gate = GateAddress();
+  if (gate == 0 || (nr != SYS_epoll_pwait && nr != SYS_ppoll && nr != SYS_recvfrom && nr != SYS_sendto)) return {};
+  constexpr uint32_t kLow = offsetof(seccomp_data, instruction_pointer);
+  return {Statement(BPF_LD | BPF_W | BPF_ABS, kLow),
+          Jump(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(gate), 0, 3),
+          Statement(BPF_LD | BPF_W | BPF_ABS, kLow + 4),
+          Jump(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(gate >> 32), 0, 1), Decide(SECCOMP_RET_ALLOW)};
+}
+
 Body BodyOf(int nr, const FilterOptions& options) {
   const uint64_t number = static_cast<uint64_t>(nr);
   if (options.watched_writes != 0) {
     return Writes(number) ? BodyOfWrites(options.watched_writes) : Body{Decide(SECCOMP_RET_ALLOW)};
   }
   if (options.watch_memory && IsMemoryCall(number)) return {Decide(SECCOMP_RET_TRACE)};
-  Body body;
+  Body body = BodyOfGate(number);
   bool known = false;
   for (const CallRow& row : CallRows()) {
     if (row.nr != nr) continue;

@@ -42,6 +42,7 @@ class FutexWait : public Wait {
   std::optional<int64_t> SignalGone() override { return locks_ ? std::nullopt : std::optional<int64_t>(0); }
 
   Thread& thread() { return thread_; }
+  const std::vector<FutexKey>& keys() const { return keys_; }
   bool Matches(const FutexKey& key, uint32_t bitset) const {
     return (bitset_ & bitset) != 0 && std::find(keys_.begin(), keys_.end(), key) != keys_.end();
   }
@@ -176,6 +177,10 @@ FutexKey KeyOf(const Thread& thread, uint64_t address, bool is_private) {
 }
 
 }  // namespace
+
+std::optional<FutexKey> OnlyKeyOf(const FutexWait& wait) {
+  return wait.keys().size() == 1 ? std::optional(wait.keys()[0]) : std::nullopt;
+}
 
 int WakeFutex(NodeState& node, const FutexKey& key, int count, uint32_t bitset) {
   int woken = 0;

@@ -95,9 +95,23 @@ void VirtualClock::NoteCall() {
 }
 
 void VirtualClock::TickForEmptyPoll() {
-  ++all_empty_polls_;
-  page->now += kTick << std::min(empty_polls_++ / kPollsOfOnePrice, kMostDoublings);
+  page->now += EmptyPollCost();
+  CountEmptyPoll();
   if (empty_polls_ == kPollsUntilDone) look_at = now();
+}
+
+int64_t VirtualClock::EmptyPollCost() const {
+  return kTick << std::min(empty_polls_ / kPollsOfOnePrice, kMostDoublings);
+}
+
+uint64_t VirtualClock::PlainEmptyPolls() const {
+  if (empty_polls_ < kPollsUntilDone) return kPollsUntilDone - 1 - empty_polls_;
+  return kPollsOfOnePrice - empty_polls_ % kPollsOfOnePrice;
+}
+
+void VirtualClock::CountEmptyPoll() {
+  ++all_empty_polls_;
+  ++empty_polls_;
 }
 
 int64_t VirtualClock::MonitorSleep(int64_t span, uint64_t calls) {

@@ -73,6 +73,11 @@ class VirtualClock {
   void Tick() { page->now += kTick; }
   void TickForRead();
   void TickForEmptyPoll();
+  // For empty polls that move L in the page themselves: what the next one costs, how many in a row cost that and
+  // have no other effect, and one that was made.
+  int64_t EmptyPollCost() const;
+  uint64_t PlainEmptyPolls() const;
+  void CountEmptyPoll();
   // The program got something to do: empty polls are cheap again.
   void EndEmptyPolls() { empty_polls_ = 0; }
   // All since the start.
@@ -89,6 +94,7 @@ class VirtualClock {
   void NoteCall();
   void EndStart();
   bool starts() const { return starts_; }
+  bool may_be_cheap() const { return starts_ && now() < cheap_until_; }
   // Sets in the page what a read costs now, and up to where the page may serve reads.
   void SetRate();
 

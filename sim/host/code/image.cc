@@ -24,6 +24,7 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/instructions.h"
 #include "sim/host/code/counter_fault.h"
+#include "sim/host/code/handler_planting.h"
 #include "sim/host/code/jit_code.h"
 #include "sim/host/code/trap_site_files.h"
 #include "sim/host/code/vdso_page.h"
@@ -101,21 +102,23 @@ bool SkipToNull(pid_t pid, uint64_t* at) {
   }
 }
 
-// Walks the new program's stack to the auxiliary vector and rewrites what must not be real.
-void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
+// Walks the new program's stack to the auxiliary vector and rewrites what must not be real. Returns what PrepareVdso
+// does.
+uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   const pid_t pid = thread.process->pid;
   uint64_t count;
   uint64_t at = thread.regs.stack();
-  if (!ReadValue(pid, at, &count)) return;
+  if (!ReadValue(pid, at, &count)) return 0;
   at += 8 * (count + 2);  // argc, argv and its null
-  if (!SkipToNull(pid, &at)) return;  // envp
+  if (!SkipToNull(pid, &at)) return 0;  // envp
   uint64_t headers = 0;
   uint64_t headers_count = 0;
+  uint64_t instruction = 0;
   for (Elf64_auxv_t entry{}; ReadValue(pid, at, &entry) && entry.a_type != AT_NULL; at += sizeof entry) {
     if (entry.a_type == AT_PHDR) headers = entry.a_un.a_val;
     if (entry.a_type == AT_PHNUM) headers_count = entry.a_un.a_val;
     if (entry.a_type == AT_SYSINFO_EHDR) {
-      PrepareVdso(node, thread, at, entry.a_un.a_val);
+      instruction = PrepareVdso(node, thread, at, entry.a_un.a_val);
     } else if (entry.a_type == AT_RANDOM) {
       const uint64_t words[2] = {NextRandomWord(node), NextRandomWord(node)};
       WriteMemory(pid, entry.a_un.a_val, words, sizeof words);
@@ -124,6 +127,7 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
     }
   }
   thread.process->linked_by_go = IsLinkedByGo(pid, headers, headers_count);
+  return instruction;
 }
 
 void PatchSites(NodeState& node, Process& process, const std::vector<TrapSite>& sites, const Mapping& mapping) {
@@ -195,13 +199,15 @@ void PrepareImage(NodeState& node, Thread& thread) {
   process.code_changes_unseen = false;
   process.counter_missed = false;
   process.linked_by_go = false;
+  process.has_handler = false;
   thread.counter_faults = thread.counter_faults && kExecKeepsCounterFaults;
   process.address_space = ++node.address_spaces;
   std::erase_if(node.signal_timers, [&](const SignalTimer& t) { return t.process == &process && t.id >= 0; });
   node.SetClockRate();
   if (!thread.regs.Read(thread.tid)) return;
-  RewriteAuxiliaryVector(node, thread);
+  const uint64_t instruction = RewriteAuxiliaryVector(node, thread);
   PatchNewCode(node, process, 0, UINT64_MAX, Origin::kFresh);
+  if (instruction != 0) PlantHandler(node, thread, instruction);
 }
 
 }  // namespace gyre

@@ -22,6 +22,7 @@
 #include <cstring>
 
 #include "absl/strings/str_cat.h"
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/vdso_functions.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/vdso.h"
@@ -31,8 +32,6 @@
 namespace gyre {
 namespace {
 
-// Far from where the kernel puts anything when addresses are not randomized.
-constexpr uint64_t kPageAddress = 0x600000000000;
 constexpr char kPageName[] = "clock";
 
 // The bytes of the vDSO at `image`, as far as it is mapped.
@@ -55,32 +54,6 @@ bool LeaveExec(NodeState& node, Thread& thread) {
   return WIFSTOPPED(status) && thread.regs.Read(thread.tid);
 }
 
-// A system call made by a thread that is at the start of a new program, by borrowing a syscall instruction
-// at `instruction`. Leaves the registers as they were.
-int64_t CallAtStart(NodeState& node, Thread& thread, uint64_t instruction, uint64_t nr,
-                    const std::array<uint64_t, 6>& args) {
-  Registers regs = thread.regs;
-  regs.StartCall(instruction, nr, args);
-  int64_t result = -EIO;
-  if (!regs.Write(thread.tid)) return result;
-  // Stops at the entry, at the filter's trace, and at the exit.
-  for (int stops = 0; stops < 8; ++stops) {
-    int status = 0;
-    if (ptrace(PTRACE_SYSCALL, thread.tid, nullptr, nullptr) != 0) break;
-    while (waitpid(thread.tid, &status, __WALL) < 0 && errno == EINTR) {
-    }
-    ++node.stops;
-    if (!WIFSTOPPED(status)) return result;
-    __ptrace_syscall_info info{};
-    if (ptrace(PTRACE_GET_SYSCALL_INFO, thread.tid, sizeof info, &info) > 0 && info.op == PTRACE_SYSCALL_INFO_EXIT) {
-      result = info.exit.rval;
-      break;
-    }
-  }
-  thread.regs.Write(thread.tid);
-  return result;
-}
-
 // The page behind the program's descriptor, mapped by us; nullptr if that is refused.
 std::shared_ptr<ClockPage> MapHere(const Process& process, int64_t fd) {
   const ScopedFd file(open(absl::StrCat("/proc/", process.pid, "/fd/", fd).c_str(), O_RDWR | O_CLOEXEC));
@@ -99,17 +72,18 @@ std::shared_ptr<ClockPage> MakePage(NodeState& node, Thread& thread, uint64_t in
   if (fd < 0) return nullptr;
   std::shared_ptr<ClockPage> page = MapHere(*thread.process, fd);
   const int64_t at = CallAtStart(node, thread, instruction, SYS_mmap,
-                                 {kPageAddress, PageSize(), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED_NOREPLACE,
-                                  static_cast<uint64_t>(fd), 0});
+                                 {kClockPageAddress, PageSize(), PROT_READ | PROT_WRITE,
+                                  MAP_SHARED | MAP_FIXED_NOREPLACE, static_cast<uint64_t>(fd), 0});
   CallAtStart(node, thread, instruction, SYS_close, {static_cast<uint64_t>(fd), 0, 0, 0, 0, 0});
-  return at == static_cast<int64_t>(kPageAddress) ? page : nullptr;
+  return at == static_cast<int64_t>(kClockPageAddress) ? page : nullptr;
 }
 
-bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
+// Where the patched image has a system call's instruction; 0 if it is not patched.
+uint64_t PatchImage(NodeState& node, Thread& thread, uint64_t image) {
   const pid_t pid = thread.process->pid;
   std::vector<uint8_t> bytes = ReadImage(pid, image);
-  const absl::StatusOr<std::vector<VdsoPatch>> patches = PatchVdso(bytes, kPageAddress);
-  if (!patches.ok()) return false;
+  const absl::StatusOr<std::vector<VdsoPatch>> patches = PatchVdso(bytes, kClockPageAddress);
+  if (!patches.ok()) return 0;
   const absl::Span<const uint8_t> call = SystemCallInstruction();
   uint64_t instruction = 0;
   size_t begin = bytes.size(), end = 0;
@@ -121,20 +95,24 @@ bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
     if (found == nullptr) continue;
     instruction = image + patch.offset + static_cast<uint64_t>(static_cast<const uint8_t*>(found) - patch.bytes.data());
   }
-  if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return false;
-  if (!LeaveExec(node, thread)) return false;
+  if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return 0;
+  if (!LeaveExec(node, thread)) return 0;
   const SignalsBlocked blocked(thread.tid);
   thread.process->clock_page = MakePage(node, thread, instruction);
-  return thread.process->clock_page != nullptr;
+  return thread.process->clock_page != nullptr ? instruction : 0;
 }
 
 }  // namespace
 
-void PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image) {
+uint64_t PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image) {
   thread.process->clock_page.reset();
-  if (PatchImage(node, thread, image)) return ShowClock(node, thread);
+  if (const uint64_t instruction = PatchImage(node, thread, image); instruction != 0) {
+    ShowClock(node, thread);
+    return instruction;
+  }
   const uint64_t ignore = AT_IGNORE;
   WriteValue(thread.process->pid, entry, ignore);
+  return 0;
 }
 
 void ShowClock(NodeState& node, const Thread& thread) {

@@ -24,7 +24,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/call_handler.h"
 #include "sim/host/code/counter_fault.h"
+#include "sim/host/network/packet_barrier.h"
 #include "sim/host/network/tap.h"
 #include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/descriptors.h"
@@ -187,6 +189,8 @@ int ProbePipeCapacity() {
   return ErrorOf(fcntl(fds[1], F_SETPIPE_SZ, 1 << 20));
 }
 
+int ProbeHandler() { return GateAddress() != 0 && !KernelDefersPackets() ? 0 : EOPNOTSUPP; }
+
 struct Row {
   const char* name;
   int (*probe)();
@@ -203,6 +207,8 @@ constexpr char kNamespaces[] =
 constexpr char kNotOffered[] = "nothing is to be done: the processor or the hypervisor does not offer it";
 
 constexpr Row kRows[] = {
+    {"calls without a stop", ProbeHandler, "lets servers in Go use their sockets at full speed",
+     "nothing but speed: servers in Go take about a third longer", "needs x86-64 and Linux 6.5"},
     {"cpuid faulting", TrapProcessorModel, "hides the processor's model from programs",
      "programs see the real processor: a run may differ on another model", kNotOffered},
     {"memory cgroup", ProbeMemoryCgroup, "limits the memory of a node as a whole",

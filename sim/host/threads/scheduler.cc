@@ -44,6 +44,7 @@
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/closing.h"
 #include "sim/host/calls/go_runtime.h"
+#include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/pid_translation.h"
 #include "sim/host/calls/readiness.h"
@@ -315,6 +316,7 @@ bool Runner::Continue(Thread& thread) {
   DropCopiesBeforeRun(thread, signal);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
   const auto request = to_exit ? PTRACE_SYSCALL : steps_left_ > 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  if (request == PTRACE_CONT) OpenDesk(node_, thread, kCallsATurn - std::min(calls_of_turn_, kCallsATurn));
   thread.stops_at_exit = false;
   thread.at_call = false;
   thread.regs.WriteChanges(thread.tid);  // fails if it has died: its death is reported next
@@ -344,7 +346,9 @@ std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
   CHECK(Continue(thread));
   if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
   const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
-  if (leaves_leader ? WaitForExec(thread, status) : WaitFor(thread.tid, status)) {
+  const bool has_stopped = leaves_leader ? WaitForExec(thread, status) : WaitFor(thread.tid, status);
+  calls_of_turn_ += CloseDesk(node_, thread);
+  if (has_stopped) {
     if (thread.state == ThreadState::kHeld) return Turn::kHeld;
     return std::nullopt;
   }
@@ -484,15 +488,7 @@ std::optional<Turn> Runner::OnCall(Thread& thread) {
 std::optional<Turn> Runner::Apply(Thread& thread, const Outcome& outcome, const CallRow& row) {
   ++node_.call_count;
   const bool returns = outcome.kind == Outcome::Kind::kReturn || outcome.kind == Outcome::Kind::kYieldReturn;
-  if (row.digested) {
-    ++node_.digested_calls;
-    node_.clock.NoteCall();
-    node_.calls.Add(uint64_t{thread.ordinal} << 16 | static_cast<uint64_t>(row.nr));
-    const uint64_t became =
-        static_cast<uint64_t>(outcome.kind) << 56 ^ static_cast<uint64_t>(returns ? outcome.value : 0);
-    node_.calls.Add(became);
-    if (node_.config->keep_calls > 0) LogCall(thread, static_cast<uint32_t>(row.nr), became);
-  }
+  if (row.digested) DigestCall(node_, thread, static_cast<uint32_t>(row.nr), outcome, node_.now());
   if (returns) thread.answer = outcome.value;
   switch (outcome.kind) {
     case Outcome::Kind::kReturn:

@@ -119,6 +119,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->shares_memory = parent.shares_memory;
     process->has_signalfd = parent.has_signalfd;
     process->linked_by_go = parent.linked_by_go;
+    process->has_handler = parent.has_handler;
     process->quiet_children = parent.quiet_children;
     process->changed_root = parent.changed_root;
     process->trap_sites = parent.trap_sites;

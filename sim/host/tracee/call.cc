@@ -31,6 +31,17 @@ Outcome Hold(Call& call, std::unique_ptr<Wait> wait, Deadline deadline) {
   return {Outcome::Kind::kHold, 0};
 }
 
+void DigestCall(NodeState& node, const Thread& thread, uint32_t nr, const Outcome& outcome, int64_t now) {
+  const bool returns = outcome.kind == Outcome::Kind::kReturn || outcome.kind == Outcome::Kind::kYieldReturn;
+  const uint64_t became =
+      static_cast<uint64_t>(outcome.kind) << 56 ^ static_cast<uint64_t>(returns ? outcome.value : 0);
+  ++node.digested_calls;
+  node.clock.NoteCall();
+  node.calls.Add(uint64_t{thread.ordinal} << 16 | nr);
+  node.calls.Add(became);
+  if (node.call_log.size() < node.config->keep_calls) node.call_log.push_back({now, thread.ordinal, nr, became});
+}
+
 void WakeWith(NodeState& node, Thread& thread, int64_t result) {
   thread.state = ThreadState::kRunnable;
   thread.answer = result;

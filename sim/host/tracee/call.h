@@ -72,6 +72,9 @@ inline Outcome YieldAndPass() { return {Outcome::Kind::kYieldPass, 0}; }
 // `deadline` is in L. A call that has waited before keeps the deadline that it had.
 Outcome Hold(Call& call, std::unique_ptr<Wait> wait, Deadline deadline = {});
 
+// Adds what became of a call at that instant to the node's digest of calls.
+void DigestCall(NodeState& node, const Thread& thread, uint32_t nr, const Outcome& outcome, int64_t now);
+
 // Makes the held thread runnable with that result of its call.
 void WakeWith(NodeState& node, Thread& thread, int64_t result);
 // Makes the held thread runnable; then its call's handler decides again.

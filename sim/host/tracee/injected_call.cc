@@ -53,6 +53,30 @@ int64_t InjectCall(Thread& thread, uint64_t nr, std::initializer_list<uint64_t> 
   return result;
 }
 
+int64_t CallAtStart(NodeState& node, Thread& thread, uint64_t instruction, uint64_t nr,
+                    const std::array<uint64_t, 6>& args) {
+  Registers regs = thread.regs;
+  regs.StartCall(instruction, nr, args);
+  int64_t result = -EIO;
+  if (!regs.Write(thread.tid)) return result;
+  // Stops at the entry, at the filter's trace, and at the exit.
+  for (int stops = 0; stops < 8; ++stops) {
+    int status = 0;
+    if (ptrace(PTRACE_SYSCALL, thread.tid, nullptr, nullptr) != 0) break;
+    while (waitpid(thread.tid, &status, __WALL) < 0 && errno == EINTR) {
+    }
+    ++node.stops;
+    if (!WIFSTOPPED(status)) return result;
+    __ptrace_syscall_info info{};
+    if (ptrace(PTRACE_GET_SYSCALL_INFO, thread.tid, sizeof info, &info) > 0 && info.op == PTRACE_SYSCALL_INFO_EXIT) {
+      result = info.exit.rval;
+      break;
+    }
+  }
+  thread.regs.Write(thread.tid);
+  return result;
+}
+
 BorrowedMemory::BorrowedMemory(const Thread& thread, size_t size) : pid_(thread.process->pid), before_(size, '\0') {
   // At the top of the stack, in use but for us; where that is the end of a mapping, below it.
   const uint64_t top = (thread.regs.stack() + 15) & ~uint64_t{15};

@@ -3,6 +3,7 @@
 // stays stopped meanwhile, and signals wait. One thread: the tracer.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -27,6 +28,11 @@ class SignalsBlocked {
 
 // REQUIRES: thread.at_call. The result as the kernel gives it: a negative errno on errors.
 int64_t InjectCall(Thread& thread, uint64_t nr, std::initializer_list<uint64_t> args);
+
+// A system call made by a thread that is at the start of a new program, by borrowing a syscall instruction
+// at `instruction`. Leaves the registers as they were.
+int64_t CallAtStart(NodeState& node, Thread& thread, uint64_t instruction, uint64_t nr,
+                    const std::array<uint64_t, 6>& args);
 
 // Memory of the thread's process for what such a call reads and writes; put back as it was at the end of the scope.
 class BorrowedMemory {

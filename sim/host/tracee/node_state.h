@@ -111,6 +111,7 @@ struct Process {
   bool code_changes_unseen = false;  // has executable memory that it can write to without a call (jit_code.h)
   rlimit processor_limit{RLIM_INFINITY, RLIM_INFINITY};  // RLIMIT_CPU, as the process has set it
   bool linked_by_go = false;    // its program has Go's runtime
+  bool has_handler = false;     // and makes some calls without a stop (calls/handled_calls.h)
   bool counter_missed = false;  // reading the counter is no fault then (counter_fault.h) in some thread
   std::shared_ptr<ClockPage> clock_page;  // that its vDSO reads; nullptr: each read of a clock stops
   absl::flat_hash_map<uint64_t, uint32_t> trap_sites;  // patched address -> kind and registers (looked up only)

@@ -19,9 +19,9 @@ A request that raises DefiniteError did not happen and never will. After any oth
 fails before a client is connected did not happen. A client serves one request at a time; when one fails because of the
 server, not of the data, the next request gets a new client.
 """
-import concurrent.futures
 import json
 import os
+import queue
 import subprocess
 import sys
 import threading
@@ -118,6 +118,29 @@ class Node:
         end(f"{server.args[0]} {how}")
 
 
+class Workers:
+    """Up to MAX_CLIENTS threads, made as they are needed. Importing concurrent.futures would cost each start more."""
+
+    def __init__(self, work):
+        self.work = work
+        self.jobs = queue.SimpleQueue()
+        self.done = queue.SimpleQueue()  # An entry for each job that is done, whose thread is free for another.
+        self.count = 0
+
+    def submit(self, job):
+        self.jobs.put(job)
+        if not self.done.empty():
+            self.done.get()
+        elif self.count < MAX_CLIENTS:
+            self.count += 1
+            threading.Thread(target=self.serve, daemon=True).start()
+
+    def serve(self):
+        while True:
+            self.work(self.jobs.get())
+            self.done.put(None)
+
+
 class Adapter:
     def __init__(self, system, start, client_type):
         self.system = system
@@ -126,7 +149,7 @@ class Adapter:
         self.node = None
         self.works = threading.Event()  # Set once the cluster has worked for this node.
         self.output = threading.Lock()
-        self.workers = concurrent.futures.ThreadPoolExecutor(MAX_CLIENTS)
+        self.workers = Workers(self.answer)
         self.own = threading.local()  # Each worker's client.
 
     def run(self):
@@ -137,7 +160,7 @@ class Adapter:
                 self.node = Node(body["node_id"], body["node_ids"], body.get("joins", False), self.send)
                 threading.Thread(target=self.init, args=(message,), daemon=True).start()
             else:
-                self.workers.submit(self.answer, message)
+                self.workers.submit(message)
 
     def reply(self, request, body):
         self.send(request["src"], {**body, "in_reply_to": request["body"]["msg_id"]})

@@ -15,11 +15,11 @@ which the key was written is the fencing token.
 --unfenced: what the lock protects is written without a look at tokens.
 All other arguments are etcd's: -- --heartbeat-interval 50 --election-timeout 500
 """
-import base64
-import http.client
+import binascii
 import json
 import os
-import shutil
+import socket
+import subprocess
 import sys
 import threading
 import time
@@ -47,7 +47,7 @@ def ask_others(node, question):
             try:
                 if name != node.name:
                     return question(Client(node, name))
-            except (OSError, http.client.HTTPException) as error:
+            except OSError as error:
                 print(f"{name} does not help: {error!r}", file=sys.stderr, flush=True)
         time.sleep(0.5)
 
@@ -56,7 +56,7 @@ def contradicts(node, name):
     """Whether a server answers that this node is no member."""
     try:
         return peer_url(node.name) not in Client(node, name).members()
-    except (OSError, http.client.HTTPException):
+    except OSError:
         return False
 
 
@@ -75,7 +75,7 @@ def join(client):
 
 def start(node):
     if os.path.exists("leaves") and peer_url(node.name) not in ask_others(node, Client.members):
-        shutil.rmtree("data")  # It had left when it was killed.
+        subprocess.run(["rm", "-r", "data"], check=True)  # It had left when it was killed.
         os.remove("leaves")
         node.joins = True
     members = ask_others(node, join) if node.joins else [peer_url(name) for name in node.names]
@@ -91,11 +91,11 @@ def start(node):
 
 
 def encoded(value):
-    return base64.b64encode(json.dumps(value).encode()).decode()
+    return binascii.b2a_base64(json.dumps(value).encode(), newline=False).decode()
 
 
 def decoded(found):
-    return json.loads(base64.b64decode(found["value"]))
+    return json.loads(binascii.a2b_base64(found["value"]))
 
 
 def keep_alive(lease):
@@ -106,22 +106,56 @@ def keep_alive(lease):
             client = client or Client(None)
             if "TTL" not in client.call("lease/keepalive", {"ID": lease})["result"]:
                 return
-        except (OSError, http.client.HTTPException):
+        except OSError:
             client = None
         time.sleep(LEASE_SECONDS / 3)
+
+
+class Connection:
+    """As much of HTTP/1.1 as etcd's gateway needs. Importing http.client would cost a start more than etcd does."""
+
+    def __init__(self, server):
+        self.host = f"{server}:{CLIENT_PORT}"
+        # As bytes, the name needs no codec.
+        self.socket = socket.create_connection((server.encode(), CLIENT_PORT), timeout=5)
+        self.answers = self.socket.makefile("rb")
+
+    def post(self, path, text):
+        """The status and the text of the answer."""
+        self.socket.sendall(f"POST {path} HTTP/1.1\r\nHost: {self.host}\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
+        status = int(self.line().split()[1])
+        headers = dict(line.lower().partition(b": ")[::2] for line in iter(self.line, b""))
+        if b"content-length" in headers:
+            return status, self.take(int(headers[b"content-length"])).decode()
+        answer = b""
+        while size := int(self.line(), 16):  # In chunks.
+            answer += self.take(size)
+            self.line()
+        while self.line():  # Trailers.
+            pass
+        return status, answer.decode()
+
+    def line(self):
+        line = self.answers.readline()
+        if not line.endswith(b"\r\n"):
+            raise OSError("the connection was closed")
+        return line[:-2]
+
+    def take(self, size):
+        part = self.answers.read(size)
+        if len(part) < size:
+            raise OSError("the connection was closed")
+        return part
 
 
 class Client:
     def __init__(self, node, server="127.0.0.1"):
         self.node = node
-        self.http = http.client.HTTPConnection(server, CLIENT_PORT, timeout=5)
-        self.http.connect()
+        self.connection = Connection(server)
 
     def call(self, path, body):
-        self.http.request("POST", f"/v3/{path}", json.dumps(body))
-        response = self.http.getresponse()
-        text = response.read().decode()
-        if response.status != 200:  # "request timed out" and the like: it may have happened.
+        status, text = self.connection.post(f"/v3/{path}", json.dumps(body))
+        if status != 200:  # "request timed out" and the like: it may have happened.
             raise OSError(text)
         return json.loads(text)
 

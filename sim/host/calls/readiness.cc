@@ -15,6 +15,7 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/injected_call.h"
+#include "sim/host/tracee/pending_signals.h"
 
 namespace gyre {
 namespace {
@@ -45,6 +46,10 @@ struct EpollSignals {
 EpollSignals SignalsInEpoll(Thread& thread, int epoll) {
   EpollSignals signals;
   if (!thread.process->has_signalfd) return signals;
+  if (PendingOf(thread) == 0) {
+    thread.edge_signals = 0;
+    return signals;
+  }
   std::ifstream info(absl::StrCat("/proc/", thread.process->pid, "/fdinfo/", epoll));
   for (std::string line; std::getline(info, line);) {
     int fd = 0;

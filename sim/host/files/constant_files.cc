@@ -20,7 +20,7 @@ constexpr char kZones[] =
 constexpr struct {
   const char* path;
   const char* content;
-} kFiles[] = {
+} kConstantFiles[] = {
     {"/proc/#/cgroup", "0::/\n"},
     {"/proc/#/io",
      "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n"},
@@ -86,7 +86,7 @@ constexpr const char* kAbsent[] = {
 }  // namespace
 
 const char* ConstantFile(const std::string& name) {
-  for (const auto& file : kFiles) {
+  for (const auto& file : kConstantFiles) {
     if (fnmatch(file.path, name.c_str(), FNM_PATHNAME) == 0) return file.content;
   }
   return nullptr;

@@ -19,10 +19,10 @@ namespace fs = std::filesystem;
 constexpr std::string_view kRun = "/run/";
 constexpr mode_t kShared = 01777;
 
-class Reader {
+class DeclarationReader {
  public:
   // Everybody keeps locks there.
-  Reader() { directories_["/run/lock"] = {"/run/lock", kShared}; }
+  DeclarationReader() { directories_["/run/lock"] = {"/run/lock", kShared}; }
 
   // Lines such as "d /run/postgresql 2775 postgres postgres - -".
   void ReadTmpfiles(std::istream& file) {
@@ -94,7 +94,7 @@ void ForEachFile(const std::string& directory, std::string_view extension, const
 }  // namespace
 
 std::vector<DaemonDirectory> ReadRuntimeDirectories(const std::string& tmpfiles, const std::string& services) {
-  Reader reader;
+  DeclarationReader reader;
   ForEachFile(services, ".service", [&](std::istream& file) { reader.ReadService(file); });
   ForEachFile(tmpfiles, ".conf", [&](std::istream& file) { reader.ReadTmpfiles(file); });
   return reader.Finish();

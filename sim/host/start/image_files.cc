@@ -20,7 +20,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kLongestPath = 4096;
+constexpr size_t kMostImagePathBytes = 4096;
 
 int OpenBelow(int root, const char* path, uint64_t flags) {
   return OpenInRoot(root, path, flags | O_PATH | O_CLOEXEC);
@@ -28,7 +28,7 @@ int OpenBelow(int root, const char* path, uint64_t flags) {
 
 // Makes `length` characters of the path a directory, with all that lead to it, and enters it.
 void Enter(int root, const char* path, size_t length) {
-  char part[kLongestPath];
+  char part[kMostImagePathBytes];
   if (length >= sizeof part) {
     errno = ENAMETOOLONG;
     Refuse(SetupStep::kPrivateFiles);

@@ -14,7 +14,7 @@ constexpr size_t kFewestRounds = 16;
 constexpr uint32_t kLessPatience = 4;
 // Virtual time until the first look, and how often that doubles: what waits for long is looked at rarely.
 constexpr int64_t kFirstPause = 1'000'000;
-constexpr uint32_t kMostDoublings = 16;
+constexpr uint32_t kMostPauseDoublings = 16;
 
 }  // namespace
 
@@ -36,7 +36,7 @@ bool OnlyYieldersRun(NodeState& node, size_t yields) {
 int64_t NextLookAtYielders(const NodeState& node) {
   int64_t next = kNever;
   for (const Thread* thread : node.run_queue) {
-    next = std::min(next, node.now() + (kFirstPause << std::min(thread->times_left, kMostDoublings)));
+    next = std::min(next, node.now() + (kFirstPause << std::min(thread->times_left, kMostPauseDoublings)));
   }
   return next;
 }

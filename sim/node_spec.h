@@ -31,12 +31,22 @@ struct NodeLimits {
   uint64_t file_bytes = 256u << 20;     // all that it may keep in files
 };
 
+// A program that runs once, as from its user's shell, and speaks no protocol: stdin is empty, and stdout goes to the
+// log with stderr. It has the user's ids, and writes to copies of its directory and of the home directory.
+struct UserCommand {
+  std::string directory = {};            // absolute path of its working directory
+  std::vector<std::string> hidden = {};  // absolute paths of directories that it finds empty
+  int64_t date = 0;                      // at its start, in seconds since 1970
+  Duration time_limit = {};              // after which it is ended, in virtual time
+};
+
 struct NodeSpec {
   std::string name = {};
   NodeRole role = NodeRole::kServer;
   Program program = {};
   NodeLimits limits = {};
   std::optional<Container> container = {};  // none: the program finds this machine's files
+  std::optional<UserCommand> command = {};  // none: the program is a node of a cluster
   std::vector<std::string> files = {};      // absolute paths of what its working directory has copies of at first
 };
 

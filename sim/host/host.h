@@ -24,6 +24,7 @@ struct ProcessReport {
   Digest call_digest;
   uint64_t stops = 0;
   uint64_t calls = 0;
+  std::vector<std::string> connects;  // of a user's command: addresses, such as "127.0.0.1:5432", and paths
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
 

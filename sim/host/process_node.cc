@@ -1,5 +1,6 @@
 #include "sim/host/process_node.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
@@ -27,7 +28,9 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/scheduler.h"
+#include "sim/host/threads/standstill.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
 #include "sim/host/threads/watchdog.h"
@@ -69,6 +72,15 @@ std::vector<std::string> DataOf(const Container& container) {
   return places;
 }
 
+// How far into its first second the clock of a command begins. With half of the seeds that second ends soon, after any
+// span from a microsecond on.
+int64_t PhaseOfClock(uint64_t seed) {
+  constexpr uint64_t kHalvings = 20;
+  Draw draw(seed, "phase", 0);
+  const int64_t left = draw.Between(kSecond / 2, kSecond);
+  return draw.Below(2) == 0 ? 2 * (kSecond - left) : kSecond - (left >> draw.Below(kHalvings));
+}
+
 NodeDeath KilledByUs() {
   NodeDeath death;
   death.by_signal = true;
@@ -90,6 +102,7 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
       spec_(std::move(spec)),
       index_(index),
       observed_(observed) {
+  if (spec_.command.has_value()) real_time_ = spec_.command->date * kSecond + PhaseOfClock(config_.seed);
   if (config_.disk_use.changes || config_.disk_use.reads) disk_ = std::make_unique<Disk>(config_, index_);
 }
 
@@ -109,6 +122,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     // Where threads are preempted after so many instructions no stop may be added.
     node.trace = std::make_shared<CallTrace>(config_.choose == nullptr, config_.trace);
   }
+  if (config_.watch) node.watch = std::make_shared<PauseWatch>(&node);
   node.clock.Start(now.ns());
   node.clock.page->realtime = real_time_;
   // The second run of a double check does without the fast path: it must make no difference. Where threads are
@@ -135,8 +149,10 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   if (spec_.container.has_value() && !spec_.container->host_name.empty()) {
     sandbox.host_name = spec_.container->host_name;
   }
-  sandbox.stdin_read = node.in.read_end();
-  sandbox.stdout_write = node.out.write_end();
+  sandbox.command = spec_.command;
+  const ScopedFd no_input(spec_.command.has_value() ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
+  sandbox.stdin_read = no_input.valid() ? no_input.get() : node.in.read_end();
+  sandbox.stdout_write = spec_.command.has_value() ? node.err.write_end() : node.out.write_end();
   sandbox.stderr_write = node.err.write_end();
   sandbox.filter = filters_.usual;
   sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
@@ -178,9 +194,30 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.NoteOpened(spec_.program.bin);
   if (!spec_.program.interpreter.empty()) node.NoteOpened(spec_.program.interpreter[0]);
   Adopt(node, spawned->main);
+  if (spec_.command.has_value()) PrepareCommand();
   FindPrivateDevices(node, OwnPlaces());
   if (files == Files::kKept) return absl::OkStatus();
   return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", node.directory));
+}
+
+void ProcessNode::PrepareCommand() {
+  state_->main->descriptors->stdin_moved = true;
+  // Cheap clock reads and leads keep messages in place. A command sends none, and a test may measure itself.
+  state_->clock.EndStart();
+  state_->clock.has_leads = false;
+}
+
+int64_t ProcessNode::LimitCommand(int64_t next) {
+  NodeState& node = *state_;
+  const int64_t limit = spec_.command->time_limit.ns();
+  const bool is_deadlock = next == kNever && !node.reaches_outside;
+  if (node.death.has_value() || node.stuck.has_value() || (!is_deadlock && node.now() < limit)) {
+    return std::min(next, limit);
+  }
+  const char* const kind = is_deadlock ? "deadlock" : "time-limit";
+  node.Find(kind, kind, {{"now_ns", is_deadlock ? node.now() : limit}, {"threads", WaitingThreads(node)}}, true);
+  node.death = KilledByUs();
+  return kNever;
 }
 
 std::vector<std::string> ProcessNode::OwnPlaces() const {
@@ -192,7 +229,7 @@ std::vector<std::string> ProcessNode::OwnPlaces() const {
   }
   own.emplace_back(kIndexCopies);
   for (const PrivateDirectory& directory : PrivateDirectories()) own.emplace_back(directory.path);
-  const MountPlan& mounts = PlanMounts(spec_.program, config_.allow_network);
+  const MountPlan& mounts = PlanMounts(spec_.program, config_.allow_network, spec_.command);
   for (const MountThrough& through : mounts.through) {
     if (through.how == MountThrough::How::kCopyOnWrite) own.push_back(through.path);
   }
@@ -205,6 +242,8 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   const int64_t start = std::max(now.ns(), busy_until_);
   node.clock.step_start = start;
   PassIdleTime(node, LatestDue(node, start));
+  // The clock of a command shows its date when it first runs.
+  if (spec_.command.has_value() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
   const int64_t own_start = node.now();
   node.clock.free_time = node.clock.starts() ? kFreeAtStart : kFreeInStep;
   // L may be ahead already; then it moves on by little, or a node that never blocks would run away from the others.
@@ -240,6 +279,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   int64_t next = cut_off ? node.now() : NextWake(node);
   if (!cut_off) next = std::min(next, NextLookAtYielders(node));
   if (node.network != nullptr) next = std::min(next, node.network->NextProbe());
+  if (spec_.command.has_value()) next = LimitCommand(next);
   if (next != kNever) result.wake_at = LocalInstant(std::max(next, busy_until_));
   result.lines = node.out.TakeLines();
   TakeFindings(&result);
@@ -465,6 +505,7 @@ void ProcessNode::Observe() {
     }
     report.call_digest = all.Get();
   }
+  report.connects.assign(state_->connects.begin(), state_->connects.end());
   report.stops += state_->stops;
   report.calls += state_->call_count;
   if (report.leak.is_null()) report.leak = state_->leak;

@@ -51,6 +51,9 @@ class ProcessNode : public Node {
  private:
   void TakeFindings(StepResult* result);
   void LimitOutput();
+  void PrepareCommand();
+  // Ends a user's command that will not end by itself. `next`: when it has something to do. Returns when to look again.
+  int64_t LimitCommand(int64_t next);
   void NoteInput(LocalInstant now, uint64_t lines_read);
   void Release();
   void KeepFiles();

@@ -17,7 +17,7 @@ SIM = ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/serv
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
 NODE = ["sim/container.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
-HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "files", "disk", "network", "code", "calls", "threads", "start")]
+HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
 TOOLS = ["tools/cause", "tools/compose", "tools/images", "tools/libraries", "tools/options", "tools/plot", "tools/run", "tools/search",
          "tools/store", "tools/story", "tools/sweep", "tools/terminal", "tools/web", "tools/words"]
 MAY_INCLUDE = {

@@ -12,6 +12,7 @@ namespace {
 #define UNREADABLE "wrote an assertion that cannot be read: "
 #define BUSIEST "of the nodes $busiest sent the most, $most"
 #define SET_IN_REPLY_TO "Set in_reply_to to the msg_id of the request, here $msg_id."
+#define SOURCE_LINE "< at $file:$number><, in $function>"
 #define LAST_LINES "<\nlast lines on stdout:$stdout><\nlast lines on stderr:\n$stderr>"
 
 #define FLOAT64 \
@@ -128,6 +129,14 @@ constexpr Sentence kSentences[] = {
     {"sleeps", Subject::kNone,
      "it was in sleep.\nWhile a handler sleeps, the node reads nothing: let another thread wait."},
 
+    // Commands that do not end.
+    {"deadlock", Subject::kName, "*is deadlocked*: no thread can run, and none waits for a time.$threads"},
+    {"time-limit", Subject::kName,
+     "*has not ended* after $now_ns of virtual time; --time-limit SECONDS allows more.$threads"},
+    {"more-threads", Subject::kNone, "\nand $count more threads"},
+    {"thread-runs", Subject::kNone, "\nthread $thread ($name) runs" SOURCE_LINE},
+    {"thread-waits", Subject::kNone, "\nthread $thread ($name) waits in $call" SOURCE_LINE},
+
     // Nodes that started again, or were to leave the cluster.
     {"silent-after-restart", Subject::kName,
      "did not answer $request within $limit_ns of virtual time after it was started again; it must answer $expected "
@@ -152,6 +161,8 @@ constexpr Sentence kSentences[] = {
      "turn"},
     {"crash", Subject::kNode, "ended before its call of $call at $now_ns"},
     {"disk-error", Subject::kNode, "got $error from $call of $file: a fault of its disk"},
+    {"foreign-address", Subject::kNode,
+     "tried to bind to $address and was refused (EADDRNOTAVAIL): that is no address of its own"},
     {"futex-operation", Subject::kNode, "futex operation $operation is not supported; it failed with ENOSYS"},
     {"leak", Subject::kNode, "$finding (<$place, >virtual time $now_ns)"},
     {"let-out", Subject::kNode, "was let out of the simulation, to $deed (--allow-network)"},

@@ -2,8 +2,8 @@
 //
 // In a text $name is the fact of that name, else the advice of that name in the language of the node's program, and
 // $at is " at 0.5s": the fact at_ns, or else the time of the finding. Of a list each text has a line of its own; facts
-// within facts are sentences, and a list of them is one with semicolons. What stands in <> is left out where one of its
-// facts is missing. What stands between two * is wrong, and may be emphasized.
+// within facts are sentences, and a list of them is one with semicolons, unless they begin lines. What stands in <> is
+// left out where one of its facts is missing. What stands between two * is wrong, and may be emphasized.
 #pragma once
 
 #include <cstdint>

@@ -47,7 +47,8 @@ std::string ValueInWords(std::string_view name, const Json& value, const Scene& 
   if (!value.is_array()) return value.Dump();
   std::string list;
   for (const Json& each : value.AsArray()) {
-    list += Concat(!each.is_object() ? "\n  " : list.empty() ? "" : "; ", ValueInWords("", each, scene));
+    const std::string words = ValueInWords("", each, scene);
+    list += Concat(!each.is_object() ? "\n  " : list.empty() || words.starts_with('\n') ? "" : "; ", words);
   }
   return list;
 }

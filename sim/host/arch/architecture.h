@@ -32,6 +32,9 @@ bool HideProcessor(Elf64_auxv_t* entry);
 // Makes the instructions that read the processor's model fault in the calling process: 0 or an errno.
 int TrapProcessorModel();
 
+// Whether the instruction that begins with these four bytes, read as one little-endian word, changes memory atomically.
+bool IsAtomicInstruction(uint32_t code);
+
 // Whether a SIGTRAP is the end of a single step that we asked for, and no trap of the program's own.
 bool IsSingleStep(const siginfo_t& info);
 // Some instructions cannot be single-stepped, as they work only if nothing comes between them. If the thread, which

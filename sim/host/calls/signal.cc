@@ -187,9 +187,11 @@ Outcome SendTo(Call& call, int signal, std::vector<Process*> processes, Thread* 
   }
   const bool of_terminal = signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU;
   if (of_terminal && thread == nullptr) {
-    // Their default is to stop, but not in process groups without a terminal, as a node's are: setpgid(2).
+    // Their default is to stop, but not in process groups without a terminal, as a node's are: setpgid(2). One that is
+    // blocked stays pending, for sigwait or a signalfd.
     std::erase_if(processes, [&](const Process* process) {
-      return (SignalSet(process->pid, process->pid, "SigCgt") & Bit(signal)) == 0;
+      const auto set = [&](const char* name) { return SignalSet(process->pid, process->pid, name); };
+      return ((set("SigCgt") | set("SigBlk")) & Bit(signal)) == 0;
     });
     if (processes.empty()) return Return(0);
   }

@@ -158,6 +158,10 @@ std::optional<Outcome> RefuseOutside(Call& call, const char* deed, NamedAddress 
     LetOut(call, absl::StrCat(deed, " ", text));
     return std::nullopt;
   }
+  if (call.nr == SYS_bind) {
+    call.node.Find("network", "foreign-address", {{"address", text}});
+    return Return(-EADDRNOTAVAIL);
+  }
   call.node.Find("network", "outside", {{"deed", deed}, {"address", text}});
   return Return(-EACCES);
 }
@@ -408,13 +412,16 @@ Outcome ConnectToPeer(Call& call, int fd) {
 }
 
 Outcome OnConnect(Call& call) {
+  constexpr size_t kMostNoted = 1000;
   const NamedAddress to = AddressIn(call, 1);
+  std::string text;
+  const Reach reach = ReachOf(call, to, &text);
+  if (call.node.spec->command.has_value() && call.node.connects.size() < kMostNoted) call.node.connects.insert(text);
   if (const auto refused = RefuseOutside(call, "connect to", to)) return *refused;
   const int fd = static_cast<int>(call.args[0]);
   if (to.at != 0 && call.waited == nullptr && MayBeNamed(call, to)) NameIfUnnamed(call, fd);
   call.node.probe_needed = true;
-  std::string text;
-  return ReachOf(call, to, &text) == Reach::kPeers ? ConnectToPeer(call, fd) : Pass();
+  return reach == Reach::kPeers ? ConnectToPeer(call, fd) : Pass();
 }
 
 // Binds the socket in the node's place where the kernel would draw the name. The call's result, if so.

@@ -49,8 +49,9 @@ constexpr const char* kSystemPrefixes[] = {"/bin/", "/boot/", "/etc/",  "/lib/",
 
 // Whether the path names such a file. The processors in /sys are the node's own.
 bool IsMachines(const NodeState& node, const Process& process, const std::string& path) {
-  if (node.spec->container.has_value() && !absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) {
-    return false;  // An image's files are the node's own, wherever they are.
+  const bool owns_any = node.spec->container.has_value() || node.spec->command.has_value();
+  if (owns_any && !absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) {
+    return false;  // An image's files are the node's own, wherever they are, and so is the directory of a command.
   }
   return !process.changed_root && !absl::StartsWith(path, kProcessorDirectory) &&
          std::any_of(std::begin(kSystemPrefixes), std::end(kSystemPrefixes),
@@ -422,10 +423,23 @@ TimesArgument TimesOf(uint64_t nr) {
   return {2, TimeForm::kNanoseconds};
 }
 
+// The program names times of its own clock.
+void NoteGivenTimes(Call& call, TimeForm form, uint64_t address) {
+  int64_t words[4] = {};
+  const bool is_short = form == TimeForm::kSeconds;
+  if (address == 0 || !ReadMemory(call.pid(), address, words, is_short ? sizeof words / 2 : sizeof words)) return;
+  for (size_t i = 0; i < 2; ++i) {
+    const int64_t fraction = is_short ? 0 : words[2 * i + 1] % kSecond * (form == TimeForm::kMicroseconds ? 1000 : 1);
+    const int64_t seconds = words[is_short ? i : 2 * i];
+    if (seconds > 0 && seconds < kNever / kSecond - 1000) NoteVirtualTime(call.node, seconds * kSecond + fraction);
+  }
+}
+
 // "Now" is spelled out as the virtual now, below the stack's red zone, for the duration of the call.
 Outcome OnUtime(Call& call) {
   const TimesArgument argument = TimesOf(call.nr);
   const uint64_t given = call.args[argument.slot];
+  NoteGivenTimes(call, argument.form, given);
   timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
   if (given != 0 && (argument.form != TimeForm::kNanoseconds || !ReadValue(call.pid(), given, &times))) return Pass();
   if (times[0].tv_nsec != UTIME_NOW && times[1].tv_nsec != UTIME_NOW) return Pass();
@@ -440,6 +454,9 @@ Outcome OnUtime(Call& call) {
   const bool lent = argument.form == TimeForm::kSeconds        ? lend(&seconds, sizeof seconds)
                     : argument.form == TimeForm::kMicroseconds ? lend(pair, sizeof pair)
                                                                : lend(times, sizeof times);
+  for (const int64_t unit : {int64_t{1}, int64_t{1000}, kSecond}) {
+    NoteVirtualTime(call.node, FromTimespec(now) / unit * unit);
+  }
   return lent ? PassToExit() : Pass();
 }
 

@@ -431,8 +431,9 @@ bool SettleOverrun(NodeState& node, siginfo_t* info) {
 
 namespace {
 
-// The thread's deadline came: wakes it with what the call returns then.
+// The thread's deadline came: ends its pause, or wakes it with what the call returns then.
 void Expire(NodeState& node, Thread& thread) {
+  if (std::exchange(thread.lateness.until, kNever) != kNever) return node.run_queue.push_back(&thread);
   Wait& wait = *thread.wait;
   Call call = CallOf(node, thread, &wait);
   WakeWith(node, thread, wait.moved > 0 ? static_cast<int64_t>(wait.moved) : wait.Expired(call));
@@ -457,9 +458,9 @@ bool FireDue(NodeState& node) {
       return true;
     };
     for (const auto& thread : node.threads) {
-      if (thread->state == ThreadState::kHeld && earlier(thread->wait->deadline, thread->wait->armed)) {
-        thread_due = thread.get();
-      }
+      const bool is_due = thread->state == ThreadState::kHeld ? earlier(thread->wait->deadline, thread->wait->armed)
+                                                              : earlier(thread->lateness.until, thread->lateness.armed);
+      if (is_due) thread_due = thread.get();
     }
     for (SignalTimer& timer : node.signal_timers) {
       if (earlier(timer.deadline, timer.armed)) signal_due = &timer;

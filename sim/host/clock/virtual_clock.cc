@@ -30,7 +30,10 @@ int64_t FromTimespec(const timespec& time) {
   return time.tv_sec * kSecond + time.tv_nsec;
 }
 
-timespec ToTimespec(int64_t ns) { return {ns / kSecond, ns % kSecond}; }
+timespec ToTimespec(int64_t ns) {
+  const int64_t rest = (ns % kSecond + kSecond) % kSecond;  // not negative, before 1970 either
+  return {(ns - rest) / kSecond, rest};
+}
 
 int64_t VirtualClock::Value(int clock) const {
   switch (clock) {
@@ -64,7 +67,7 @@ Deadline VirtualClock::DeadlineAt(int clock, int64_t absolute) const {
 
 Arming VirtualClock::Arm() {
   const int64_t lead = now() - step_start;
-  return {armings_++, lead <= free_time ? lead : 0};
+  return {armings_++, has_leads && lead <= free_time ? lead : 0};
 }
 
 // vdso_code.cc does the same.
@@ -78,13 +81,14 @@ void VirtualClock::SetRate() {
   const bool is_cheap = now() < cheap_end;
   page->tick = is_cheap ? kCheapTick : kTick;
   page->spread = is_cheap ? 0 : kReadSpread;
-  page->limit = !has_page ? INT64_MIN : is_cheap ? std::min(look_at, cheap_end) : look_at;
+  page->limit = !has_page || reads_to_stop_ > 0 ? INT64_MIN : is_cheap ? std::min(look_at, cheap_end) : look_at;
   page->limit = std::min({page->limit, turn_end, next_signal});
 }
 
 void VirtualClock::TickForRead() {
   SetRate();
   page->now += page->ReadCost();
+  if (reads_to_stop_ > 0) --reads_to_stop_;
   SetRate();
 }
 
@@ -119,6 +123,16 @@ int64_t VirtualClock::MonitorSleep(int64_t span, uint64_t calls) {
   monitor_call_ = calls;
   monitor_sleep_ = is_repeated ? std::min(monitor_sleep_ * kMonitorGrowth, std::max(span, kLongestMonitorSleep)) : span;
   return monitor_sleep_;
+}
+
+void VirtualClock::StopReads(int64_t count) {
+  reads_to_stop_ = std::max(reads_to_stop_, count);
+  SetRate();
+}
+
+void VirtualClock::AddWork(int64_t span) {
+  page->now += span;
+  SetRate();
 }
 
 void VirtualClock::AddIdleTime(int64_t span) {

@@ -85,6 +85,10 @@ class VirtualClock {
   // How long a brief sleep of a runtime's monitor thread lasts. `calls`: how many digested calls the node has
   // made, which shows whether anything else has happened since the monitor slept last.
   int64_t MonitorSleep(int64_t span, uint64_t calls);
+  // The next reads, so many at least, make calls, which stop.
+  void StopReads(int64_t count);
+  // L moves by work that was counted.
+  void AddWork(int64_t span);
   // L moves while nothing runs.
   void AddIdleTime(int64_t span);
 
@@ -106,10 +110,12 @@ class VirtualClock {
   int64_t free_time = 0;          // how far L may run ahead in it and nothing waits for it
   int64_t turn_end = kNever;      // where the running thread gives way to others, if it reads clocks until then
   int64_t next_signal = kNever;   // the earliest deadline of a timer that sends a signal
+  bool has_leads = true;          // a deadline may be due before L comes to it (Arming::lead)
   bool has_page = true;           // reads are served from the page
 
  private:
   int64_t idle_time_ = 0;         // what L has moved while nothing ran
+  int64_t reads_to_stop_ = 0;
   int64_t cheap_until_ = 0;
   int64_t cheap_in_row_until_ = 0;
   bool starts_ = true;

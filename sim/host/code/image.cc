@@ -194,6 +194,7 @@ void PrepareImage(NodeState& node, Thread& thread) {
   Process& process = *thread.process;
   process.trap_sites.clear();
   process.scanned.clear();
+  process.bytecodes = {};
   process.polled_stdin = false;
   process.shares_memory = false;
   process.code_changes_unseen = false;

@@ -10,7 +10,6 @@
 #include "sim/host/code/trap_site_files.h"
 
 #include <fcntl.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -29,6 +28,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/mapped_file.h"
 
 namespace gyre {
 namespace {
@@ -36,25 +36,6 @@ namespace {
 constexpr char kVersionLine[] = "gyre-trap-sites 1";
 
 using Sites = std::vector<TrapSite>;
-
-// A file's bytes, mapped.
-class MappedFile {
- public:
-  MappedFile(int fd, size_t size) : size_(size) {
-    if (size > 0) address_ = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0);
-  }
-  ~MappedFile() {
-    if (size_ > 0 && address_ != MAP_FAILED) munmap(address_, size_);
-  }
-  MappedFile(const MappedFile&) = delete;
-  MappedFile& operator=(const MappedFile&) = delete;
-  bool ok() const { return size_ == 0 || address_ != MAP_FAILED; }
-  absl::Span<const uint8_t> bytes() const { return {static_cast<const uint8_t*>(address_), size_}; }
-
- private:
-  void* address_ = nullptr;
-  const size_t size_;
-};
 
 // Empty where there is no place for it.
 std::string CacheFile(const Digest& digest) {

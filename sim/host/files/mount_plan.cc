@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <iterator>
 #include <map>
 #include <string>
@@ -11,6 +12,7 @@
 #include <system_error>
 #include <tuple>
 
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/host/tracee/host_config.h"
 
@@ -43,6 +45,16 @@ constexpr std::string_view kIndexes[] = {
 
 bool IsBelow(std::string_view path, std::string_view directory) {
   return path.size() > directory.size() && path.starts_with(directory) && path[directory.size()] == '/';
+}
+
+// An overlay would hide such a mount, and a user namespace may not make one there.
+bool HasMountBelow(const std::string& directory) {
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string line; std::getline(mounts, line);) {
+    const std::vector<std::string> fields = absl::StrSplit(line, ' ');
+    if (fields.size() > 1 && IsBelow(absl::StrReplaceAll(fields[1], {{"\\040", " "}}), directory)) return true;
+  }
+  return false;
 }
 
 class Planner {
@@ -81,6 +93,25 @@ class Planner {
       system = system || directory == own.path || IsBelow(directory, own.path);
     }
     if (!system) plan_.through.push_back({directory, MountThrough::How::kCopyOnWrite, "", false});
+  }
+
+  // Shows the absolute paths in a list such as "/a:/b".
+  void ShowList(const std::string& list) {
+    for (const std::string& path : std::vector<std::string>(absl::StrSplit(list, ':'))) {
+      if (path.starts_with("/")) ShowPath(path, true);
+    }
+  }
+
+  // Lets a user's command change a directory of the user's, wherever it lies. False if it cannot.
+  bool Cover(const std::string& path, MountThrough::How how) {
+    std::error_code error;
+    const std::string real = fs::canonical(path, error).string();
+    if (error || real == "/" || !fs::is_directory(real, error) || HasMountBelow(real)) return false;
+    ShowPath(path, false);
+    const auto is_this = [&](const MountThrough& through) { return through.path == real; };
+    const bool was_shown = std::erase_if(plan_.through, is_this) > 0;
+    plan_.through.push_back({real, how, "", was_shown});
+    return true;
   }
 
   // Whatever packages have put into the private directories. A directory that is not root's is a daemon's.
@@ -167,11 +198,12 @@ std::string CopyOfIndex(std::string_view path) {
 
 bool IsIndex(std::string_view path) { return !CopyOfIndex(path).empty(); }
 
-const MountPlan& PlanMounts(const Program& program, bool network) {
+const MountPlan& PlanMounts(const Program& program, bool network, const std::optional<UserCommand>& command) {
   const auto& [bin, args, env, interpreter] = program;
-  using Key = std::tuple<std::string, std::vector<std::string>, std::vector<std::string>, bool>;
+  using Key = std::tuple<std::string, std::vector<std::string>, std::vector<std::string>, bool, std::string>;
   static std::map<Key, MountPlan> plans;
-  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network));
+  const std::string directory = command.has_value() ? command->directory : "";
+  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory));
   if (!is_new) return plan->second;
   Planner planner;
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
@@ -180,13 +212,22 @@ const MountPlan& PlanMounts(const Program& program, bool network) {
   for (const std::string& arg : args) {
     size_t value = arg.find('=') + 1;  // 0 without one: the argument itself
     for (const std::string& list : {arg, arg.substr(value)}) {
-      if (!list.starts_with("/")) continue;
-      for (const std::string& path : std::vector<std::string>(absl::StrSplit(list, ':'))) {
-        if (path.starts_with("/")) planner.ShowPath(path, true);
-      }
+      if (list.starts_with("/")) planner.ShowList(list);
     }
   }
-  planner.MakeWritable(bin);
+  if (command.has_value()) {
+    for (const auto& [name, value] : env) {
+      planner.ShowList(value);
+      // Compilers fail without their caches: GOCACHE, XDG_CACHE_HOME, CARGO_TARGET_DIR.
+      const bool is_written = name == "HOME" || name.find("CACHE") != std::string::npos || name == "CARGO_TARGET_DIR";
+      if (!is_written || !value.starts_with('/') || planner.Cover(value, MountThrough::How::kCopyOnWrite)) continue;
+      planner.Cover(value + "/.cache", MountThrough::How::kCopyOnWrite);
+    }
+    planner.Cover(command->directory, MountThrough::How::kCopyOnWrite);
+    for (const std::string& path : command->hidden) planner.Cover(path, MountThrough::How::kEmpty);
+  } else {
+    planner.MakeWritable(bin);
+  }
   planner.ShowPackages();
   return plan->second = planner.Finish();
 }

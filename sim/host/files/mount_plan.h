@@ -10,6 +10,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,7 @@ std::string PlaceOnVolume(const PrivateDirectory& directory);
 struct MountThrough {
   enum class How : uint8_t {
     kCopyOnWrite,   // a directory: overlayfs
+    kEmpty,         // a directory: one on the volume covers it
     kReadOnlyDirectory,
     kReadOnlyFile,  // a regular file (or a socket, a device, ...): a bind mount
     kSymlink,       // made again; what it points to is an entry of its own
@@ -67,6 +69,8 @@ inline constexpr char kIndexCopies[] = "/proc/tty/ldisc";
 
 // Reads the file system, once for each program: nodes and their later starts find the same. Arguments name paths as
 // "/a", "--x=/a" and "-Dx=/a:/b". `network`: the node is in the machine's network.
-const MountPlan& PlanMounts(const Program& program, bool network = false);
+// A user's command also finds what its variables name, and can write to its directory and its home.
+const MountPlan& PlanMounts(const Program& program, bool network = false,
+                            const std::optional<UserCommand>& command = {});
 
 }  // namespace gyre

@@ -143,7 +143,12 @@ uint64_t DeviceOf(NodeState& node, uint64_t device) {
 }
 
 bool IsReal(const NodeState& node, int64_t time) {
-  return time >= node.real_start && time <= WallTime();
+  return time >= node.real_start && time <= WallTime() && !node.virtual_times.contains(time);
+}
+
+void NoteVirtualTime(NodeState& node, int64_t time) {
+  constexpr int64_t kLongestRun = int64_t{30} * 24 * 3600 * kSecond;  // of real time
+  if (time >= node.real_start && time - node.real_start < kLongestRun) node.virtual_times.insert(time);
 }
 
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead) {
@@ -160,6 +165,7 @@ void StampTimes(NodeState& node, int file, const struct stat& status) {
   known.written = kNever;
   if (!read && !changed) return;
   if (changed) known.changed = when;
+  NoteVirtualTime(node, when);
   const timespec omit{0, UTIME_OMIT};
   const timespec times[2] = {read ? ToTimespec(when) : omit, changed ? ToTimespec(when) : omit};
   const bool link = S_ISLNK(status.st_mode);

@@ -39,6 +39,8 @@ uint64_t NumberInProc(const std::string& name);
 uint64_t DeviceOf(NodeState& node, uint64_t device);
 // Whether the kernel has set such a time while the node lived. Nanoseconds since 1970.
 bool IsReal(const NodeState& node, int64_t time);
+// A file is about to get this time of the node's clock. It is not real, though the machine's clock may come to it.
+void NoteVirtualTime(NodeState& node, int64_t time);
 // A time of a file, whose numbers are the node's own, as it may be reported. Files without a path may be as old as the
 // machine.
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead);

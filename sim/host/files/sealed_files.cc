@@ -113,6 +113,13 @@ const Thread& ThreadOf(const NodeState& node, const Subject& subject) {
   return thread == nullptr ? *node.threads.front() : *thread;
 }
 
+// The kernel sees all threads in the stops of ptrace.
+std::string_view StateOf(const NodeState& node, const Subject& subject) {
+  const Thread& thread = ThreadOf(node, subject);
+  if (!subject.ours && thread.process->stopped) return "T (stopped)";
+  return subject.ours || thread.state == ThreadState::kHeld ? "S (sleeping)" : "R (running)";
+}
+
 // As the kernel has it, but for what varies: proc_pid_stat(5).
 std::string ProcessStat(NodeState& node, const Subject& subject) {
   constexpr size_t kFirst = 3, kLast = 52;  // fields after the name
@@ -122,7 +129,8 @@ std::string ProcessStat(NodeState& node, const Subject& subject) {
   std::vector<std::string> fields = absl::StrSplit(absl::StripAsciiWhitespace(real.substr(name_end + 1)), ' ');
   fields.resize(kLast - kFirst + 1, "0");
   const int own_id = subject.ours ? kStubId : subject.id;
-  std::string text = absl::StrCat(own_id, " ", real.substr(name, name_end + 1 - name), " R");
+  std::string text = absl::StrCat(own_id, " ", real.substr(name, name_end + 1 - name), " ");
+  text.push_back(StateOf(node, subject)[0]);
   for (size_t field = kFirst + 1; field <= kLast; ++field) {
     const std::string& told = fields[field - kFirst];
     int id = 0;
@@ -162,7 +170,6 @@ constexpr struct {
     {"SigQ", "0/15000"},
     {"SpeculationIndirectBranch", nullptr},
     {"Speculation_Store_Bypass", nullptr},
-    {"State", "R (running)"},
     {"TracerPid", "0"},
     {"VmData", "20000 kB"},
     {"VmExe", "1000 kB"},
@@ -190,7 +197,9 @@ std::string ProcessStatus(NodeState& node, const Subject& subject) {
     const auto* found = std::find_if(std::begin(kStatusFields), std::end(kStatusFields),
                                      [&](const auto& field) { return name == field.name; });
     const bool ids = std::find(std::begin(kIdFields), std::end(kIdFields), name) != std::end(kIdFields);
-    if (name == "Cpus_allowed") {
+    if (name == "State") {
+      absl::StrAppend(&sealed, name, ":\t", std::string(StateOf(node, subject)), "\n");
+    } else if (name == "Cpus_allowed") {
       const std::string mask = ProcessorMask(ThreadOf(node, subject).processors, node.spec->limits.cpus);
       absl::StrAppend(&sealed, name, ":\t", mask, "\n");
     } else if (name == "Cpus_allowed_list") {

@@ -40,6 +40,11 @@ void ShowEntry(const StubPlan& plan, size_t entry, int original) {
     return;
   }
   const char* upper = plan.upper_directories[entry].c_str();
+  if (through.how == MountThrough::How::kEmpty) {
+    const bool is_covered = MakeDirectory(plan, upper, 0755) && mount(upper, path, nullptr, MS_BIND, nullptr) == 0;
+    if (!is_covered) Lose(SetupStep::kMountThrough, entry);
+    return;
+  }
   const char* options = plan.overlay_options[entry].c_str();
   if (MakeDirectory(plan, upper, 0755) && MakeDirectory(plan, plan.work_directories[entry].c_str(), 0755)) {
     if (!plan.has_volume) CopyAttributes(original, upper);

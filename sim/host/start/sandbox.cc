@@ -250,6 +250,9 @@ absl::Status ErrorStatus(const SandboxConfig& config, const SetupReport& report)
     case SetupStep::kUserMap:
       return MachineFault("the ids of a user namespace could not be mapped", report.error);
     case SetupStep::kNodeDirectory:
+      if (config.command.has_value()) {
+        return MachineFault(absl::StrCat(config.command->directory, " cannot be entered").c_str(), report.error);
+      }
       return MachineFault("its directory in /tmp/gyre-node cannot be made or entered; remove what is there",
                           report.error);
     case SetupStep::kFork:
@@ -434,7 +437,8 @@ absl::StatusOr<SpawnedNode> Birth::Run(unsigned long namespaces, bool& refused) 
 // Everything that the stub will need, apart from what depends on the namespaces that it has.
 StubPlan PlanStub(const SandboxConfig& config) {
   StubPlan plan;
-  if (!config.container.has_value()) plan.mounts = PlanMounts(config.program, config.network);
+  if (!config.container.has_value()) plan.mounts = PlanMounts(config.program, config.network, config.command);
+  if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
   plan.shifted = config.shifted;
   plan.memory_bytes = config.limits.memory_bytes;
   plan.host_name = config.host_name.substr(0, HOST_NAME_MAX);
@@ -442,8 +446,8 @@ StubPlan PlanStub(const SandboxConfig& config) {
   plan.processor_files = ProcessorFiles(config.limits.cpus);
   // A million inodes whatever the machine's memory is: it shows in statvfs.
   plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=1048576,size=", config.limits.file_bytes);
-  plan.uid_map = absl::StrCat("0 ", geteuid(), " 1\n");
-  plan.gid_map = absl::StrCat("0 ", getegid(), " 1\n");
+  plan.uid_map = absl::StrCat(config.command.has_value() ? geteuid() : 0, " ", geteuid(), " 1\n");
+  plan.gid_map = absl::StrCat(config.command.has_value() ? getegid() : 0, " ", getegid(), " 1\n");
   for (const PrivateDirectory& directory : plan.mounts.private_directories) {
     plan.hidden_directories.push_back(absl::StrCat(kHiddenDirectory, "/", PlaceOnVolume(directory)));
   }
@@ -547,6 +551,7 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
       if (!real.ok()) return real.status();
       plan.node_directory = *std::move(real);
     }
+    plan.working_directory = config.command.has_value() ? config.command->directory : plan.node_directory;
     SetArguments(config, plan.node_directory, strings, plan);
     bool refused = false;
     node = Birth(config, plan).Run(namespaces, refused);

@@ -31,6 +31,7 @@ struct SandboxConfig {
   Program program;
   NodeLimits limits;
   std::optional<Container> container;  // the program then is ContainerInit
+  std::optional<UserCommand> command;
   // By mount of the container: a volume that it shares with others, which the first one makes; nullptr for others.
   std::vector<ScopedFd*> shared_volumes;
   bool network = false;            // the caller's network instead of one of its own

@@ -68,7 +68,8 @@ void ArrangeDescriptors(const StubDescriptors& given) {
   }
 }
 
-// The program is root inside, as it is when the caller is root: it sees the same ids on every machine.
+// A node is root inside, as it is when the caller is root: it sees the same ids on every machine. A user's command
+// keeps the user's ids.
 void MapIds(const StubPlan& plan) {
   // Required before gid_map may be written without privilege; absent on old kernels.
   WriteFile("/proc/self/setgroups", "deny");
@@ -76,9 +77,10 @@ void MapIds(const StubPlan& plan) {
   if (!WriteFile("/proc/self/gid_map", plan.gid_map)) Refuse(SetupStep::kUserMap);
 }
 
-void SetUpNetwork() {
+void SetUpNetwork(const StubPlan& plan) {
   if (!RaiseLoopback()) return Lose(SetupStep::kLoopback);
   if (!FreeLoopbackOfTimers()) Lose(SetupStep::kLoopbackTimers);
+  if (!plan.first_open_port.empty()) WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", plan.first_open_port);
 }
 
 void DefaultSignals() {
@@ -145,7 +147,7 @@ void InstallFilter(const StubPlan& plan) {
   if (personality(ADDR_NO_RANDOMIZE) < 0) Lose(SetupStep::kAddressRandomization);
   SetLimits(plan);
   umask(022);
-  if (chdir(plan.node_directory.c_str()) != 0) Fail(SetupStep::kNodeDirectory);
+  if (chdir(plan.working_directory.c_str()) != 0) Fail(SetupStep::kNodeDirectory);
   if (close_range(kReportWrite, ~0u, CLOSE_RANGE_CLOEXEC) != 0) fcntl(kReportWrite, F_SETFD, FD_CLOEXEC);
   DefaultSignals();
   InstallFilter(plan);
@@ -168,7 +170,7 @@ void RunStub(const StubPlan& plan, const StubDescriptors& descriptors) {
   if (plan.user_namespace) MapIds(plan);
   if (plan.image.has_value() && !plan.mount_namespace) Refuse(SetupStep::kPrivateMounts);
   if (plan.mount_namespace) plan.image.has_value() ? MountImage(plan) : MountMachineFiles(plan);
-  if (plan.network_namespace) SetUpNetwork();
+  if (plan.network_namespace) SetUpNetwork(plan);
   if (plan.mount_namespace) ProtectMachine();
   if (plan.uts_namespace && sethostname(plan.host_name.data(), plan.host_name.size()) != 0) Lose(SetupStep::kHostName);
   if (mkdir(plan.node_directory.c_str(), 0755) != 0 && errno != EEXIST) Fail(SetupStep::kNodeDirectory);

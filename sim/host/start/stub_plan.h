@@ -47,7 +47,9 @@ struct StubPlan {
   bool shifted = false;
   uint64_t memory_bytes = 0;
   bool has_volume = false;  // the node's files are there already
-  std::string node_directory;  // the program's working directory
+  std::string node_directory;     // the node's own,
+  std::string working_directory;  // in which the program begins, unless it is a user's command
+  std::string first_open_port;    // below it only root may listen; empty: all may, everywhere
   std::string tmpfs_options;
   std::vector<ProcessorFile> processor_files;
   std::string uid_map;

@@ -17,7 +17,7 @@
 //
 // Longer than 600 lines: a turn is one machine, whose states are the thread's.
 //
-// With a chooser (--thread-schedule random) the order is another one for each seed: thread_order.cc.
+// With a chooser (--thread-schedule) the order is another one for each seed: thread_order.cc, late_threads.cc.
 //
 // Left out: preemption without a chooser. A thread that computes without calls runs until it makes one; endless_loop.cc
 // and the watchdog see to those that never do.
@@ -51,10 +51,13 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/code/bytecode_counter.h"
 #include "sim/host/code/image.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/threads/endless_loop.h"
+#include "sim/host/threads/late_threads.h"
+#include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
 #include "sim/host/threads/watchdog.h"
@@ -69,6 +72,7 @@ namespace {
 // Calls after which a thread gives way to runnable peers: one that never blocks may be waiting for what they do.
 // Only those of the call digest count, so that clock reads that make no call change nothing.
 constexpr uint64_t kCallsATurn = 64;
+constexpr uint64_t kCallsATurnWithPauses = 1024;
 // Virtual time between two looks at the output of a node that never blocks.
 constexpr int64_t kBetweenLooks = 1'000'000;
 // How far L moves in the turn of a thread that reads clocks and makes no other call: it, too, may be waiting for what
@@ -80,6 +84,7 @@ enum class Turn : uint8_t {
   kHeld,
   kYielded,
   kPreempted,
+  kLate,     // runnable, and in no queue until its pause ends
   kDied,
   kCutOff,   // still runnable: the node's time is up
   kStuck,
@@ -106,6 +111,8 @@ class Runner {
   bool WaitForExec(Thread& thread, int* status);
   // Each returns how the turn has ended; nothing if the thread goes on.
   std::optional<Turn> OnStop(Thread& thread, int status);
+  std::optional<Turn> OnStep(Thread& thread);
+  std::optional<Turn> OnBytecode(Thread& thread);
   std::optional<Turn> OnCall(Thread& thread);
   std::optional<Turn> Apply(Thread& thread, const Outcome& outcome, const CallRow& row);
   std::optional<Turn> OnBirth(Thread& thread, int event);
@@ -141,6 +148,11 @@ class Runner {
   bool IsAlone() const {
     return node_.run_queue.empty() && !node_.probe_needed && NextDeadline(node_) > node_.now();
   }
+  bool IsStepped(const Thread& thread) const {
+    const bool is_watched = node_.watch != nullptr && node_.watch->wants_steps();
+    return steps_left_ > 0 || !thread.lateness.planned.empty() || is_watched;
+  }
+  bool HasMadeItsCalls();
   void BeginTurn() {
     node_.clock.turn_end = node_.now() + kLongestTurn;
     node_.SetClockRate();
@@ -315,7 +327,7 @@ bool Runner::Continue(Thread& thread) {
   }
   DropCopiesBeforeRun(thread, signal);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
-  const auto request = to_exit ? PTRACE_SYSCALL : steps_left_ > 0 ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  const auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
   if (request == PTRACE_CONT) OpenDesk(node_, thread, kCallsATurn - std::min(calls_of_turn_, kCallsATurn));
   thread.stops_at_exit = false;
   thread.at_call = false;
@@ -329,6 +341,7 @@ Turn Runner::RunThread(Thread& thread) {
   thread.free_polls = FreePollsOf(node_, thread);
   ++node_.turns;
   ShowClock(node_, thread);
+  if (IsLateForTurn(node_, thread)) return Turn::kLate;
   BeginTurn();
   if (thread.call_is_new) {
     thread.call_is_new = false;
@@ -371,19 +384,21 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     }
     is_stepping = is_atomic ? status == 0 : IsStep(thread, status);
     if (is_stepping) {
-      if (steps_left_ == 0) {
+      if (!IsStepped(thread)) {
         LeaveSingleStep(thread);
         is_stepping = false;
         continue;
       }
-      if (--steps_left_ > 0) continue;
-      node_.run_queue.push_back(&thread);
-      return Turn::kPreempted;
+      if (const std::optional<Turn> ended = OnStep(thread)) return *ended;
+      continue;
     }
     ++node_.stops;
     thread.loop_steps = 0;
     if (node_.awaits_packets) AwaitPackets();
-    if (const std::optional<Turn> ended = OnStop(thread, status)) return *ended;
+    const bool is_bytecode = status >> 8 == SIGTRAP && IsAtBytecodeStop(thread);
+    const int64_t before = node_.now();
+    if (const std::optional<Turn> ended = is_bytecode ? OnBytecode(thread) : OnStop(thread, status)) return *ended;
+    if (is_bytecode && node_.now() == before) continue;  // a stop for a look must change nothing
     if (std::exchange(only_closes_, false)) continue;
     if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
     if (TimeIsUp()) return Turn::kCutOff;
@@ -402,6 +417,23 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     }
     if (!PrepareCall(thread)) return Turn::kHeld;
   }
+}
+
+std::optional<Turn> Runner::OnStep(Thread& thread) {
+  if (node_.watch != nullptr && node_.watch->wants_steps()) node_.watch->Stepped(thread);
+  if (!thread.lateness.planned.empty() && IsLateAfterStep(node_, thread)) return Turn::kLate;
+  if (steps_left_ == 0 || --steps_left_ > 0) return std::nullopt;
+  node_.run_queue.push_back(&thread);
+  return Turn::kPreempted;
+}
+
+// Python has run so many bytecodes that its time moves, or that a pause begins.
+std::optional<Turn> Runner::OnBytecode(Thread& thread) {
+  const int64_t before = node_.now();
+  if (IsLateAtBytecode(node_, thread)) return Turn::kLate;
+  if (node_.now() == before || IsAlone()) return std::nullopt;
+  node_.run_queue.push_back(&thread);
+  return Turn::kYielded;
 }
 
 std::optional<Turn> Runner::OnStop(Thread& thread, int status) {
@@ -461,6 +493,15 @@ bool Runner::IsOnlyTraced(Thread& thread, const CallRow* row) {
   return true;
 }
 
+// Counts a call. True if the thread is to give way before it.
+bool Runner::HasMadeItsCalls() {
+  const bool others_wait = !node_.run_queue.empty() || node_.probe_needed;
+  if (node_.config->late == Duration()) return ++calls_of_turn_ > kCallsATurn && others_wait;
+  // Here pauses change the order. A turn that ended by a count would make pauses long before seem to matter.
+  calls_of_turn_ = others_wait && node_.live_threads > 1 ? calls_of_turn_ + 1 : 0;
+  return calls_of_turn_ > kCallsATurnWithPauses;
+}
+
 std::optional<Turn> Runner::OnCall(Thread& thread) {
   if (!thread.regs.Read(thread.tid)) return std::nullopt;
   thread.at_call = true;
@@ -476,10 +517,14 @@ std::optional<Turn> Runner::OnCall(Thread& thread) {
     if (!IsWatched(call.nr, call.args, Filter())) return std::nullopt;
   }
   CHECK(row != nullptr && row->handler != nullptr);
-  if (row->digested && ++calls_of_turn_ > kCallsATurn && (!node_.run_queue.empty() || node_.probe_needed)) {
+  if (row->digested && HasMadeItsCalls()) {
     thread.call_is_new = true;
     node_.run_queue.push_back(&thread);
     return Turn::kYielded;
+  }
+  if (IsLateForCall(node_, thread)) {
+    thread.call_is_new = true;
+    return Turn::kLate;
   }
   return Apply(thread, row->handler(call), *row);
 }
@@ -641,8 +686,9 @@ bool Runner::Run() {
     const int64_t before = node_.now();
     const uint64_t calls_before = node_.call_count;
     const Turn turn = RunThread(thread);
+    if (node_.watch != nullptr) node_.watch->EndTurn(thread);
     const bool only_yielded = thread.yielded && node_.now() - before <= kTick && node_.call_count - calls_before <= 1;
-    if (turn != Turn::kPreempted) {
+    if (turn != Turn::kPreempted && turn != Turn::kLate) {
       yields = only_yielded ? yields + 1 : 0;
       NoteTurn(thread, only_yielded);
     }

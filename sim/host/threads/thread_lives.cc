@@ -124,6 +124,8 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->changed_root = parent.changed_root;
     process->trap_sites = parent.trap_sites;
     process->scanned = parent.scanned;
+    process->bytecodes = parent.bytecodes;
+    process->bytecodes.next_pause = kNever;
     process->clock_page = parent.clock_page;
     process->processor_limit = parent.processor_limit;
     // Memory that is the parent's too is searched at the parent's end.

@@ -40,6 +40,9 @@ constexpr int64_t kRarestChange = 6;
 // Who has so many turns in a row although others can run may be waiting for them, and gives way.
 constexpr uint32_t kMostTurnsInRow = 8;
 
+// Pauses (late_threads.cc) use the chooser, too, and leave the order as it is.
+bool DrawsOrder(const NodeState& node) { return node.config->choose != nullptr && node.config->late == Duration(); }
+
 uint64_t KeyOf(const NodeState& node, std::string_view what) {
   return Key(what).Add(node.index).Add(node.incarnation).hash();
 }
@@ -71,7 +74,7 @@ void AllowPreemption(NodeState& node) {
 
 void PickNext(NodeState& node) {
   const auto count = static_cast<int64_t>(node.run_queue.size());
-  if (node.config->choose == nullptr) return;
+  if (!DrawsOrder(node)) return;
   if (count < 2) {
     node.last_picked = node.run_queue.front();
     return;
@@ -91,15 +94,17 @@ void PickNext(NodeState& node) {
 
 // After how many instructions a thread gives way that has the turn by its priority.
 int64_t StepsByPriority(NodeState& node, Thread& running, Draw& draw) {
-  Thread& highest = *node.run_queue[static_cast<size_t>(HighestInQueue(node))];
-  if (PriorityOf(node, highest) > PriorityOf(node, running)) return 1;
+  const auto is_higher = [&](Thread* other) { return PriorityOf(node, *other) > PriorityOf(node, running); };
+  if (std::any_of(node.run_queue.begin(), node.run_queue.end(), is_higher)) return 1;
   Draw rate(node.config->seed, "priority", KeyOf(node, "rate"));
   if (draw.Below(uint64_t{1} << rate.Between(kOftenestChange, kRarestChange)) != 0) return 0;
   return static_cast<int64_t>(1 + draw.Below(uint64_t{1} << (1 + draw.Below(kLongestSpan))));
 }
 
 int64_t StepsUntilPreempted(NodeState& node, PreemptionPoint point) {
-  if (node.config->choose == nullptr || node.run_queue.empty()) return 0;
+  // The reader of a pipe or a socket enters the queue only when the writer's turn ends.
+  const bool may_have_woken = node.probe_needed && node.live_threads > 1;
+  if (!DrawsOrder(node) || (node.run_queue.empty() && !may_have_woken)) return 0;
   const bool is_allowed = node.preemption_points > 0;
   if (is_allowed) --node.preemption_points;
   const int64_t steps = Choose(node, "preempt", [&](Draw& draw) -> int64_t {

@@ -14,7 +14,7 @@ void AllowPreemption(NodeState& node);
 // Brings the thread that runs next to the front of the queue.
 void PickNext(NodeState& node);
 // After how many instructions the running thread is to give way; 0: not at all. Threads are never preempted while no
-// other one is in the queue, nor while the node has no points left.
+// other one could run, nor while the node has no points left.
 int64_t StepsUntilPreempted(NodeState& node, PreemptionPoint point);
 
 }  // namespace gyre

@@ -11,6 +11,7 @@ namespace {
 template <typename Visit>
 void ForEachDeadline(const NodeState& node, const Visit& visit) {
   for (const auto& thread : node.threads) {
+    if (thread->lateness.until != kNever) visit(thread->lateness.until, thread->lateness.armed);
     if (thread->state != ThreadState::kHeld || thread->wait->deadline == kNever) continue;
     visit(thread->wait->deadline, thread->wait->armed);
   }

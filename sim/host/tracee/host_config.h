@@ -12,6 +12,7 @@
 #include "absl/functional/function_ref.h"
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
+#include "sim/host/tracee/thread_event.h"
 #include "sim/node.h"
 #include "sim/node_spec.h"
 
@@ -27,6 +28,28 @@ inline constexpr char kNodeDirectory[] = "/tmp/gyre-node";  // home and working 
 inline constexpr char kAssertionsVariable[] = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 inline constexpr char kAssertionsFile[] = "/tmp/gyre-node/.assertions.jsonl";
 inline constexpr uint32_t kMostCpus = 64;                   // the most processors that a node can see
+
+// The kinds of the decisions that make a pause (threads/late_threads.h): its length in ns; whether it is of the whole
+// process; and how far after its point it begins: so many bytecodes, or so many atomic instructions and then so many of
+// any kind. All have one key.
+inline constexpr std::string_view kPauseKind = "late";
+inline constexpr std::string_view kPauseProcessKind = "late-process";
+inline constexpr std::string_view kPauseStepsKind = "late-instructions";
+inline constexpr std::string_view kPauseAtomicsKind = "late-atomics";
+inline constexpr std::string_view kPauseBytecodesKind = "late-bytecodes";
+inline constexpr std::string_view kPauseKinds[] = {kPauseKind, kPauseProcessKind, kPauseStepsKind, kPauseAtomicsKind,
+                                                   kPauseBytecodesKind};
+// Bounds of where a pause begins, counted from its point.
+inline constexpr int64_t kFarthestBytecode = 16'384;
+inline constexpr int64_t kFarthestStep = 8'000;
+inline bool IsOfPause(std::string_view kind) { return kind.starts_with(kPauseKind); }
+
+// A point at which a pause could have begun.
+struct PassedPoint {
+  uint64_t key = 0;  // of that decision
+  Instant time;
+  int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
+};
 
 // What a power failure may take from a node's disk (sim/host/disk/README.md).
 enum class DiskModel : uint8_t { kExt4, kOrdered, kPosix };
@@ -44,6 +67,10 @@ struct HostConfig {
   const volatile int* interrupted = nullptr;  // non-zero ends a step that goes on for long; optional
   Chooser choose;                             // explores interleavings of threads; empty: FIFO
   bool thread_priorities = false;             // and does so by priorities (thread_order.cc)
+  Duration late;                              // or by pauses, up to this long (late_threads.cc); 0: none
+  bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
+  std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
+  std::function<void(const PassedPoint&)> at_point;  // optional
   DiskUse disk_use;                           // of the run's faults
   DiskModel disk_model = DiskModel::kExt4;
   Chooser decide_loss;                        // how much a power failure takes; empty: nothing

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "absl/functional/any_invocable.h"
 #include "sim/base/digest.h"
 #include "sim/host/arch/registers.h"
@@ -29,6 +30,7 @@
 #include "sim/host/tracee/assertion_file.h"
 #include "sim/host/tracee/descriptor_copies.h"
 #include "sim/host/tracee/host_config.h"
+#include "sim/host/tracee/lateness.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/host/tracee/pipes.h"
 #include "sim/host/tracee/remote.h"
@@ -115,6 +117,8 @@ struct Process {
   bool counter_missed = false;  // reading the counter is no fault then (counter_fault.h) in some thread
   std::shared_ptr<ClockPage> clock_page;  // that its vDSO reads; nullptr: each read of a clock stops
   absl::flat_hash_map<uint64_t, uint32_t> trap_sites;  // patched address -> kind and registers (looked up only)
+  ProcessLateness pauses;
+  BytecodeCounter bytecodes;
   std::set<std::string> scanned;                       // executable mappings seen
 };
 
@@ -155,6 +159,7 @@ struct Thread {
   uint32_t times_left = 0;        // in such a state, while it only yields (yielders.h)
   size_t loop_steps = 0;          // of a round of the endless loop that it was found in (endless_loop.h)
   std::set<uint64_t> loop_code;   // the instructions of one that counts, once it had to give way in it
+  ThreadLateness lateness;
 };
 
 // A POSIX timer, interval timer or alarm.
@@ -222,6 +227,7 @@ class CallTrace;
 class Disk;
 class FutexWait;
 class NodeNetwork;
+class PauseWatch;
 
 struct NodeState {
   const HostConfig* config = nullptr;
@@ -242,6 +248,7 @@ struct NodeState {
   uint64_t volume_blocks = 0;
   std::vector<ReservedRange> reserved;  // on the volume, and not yet allocated
   int64_t real_start = 0;        // when it was started by the machine's clock, since 1970
+  absl::flat_hash_set<int64_t> virtual_times;  // of files, that the machine's clock may come to; looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;  // by device and inode; looked up only
   uint64_t file_numbers = 0;     // given so far
   size_t most_files = 8192;      // when `files` has so many, those that are no more are forgotten
@@ -302,6 +309,8 @@ struct NodeState {
 
   Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
+  std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
+  std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   bool reaches_outside = false;  // has a socket that reaches beyond it
   std::vector<LoggedCall> call_log;  // of the call digest, if the run keeps them
   DigestStream calls;

@@ -47,6 +47,7 @@ void MarkDead(NodeState& node, Thread& thread) {
   if (thread.state == ThreadState::kDead) return;
   std::erase(node.run_queue, &thread);
   std::erase(node.parked, &thread);
+  thread.lateness.until = kNever;
   thread.wait.reset();
   thread.at_exit.clear();
   thread.state = ThreadState::kDead;

@@ -117,6 +117,11 @@ int RunToExit(pid_t tid, const Memory& memory, const std::vector<uint64_t>& exit
 
 }  // namespace
 
+// A load exclusive, a compare and swap, or one of the atomic memory operations (LDADD, SWP, ...).
+bool IsAtomicInstruction(uint32_t code) {
+  return IsExclusive(code, true) || (code & 0x3fa07c00) == 0x08a07c00 || (code & 0x3f200c00) == 0x38200000;
+}
+
 bool StepAtomically(pid_t tid, int* status) {
   user_regs_struct before;
   iovec data{&before, sizeof before};

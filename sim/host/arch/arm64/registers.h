@@ -8,6 +8,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
+#include <vector>
 
 namespace gyre {
 
@@ -44,6 +46,12 @@ class Registers {
   // Nothing here: no thread sees that it is stepped.
   void ClearTrapFlag() {}
 
+  // The general ones, by the numbers that DWARF has for them: to walk the stack.
+  std::vector<uint64_t> InDwarfOrder() const {
+    std::vector<uint64_t> values(std::begin(machine_.regs), std::end(machine_.regs));
+    values.push_back(machine_.sp);
+    return values;
+  }
   // All of them, to emulate an instruction.
   const user_regs_struct& machine() const { return machine_; }
   user_regs_struct& Change() {

@@ -36,6 +36,15 @@ bool HideProcessor(Elf64_auxv_t*) { return false; }
 int TrapProcessorModel() { return syscall(SYS_arch_prctl, ARCH_SET_CPUID, 0) < 0 ? errno : 0; }
 
 // INT3 has another code.
+// One with the prefix LOCK, or an XCHG with memory, which needs none.
+bool IsAtomicInstruction(uint32_t code) {
+  const auto first = [&] { return code & 0xff; };
+  if (first() == 0x64 || first() == 0x66) code >>= 8;  // FS, operands of 16 bits
+  if (first() == 0xf0) return true;
+  if ((first() & 0xf0) == 0x40) code >>= 8;            // REX
+  return (first() == 0x86 || first() == 0x87) && (code >> 8 & 0xc0) != 0xc0;
+}
+
 bool IsSingleStep(const siginfo_t& info) { return info.si_code == TRAP_TRACE || info.si_code == TRAP_BRKPT; }
 
 bool StepAtomically(pid_t, int*) { return false; }

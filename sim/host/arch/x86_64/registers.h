@@ -8,6 +8,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace gyre {
 
@@ -43,6 +44,12 @@ class Registers {
   // Ends single stepping, which a thread keeps up that saved its flags while it was stepped.
   void ClearTrapFlag();
 
+  // The general ones, by the numbers that DWARF has for them: to walk the stack.
+  std::vector<uint64_t> InDwarfOrder() const {
+    const user_regs_struct& r = machine_;
+    return {r.rax, r.rdx, r.rcx, r.rbx, r.rsi, r.rdi, r.rbp, r.rsp, r.r8,
+            r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, r.rip};
+  }
   // All of them, to emulate an instruction.
   const user_regs_struct& machine() const { return machine_; }
   user_regs_struct& Change() {

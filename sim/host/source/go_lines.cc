@@ -1,0 +1,106 @@
+// The format is that of Go's runtime/symtab.go: a header with the offsets of five parts, a sorted index of functions,
+// and for each function tables that give file and line as steps along its code.
+#include "sim/host/source/go_lines.h"
+
+#include <cstring>
+
+namespace gyre {
+namespace {
+
+constexpr uint32_t kGo118 = 0xfffffff0;
+constexpr uint32_t kGo120 = 0xfffffff1;
+constexpr uint64_t kInstructionSizeAt = 6;
+constexpr uint64_t kIndexEntry = 8;  // bytes: where a function begins, and where its record is
+// Offsets in the record of a function.
+constexpr uint64_t kFunctionName = 4;
+constexpr uint64_t kFunctionFiles = 20;
+constexpr uint64_t kFunctionLines = 24;
+constexpr uint64_t kFunctionUnit = 32;
+
+}  // namespace
+
+template <typename T>
+T GoLines::Load(uint64_t offset) const {
+  T value = 0;
+  if (offset < table_.size() && table_.size() - offset >= sizeof value) {
+    std::memcpy(&value, table_.data() + offset, sizeof value);
+  }
+  return value;
+}
+
+std::string_view GoLines::Name(uint64_t offset) const {
+  if (offset >= table_.size()) return "";
+  return table_.substr(offset, table_.find('\0', offset) - offset);
+}
+
+std::optional<GoLines> GoLines::Parse(std::string_view table, uint64_t text) {
+  GoLines lines(table);
+  const auto magic = lines.Load<uint32_t>(0);
+  const auto header = [&](uint64_t word) { return lines.Load<uint64_t>(8 * word); };
+  lines.count_ = header(1);
+  if ((magic != kGo118 && magic != kGo120) || lines.count_ > table.size() / kIndexEntry) return std::nullopt;
+  lines.text_ = header(3) != 0 ? header(3) : text;
+  lines.names_ = header(4);
+  lines.units_ = header(5);
+  lines.files_ = header(6);
+  lines.steps_ = header(7);
+  lines.functions_ = header(8);
+  constexpr std::string_view kScheduler = "runtime/proc.go";
+  for (uint64_t at = lines.files_; !lines.Name(at).empty(); at += lines.Name(at).size() + 1) {
+    const std::string_view file = lines.Name(at);
+    if (!file.ends_with(kScheduler)) continue;
+    lines.root_ = file.substr(0, file.size() - kScheduler.size());
+    break;
+  }
+  return lines;
+}
+
+int64_t GoLines::ValueAt(uint64_t steps, uint64_t distance) const {
+  uint64_t at = steps_ + steps;
+  const auto varint = [&] {
+    uint64_t number = 0;
+    for (int shift = 0; shift < 35; shift += 7) {
+      const auto byte = Load<uint8_t>(at++);
+      number |= uint64_t{byte & 0x7fU} << shift;
+      if (byte < 0x80) break;
+    }
+    return number;
+  };
+  int64_t value = -1;
+  for (uint64_t covered = 0; covered <= distance;) {
+    const uint64_t change = varint();
+    if (steps == 0 || at > table_.size() || (change == 0 && covered > 0)) return -1;
+    value += static_cast<int64_t>((change & 1) != 0 ? ~(change >> 1) : change >> 1);
+    covered += varint() * Load<uint8_t>(kInstructionSizeAt);
+  }
+  return value;
+}
+
+SourceLine GoLines::LineAt(uint64_t address) const {
+  const auto begin_of = [&](uint64_t function) { return text_ + Load<uint32_t>(functions_ + function * kIndexEntry); };
+  if (count_ == 0 || address < begin_of(0) || address >= begin_of(count_)) return {};
+  uint64_t low = 0;
+  for (uint64_t high = count_; high - low > 1;) {
+    const uint64_t middle = (low + high) / 2;
+    (begin_of(middle) <= address ? low : high) = middle;
+  }
+  const uint64_t record = functions_ + Load<uint32_t>(functions_ + low * kIndexEntry + 4);
+  const int64_t file = ValueAt(Load<uint32_t>(record + kFunctionFiles), address - begin_of(low));
+  const int64_t line = ValueAt(Load<uint32_t>(record + kFunctionLines), address - begin_of(low));
+  if (file < 0 || line < 0) return {};
+  const uint64_t in_units = Load<uint32_t>(record + kFunctionUnit) + static_cast<uint64_t>(file);
+  const std::string_view function = Name(names_ + Load<uint32_t>(record + kFunctionName));
+  // Without the package: "example.com/kv.(*Store).Put".
+  const size_t package_end = function.find('.', function.substr(0, function.find('[')).rfind('/') + 1);
+  return {std::string(Name(files_ + Load<uint32_t>(units_ + 4 * in_units))), line,
+          std::string(function.substr(package_end + 1))};
+}
+
+bool GoLines::IsOfGo(const SourceLine& line) const {
+  if (line.file.ends_with("_testmain.go")) return true;
+  if (!root_.empty()) return line.file.starts_with(root_);
+  // Paths of modules begin with the name of a host.
+  return line.file.find('.') > line.file.find('/');
+}
+
+}  // namespace gyre

@@ -1,0 +1,45 @@
+// GoLines: the section .gopclntab of a program by Go 1.18 or later, which maps addresses to functions and lines.
+// A view of bytes that the caller keeps alive; they may be anything. Any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "sim/host/tracee/thread_event.h"
+
+namespace gyre {
+
+class GoLines {
+ public:
+  // `text`: the address of the section .text, as linked. Nothing if the table has another format.
+  static std::optional<GoLines> Parse(std::string_view table, uint64_t text);
+
+  // `address` is as linked. Without a file if no function holds it.
+  SourceLine LineAt(uint64_t address) const;
+  // Whether the line is of Go's runtime or its standard library.
+  bool IsOfGo(const SourceLine& line) const;
+
+ private:
+  explicit GoLines(std::string_view table) : table_(table) {}
+  // 0 and "" beyond the end.
+  template <typename T>
+  T Load(uint64_t offset) const;
+  std::string_view Name(uint64_t offset) const;
+  // The value that a table of steps has `distance` bytes into its function; -1 for none.
+  int64_t ValueAt(uint64_t steps, uint64_t distance) const;
+
+  std::string_view table_;
+  uint64_t text_ = 0;
+  uint64_t count_ = 0;  // of functions
+  // Offsets of the parts.
+  uint64_t names_ = 0;
+  uint64_t units_ = 0;
+  uint64_t files_ = 0;
+  uint64_t steps_ = 0;
+  uint64_t functions_ = 0;
+  std::string root_;  // what the files of the standard library begin with; empty after -trimpath
+};
+
+}  // namespace gyre

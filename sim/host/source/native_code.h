@@ -1,0 +1,59 @@
+// NativeCode: stacks and lines of the compiled code in one process, for as long as it runs the same program. One
+// thread: the tracer.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "sim/host/arch/registers.h"
+#include "sim/host/source/go_lines.h"
+#include "sim/host/tracee/thread_event.h"
+
+struct Dwfl;
+struct Dwfl_Module;
+
+namespace gyre {
+
+class DwarfIndex;
+
+class NativeCode {
+ public:
+  explicit NativeCode(pid_t pid);
+  ~NativeCode();
+  NativeCode(const NativeCode&) = delete;
+  NativeCode& operator=(const NativeCode&) = delete;
+
+  // An address in each frame of the stopped thread that has these registers, the innermost first.
+  std::vector<uint64_t> Stack(const Registers& registers);
+  // The line of the instruction, then those from which it was inlined. Empty without debug information, and within
+  // Go's own library.
+  std::vector<SourceLine> LinesAt(uint64_t address);
+  // Whether any mapped file says which lines its code has.
+  bool has_lines() const { return has_lines_; }
+
+  // What libdw's callbacks need.
+  struct Unwinding {
+    pid_t pid = 0;
+    const Registers* registers = nullptr;
+  };
+
+ private:
+  // Adds the files that were mapped since the last call.
+  void AddModules();
+
+  Unwinding unwinding_;
+  Dwfl* dwfl_;
+  std::set<uint64_t> modules_;  // by their first addresses
+  std::map<Dwfl_Module*, GoLines> go_;
+  std::map<Dwfl_Module*, std::unique_ptr<DwarfIndex>> indexes_;  // made when they are first asked
+  bool is_attached_ = false;
+  bool has_lines_ = false;
+};
+
+}  // namespace gyre

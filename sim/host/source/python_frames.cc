@@ -1,0 +1,149 @@
+#include "sim/host/source/python_frames.h"
+
+#include <algorithm>
+#include <iterator>
+#include <optional>
+#include <string>
+
+#include "sim/base/utf8.h"
+
+namespace gyre {
+namespace {
+
+// Offsets in the interpreter's structures on 64-bit Linux, as offsetof gives them with the headers of each version.
+struct PythonLayout {
+  uint64_t version;           // major and minor, as in Py_Version
+  uint64_t interpreters;      // _PyRuntimeState: the first one
+  uint64_t threads;           // PyInterpreterState: the first one
+  uint64_t thread_id;         // PyThreadState: native_thread_id
+  uint64_t frame;             // PyThreadState: current_frame, or cframe,
+  std::optional<uint64_t> in_cframe;  // and current_frame in that
+  uint64_t code;              // _PyInterpreterFrame: its code object,
+  uint64_t caller;            // and previous
+  uint64_t first_line;        // PyCodeObject: co_firstlineno,
+  uint64_t bytecodes;         // and co_code_adaptive
+  uint64_t ascii_text;        // size of PyASCIIObject
+  uint64_t other_text;        // size of PyCompactUnicodeObject
+};
+constexpr PythonLayout kPythonLayouts[] = {
+    {0x030b, 40, 16, 160, 56, 8, 32, 48, 72, 184, 48, 72},
+    {0x030c, 40, 72, 144, 56, 0, 0, 8, 68, 192, 40, 56},
+    {0x030d, 632, 7344, 160, 72, std::nullopt, 0, 8, 68, 200, 40, 56},
+    {0x030e, 808, 7344, 160, 72, std::nullopt, 0, 8, 68, 208, 40, 56},
+};
+// Offsets that all of these versions share.
+constexpr uint64_t kNextThread = 8;
+constexpr uint64_t kFrameInstruction = 56;
+constexpr uint64_t kCodeFile = 112;
+constexpr uint64_t kCodeName = 120;
+constexpr uint64_t kCodeLines = 136;
+constexpr uint64_t kObjectLength = 16;
+constexpr uint64_t kBytesContent = 32;
+constexpr uint64_t kTextState = 32;
+
+// Bounds for memory that is not what it seems.
+constexpr int kLongestChain = 2000;
+constexpr uint64_t kLongestObject = 1 << 20;
+
+class Interpreter {
+ public:
+  Interpreter(pid_t pid, const PythonLayout& layout) : pid_(pid), layout_(layout) {}
+
+  // The innermost frame of the thread with this id; 0 if it has none.
+  uint64_t FrameOf(uint64_t runtime, int thread_id) const {
+    uint64_t state = Word(Word(runtime + layout_.interpreters) + layout_.threads);
+    for (int i = 0; state != 0 && i < kLongestChain; ++i, state = Word(state + kNextThread)) {
+      if (Word(state + layout_.thread_id) != static_cast<uint64_t>(thread_id)) continue;
+      const uint64_t frame = Word(state + layout_.frame);
+      return layout_.in_cframe.has_value() ? Word(frame + *layout_.in_cframe) : frame;
+    }
+    return 0;
+  }
+  uint64_t CallerOf(uint64_t frame) const { return Word(frame + layout_.caller); }
+
+  // Without a file for the frames that the interpreter puts between C and Python.
+  SourceLine LineOf(uint64_t frame) const {
+    const uint64_t code = Word(frame + layout_.code) & ~uint64_t{3};  // 3.14 tags its references
+    const auto offset = static_cast<int64_t>(Word(frame + kFrameInstruction) - code - layout_.bytecodes);
+    int32_t first = 0;
+    const bool is_in_code = offset >= -2 && offset < static_cast<int64_t>(Word(code + kObjectLength)) * 2;
+    if (!is_in_code || !ReadValue(pid_, code + layout_.first_line, &first)) return {};
+    const uint64_t table = Word(code + kCodeLines);
+    return {Text(Word(code + kCodeFile)), first + LinesUpTo(Bytes(table, kBytesContent), offset / 2),
+            Text(Word(code + kCodeName))};
+  }
+
+ private:
+  uint64_t Word(uint64_t address) const {
+    uint64_t word = 0;
+    return ReadValue(pid_, address, &word) ? word : 0;
+  }
+  std::string Bytes(uint64_t object, uint64_t content, uint64_t width = 1) const {
+    std::string bytes(std::min(Word(object + kObjectLength), kLongestObject) * width, '\0');
+    return ReadMemory(pid_, object + content, bytes.data(), bytes.size()) ? bytes : "";
+  }
+
+  // As UTF-8. A string keeps its characters in 1, 2 or 4 bytes each: PEP 393.
+  std::string Text(uint64_t object) const {
+    const uint64_t state = Word(object + kTextState);
+    if ((state & 0x40) != 0) return Bytes(object, layout_.ascii_text);
+    const uint64_t width = state >> 2 & 7;
+    if (width != 1 && width != 2 && width != 4) return "";
+    const std::string units = Bytes(object, layout_.other_text, width);
+    std::string text;
+    for (size_t at = 0; at < units.size(); at += width) {
+      uint32_t point = 0;
+      for (size_t i = width; i > 0; --i) point = point << 8 | static_cast<uint8_t>(units[at + i - 1]);
+      AppendUtf8(point, &text);
+    }
+    return text;
+  }
+
+  // How many lines after the first one the bytecode at `index` stands. An entry of the table begins with a byte whose
+  // highest bit is set: its form in the next four, and how many bytecodes it covers, less one, in the lowest three.
+  static int64_t LinesUpTo(const std::string& table, int64_t index) {
+    constexpr int kOneLine = 10;  // and the next two: so many lines on
+    constexpr int kNoColumns = 13;
+    constexpr int kLong = 14;
+    int64_t lines = 0;
+    for (size_t at = 0; at < table.size() && index >= 0; ++at) {
+      const auto head = static_cast<uint8_t>(table[at]);
+      if ((head & 0x80) == 0) continue;
+      const int form = head >> 3 & 15;
+      if (form >= kOneLine && form < kNoColumns) lines += form - kOneLine;
+      if (form == kNoColumns || form == kLong) {
+        int64_t number = 0;
+        for (int shift = 0; at + 1 < table.size() && shift < 36; shift += 6) {
+          number |= int64_t{table[++at] & 63} << shift;
+          if ((table[at] & 64) == 0) break;
+        }
+        lines += (number & 1) != 0 ? -(number >> 1) : number >> 1;
+      }
+      index -= (head & 7) + 1;
+    }
+    return lines;
+  }
+
+  const pid_t pid_;
+  const PythonLayout& layout_;
+};
+
+}  // namespace
+
+std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread) {
+  const pid_t pid = thread.process->pid;
+  uint64_t version = 0;
+  if (runtime.version == 0 || !ReadValue(pid, runtime.version, &version)) return {};
+  const auto* layout = std::find_if(std::begin(kPythonLayouts), std::end(kPythonLayouts),
+                                    [&](const PythonLayout& each) { return each.version == version >> 16; });
+  if (layout == std::end(kPythonLayouts)) return {};
+  const Interpreter interpreter(pid, *layout);
+  std::vector<SourceLine> lines;
+  uint64_t frame = interpreter.FrameOf(runtime.state, thread.ns_tid);
+  for (int i = 0; frame != 0 && i < kLongestChain; ++i, frame = interpreter.CallerOf(frame)) {
+    if (SourceLine line = interpreter.LineOf(frame); !line.file.empty()) lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+}  // namespace gyre

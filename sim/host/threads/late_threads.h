@@ -1,0 +1,19 @@
+// Threads that are late: one stands still for a while of virtual time, as on a busy machine, while others run and
+// time-outs expire. Nothing here acts unless HostConfig::late is set.
+#pragma once
+
+#include "sim/host/tracee/node_state.h"
+
+namespace gyre {
+
+// The points at which a thread may come to be late. Each is true if it stands still from now on: its turn is over, and
+// it enters the queue again when the pause ends.
+bool IsLateForTurn(NodeState& node, Thread& thread);
+// REQUIRES: thread.at_call, and nothing was decided about that call.
+bool IsLateForCall(NodeState& node, Thread& thread);
+// The thread has made a single step towards the pause that is planned: it makes them while it has any.
+bool IsLateAfterStep(NodeState& node, Thread& thread);
+// The counter of bytecodes has stopped the thread. Moves L on by the time that they stand for.
+bool IsLateAtBytecode(NodeState& node, Thread& thread);
+
+}  // namespace gyre

@@ -1,0 +1,54 @@
+// The state behind threads that are late (threads/late_threads.h) and behind the counter of Python's bytecodes
+// (code/bytecode_counter.h). Plain data; times are nanoseconds of L.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "sim/host/clock/virtual_clock.h"
+
+namespace gyre {
+
+// A pause that lies ahead of a thread.
+struct PlannedPause {
+  int64_t span = 0;
+  bool of_process = false;
+  int64_t atomics = 0;  // atomic instructions until then; `steps` counts from the last of them
+  int64_t steps = 0;    // instructions from its point
+};
+
+// A late thread is runnable, and in no queue until its pause ends.
+struct ThreadLateness {
+  int64_t until = kNever;             // the end of the pause that it is in
+  Arming armed;
+  std::vector<PlannedPause> planned;  // of its last point; the next one is the last
+  int64_t steps_made = 0;             // since that point
+  int64_t steps_spent = 0;            // in its life
+  bool has_paused = false;            // since its last turn: the next one does not begin with another pause
+  bool gives_lock = false;            // of Python's interpreter, after a pause between bytecodes
+  bool resumes = false;               // at the call before which it stood still: that point has been decided on
+  int64_t last_point = 0;             // when it passed one
+  absl::flat_hash_map<uint32_t, uint32_t> visits;  // by site; looked up only
+};
+
+// What a process has spent on pauses.
+struct ProcessLateness {
+  int64_t until = 0;   // all its threads stand still
+  int64_t paused = 0;  // for so long, less what time has forgiven
+  int64_t at = 0;      // when that was worked out
+  int64_t steps = 0;   // single steps made
+};
+
+// All counts are of bytecodes since the counter was installed.
+struct BytecodeCounter {
+  bool is_sought = false;   // its program has been searched for an interpreter
+  bool is_installed = false;
+  int64_t next_stop = 0;    // the count in the process's memory runs down to this
+  int64_t last_point = 0;   // when it passed one
+  int64_t next_tick = 0;    // at which L moves on
+  int64_t next_pause = kNever;
+  int64_t pause = 0;        // the length of that one
+};
+
+}  // namespace gyre

@@ -9,7 +9,7 @@
 //   eventually_        one of them ends the run, alone, when all faults are healed
 //   finally_           the same, if all commands that were started have ended by themselves
 //
-// A run uses the commands of one template.
+// A run uses the commands of one template. That of `gyre run` has a single command, which counts as first_.
 #include "checkers/commands.h"
 
 #include <algorithm>
@@ -47,6 +47,7 @@ struct TestCommand {
 using Templates = std::map<std::string, std::vector<TestCommand>>;
 
 Templates TemplatesOf(const WorkloadOptions& options) {
+  if (!options.command.empty()) return {{"", {{Kind::kFirst, options.nodes[0], "/" + options.command}}}};
   Templates templates;
   for (const auto& [node, paths] : options.test_commands) {
     for (size_t i = 0; i < paths.size(); ++i) {
@@ -238,6 +239,11 @@ Workload MakeCommands(const WorkloadOptions& options) {
     return std::make_unique<CommandClient>(shared, progress);
   };
   workload.client.rpc_timeout = kLongestCommand;
+  if (!options.command.empty()) {
+    workload.generator = std::make_unique<OneGenerator>("first", templates, std::set{Kind::kFirst}, false, progress);
+    workload.client.rpc_timeout = options.time_limit + kLongestCommand;  // its node ends it before that
+    return workload;
+  }
   workload.opening = std::make_unique<OneGenerator>("first", templates, std::set{Kind::kFirst}, false, progress);
   workload.generator = std::make_unique<DriverGenerator>("driver", templates, options.time_limit, progress);
   workload.final_generator = std::make_unique<OneGenerator>(

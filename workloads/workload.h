@@ -27,6 +27,7 @@ struct WorkloadOptions {
   TxnLoad txn;
   // By node, the absolute paths of the test commands in its container.
   std::map<std::string, std::vector<std::string>> test_commands;
+  std::string command;            // instead of these: the name of one that the first node runs once
   bool parity_maelstrom = false;  // errors end operations as there, where we differ
 };
 

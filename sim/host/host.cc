@@ -126,7 +126,8 @@ class ProcessHost : public Host {
     FilterOptions options{.watch_memory = watch_memory,
                           .file_changes = config_.disk_use.changes,
                           .file_reads = config_.disk_use.reads,
-                          .closing = true};
+                          .closing = true,
+                          .owners = spec.command.has_value()};
     if (is_new) {
       made->second.usual = MakeFilter(options);
       options.virtual_pids = true;
@@ -136,7 +137,7 @@ class ProcessHost : public Host {
   }
 
   const HostConfig config_;
-  std::map<bool, NodeFilters> filters_;  // by whether they watch memory
+  std::map<bool, NodeFilters> filters_;  // by whether they watch memory; a user's command is alone in its run
   const NodeFilters tracing_filters_;
   std::vector<ProcessNode*> nodes_;  // made; they outlive all calls but the destructor
   Watchdog watchdog_;

@@ -175,6 +175,8 @@ def test_of(name):
                 self.skipTest(f"SKIPPED: {server} is not installed: tests/systems/install {server}")
         if "busybox-static" in chapter.text and not os.path.exists("/bin/busybox"):
             self.skipTest("SKIPPED: busybox is not installed: tools/install-packages busybox-static")
+        if "golang-go" in chapter.text and not shutil.which("go"):
+            self.skipTest("SKIPPED: go is not installed: tools/install-packages golang-go")
         chapter.follow()
         if chapter.faults:
             self.fail("\n\n".join(["", *chapter.faults]))

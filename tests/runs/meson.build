@@ -1,7 +1,7 @@
 # Whole runs of build/gyre with real nodes. They take seconds each, so they are a suite of their own. They run as an ordinary
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
-foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
+foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'sockets',
     'named_tests', 'readme', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs',

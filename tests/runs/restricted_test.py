@@ -87,12 +87,18 @@ class Restricted(runs.RunsTestCase):
         self.write("gyre", f'#!/bin/sh\nexec {sys.executable} -c "{program}" {runs.GYRE} "$@"\n', 0o755)
         real, runs.GYRE = runs.GYRE, self.path("gyre")
         try:
-            if words and words[0] in ("doctor", "sweep"):
+            if words and words[0] in ("doctor", "run", "sweep"):
                 return self.gyre(*words, status=status)
             return self.gyre("test", "-w", "echo", "--nodes", "n1", "--time-limit", "1", "--seed", "1", "--env",
                              f"MARK={self.scratch}", "--bin", *(words or [runs.built("cpp-echo")]), status=status)
         finally:
             runs.GYRE = real
+
+    def test_a_command_is_late_without_namespaces_too(self):
+        script = "import threading, time\ndone = []\nthreading.Timer(0.01, done.append, [1]).start()\n" \
+                 "time.sleep(0.03)\nassert done"
+        done = self.without(CONTAINER, 1, ["run", "--seeds", "1-300", "--time-budget", "100", "/usr/bin/python3", "-c", script])
+        self.assertIn("The run is leaky, and may differ next time: ", done.out)
 
     def test_ptrace(self):
         done = self.without(PTRACE, 254)

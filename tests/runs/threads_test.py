@@ -2,6 +2,7 @@
 """--thread-schedule: random finds a lost update between two threads, in an order that comes again; fifo never does."""
 
 import json
+import subprocess
 import unittest
 
 import runs
@@ -24,6 +25,24 @@ for line in sys.stdin:
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 """
 
+# Sets a flag right after a write that wakes the thread which looks at it. If that goes well, it becomes the program
+# that its argument names.
+WAKING_NODE = """
+#include <unistd.h>
+#include <thread>
+int main(int, char** argv) {
+  static volatile bool ready;
+  int ends[2];
+  if (pipe(ends) != 0) return 2;
+  std::thread reader([&] { if (char byte; read(ends[0], &byte, 1) != 1 || !ready) _exit(7); });
+  usleep(1000);
+  if (write(ends[1], "x", 1) != 1) return 2;
+  ready = true;
+  reader.join();
+  return execl(argv[1], argv[1], nullptr);
+}
+"""
+
 
 class Threads(runs.RunsTestCase):
     def test_first_come_first_served_never_loses_an_update(self):
@@ -31,7 +50,7 @@ class Threads(runs.RunsTestCase):
         self.assertIn("\n200 seeds: 200 valid", done.out)
 
     def test_other_orders_convict(self):
-        for order in ("random", "pct"):
+        for order in ("random", "pct", "late"):
             with self.subTest(order):
                 done = self.gyre("sweep", "--seeds", "1-60", *RACE, "--fixed", "--thread-schedule", order, status=1,
                                  timeout=280)
@@ -52,6 +71,17 @@ class Threads(runs.RunsTestCase):
         # Without its preemptions nobody is interrupted between the counter's read and its write.
         self.write("none", "\n".join(map(json.dumps, preempted)))
         self.gyre("replay", "store/latest", "--override", "none", status=0)
+
+    def test_a_thread_is_preempted_right_after_it_has_woken_another(self):
+        subprocess.run(["c++", "-std=c++17", "-O1", "-pthread", self.write("wakes.cc", WAKING_NODE), "-o", self.path("wakes")],
+                       check=True)
+        sweep = ("sweep", "-w", "echo", "--bin", "./wakes", "--node-count", "4", "--time-limit", "0.5", "--fixed",
+                 *runs.FIRST_FAILURE)
+        self.gyre(*sweep, "--seeds", "1-5", "--", runs.built("echo"), status=0)
+        for order in ("random", "pct"):
+            with self.subTest(order):
+                done = self.gyre(*sweep, "--seeds", "1-400", "--thread-schedule", order, "--", runs.built("echo"), status=1)
+                self.assertIn("exit 7", done.out)
 
     def test_a_busy_start_is_not_stepped_for_long(self):
         node = self.write("node.py", YIELDING_NODE)

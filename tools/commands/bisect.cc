@@ -4,6 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/commands/command.h"
+#include "tools/commands/why_late.h"
 #include "tools/search/bisector.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
@@ -30,6 +31,11 @@ class BisectRun {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
     const RunConfig& config = recorded->record.config;
+    if (config.command.has_value()) {
+      const absl::Status told =
+          TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
+      return told.ok() ? ExitStatus::kValid : Refuse(told);
+    }
     // The search would be for nothing.
     const absl::Status can_store = StoreEntry::Create(line_.options.place.store, config.workload).status();
     if (!can_store.ok()) return Refuse(can_store);

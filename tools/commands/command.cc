@@ -39,6 +39,24 @@ std::string AnyCommand::Help() const {
   return text;
 }
 
+Words AnyCommand::WithDashes(Words words) const {
+  if (!form_.takes_command) return words;
+  Describe([&](const std::vector<OptionEntry>& entries) {
+    for (auto word = words.begin(); word != words.end() && *word != "--"; ++word) {
+      if (!word->starts_with('-')) {
+        words.insert(word, "--");
+        return;
+      }
+      const bool takes_next = std::any_of(entries.begin(), entries.end(), [&](const OptionEntry& entry) {
+        const OptionSpec& spec = entry.spec;
+        return spec.takes != nullptr && (*word == Concat("--", spec.name) || *word == std::string{'-', spec.letter});
+      });
+      if (takes_next && word + 1 != words.end()) ++word;
+    }
+  });
+  return words;
+}
+
 bool AnyCommand::Begins(OtherWords* words, const Console& console, ExitStatus* status) const {
   if (words->help) {
     console.Print(Help());

@@ -29,6 +29,7 @@ struct CommandForm {
   size_t most = 0;
   const char* question = "";  // the error when there are fewer or more
   std::string (*more)() = nullptr;  // between options and example
+  bool takes_command = false;       // its first word that is no option begins another command, as after --
   bool checks_words = true;         // false: the command does it
 };
 
@@ -49,6 +50,8 @@ class AnyCommand {
  protected:
   explicit AnyCommand(const CommandForm& form);
   std::string Help() const;
+  // `words` with the -- that takes_command lets people leave out.
+  Words WithDashes(Words words) const;
   // Whether the command may go on, with the run that was left out added to `words`; if not, `*status` is how it ends.
   bool Begins(OtherWords* words, const Console& console, ExitStatus* status) const;
 
@@ -67,7 +70,7 @@ class Command final : public AnyCommand {
       : AnyCommand(form), action_(action), other_help_(other_help) {}
 
   ExitStatus Run(const Words& words, const Console& console) const override {
-    absl::StatusOr<CommandLine<Options>> line = ParseCommandLine<Options>(form().name, words);
+    absl::StatusOr<CommandLine<Options>> line = ParseCommandLine<Options>(form().name, WithDashes(words));
     if (!line.ok()) {
       console.Complain(line.status());
       return ExitStatus::kUsage;

@@ -44,7 +44,8 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
   console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
-  if (!stories[0].cause.has_value() && (*told)->record.result.valid == Validity::kInvalid) {
+  const bool has_cause = stories[0].cause.has_value() || (*told)->has_pauses;
+  if (!has_cause && (*told)->record.result.valid == Validity::kInvalid) {
     console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
   }
   if (stories.size() > 1) {

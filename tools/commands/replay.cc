@@ -90,6 +90,8 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
 std::string Unmatched(const RunResult& result) {
   std::string text;
   for (const Decision& decision : result.unmatched_overrides) {
+    // Searches write those of pauses, for points that a run may not come to.
+    if (IsOfPause(decision.kind)) continue;
     text += Concat("This override matched nothing: ", ToJsonLine(decision), "\n");
   }
   return text;

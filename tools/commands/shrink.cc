@@ -4,6 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/commands/command.h"
+#include "tools/commands/why_late.h"
 #include "tools/run/run_files.h"
 #include "tools/search/shrinker.h"
 #include "tools/search/story.h"
@@ -30,6 +31,11 @@ class ShrinkRun {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
     if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
+    if (const RunConfig& config = recorded->record.config; config.command.has_value()) {
+      const absl::Status told =
+          TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
+      return told.ok() ? ExitStatus::kInvalid : Refuse(told);
+    }
     // Under other rules a run need not fail as it did: the search is for today's failure.
     const bool same_rules = recorded->record.rules == kRules;
     if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));

@@ -15,6 +15,7 @@
 #include "sim/services/services.h"
 #include "tools/options/decimal.h"
 #include "tools/run/container_json.h"
+#include "tools/run/user_command.h"
 #include "tools/terminal/console.h"
 #include "workloads/registry.h"
 #include "workloads/topologies.h"
@@ -100,11 +101,14 @@ absl::Status CheckWords(const RunConfig& run) {
 
 absl::Status CheckTimes(const RunConfig& run) {
   const auto is_late = [](const Fault& fault) { return fault.at > kYear; };
-  const auto is_slow = [](const Decision& each) { return each.kind == "delay" && Duration(each.value) > kYear; };
+  const auto is_slow = [](const Decision& each) {
+    return (each.kind == "delay" || each.kind == kPauseKind) && Duration(each.value) > kYear;
+  };
   if (std::any_of(run.faults.begin(), run.faults.end(), is_late) ||
       std::any_of(run.overrides.begin(), run.overrides.end(), is_slow)) {
     return absl::InvalidArgumentError("A fault or the delay of a message is more than a year away.");
   }
+  if (run.late > kYear) return absl::InvalidArgumentError("--late: the longest is a year.");
   if (run.nemesis.interval.value_or(kShortestInterval) >= kShortestInterval) return absl::OkStatus();
   return absl::InvalidArgumentError("--nemesis-interval: the shortest is 1ms.");
 }
@@ -309,6 +313,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   }
   for (NodeSpec& node : nodes) {
     if (!node.container.has_value()) node.files = config.files;
+    if (config.command.has_value()) node.command.emplace(*config.command).time_limit = config.time_limit;
   }
   return nodes;
 }
@@ -352,6 +357,10 @@ absl::Status CheckRun(const RunConfig& run) {
   }
   if (status.ok()) status = CheckClients(run.concurrency);
   if (status.ok()) status = CheckTimes(run);
+  const bool is_alone = run.nodes.size() == 1 && run.clients.empty() && run.containers.empty() && run.faults.empty();
+  if (status.ok() && run.command.has_value() && (!is_alone || run.workload != kUsualOfContainers)) {
+    status = absl::InvalidArgumentError("A command runs alone, without faults, in the workload commands.");
+  }
   return status;
 }
 
@@ -372,6 +381,7 @@ Json ConfigToJson(const RunConfig& config) {
     containers.Set(node, std::move(container));
   }
   if (!config.containers.empty()) json.Set("containers", std::move(containers));
+  if (config.command.has_value()) json.Set("command", ToJson(*config.command));
   if (!config.compose.empty()) json.Set("compose", Json::Array(config.compose.begin(), config.compose.end()));
   if (!config.files.empty()) json.Set("files", Json::Array(config.files.begin(), config.files.end()));
   Json::Array overrides;
@@ -386,8 +396,8 @@ Json ConfigToJson(const RunConfig& config) {
 absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   Described<RunConfig> described;
   const absl::Status read = ReadMembers(json, described.entries(), {"bin", "seed", "workload"},
-                                        {"args", "clients", "compose", "containers", "faults", "files", "interpreter",
-                                         "overrides", "programs"});
+                                        {"args", "clients", "command", "compose", "containers", "faults", "files",
+                                         "interpreter", "overrides", "programs"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};
@@ -402,6 +412,11 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   if (programs.ok()) programs = ReadPrograms("clients", json, config.program.env, &config.clients);
   if (programs.ok()) programs = ReadContainers(json, &config.containers);
   if (!programs.ok()) return programs;
+  if (const Json* member = json.Find("command")) {
+    absl::StatusOr<CommandConfig> command = CommandFromJson(*member);
+    if (!command.ok()) return WrongConfig(Concat("has a wrong 'command': ", command.status().message()));
+    config.command = *std::move(command);
+  }
   absl::StatusOr<std::vector<Decision>> decisions = OverridesFromJson(list("overrides"));
   if (!decisions.ok()) return WrongConfig(Concat("has a wrong override: ", decisions.status().message()));
   config.overrides = *std::move(decisions);

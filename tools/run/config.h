@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -22,6 +23,8 @@ namespace gyre {
 
 inline constexpr uint64_t kMostNodes = 100'000;
 inline constexpr uint64_t kBillion = 1'000'000'000;  // the limit of options that could be any number
+inline constexpr char kLateSchedule[] = "late";      // the thread schedule of pauses
+inline constexpr Duration kUsualLate = Milliseconds(250);
 
 // How the options of these types are read and shown, and what texts others take.
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Environment* value);
@@ -193,6 +196,12 @@ struct ContainerConfig {
   Container container;
 };
 
+// The command of `gyre run`. Its program and its time limit are those of the run.
+struct CommandConfig : UserCommand {
+  std::vector<std::string> words = {};  // of the `gyre run` that does it again, but for the seed
+  bool is_aimed = false;                // only overrides make long pauses (tools/search/aim.h)
+};
+
 // A run, whole: after parsing nothing is looked up elsewhere.
 struct RunConfig {
   RunConfig();  // the initializers below
@@ -213,6 +222,7 @@ struct RunConfig {
   std::vector<std::string> compose;             // the files that describe the containers: whole paths
   std::vector<std::string> files;               // of which programs of this machine get copies: whole paths
   std::map<std::string, ContainerConfig> containers;  // by node
+  std::optional<CommandConfig> command;         // that the only node runs
   std::map<std::string, Program> clients;       // that run in the cluster beside those of the workload, by name
 
   std::string parity = Option(&parity, "", {.name = "parity",
@@ -296,8 +306,12 @@ struct RunConfig {
   std::string thread_schedule = Option(&thread_schedule, "fifo",
                                        {.name = "thread-schedule",
                                         .takes = "NAME",
-                                        .help = "fifo; random or pct explore thread interleavings",
-                                        .choices = "fifo pct random"});
+                                        .help = "fifo; random, pct or late explore thread interleavings",
+                                        .choices = "fifo late pct random"});
+  Duration late = Option(&late, kUsualLate, {.name = "late",
+                                             .takes = "MS",
+                                             .help = "Longest pause of a thread, with --thread-schedule late",
+                                             .page = HelpPage::kFaults});
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,
                                  {.name = "max-messages",

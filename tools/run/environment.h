@@ -14,5 +14,7 @@ std::string CallersVariable(const char* name);
 
 // What every run has, then `given` ("K=V", or "K" for the caller's own value). Errors are one sentence.
 absl::StatusOr<Environment> NodeEnvironment(const std::vector<std::string>& given);
+// That of a user's command in `directory`: the caller's, without secrets and without what belongs to the terminal.
+absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& given, const std::string& directory);
 
 }  // namespace gyre

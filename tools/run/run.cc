@@ -11,6 +11,7 @@
 #include "checkers/stats.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/command_node.h"
 #include "sim/faults/crash_point.h"
 #include "sim/host/host.h"
 #include "sim/services/services.h"
@@ -82,6 +83,11 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.interrupted = surroundings.interrupted;
   host.trace_node = surroundings.trace_node;
   host.trace = surroundings.console;
+  host.watch = surroundings.watch;
+  host.at_point = surroundings.at_point;
+  host.thread_priorities = config.thread_schedule == "pct";
+  if (config.thread_schedule == kLateSchedule) host.late = config.late;
+  host.draws_long_pauses = !config.command.has_value() || !config.command->is_aimed;
   if (surroundings.keep_files && !surroundings.directory.empty()) {
     host.keep_files = Concat(surroundings.directory, "/", kNodeFiles);
   }
@@ -134,6 +140,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     if (contained == config.containers.end() || contained->second.container.test_commands.empty()) continue;
     options.test_commands[node] = contained->second.container.test_commands;
   }
+  if (config.command.has_value()) options.command = config.program.bin.substr(config.program.bin.rfind('/') + 1);
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
 }
@@ -260,7 +267,8 @@ void Report(const Host& host, const RunConfig& config, RunResult* result) {
   const std::vector<std::string> names = NodeNames(config);
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
-    result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log});
+    result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
+                             report.connects});
     calls.Add(names[i]);
     calls.Add(report.call_digest.high);
     calls.Add(report.call_digest.low);
@@ -323,8 +331,8 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
                                  absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose(kind, key, now, otherwise, draw);
   };
-  if (config.thread_schedule != "fifo") host_config.choose = choose;
-  host_config.thread_priorities = config.thread_schedule == "pct";
+  const bool has_no_pauses = config.thread_schedule == kLateSchedule && config.late == Duration();
+  if (config.thread_schedule != "fifo" && !has_no_pauses) host_config.choose = choose;
   host_config.decide_loss = choose;
   const absl::StatusOr<std::unique_ptr<Host>> host = Host::Create(std::move(host_config));
   if (!host.ok()) return host.status();
@@ -333,7 +341,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
     absl::StatusOr<std::unique_ptr<Node>> node =
         (*host)->MakeNode(std::move(spec), static_cast<uint32_t>(nodes.size()));
     if (!node.ok()) return node.status();
-    nodes.push_back(*std::move(node));
+    nodes.push_back(config.command.has_value() ? MakeCommandNode(*std::move(node)) : *std::move(node));
   }
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {

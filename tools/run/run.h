@@ -38,6 +38,9 @@ struct RunSurroundings {
   // For the search for a cause: each record of the journal, and the bytes that nodes write to stderr.
   std::function<void(const JournalRecord&)> recorded;
   std::function<void(size_t node, Instant time, std::string_view bytes)> logged;
+  // Gets what threads do around each pause. It slows the run down, and a program could notice its single steps.
+  std::function<void(const ThreadEvent&)> watch;
+  std::function<void(const PassedPoint&)> at_point;  // gets each point at which a pause could begin
   const volatile int* interrupted = nullptr;
   std::string trace_node;  // the node whose system calls go to `console`; empty: none
   // The run stops after that instant. `at_until` gets the stopped processes of the nodes, and
@@ -51,7 +54,8 @@ struct NodeReport {
   Digest call_digest;
   uint64_t stops = 0;  // ptrace stops: the cost
   uint64_t calls = 0;
-  std::vector<LoggedCall> call_log = {};  // with keep_calls
+  std::vector<LoggedCall> call_log = {};   // with keep_calls
+  std::vector<std::string> connects = {};  // as in ProcessReport
 };
 
 struct RunResult {

@@ -29,6 +29,7 @@
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
+#include "tools/run/user_command.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/program_name.h"
 #include "workloads/registry.h"
@@ -223,6 +224,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   if (!nemesis.disk_faults.empty() && !asked_for("disk")) {
     words->notes.push_back("--disk-faults has no effect: it belongs to --nemesis disk.");
   }
+  if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
+    words->notes.push_back("--late has no effect: it belongs to --thread-schedule late.");
+  }
   if (run.disk != RunConfig().disk && !asked_for("power")) {
     words->notes.push_back("--disk has no effect: it belongs to --nemesis power.");
   }
@@ -387,7 +391,7 @@ std::string WorkloadHelp(std::string_view command, std::string_view workload) {
 
 bool HasShellCommand(const RunConfig& config) {
   if (!config.overrides.empty() || config.faults != FaultsOf(config)) return false;
-  if (!config.compose.empty()) return true;
+  if (!config.compose.empty() || config.command.has_value()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;
     return std::any_of(env.begin(), env.end(), [&](const auto& own) { return own.first == usual.first; });
@@ -397,6 +401,7 @@ bool HasShellCommand(const RunConfig& config) {
 }
 
 std::string ShellCommand(const RunConfig& config) {
+  if (config.command.has_value()) return ShellLineOfCommand(config);
   Described<RunConfig> given, otherwise;
   given.value = config;
   otherwise.value = DefaultsOf(config);
@@ -439,7 +444,7 @@ std::string ShellCommand(const RunConfig& config) {
 std::string RelativeShellCommand(RunConfig config) {
   std::error_code error;
   const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
-  if (error) return ShellCommand(config);
+  if (error || config.command.has_value()) return ShellCommand(config);
   const auto shorten = [&](std::string& path) {
     if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
   };

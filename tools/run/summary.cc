@@ -24,14 +24,9 @@ const std::string& TextIn(const Json& facts, std::string_view name) {
   return fact != nullptr && fact->is_string() ? fact->AsString() : *none;
 }
 
-// Which of several mistakes of one kind it is. Of an assertion its message. Of a death how the node ended, and a line
-// that it wrote to stderr, "exit 3: cannot open nodes.conf"; numbers as #, since they are pids, lines of a trace,
-// addresses, and differ between two deaths at one place.
-std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::string_view log)) {
-  if (finding.kind == "assertion") return Shortened(TextIn(finding.facts, "message"), kSiteColumns);
-  if (finding.kind != "exit" && finding.kind != "signal") return "";
-  const std::string& how = TextIn(finding.facts, "how");
-  const std::string_view line = line_of(TextIn(finding.facts, "stderr"));
+// How a program ended, and a line that it wrote: "exit 3: cannot open nodes.conf". Numbers are #, since they are pids,
+// lines of a trace, addresses, and differ between two deaths at one place.
+std::string SiteOf(const std::string& how, std::string_view line) {
   if (line.empty()) return how;
   std::string last;
   for (const char c : line) {
@@ -44,6 +39,13 @@ std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::s
   return Shortened(Concat(how, ": ", last), kSiteColumns);
 }
 
+// Which of several mistakes of one kind it is: the message of an assertion, or the site of a death.
+std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::string_view log)) {
+  if (finding.kind == "assertion") return Shortened(TextIn(finding.facts, "message"), kSiteColumns);
+  if (finding.kind != "exit" && finding.kind != "signal") return "";
+  return SiteOf(TextIn(finding.facts, "how"), line_of(TextIn(finding.facts, "stderr")));
+}
+
 // What to look at first: an anomaly that a checker found, else what a node did wrong, else why nothing is known.
 void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* summary) {
   std::string text;
@@ -51,6 +53,10 @@ void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* sum
   if (!result.anomalies.empty() && !storm) {
     summary->anomaly = result.anomalies[0].kind;
     text = LineOf(result.anomalies[0], result.simulation.history, CheckOptionsOf(config));
+    const Json& witness = result.anomalies[0].witness;
+    if (config.command.has_value() && summary->anomaly == "command-failed") {
+      summary->site = SiteOf(Concat("exit ", witness.Find("status")->AsInt()), ErrorLineOf(TextIn(witness, "printed")));
+    }
   } else if (result.simulation.reason != EndReason::kCompleted) {
     summary->anomaly = summary->reason;
     text = EndInWords(result.simulation.end_facts, WordingOf(config));

@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/nemesis.h"
+#include "tools/story/evidence.h"
 
 namespace gyre {
 namespace {
@@ -42,6 +43,11 @@ AllDrawn DrawnIn(const Trial& trial) {
 std::string OutcomeInWords(const std::string& kind, const Drawn& fate) {
   if (kind == kThread) return fate.value == 0 ? "in its turn" : Concat("out of turn by ", fate.value);
   if (kind == kPreempt) return fate.value == 0 ? "never" : Concat("after ", fate.value, " instructions");
+  if (kind == kPauseKind) return fate.value == 0 ? "not at all" : Concat("by ", LengthInWords(Duration(fate.value)));
+  if (kind == kPauseProcessKind) return fate.value == 0 ? "the thread alone" : "its whole process";
+  if (kind == kPauseStepsKind) return Concat(fate.value, " instructions later");
+  if (kind == kPauseAtomicsKind) return Concat(fate.value, " atomic instructions later");
+  if (kind == kPauseBytecodesKind) return Concat(fate.value, " bytecodes later");
   if (kind == kDisk) return fate.value == 0 ? "nothing" : Concat("the last ", fate.value);
   if (kind == kService) return fate.value == 0 ? "the newest" : Concat("number ", fate.value);
   if (kind == kDuplicate) return fate.value == 0 ? "arrives once" : "arrives twice";
@@ -52,6 +58,9 @@ std::string Subject(const std::string& kind, const Drawn& fate) {
   const std::string when = Concat(" at ", ToString(Instant(fate.at)));
   if (kind == kThread) return Concat("the choice of a thread", when);
   if (kind == kPreempt) return Concat("when a thread is preempted", when);
+  if (kind == kPauseKind) return Concat("how late a thread is", when);
+  if (kind == kPauseProcessKind) return Concat("who is late", when);
+  if (IsOfPause(kind)) return Concat("where the pause of a thread begins", when);
   if (kind == kDisk) return Concat("how many unsynced changes a power failure takes", when);
   if (kind == kService) return Concat("which state a service answers from", when);
   return Concat(fate.what, ", sent", when);

@@ -204,6 +204,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   ShrinkKind({"duplicate", "duplicates", 0});
   ShrinkKind({"service", "old answers", 0});
   ShrinkKind({"thread", "thread switches", 0});
+  ShrinkKind({"late", "pauses of threads", 0});
   ShrinkKind({"disk", "losses of disks", 0});
   ShrinkDelays();
   if (!trials_->stopped()) {

@@ -283,6 +283,10 @@ std::string WhereToLook(const RunConfig& config, const RunResult& result, const 
 }  // namespace
 
 std::string FormatStart(const RunConfig& config) {
+  if (config.command.has_value()) {
+    return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
+                  ShellWord(config.command->directory), "\n");
+  }
   return Concat("Seed ", config.seed, ": ", config.workload, ", ", Count(config.nodes.size(), "node"), ", ",
                 Count(config.concurrency, "client"), ", ", FormatDuration(config.time_limit, Seconds(1)), " s at ",
                 FormatDecimal(config.rate), "/s\n",

@@ -48,6 +48,16 @@ bool IsCallers(std::string_view name) {
   return std::find(std::begin(kCallers), std::end(kCallers), name) != std::end(kCallers);
 }
 
+// The paths in a run that are no part of a program.
+std::vector<std::string*> OtherPaths(RunConfig* config) {
+  std::vector<std::string*> paths;
+  for (std::string& path : config->files) paths.push_back(&path);
+  if (!config->command.has_value()) return paths;
+  paths.push_back(&config->command->directory);
+  for (std::string& path : config->command->hidden) paths.push_back(&path);
+  return paths;
+}
+
 void WithoutPlaces(const fs::path& directory, RunRecord* record) {
   for (Program* program : ProgramsOf(record->config)) {
     program->bin = Relative(program->bin, directory);
@@ -57,7 +67,7 @@ void WithoutPlaces(const fs::path& directory, RunRecord* record) {
     }
     std::erase_if(program->env, [](const auto& variable) { return IsCallers(variable.first); });
   }
-  for (std::string& path : record->config.files) path = Relative(path, directory);
+  for (std::string* path : OtherPaths(&record->config)) *path = Relative(*path, directory);
   for (auto& [path, hash] : record->manifest) path = Relative(path, directory);
   std::sort(record->manifest.begin(), record->manifest.end());
   record->result.store.clear();
@@ -85,7 +95,7 @@ void WithPlaces(const fs::path& directory, RunRecord* record) {
     }
     AddCallersVariables(&program->env);
   }
-  for (std::string& path : record->config.files) path = Absolute(path, directory);
+  for (std::string* path : OtherPaths(&record->config)) *path = Absolute(*path, directory);
   for (auto& [path, hash] : record->manifest) path = Absolute(path, directory);
   std::sort(record->manifest.begin(), record->manifest.end());
 }

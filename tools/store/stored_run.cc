@@ -82,6 +82,7 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   surroundings.keep_files = false;
   surroundings.keep_calls = kMostComparedCalls;
   surroundings.console = nullptr;
+  surroundings.logged = nullptr;
   const Disguise disguise;
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return result.status();

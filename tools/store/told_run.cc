@@ -10,6 +10,7 @@
 #include "sim/history/history_files.h"
 #include "tools/run/run_files.h"
 #include "tools/story/cause_story.h"
+#include "tools/story/pause_story.h"
 #include "tools/story/story_json.h"
 #include "tools/story/tellers.h"
 
@@ -58,6 +59,22 @@ absl::StatusOr<Cause> ReadCause(const std::string& directory) {
   if (cause.ok()) return cause;
   return absl::DataLossError(
       Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
+}
+
+// Adds what was found about the pauses of a user's command, if anybody has looked for them.
+absl::Status AddStoredPauses(const std::string& directory, ToldRun* told) {
+  const std::string path = Concat(directory, "/", kPausesFile);
+  if (!told->record.config.command.has_value() || told->stories.empty() || !Exists(path)) return absl::OkStatus();
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  const absl::StatusOr<Json> json = text.ok() ? ParseJson(*text) : text.status();
+  const absl::StatusOr<PauseCause> cause = json.ok() ? PauseCauseFromJson(*json) : json.status();
+  if (!cause.ok()) {
+    return absl::DataLossError(
+        Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
+  }
+  AddPauses(*cause, told->record.config.command->directory, told->stories.data());
+  told->has_pauses = true;
+  return absl::OkStatus();
 }
 
 // The failure that has an explanation is the easiest to read, so it comes first.
@@ -128,6 +145,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   const absl::StatusOr<Cause> cause = ReadCause(directory);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok()) PutCauseFirst(*cause, told.get());
+  if (absl::Status pauses = AddStoredPauses(directory, told.get()); !pauses.ok()) return pauses;
   return told;
 }
 

@@ -19,6 +19,7 @@ struct ToldRun {
   std::unique_ptr<JournalIndex> index;  // if it was not given
   std::unique_ptr<Evidence> evidence;   // borrows the above
   std::vector<Story> stories;          // what is to be looked at first comes first; none: nothing is wrong
+  bool has_pauses = false;  // the first story tells by which pauses a user's command failed
 };
 
 // Of the run in `directory`. Errors name the file that cannot be read. `index` and `history`: of its files, if the

@@ -63,6 +63,8 @@ bool IsNeeded(const CallRow& row, const FilterOptions& options) {
       return options.file_reads;
     case StopsFor::kCopies:
       return options.closing;
+    case StopsFor::kCommands:
+      return options.owners;
   }
   CHECK(false);
 }

@@ -26,6 +26,7 @@ enum class StopsFor : uint8_t {
   kFileChanges,   // faults that strike at changes and syncs of files
   kFileReads,     // faults that strike at reads of files
   kCopies,        // our copies of descriptors, which go before the node's own
+  kCommands,      // a user's command, whose ids are not root's
 };
 enum class ArgTest : uint8_t { kNone, kEqual, kAtMost, kAbove, kHasBits };
 
@@ -113,6 +114,7 @@ absl::Span<const CallRow> InotifyCalls();
 absl::Span<const CallRow> IoCalls();
 absl::Span<const CallRow> LockCalls();
 absl::Span<const CallRow> MemoryCalls();
+absl::Span<const CallRow> OwnersCalls();
 absl::Span<const CallRow> PidTranslationCalls();
 absl::Span<const CallRow> PollCalls();
 absl::Span<const CallRow> ProcessCalls();

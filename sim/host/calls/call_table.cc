@@ -61,7 +61,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(capget, kOwn),
     ALLOW(capset, kOwn),
     ALLOW(chmod, kFiles),
-    ALLOW(chown, kFiles),
     FORBID(clock_adjtime),
     FORBID(clock_settime),
     REFUSE(create_module, ENOSYS, kNoSuch),
@@ -79,8 +78,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(fchdir, kFiles),
     ALLOW(fchmod, kFiles),
     ALLOW(fchmodat, kFiles),
-    ALLOW(fchown, kFiles),
-    ALLOW(fchownat, kFiles),
     ALLOW(fgetxattr, kFiles),
     FORBID(finit_module),
     ALLOW(flistxattr, kFiles),
@@ -122,7 +119,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(landlock_add_rule, kOwn),
     ALLOW(landlock_create_ruleset, kOwn),
     ALLOW(landlock_restrict_self, kOwn),
-    ALLOW(lchown, kFiles),
     ALLOW(lgetxattr, kFiles),
     ALLOW(listxattr, kFiles),
     ALLOW(llistxattr, kFiles),
@@ -204,16 +200,10 @@ constexpr CallRow kOthers[] = {
     FORBID(setdomainname),
     ALLOW(setfsgid, kOwn),
     ALLOW(setfsuid, kOwn),
-    ALLOW(setgid, kOwn),
     ALLOW(setgroups, kOwn),
     FORBID(sethostname),
     FORBID(setns),
-    ALLOW(setregid, kOwn),
-    ALLOW(setresgid, kOwn),
-    ALLOW(setresuid, kOwn),
-    ALLOW(setreuid, kOwn),
     FORBID(settimeofday),
-    ALLOW(setuid, kOwn),
     ALLOW(setxattr, kFiles),
     ALLOW(shmdt, kOwn),
     ALLOW(shmget, kOwn),
@@ -238,8 +228,8 @@ constexpr CallRow kOthers[] = {
 absl::Span<const CallRow> Others() { return kOthers; }
 
 constexpr absl::Span<const CallRow> (*kFamilies[])() = {
-    AioCalls, FilesCalls, FutexCalls, InotifyCalls, IoCalls, LockCalls, MemoryCalls, PidTranslationCalls, PollCalls,
-    ProcessCalls, ProcessorCalls, SignalCalls, SocketCalls, SockoptCalls, StatCalls, StreamsCalls, TimeCalls,
+    AioCalls, FilesCalls, FutexCalls, InotifyCalls, IoCalls, LockCalls, MemoryCalls, OwnersCalls, PidTranslationCalls,
+    PollCalls, ProcessCalls, ProcessorCalls, SignalCalls, SocketCalls, SockoptCalls, StatCalls, StreamsCalls, TimeCalls,
     TimerCalls, TransferCalls, Others,
     ClosingCalls, DiskCalls,  // the last: rules of the same calls that always hold go first
 };

@@ -209,9 +209,10 @@ void SealStatx(Call& call, const std::string& proc_name, uint64_t address) {
   status.stx_dev_major = major(device);
   status.stx_dev_minor = minor(device);
   const auto seal = [&](statx_timestamp* time, int64_t instead) {
-    const int64_t shown = ReportedTime(node, plain.st_dev, time->tv_sec * kSecond + time->tv_nsec, instead);
-    time->tv_sec = shown / kSecond;
-    time->tv_nsec = static_cast<uint32_t>(shown % kSecond);
+    const int64_t real = time->tv_sec * kSecond + time->tv_nsec;
+    const timespec shown = ToTimespec(ReportedTime(node, plain.st_dev, real, instead));
+    time->tv_sec = shown.tv_sec;
+    time->tv_nsec = static_cast<uint32_t>(shown.tv_nsec);
   };
   for (statx_timestamp* time : {&status.stx_atime, &status.stx_mtime, &status.stx_ctime}) seal(time, reported->changed);
   if ((status.stx_mask & STATX_BTIME) != 0) seal(&status.stx_btime, reported->born);

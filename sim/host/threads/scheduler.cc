@@ -130,7 +130,10 @@ class Runner {
   // Which calls stop for what the node is and what its faults need.
   FilterOptions Filter() const {
     const DiskUse& use = node_.config->disk_use;
-    return {.virtual_pids = !node_.pid_namespace, .file_changes = use.changes, .file_reads = use.reads};
+    return {.virtual_pids = !node_.pid_namespace,
+            .file_changes = use.changes,
+            .file_reads = use.reads,
+            .owners = node_.spec->command.has_value()};
   }
   bool SeesAll() const { return node_.trace != nullptr && node_.trace->sees_all(); }
   // The watchdog's questions, asked only now and then: is the step to be given up?

@@ -1,0 +1,283 @@
+#!/usr/bin/env python3
+"""`gyre run`: what a command finds, how its failures are caught, repeated and explained, and bad input."""
+
+import json
+import os
+import platform
+import re
+import shutil
+import socket
+import subprocess
+import sys
+import unittest
+import xml.etree.ElementTree as ElementTree
+
+import runs
+
+PYTHON = "/usr/bin/python3"
+DATE = ("--date", "2031-05-17")
+counts_bytecodes = unittest.skipUnless(platform.machine() == "x86_64", "bytecodes are counted on x86-64")
+
+SLEEPS = """import sys, threading, time
+done = threading.Event()
+def work():
+    time.sleep(0.01)
+    done.set()
+threading.Thread(target=work).start()
+if sys.argv[1:] == ["fixed"]:
+    done.wait()
+else:
+    time.sleep(0.09)
+assert done.is_set(), "not done"
+"""
+LOSES_UPDATES = """import threading
+count = 0
+def plus_one(value):
+    return value + 1
+def work():
+    global count
+    for _ in range(200):
+        count = plus_one(count)
+threads = [threading.Thread(target=work) for _ in range(4)]
+for thread in threads: thread.start()
+for thread in threads: thread.join()
+assert count == 800, "lost updates"
+"""
+SPINS = """import signal, threading, time
+stop, rounds = False, 0
+def spin():
+    global rounds
+    while not stop:
+        rounds += 1
+thread = threading.Thread(target=spin)
+thread.start()
+time.sleep(0.02)
+stop = True
+thread.join()
+rings = []
+signal.signal(signal.SIGPROF, lambda *_: rings.append(1))
+signal.setitimer(signal.ITIMER_PROF, 0.01)
+while not rings:
+    rounds += 1
+print(rounds)
+"""
+WAKES_READER = """#include <pthread.h>
+#include <unistd.h>
+static int ends[2];
+static volatile int ready;
+static void* Read(void*) {
+  char byte;
+  return read(ends[0], &byte, 1) == 1 && ready ? nullptr : ends;
+}
+int main() {
+  pthread_t reader;
+  if (pipe(ends) != 0 || pthread_create(&reader, nullptr, Read, nullptr) != 0) return 2;
+  usleep(1000);
+  if (write(ends[1], "x", 1) != 1) return 2;
+  ready = 1;
+  void* failed;
+  pthread_join(reader, &failed);
+  return failed != nullptr;
+}
+"""
+# Prints the same natively.
+AS_ON_LINUX = """import ctypes, errno, os, signal, socket, struct, time
+def refusal(address):
+    try:
+        socket.socket().bind(address)
+    except OSError as error:
+        return errno.errorcode[error.errno]
+print("foreign address", refusal(("192.0.2.1", 9123)))
+for change in (lambda: os.chown("probe.py", 0, 0), lambda: os.setgid(0), lambda: os.setuid(0)):
+    try:
+        change()
+    except OSError as error:
+        print("to root", errno.errorcode[error.errno])
+
+open("old", "w").close()
+os.utime("old", (-1.25, -1.25))
+print("before 1970", os.stat("old").st_mtime)
+print("by statx", os.popen("TZ=UTC stat --format=%y old").read())
+
+libc = ctypes.CDLL(None)
+os.mkdir("watched")
+watch = libc.inotify_init()
+libc.inotify_add_watch(watch, b"watched", 0x104)  # IN_CREATE, IN_ATTRIB
+os.close(os.open("watched/new", os.O_CREAT | os.O_WRONLY))
+events = os.read(watch, 4096)
+print("events", hex(struct.unpack_from("iI", events)[1]), len(events))
+
+def await_state(pid, state):
+    while open(f"/proc/{pid}/stat").read().rpartition(")")[2].split()[0] != state:
+        time.sleep(0.01)
+    print(next(line for line in open(f"/proc/{pid}/status") if line.startswith("State")), end="")
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTSTP])
+child = os.fork()
+if child == 0:
+    signal.sigwait([signal.SIGTSTP])
+    os.kill(os.getpid(), signal.SIGSTOP)
+await_state(child, "S")
+os.kill(child, signal.SIGTSTP)
+await_state(child, "T")
+os.kill(child, signal.SIGKILL)
+"""
+ENDED_WELL = "\nThe command ended with status 0.\n"
+
+
+class CommandTestCase(runs.RunsTestCase):
+    def once(self, *command, options=(), status=0, env=None):
+        """What the command prints with the first seed, and gyre after it."""
+        return self.gyre("run", "--seed", 1, *options, "--", *command, status=status, env=env).out
+
+    def search(self, *command, options=(), status=1):
+        return self.gyre("run", *DATE, "--time-budget", 600, *options, "--", *command, status=status, timeout=280)
+
+
+class Surroundings(CommandTestCase):
+    def test_it_has_the_directory_and_changes_a_copy(self):
+        self.write("given", "old\n")
+        out = self.once("sh", "-c", 'pwd; cat given; echo new > given; cat given; touch "$HOME/made"; ls . store')
+        self.assertEqual(out, "SCRATCH\nold\nnew\n.:\ngiven\nstore\n\nstore:\n" + ENDED_WELL)
+        self.assertEqual(self.read("given"), "old\n")
+        self.assertFalse(os.path.exists(os.path.expanduser("~/made")))
+
+    def test_it_has_the_ids_no_input_and_one_output(self):
+        out = self.once("sh", "-c", r"id -u; cat; echo 1 >&2; echo 2; echo 3 >&2; printf '\033[2J'")
+        self.assertEqual(out, f"{os.getuid()}\n1\n2\n3\n\\x1b[2J\n" + ENDED_WELL)
+
+    def test_variables_are_passed_on_but_secrets_are_not(self):
+        env = {**os.environ, "LEVEL": "3", "API_TOKEN": "s3cret", "DB": "pg://me:s3cret@db/x", "SSH_TTY": "/dev/pts/9"}
+        show = ("sh", "-c", 'echo "$LEVEL,$API_TOKEN,$DB,$SSH_TTY"')
+        self.assertEqual(self.once(*show, env=env), "3,,,\n" + ENDED_WELL)
+        self.assertNotIn("s3cret", self.read("store/latest/run.json"))
+        self.assertEqual(self.once(*show, options=("--env", "API_TOKEN"), env=env), "3,s3cret,,\n" + ENDED_WELL)
+
+    def test_the_clock_begins_at_the_date(self):
+        self.assertEqual(self.once("date", "-u", "+%F %R", options=DATE), "2031-05-17 00:00\n" + ENDED_WELL)
+        before = int(subprocess.check_output(["date", "+%s"]))
+        now = int(self.once("date", "+%s").split()[0])
+        self.assertTrue(before <= now <= int(subprocess.check_output(["date", "+%s"])) + 3602, now)
+
+    def test_a_time_of_a_file_stays_when_the_machine_comes_to_it(self):
+        # The file of the machine that is written last tells the command the real time.
+        script = "import os, time\nopen('f', 'w').close()\nwhen = int(open('now').read()) + 300_000_000\n" \
+                 "os.utime('f', ns=(when, when))\nfor _ in range(30_000): assert os.stat('f').st_mtime_ns == when"
+        self.once(PYTHON, "-c", script, options=("--late", 0, "--prepare", "date +%s%N > now"))
+
+    def test_calls_do_what_they_do_on_linux(self):
+        self.write("probe.py", AS_ON_LINUX)
+        simulated = self.once(PYTHON, "probe.py")
+        native = subprocess.run([PYTHON, "probe.py"], cwd=self.scratch, capture_output=True, text=True, check=True)
+        self.assertEqual(simulated, native.stdout + ENDED_WELL)
+
+    def test_options_after_the_command_are_its_own(self):
+        self.assertEqual(self.gyre("run", "-j", 1, "--seed=1", "echo", "--json", "--", "-x", status=0).out,
+                         "--json -- -x\n" + ENDED_WELL)
+
+    def test_prepare_runs_once_and_outside(self):
+        self.search("grep", "-c", "x", "made", options=("--prepare", "echo x >> made", "--seeds", "1-4"), status=0)
+        self.assertEqual(self.read("made"), "x\n")
+
+
+class Failures(CommandTestCase):
+    def test_a_sleep_is_caught_repeated_and_explained(self):
+        self.write("sleeps.py", SLEEPS)
+        done = self.search(PYTHON, "sleeps.py", options=("--seeds", "1-400", "--json", "--junit", "junit.xml", "--ci", "github"))
+        self.assertIn("AssertionError: not done\n\nThe command ended with status 1.\n", done.out)
+        # The worker has 80 ms to spare before its sleep, and 90 ms once that has begun.
+        late = re.search(r"This run fails only if (?:the process of )?thread \d \(python3\) is late by (\d+) ms at \S+\.py:\d+\.", done.out)
+        self.assertTrue(late and 79 <= int(late.group(1)) <= 91, done.out)
+        self.assertRegex(done.out, r"thread 0 \(python3\) +sleeps.py:\S*11 +<module> +runs")
+
+        again = re.search(r"It is the same each time:  (gyre run .*)", done.out).group(1)
+        self.assertIn(f"Replay: {again}\n", done.out)
+        self.assertEqual(ElementTree.parse(self.path("junit.xml")).find("testcase/failure").text, again)
+        self.assertIn(late.group(), self.gyre("explain", status=0).out)
+        self.assertIn("Reproduced: digest", self.gyre("replay", "--strict", status=1).out)
+        self.gyre("save", "store/latest", "kept.json", status=0)
+        self.assertIn("As expected", self.gyre("replay", "kept.json", status=1).out)
+        for _ in range(3):
+            result = self.gyre("run", "--json", "--doublecheck", *again.split()[2:], status=1).json()
+            self.assertEqual((result["digest"], result["doublecheck"]), (done.json()["digest"], "equal"))
+        self.assertIn(late.group(), self.gyre("bisect", status=0).out)
+
+    def test_the_mended_test_and_shorter_pauses_pass(self):
+        self.write("sleeps.py", SLEEPS)
+        self.assertIn("40 seeds passed", self.search(PYTHON, "sleeps.py", "fixed", options=("--seeds", "1-40"), status=0).out)
+        self.search(PYTHON, "sleeps.py", options=("--seeds", "1-40", "--late", 5), status=0)
+
+    def test_lines_of_compiled_code(self):
+        self.write("wakes.cc", WAKES_READER)
+        out = self.search("./wakes", options=("--prepare", "c++ -g -O1 -pthread wakes.cc -o wakes")).out
+        self.assertRegex(out, r"fails only if thread 0 \(wakes\) is late by 1.0 µs at wakes.cc:1[34]: just long enough")
+        self.assertRegex(out, r"\n  thread 1 \(wakes\) +wakes.cc:7\S* +Read +runs\n")
+
+    @counts_bytecodes
+    def test_threads_of_python_change_between_bytecodes(self):
+        self.write("count.py", LOSES_UPDATES)
+        out = self.search(PYTHON, "count.py").out
+        self.assertIn("AssertionError: lost updates", out)
+        self.assertRegex(out, r"count.py:[3478] +(work|plus_one) +is late by")
+
+    @counts_bytecodes
+    def test_time_passes_while_python_computes(self):
+        self.write("spins.py", SPINS)
+        for seed in (1, 2):
+            result = self.gyre("run", "--seed", seed, "--doublecheck", "--json", PYTHON, "spins.py", status=0).json()
+            self.assertEqual((result["grade"], result["doublecheck"]), ("exact", "equal"))
+
+    def test_random_numbers_are_told_from_pauses(self):
+        out = self.search(PYTHON, "-c", "import os; assert os.urandom(1)[0] > 100").out
+        self.assertIn("\nRandom numbers decide", out)
+
+    def test_a_deadlock_is_a_verdict(self):
+        self.write("hangs.py", "import threading\nlock = threading.Lock()\nlock.acquire()\nlock.acquire()\n")
+        self.assertIn("\nThe command is deadlocked: no thread can run, and none waits for a time.\n"
+                      "thread 0 (python3) waits in futex at hangs.py:4, in <module>\n",
+                      self.once(PYTHON, "hangs.py", status=1))
+        self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["anomaly"], "deadlock")
+
+    @unittest.skipUnless(shutil.which("go"), "go is not installed")
+    def test_go_test_is_run_though_its_result_is_cached(self):
+        self.write("go.mod", "module example.com/m\n")
+        self.write("m_test.go", 'package m\nimport "testing"\nfunc TestM(t *testing.T) {}\n')
+        self.assertNotIn("(cached)", self.once("go", "test", ".", options=("--prepare", "go test . >/dev/null")))
+
+
+class BadInput(CommandTestCase):
+    def test_each_mistake_gets_one_sentence(self):
+        self.write("plain", "echo")
+        for words, sentence in (
+                ((), r"Which command\? It comes last, after --: gyre run -- go test ./cluster"),
+                (("--", "no-such"), r"The command cannot be run: .*no-such.*; name the command by its path, or by its name on PATH\."),
+                (("--", "echo hi"), r"The command cannot be run: .*; for a line of the shell write: -- sh -c 'echo hi'"),
+                (("--", "./plain"), r"The command cannot be run: .*plain.* not executable.*"),
+                (("--prepare", "exit 3", "true"), r"--prepare: 'exit 3' ended with status 3, so nothing was run\."),
+                (("--date", "2031-02-31", "true"), r"--date: '2031-02-31' is no date from 1970 to 2199, such as .*"),
+                (("--seed", 1, "--seeds", "1-2", "true"), r"Give --seed or --seeds, not both\.")):
+            with self.subTest(words):
+                self.assertRegex(self.gyre("run", *words, status=254).err, rf"\Agyre: {sentence}\n\Z")
+
+    def test_a_command_that_always_fails(self):
+        self.assertIn("\nIt fails always: no chance is involved (20 seeds tried, also without pauses).\n",
+                      self.search("false").out)
+
+    def test_a_command_that_never_ends(self):
+        out = self.once("sh", "-c", "while sleep 1; do :; done", options=("--time-limit", 5), status=1)
+        self.assertIn("The command has not ended after 5.000s of virtual time; --time-limit SECONDS allows more.\n", out)
+        out = self.search("sh", "-c", "while :; do i=$((i + 1)); done", options=("--step-wall-limit", 1, "-j1"), status=2).out
+        self.assertIn("does it loop for ever? --step-wall-limit SECONDS allows more.", out)
+
+    def test_a_command_that_needs_another_machine_or_a_service(self):
+        connect = "import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])))"
+        self.assertIn("Hint: it tried to reach 192.0.2.1:443, and the simulation has no other machine.",
+                      self.once(PYTHON, "-c", connect, "192.0.2.1", 443, status=1))
+        self.assertIn("Hint: it did not find a host by its name,", self.once(PYTHON, "-c", connect, "db.invalid", 443, status=1))
+        with socket.create_server(("127.0.0.1", 0)) as service:
+            port = service.getsockname()[1]
+            self.assertIn(f"Hint: it tried to reach 127.0.0.1:{port}, a service of this machine,",
+                          self.search(PYTHON, "-c", connect, "127.0.0.1", port).out)
+
+
+if __name__ == "__main__":
+    sys.exit(unittest.main())

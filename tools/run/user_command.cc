@@ -1,0 +1,166 @@
+#include "tools/run/user_command.h"
+
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <filesystem>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/run/environment.h"
+#include "tools/run/interpreter.h"
+#include "tools/terminal/console.h"
+#include "tools/terminal/program_name.h"
+
+namespace gyre {
+namespace {
+
+constexpr char kCommandNode[] = "test";
+constexpr char kDateFormat[] = "%Y-%m-%dT%H:%M";
+constexpr int64_t kHourSeconds = 3600;
+// 2200: the clock counts nanoseconds in 63 bits.
+constexpr int64_t kLatestDate = 7'258'118'400;
+
+// The options that are not at their defaults, as they could be typed.
+Words WordsOf(const UserCommandOptions& options) {
+  Described<UserCommandOptions> given;
+  const Described<UserCommandOptions> usual;
+  given.value = options;
+  Words words;
+  for (size_t i = 0; i < given.entries().size(); ++i) {
+    const Json value = given.entries()[i].show();
+    if (value == usual.entries()[i].show()) continue;
+    const std::string option = Concat("--", given.entries()[i].spec.name);
+    if (value.is_bool()) {
+      words.push_back(option);
+      continue;
+    }
+    for (const std::string& text : TextsOf(value)) words.insert(words.end(), {option, text});
+  }
+  return words;
+}
+
+absl::StatusOr<std::string> FindCommand(const std::string& name, const Environment& env, const std::string& directory) {
+  std::string path;
+  for (const auto& [variable, value] : env) {
+    if (variable == "PATH") path = value;
+  }
+  absl::StatusOr<std::string> bin = ResolveProgram(name, path, directory);
+  if (bin.ok()) return bin;
+  const std::string advice = name.find(' ') != std::string::npos
+                                 ? Concat("; for a line of the shell write: -- sh -c ", ShellWord(name))
+                             : absl::IsPermissionDenied(bin.status())
+                                 ? "."
+                                 : "; name the command by its path, or by its name on PATH.";
+  return absl::Status(bin.status().code(),
+                      Concat("The command cannot be run: ", EscapeForTerminal(ToStd(bin.status().message())), advice));
+}
+
+}  // namespace
+
+absl::Status ReadOption(const OptionSpec& /*spec*/, const Texts& texts, Date* value) {
+  const std::string& typed = texts.back();
+  std::string text = typed.find(':') == std::string::npos ? typed + "T00:00" : typed;
+  std::replace(text.begin(), text.end(), ' ', 'T');
+  std::tm parts{};
+  const char* end = strptime(text.c_str(), kDateFormat, &parts);
+  const int day = parts.tm_mday;
+  value->seconds = timegm(&parts);  // makes March 3 of February 31
+  if (end != nullptr && *end == '\0' && parts.tm_mday == day && value->seconds >= 0 && value->seconds < kLatestDate) {
+    return absl::OkStatus();
+  }
+  return absl::InvalidArgumentError(
+      Concat("'", typed, "' is no date from 1970 to 2199, such as 2031-05-17 or 2031-05-17T09:30"));
+}
+
+Json ShowOption(const OptionSpec& /*spec*/, const Date& value) {
+  std::tm parts{};
+  gmtime_r(&value.seconds, &parts);
+  char text[32];
+  return std::string(text, std::strftime(text, sizeof text, kDateFormat, &parts));
+}
+
+absl::Status Prepare(const UserCommandOptions& options) {
+  if (options.prepare.empty()) return absl::OkStatus();
+  std::fflush(nullptr);
+  const int status = std::system(options.prepare.c_str());  // NOLINT(cert-env33-c): the user's own line
+  if (status == 0) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      Concat("--prepare: ", ShellWord(options.prepare), " ended with ", WIFEXITED(status) ? "status " : "signal ",
+             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), ", so nothing was run."));
+}
+
+absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
+                                             const std::string& store) {
+  std::error_code error;
+  const std::string directory = std::filesystem::current_path(error);
+  if (error) return FileError("find", "the current directory", error.value());
+  RunConfig config;
+  absl::StatusOr<Environment> env = CommandEnvironment(options.env, directory);
+  if (!env.ok()) return env.status();
+  const absl::StatusOr<std::string> bin = FindCommand(command[0], *env, directory);
+  if (!bin.ok()) return bin.status();
+  std::vector<std::string> ignored;
+  config.program.bin = BehindShim(*bin, &ignored);
+  config.program.args.assign(command.begin() + 1, command.end());
+  config.program.env = *std::move(env);
+
+  // Not earlier than now: files and certificates that were just made must not be of the future.
+  UserCommandOptions dated = options;
+  dated.date = options.date.value_or(Date{(std::time(nullptr) / kHourSeconds + 1) * kHourSeconds});
+  CommandConfig& place = config.command.emplace();
+  place.directory = directory;
+  place.hidden = {std::filesystem::absolute(store, error).lexically_normal()};
+  place.date = dated.date->seconds;
+  place.words = WordsOf(dated);
+  place.words.emplace_back("--");
+  place.words.insert(place.words.end(), command.begin(), command.end());
+
+  config.workload = kUsualOfContainers;
+  config.nodes = {kCommandNode};
+  config.concurrency = 1;
+  config.service_time = Duration();
+  config.thread_schedule = kLateSchedule;
+  config.late = options.late;
+  config.time_limit = options.time_limit;
+  config.step_wall_limit = options.step_wall_limit;
+  config.allow_network = options.allow_network;
+  config.limits.cpus = options.cpus;
+  config.limits.file_bytes = options.max_files;
+  if (absl::Status status = CheckRun(config); !status.ok()) return status;
+  return config;
+}
+
+std::string ShellLineOfCommand(const RunConfig& config) {
+  std::string line = Concat(ProgramName(), " run --seed ", config.seed);
+  for (const std::string& word : config.command->words) line += Concat(" ", ShellWord(word));
+  return line;
+}
+
+Json ToJson(const CommandConfig& command) {
+  return Json::ObjectOf({{"directory", command.directory},
+                         {"hidden", Json::Array(command.hidden.begin(), command.hidden.end())},
+                         {"date", ShowOption({}, Date{command.date})},
+                         {"words", Json::Array(command.words.begin(), command.words.end())},
+                         {"aimed", command.is_aimed}});
+}
+
+absl::StatusOr<CommandConfig> CommandFromJson(const Json& json) {
+  const auto texts = [&](const char* name) {
+    const Json* member = json.is_object() ? json.Find(name) : nullptr;
+    return member == nullptr ? Texts() : TextsOf(*member);
+  };
+  if (texts("directory").size() != 1 || texts("date").size() != 1) {
+    return absl::InvalidArgumentError("it needs a directory and a date");
+  }
+  Date date;
+  if (absl::Status status = ReadOption({}, texts("date"), &date); !status.ok()) return status;
+  const Json* aimed = json.Find("aimed");
+  return CommandConfig{{texts("directory")[0], texts("hidden"), date.seconds}, texts("words"),
+                       aimed != nullptr && *aimed == Json(true)};
+}
+
+}  // namespace gyre

@@ -1,0 +1,72 @@
+// The run of a user's command (`gyre run`): from options and words to a RunConfig, and back. One thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "tools/options/command_line.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+// An instant, typed in UTC as 2031-05-17 or 2031-05-17T09:30.
+struct Date {
+  int64_t seconds = 0;  // since 1970
+};
+absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Date* value);
+Json ShowOption(const OptionSpec& spec, const Date& value);
+
+// The options that decide such a run, beside its seed.
+struct UserCommandOptions {
+  bool allow_network = Option(&allow_network, false, {.name = "allow-network",
+                                                      .help = "Let the command use the network; such a run is leaky"});
+  uint32_t cpus = Option(&cpus, NodeLimits().cpus, {.name = "cpus",
+                                                    .takes = "N",
+                                                    .help = "Processors that the command sees",
+                                                    .min = 1,
+                                                    .max = kMostCpus});
+  std::optional<Date> date = Option(&date, {}, {.name = "date",
+                                                .takes = "DATE",
+                                                .help = "Start of its clock, in UTC; by default the next full hour"});
+  std::vector<std::string> env = Option(&env, {}, {.name = "env",
+                                                   .takes = "K[=V]",
+                                                   .help = "Set a variable, or pass on a secret one (repeatable)",
+                                                   .form = ListForm::kRepeated});
+  Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause of a thread"});
+  uint64_t max_files = Option(&max_files, uint64_t{4} << 30, {.name = "max-files",
+                                                              .takes = "MIB",
+                                                              .help = "Memory for the files that it writes",
+                                                              .min = 1,
+                                                              .max = 1U << 20});
+  std::string prepare = Option(&prepare, "", {.name = "prepare",
+                                              .takes = "COMMAND",
+                                              .help = "Run this shell command once before, outside of the simulation"});
+  Duration step_wall_limit = Option(&step_wall_limit, Seconds(30),
+                                    {.name = "step-wall-limit",
+                                     .takes = "SECONDS",
+                                     .help = "Give up when it computes for this much real time"});
+  // A minute more than `go test` allows, whose own report says more.
+  Duration time_limit = Option(&time_limit, Seconds(660), {.name = "time-limit",
+                                                           .takes = "SECONDS",
+                                                           .help = "Virtual time after which it has failed"});
+};
+
+// Does what --prepare says, in the caller's shell and directory.
+absl::Status Prepare(const UserCommandOptions& options);
+
+// The run of `command` in the current directory. It finds `store` empty: what earlier seeds stored must not change what
+// it does. REQUIRES: `command` is not empty.
+absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
+                                             const std::string& store);
+
+// The shell line that does the run again. REQUIRES: config.command.
+std::string ShellLineOfCommand(const RunConfig& config);
+
+// run.json's `command`. An error is a clause.
+Json ToJson(const CommandConfig& command);
+absl::StatusOr<CommandConfig> CommandFromJson(const Json& json);
+
+}  // namespace gyre

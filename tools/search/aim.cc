@@ -1,0 +1,155 @@
+// A process can afford few long pauses, and one that draws them as it goes has spent them on the start of its runtime.
+// A first run shows where they are worth spending. Its points come in bursts, between which all threads wait for a
+// time; a test that sleeps trusts the work at the end of the burst before. The last burst ends with the test itself.
+// So a burst is drawn, by its size, and a point in it, the later the likelier.
+//
+// Where threads of Python ran, a third of the pauses go to one of their bytecodes instead, all alike.
+#include "tools/search/aim.h"
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "tools/run/run.h"
+#include "tools/terminal/interrupt.h"
+
+namespace gyre {
+namespace {
+
+constexpr Duration kBetweenBursts = Milliseconds(2);
+// Beyond the first few, one pause for each span of so many times its length.
+constexpr int64_t kTimeForPause = 10;
+constexpr uint64_t kFirstPauses = 4;
+// A burst counts with the square of its size up to this one: runtimes wake for a few points again and again.
+constexpr uint64_t kLargeBurst = 32;
+
+using Burst = std::vector<uint64_t>;  // keys of its points
+
+// Things to draw from, each with a weight of its own.
+template <typename Thing>
+class Weighted {
+ public:
+  void Add(Thing thing, uint64_t weight) {
+    things_.push_back(std::move(thing));
+    sums_.push_back(weight + (sums_.empty() ? 0 : sums_.back()));
+  }
+  size_t size() const { return things_.size(); }
+  const std::vector<Thing>& all() const { return things_; }
+  // REQUIRES: size() > 0.
+  const Thing& Drawn(Draw& draw) const {
+    const auto found = std::upper_bound(sums_.begin(), sums_.end(), draw.Below(sums_.back()));
+    return things_[static_cast<size_t>(found - sums_.begin())];
+  }
+
+ private:
+  std::vector<Thing> things_;
+  std::vector<uint64_t> sums_;
+};
+
+// What a run has shown of where pauses may matter.
+class Targets {
+ public:
+  void Add(const PassedPoint& point) {
+    if (point.bytecodes > 0 && !burst_.empty()) {
+      const int64_t count = std::min(point.bytecodes, kFarthestBytecode);
+      stretches_.Add({burst_.back(), count}, static_cast<uint64_t>(count));
+    }
+    if (point.time - std::exchange(last_, point.time) >= kBetweenBursts) EndBurst();
+    burst_.push_back(point.key);
+  }
+  void EndBurst() {
+    const uint64_t size = std::min<uint64_t>(burst_.size(), kLargeBurst);
+    if (size > 0) bursts_.Add(std::exchange(burst_, {}), size * size);
+  }
+  size_t bursts() const { return bursts_.size(); }
+  Instant end() const { return last_; }
+
+  // At most `count` pauses of single threads at the last points of the largest bursts before a wait, the last first.
+  std::vector<Pause> AtEnds(Duration span, size_t count) const {
+    constexpr size_t kMostBursts = 2;
+    std::vector<const Burst*> largest;
+    for (size_t i = 0; i + 1 < bursts_.size(); ++i) largest.push_back(&bursts_.all()[i]);
+    std::stable_sort(largest.begin(), largest.end(), [](auto* a, auto* b) { return a->size() > b->size(); });
+    largest.resize(std::min(largest.size(), kMostBursts));
+    std::vector<Pause> pauses;
+    for (size_t back = 1; back <= count / kMostBursts; ++back) {
+      for (const Burst* burst : largest) {
+        if (back <= burst->size()) pauses.push_back(PauseOf((*burst)[burst->size() - back], {span.ns(), 0, 0, 0, 0}));
+      }
+    }
+    return pauses;
+  }
+
+  // REQUIRES: bursts() > 0.
+  Pause Drawn(Duration longest, Draw& draw) const {
+    if (stretches_.size() > 0 && draw.Below(3) == 0) {
+      const auto& [key, count] = stretches_.Drawn(draw);
+      return PauseOf(key, {longest.ns(), 0, 0, 0, draw.Between(1, count)});
+    }
+    const Burst& burst = bursts_.Drawn(draw);
+    const uint64_t key = burst[burst.size() - 1 - DrawSmall(draw, burst.size())];
+    const int64_t span = draw.Below(4) != 0 ? longest.ns() : longest.ns() >> draw.Below(6);
+    return PauseOf(key, {span, draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0});
+  }
+
+ private:
+  // From 0 to below `bound`, each power of two as likely as any other.
+  static uint64_t DrawSmall(Draw& draw, uint64_t bound) {
+    return draw.Below(std::min(bound, uint64_t{2} << draw.Below(static_cast<uint64_t>(std::bit_width(bound)))));
+  }
+  // `values` are in the order of kPauseKinds.
+  static Pause PauseOf(uint64_t key, const std::array<int64_t, std::size(kPauseKinds)>& values) {
+    Pause pause;
+    for (size_t i = 0; i < values.size(); ++i) {
+      pause.push_back({std::string(kPauseKinds[i]), absl::StrFormat("%016x", key), values[i], 0});
+    }
+    return pause;
+  }
+
+  Weighted<Burst> bursts_;
+  Weighted<std::pair<uint64_t, int64_t>> stretches_;  // a point's key, and how many bytecodes followed it
+  Burst burst_;
+  Instant last_;
+};
+
+// Without any burst if the run does not pass.
+Targets TargetsOf(const RunConfig& config) {
+  Targets targets;
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  surroundings.at_point = [&](const PassedPoint& point) { targets.Add(point); };
+  const absl::StatusOr<RunResult> first = Run(config, surroundings);
+  targets.EndBurst();
+  return first.ok() && first->valid == Validity::kValid ? targets : Targets();
+}
+
+}  // namespace
+
+std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
+  const Targets targets = TargetsOf(config);
+  if (targets.bursts() == 0) return {};
+  std::vector<Pause> pauses = targets.AtEnds(config.late, count / 3);
+  Draw draw(config.seed, "aim", 1);
+  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, draw));
+  return pauses;
+}
+
+RunConfig Aimed(RunConfig config) {
+  if (config.seed % 2 != 0 || config.late == Duration()) return config;
+  config.command->is_aimed = true;
+  const Targets targets = TargetsOf(config);
+  if (targets.bursts() == 0) return config;
+  const auto for_length = static_cast<size_t>(targets.end().ns() / kTimeForPause / config.late.ns());
+  const size_t count = 1 + Draw(config.seed, "aim", 1).Below(kFirstPauses) + std::min(for_length, targets.bursts());
+  Draw draw(config.seed, "aim", 0);
+  for (size_t i = 0; i < count; ++i) {
+    const Pause pause = targets.Drawn(config.late, draw);
+    config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
+  }
+  return config;
+}
+
+}  // namespace gyre

@@ -1,0 +1,198 @@
+// Delta debugging takes pauses out; if several remain, each is tried alone at the greatest length, since a time-out
+// often needs their sum and no certain one, and then other single pauses are. Bisection shortens what is left, to two
+// digits. A last run watches the threads around it.
+#include "tools/search/pauses.h"
+
+#include <algorithm>
+#include <numeric>
+#include <vector>
+
+#include "tools/search/aim.h"
+#include "tools/search/delta_debugging.h"
+#include "tools/terminal/interrupt.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostShortened = 12;    // pauses
+constexpr size_t kOtherPausesTried = 72;
+constexpr size_t kSeedsWithoutPauses = 12;
+constexpr size_t kSeedsWithPauses = 20;
+
+using Pauses = std::vector<Pause>;
+
+Pauses PausesIn(const Trial& trial) {
+  Pauses pauses;
+  for (const NamedDecision& named : trial.decisions) {
+    const Decision& decision = named.decision;
+    if (decision.kind == kPauseKind) pauses.emplace_back();
+    if (IsOfPause(decision.kind)) pauses.back().push_back(decision);
+  }
+  return pauses;
+}
+
+RunConfig WithPauses(RunConfig config, const Pauses& pauses) {
+  for (const std::string_view kind : kPauseKinds) {
+    config = WithOverrides(config, kind, {{std::string(kind), "*", 0, 0}});
+  }
+  for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
+  return config;
+}
+
+// 1 us, and the lengths of two digits from 10 us up to `length`, which is left out.
+std::vector<int64_t> LengthsBelow(int64_t length) {
+  std::vector<int64_t> lengths = {1'000};
+  for (int64_t next = 10'000, step = 1'000; next < length; next += step) {
+    lengths.push_back(next);
+    if (next == 100 * step) step *= 10;
+  }
+  return length > lengths[0] ? lengths : std::vector<int64_t>();
+}
+
+class PauseSearch {
+ public:
+  PauseSearch(const RunConfig& config, const RunSummary& failure, Trials* trials)
+      : config_(config), failure_(failure), trials_(*trials) {}
+
+  Pauses Fewest(const Pauses& all) {
+    const auto some = [&](const Remaining& which) {
+      Pauses pauses;
+      for (const size_t i : which) pauses.push_back(all[i]);
+      return pauses;
+    };
+    Remaining kept(all.size());
+    std::iota(kept.begin(), kept.end(), 0);
+    Pauses fewest = some(Minimize(kept, [&](size_t count, const std::function<Remaining(size_t)>& make) {
+      return FirstFailing(count, [&](size_t i) { return some(make(i)); });
+    }));
+    if (fewest.size() < 2) return fewest;
+    const auto alone = [&](size_t i) { return WithLength({fewest[i]}, 0, config_.late.ns()); };
+    const std::optional<size_t> found = FirstFailing(fewest.size(), alone);
+    return found.has_value() ? alone(*found) : fewest;
+  }
+
+  // A single pause by which the run fails alike, in place of several: it is easier to understand.
+  std::optional<Pause> Single() {
+    const Pauses others = LikelyPauses(WithPauses(config_, {}), kOtherPausesTried);
+    const std::optional<size_t> found = FirstFailing(others.size(), [&](size_t i) { return Pauses{others[i]}; });
+    return found.has_value() ? std::optional(others[*found]) : std::nullopt;
+  }
+
+  Pauses Shortest(Pauses pauses) {
+    for (size_t i = 0; i < pauses.size() && pauses.size() <= kMostShortened; ++i) {
+      Pauses simpler = pauses;
+      std::erase_if(simpler[i], [](const Decision& each) { return each.kind == kPauseProcessKind; });
+      const bool was_of_process = simpler[i].size() < pauses[i].size();
+      if (was_of_process && FirstFailing(1, [&](size_t) { return simpler; }).has_value()) pauses = simpler;
+      const std::vector<int64_t> lengths = LengthsBelow(pauses[i][0].value);
+      // Most races need no length at all, so the shortest is tried first.
+      for (size_t low = 0, high = lengths.size(), next = 0; low < high; next = (low + high) / 2) {
+        Pauses shorter = WithLength(pauses, i, lengths[next]);
+        if (FirstFailing(1, [&](size_t) { return shorter; }).has_value()) {
+          pauses = std::move(shorter);
+          high = next;
+        } else {
+          low = next + 1;
+        }
+      }
+    }
+    return pauses;
+  }
+
+  // Of a run that fails without any pause.
+  PauseCause WhatElseDecides(bool others_pass) {
+    uint64_t seeds = 1;
+    const auto passes_one = [&](const RunConfig& base, size_t count) {
+      const auto next_seed = [&](size_t i) {
+        RunConfig other = base;
+        other.seed += i + 1;
+        return other;
+      };
+      const auto passes = [&](const RunSummary& run) {
+        seeds = std::max(seeds, run.seed - base.seed + 1);
+        return run.valid == Validity::kValid;
+      };
+      return trials_.First(count, next_seed, passes).has_value();
+    };
+    RunConfig drawn = config_;
+    drawn.overrides.clear();
+    drawn.command->is_aimed = false;
+    PauseCause cause;
+    cause.kind = passes_one(WithPauses(config_, {}), kSeedsWithoutPauses) ? PauseCause::Kind::kRandomNumbers
+                 : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
+                                                                          : PauseCause::Kind::kAlways;
+    cause.seeds = seeds;
+    return cause;
+  }
+
+ private:
+  static Pauses WithLength(Pauses pauses, size_t i, int64_t length) {
+    pauses[i][0].value = length;
+    return pauses;
+  }
+
+  std::optional<size_t> FirstFailing(size_t count, absl::FunctionRef<Pauses(size_t)> make) {
+    return trials_.First(
+        count, [&](size_t i) { return WithPauses(config_, make(i)); },
+        [&](const RunSummary& run) { return FailsLike(failure_, run); });
+  }
+
+  const RunConfig& config_;
+  const RunSummary& failure_;
+  Trials& trials_;
+};
+
+// None if the run goes otherwise when it is watched: a program can notice single steps.
+std::vector<ThreadEvent> Watch(const RunConfig& config, const RunSummary& failure) {
+  std::vector<ThreadEvent> events;
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  surroundings.watch = [&](const ThreadEvent& event) { events.push_back(event); };
+  const absl::StatusOr<RunResult> result = Run(config, surroundings);
+  if (!result.ok() || !FailsLike(failure, Summarize(config, *result))) return {};
+  // A thread that stood still within a runtime was on its way to the line that it runs next.
+  for (auto event = events.begin(); event != events.end(); ++event) {
+    if (!event->is_pause() || !event->line.file.empty()) continue;
+    const auto next = std::find_if(event, events.end(), [&](const ThreadEvent& later) {
+      return later.thread == event->thread && !later.line.file.empty();
+    });
+    if (next != events.end()) event->line = next->line;
+  }
+  return events;
+}
+
+}  // namespace
+
+absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials) {
+  const absl::StatusOr<Trial> given = trials->Once(config);
+  if (!given.ok()) return given.status();
+  if (given->summary.valid != Validity::kInvalid) return absl::FailedPreconditionError("This run does not fail.");
+  FoundPauses found{config, given->summary, {}};
+  PauseSearch search(config, found.failure, trials);
+  // Whatever time is left: without this run nothing can be said.
+  const absl::StatusOr<Trial> plain = trials->Once(WithPauses(config, {}));
+  if (!plain.ok()) return plain.status();
+  if (FailsLike(found.failure, plain->summary)) {
+    found.smallest = WithPauses(config, {});
+    found.cause = search.WhatElseDecides(others_pass);
+    return found;
+  }
+  trials->BeginPhase(0.5);
+  Pauses pauses = search.Fewest(PausesIn(*given));
+  trials->BeginPhase(1);
+  if (pauses.size() > 1 && !trials->stopped()) {
+    if (const std::optional<Pause> single = search.Single()) pauses = {*single};
+  }
+  pauses = search.Shortest(pauses);
+  // Shorter pauses may make others needless.
+  if (pauses.size() > 1) {
+    const Pauses fewer = search.Fewest(pauses);
+    if (fewer.size() < pauses.size()) pauses = search.Shortest(fewer);
+  }
+  found.smallest = WithPauses(config, pauses);
+  found.cause.is_smallest = !trials->stopped() && pauses.size() <= kMostShortened;
+  found.cause.events = Watch(found.smallest, found.failure);
+  return found;
+}
+
+}  // namespace gyre

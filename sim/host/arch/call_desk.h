@@ -40,7 +40,7 @@ struct CallDesk {
   static constexpr uint32_t kMostWaiters = 64;
 
   State state;
-  // What the handler may do. Each of these is where gyre would have had something to decide.
+  // Limits of the handler: beyond each of them gyre has something to decide.
   uint32_t digested_left;    // calls, until the thread may have to give way
   uint32_t empty_polls_left;
   uint32_t may_use_sockets;

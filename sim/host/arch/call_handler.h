@@ -15,7 +15,7 @@ struct CodePatch {
   std::string bytes;
 };
 
-// What is put at kHandlerAddress; empty where the architecture has no handler.
+// The code for kHandlerAddress; empty where the architecture has no handler.
 std::string HandlerCode();
 // Where a call that is made at the gate says it comes from: seccomp(2), instruction_pointer. 0: there is no gate.
 uint64_t GateAddress();

@@ -140,7 +140,7 @@ bool WasFoundReady(const Call& call) {
   return call.waited != nullptr && call.waited->found_ready_at == call.node.stops;
 }
 
-// What the call does now: it passes if something is ready, or if it would not wait. REQUIRES: `wait`, unless `ready`.
+// Passes the call if something is ready, or if it would not wait. REQUIRES: `wait`, unless `ready`.
 Outcome PassOrHold(Call& call, std::unique_ptr<Wait> wait, bool ready, int64_t timeout) {
   if (timeout == 0) {
     if (ready) {

@@ -42,7 +42,7 @@ std::string RootOf(const Process& process) {
   return length <= 1 || length == sizeof root ? "" : std::string(root, static_cast<size_t>(length));
 }
 
-// What an absolute path of the node's leads to. Links lead the process from its own root on. `resolve`: as of
+// The target of an absolute path of the node. Links lead the process from its own root on. `resolve`: as of
 // OpenInRoot.
 ScopedFd Resolve(const NodeState& node, const Process& process, const std::string& path, bool follow,
                  uint64_t resolve = 0) {
@@ -84,7 +84,7 @@ std::string WithVirtualPids(const NodeState& node, const std::string& directory)
   return absl::StrJoin(parts, "/");
 }
 
-// What is there may be a constant, which only a tracer can write to.
+// The bytes at `at` may be a constant, which only a tracer can write to.
 bool Overwrite(const Thread& thread, uint64_t at, const void* bytes, size_t size) {
   // A word, such as the stand-in's name, takes one call of ours either way.
   if (uint64_t word = 0; size == sizeof word) {

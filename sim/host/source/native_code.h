@@ -37,7 +37,7 @@ class NativeCode {
   // Whether any mapped file says which lines its code has.
   bool has_lines() const { return has_lines_; }
 
-  // What libdw's callbacks need.
+  // The state of libdw's callbacks.
   struct Unwinding {
     pid_t pid = 0;
     const Registers* registers = nullptr;

@@ -226,7 +226,7 @@ bool IsLateForCall(NodeState& node, Thread& thread) {
   if (node.call_count % kCallsForRead == 0) node.clock.StopReads(1);
   CountBytecodesIfUseful(node, thread);
   if (node.watch != nullptr) node.watch->Look(thread);
-  // Of the pauses that the steps have not come to, the next one begins here.
+  // Only the next pause begins here; the others that the steps have not reached are dropped.
   if (lateness.planned.size() > 1) lateness.planned.erase(lateness.planned.begin(), lateness.planned.end() - 1);
   lateness.resumes =
       lateness.planned.empty() ? Decide(node, thread, PointKind::kCall) : BeginPlannedPause(node, thread);

@@ -1,4 +1,4 @@
-// What the threads of a node wait for, as the facts of a finding: for a command that does not end.
+// The waits of a node's threads, as the facts of a finding about a command that does not end.
 #pragma once
 
 #include "sim/base/json.h"

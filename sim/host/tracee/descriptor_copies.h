@@ -27,7 +27,7 @@ class DescriptorCopy {
   // The S_IFMT bits of its mode, and its inode.
   mode_t kind() { return Identity().kind; }
   uint64_t inode() { return Identity().inode; }
-  // What /proc calls an object without a path, such as "anon_inode:inotify"; "" of all else.
+  // The name in /proc of an object without a path, such as "anon_inode:inotify"; "" of all else.
   const std::string& anonymous_name();
 
   std::optional<int64_t> timer_number;  // that it carries, once it was read (calls/timer.cc)

@@ -32,7 +32,7 @@ struct ThreadLateness {
   absl::flat_hash_map<uint32_t, uint32_t> visits;  // by site; looked up only
 };
 
-// What a process has spent on pauses.
+// The cost of a process's pauses so far.
 struct ProcessLateness {
   int64_t until = 0;   // all its threads stand still
   int64_t paused = 0;  // for so long, less what time has forgiven

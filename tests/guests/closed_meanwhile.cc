@@ -86,7 +86,7 @@ void ByEndOfProgram() {
   }
 }
 
-// What poll says then is unspecified, select(2); Linux says POLLNVAL when it looks next.
+// The result of poll is unspecified then, select(2); Linux says POLLNVAL when it looks next.
 void WhilePolled() {
   const Pair pair = NewPair();
   Use(pair);

@@ -1,4 +1,4 @@
-// What Go's linker leaves in each program: a guest that includes this is taken for one with Go's runtime.
+// The note that Go's linker leaves in each program: a guest that includes this is taken for one with Go's runtime.
 #pragma once
 
 struct GoNote {

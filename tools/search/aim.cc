@@ -49,7 +49,7 @@ class Weighted {
   std::vector<uint64_t> sums_;
 };
 
-// What a run has shown of where pauses may matter.
+// The places where pauses may matter, as a first run has shown them.
 class Targets {
  public:
   void Add(const PassedPoint& point) {

@@ -99,7 +99,7 @@ class PauseSearch {
     return pauses;
   }
 
-  // Of a run that fails without any pause.
+  // Finds the cause of a run that fails without any pause.
   PauseCause WhatElseDecides(bool others_pass) {
     uint64_t seeds = 1;
     const auto passes_one = [&](const RunConfig& base, size_t count) {

@@ -105,7 +105,7 @@ struct ToldPauses {
   size_t others = 0;  // brief ones, which are only counted
 };
 
-// Of several pauses the long ones, if they are few.
+// Picks the pauses to tell: among several, the long ones, if they are few.
 ToldPauses PausesOf(const PauseCause& cause) {
   std::vector<const ThreadEvent*> all;
   std::vector<const ThreadEvent*> long_ones;

@@ -55,8 +55,10 @@ absl::StatusOr<Chance> MeasureChance(const ZooRow& row, const Words& options, co
 
 std::string ToString(const Chance& chance) {
   const double cost = chance.cpu_seconds / static_cast<double>(std::max<uint64_t>(1, chance.failures));
-  return absl::StrFormat("%d of %d seeds (%.2g to %.2g%%), %s%.3g CPU seconds each", chance.failures, chance.runs,
-                         100 * chance.low(), 100 * chance.high(), chance.failures == 0 ? "more than " : "", cost);
+  // Two digits, but 100 and not 1e+02.
+  const auto percent = [](double share) { return share >= 0.995 ? "100" : absl::StrFormat("%.2g", 100 * share); };
+  return absl::StrFormat("%d of %d seeds (%s to %s%%), %s%.3g CPU seconds each", chance.failures, chance.runs,
+                         percent(chance.low()), percent(chance.high()), chance.failures == 0 ? "more than " : "", cost);
 }
 
 }  // namespace gyre

@@ -52,16 +52,26 @@ absl::StatusOr<Verdict> JudgeLinearSet(const Judge&, const History& history, con
   return JudgeLinearizable({.model = "set"}, history, options, opts);
 }
 
-// Convicts only a store that is known to have begun empty, as etcd's tests do. Large states make the budget small.
+bool IsPlainPut(const Json* request) {
+  const Json* txn = request == nullptr ? nullptr : request->Find("Txn");
+  const Json* steps = txn == nullptr || txn->Find("Conditions") != nullptr ? nullptr : txn->Find("OperationsOnSuccess");
+  return steps != nullptr && steps->is_array() && !steps->AsArray().empty() &&
+         steps->AsArray()[0].Find("Put") != nullptr;
+}
+
+// Convicts only a store that is known to have begun empty, as etcd's tests do: by a read at revision 1 or, up to etcd
+// 3.6, by a put at revision 2. Large states make the budget small.
 absl::StatusOr<Verdict> JudgeEtcd(const Judge&, const History& history, const CheckOptions& options, const Json& opts) {
   absl::StatusOr<Verdict> verdict =
       JudgeLinearizable({.model = "etcd", .step_budget = 1'000'000 + 100 * history.size()}, history, options, opts);
   const bool began_empty = std::any_of(history.ops().begin(), history.ops().end(), [](const Op& op) {
     const Json* response = op.value.Find("response");
-    return response != nullptr && response->Find("Revision") != nullptr && *response->Find("Revision") == Json(1);
+    const Json* revision = response == nullptr ? nullptr : response->Find("Revision");
+    if (revision == nullptr) return false;
+    return *revision == Json(1) || (*revision == Json(2) && IsPlainPut(op.value.Find("request")));
   });
   if (!verdict.ok() || verdict->valid != Validity::kInvalid || began_empty) return verdict;
-  return NotCheckable("the answers do not fit a store that begins empty, and none has revision 1 to show that it did");
+  return NotCheckable("the answers do not fit a store that begins empty, and no first revision shows that it did");
 }
 
 absl::StatusOr<Verdict> JudgeComments(const Judge&, const History& history, const CheckOptions&, const Json& opts) {

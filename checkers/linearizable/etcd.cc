@@ -234,7 +234,8 @@ class Etcd : public RememberingModel {
       wrote = wrote || result["Deleted"].number() > 0;
       LearnValues(result);
     }
-    LearnValues(response["Range"]);
+    // Reads at old revisions are not judged, so a wrong one must not rule out a put.
+    if (request["Range"]["Revision"].number() == 0) LearnValues(response["Range"]);
     revisions_.Saw(response["Revision"].number(), wrote);
     revisions_.Saw(request["Compact"]["Revision"].number(), false);
   }

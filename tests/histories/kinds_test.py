@@ -125,7 +125,11 @@ class Kinds(unittest.TestCase):
         for last, verdict in [(listing(5, ("b", "2", 2)), "VALID"), (listing(5, ("b", "3", 2)), "INVALID"),
                               (listing(4, ("a", "1", 2), ("b", "2", 2)), "INVALID"), (listing(5), "INVALID")]:
             self.assertRegex(gyre_in(report([*ETCD, last]), "check", "r"), rf"^{verdict} +r  \(etcd, ")
-        self.assertIn("none has revision 1", gyre_in(report(ETCD[3:]), "check", "r"))
+        self.assertIn("no first revision shows", gyre_in(report(ETCD[3:]), "check", "r"))
+        first_put = (txn(put("b", "2")), {"Txn": {"Results": [{}]}, "Revision": 2})  # as up to etcd 3.6
+        stale = gyre_in(report([first_put, listing(2, ("b", "3", 2))]), "check", "r")
+        self.assertIn('-> "b"="3", revision 2 of process', stale)
+        self.assertIn("Watches and reads at old revisions were not judged.", stale)
         self.assertIn("give the whole report, FOLDER/r", gyre_in(report(ETCD), "check", "r/client-0/operations.json"))
 
     def test_null_and_then_a_value(self) -> None:

@@ -72,6 +72,7 @@ class Trial {
     absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, out_.options, opts_);
     if (!verdict.ok()) return verdict;
     NoteLoneCompletions();
+    if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not judged.");
     if (verdict->valid == Validity::kInvalid) {
       NoteAssumptions();
     } else {

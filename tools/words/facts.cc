@@ -85,6 +85,7 @@ std::string Facts::When(uint32_t position) const {
   if (pair == History::kNone) return Concat(" (op ", position, ", ", ToString(history_[position].time), ")");
   const uint32_t first = std::min(position, pair);
   const uint32_t last = std::max(position, pair);
+  if (history_.ops().back().time == Instant()) return Concat(" (ops ", first, " to ", last, ")");  // it has no times
   return Concat(" (ops ", first, " to ", last, ", ", ToString(history_[first].time), " to ",
                 ToString(history_[last].time), ")");
 }

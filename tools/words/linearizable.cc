@@ -4,6 +4,7 @@
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "tools/words/anomaly.h"
+#include "tools/words/etcd_calls.h"
 #include "tools/words/sentence.h"
 
 namespace gyre {
@@ -20,6 +21,7 @@ class ObjectWords {
     const Op& told = end.type == OpType::kOk ? end : facts_.At(facts_.Began(position));
     const bool has_key = keyed_ && told.value.is_array() && told.value.AsArray().size() == 2;
     const Json& value = has_key ? told.value.AsArray()[1] : told.value;
+    if (told.f == Atom("etcd")) return EtcdCallInWords(value, end.type == OpType::kOk);
     std::string did(told.f.text());
     if (!value.is_null() || told.type == OpType::kOk) did += Concat(" ", Quoted(value));
     if (end.type == OpType::kFail) did += SaysAbsent(end) ? " failed: no such key" : " failed";

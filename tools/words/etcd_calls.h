@@ -1,0 +1,13 @@
+// Operations in the reports of etcd's robustness tests, in words. Pure functions, any thread.
+#pragma once
+
+#include <string>
+
+#include "sim/base/json.h"
+
+namespace gyre {
+
+// `put "a"="1" -> revision 2`, of {"request": ..., "response": ...} without Go's zero values.
+std::string EtcdCallInWords(const Json& call, bool is_answered);
+
+}  // namespace gyre

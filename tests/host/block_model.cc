@@ -61,10 +61,10 @@ void FileModel::Flush(uint64_t file, size_t end) {
   }
 }
 
-// Nobody has a file open any more that was emptied: it is written, and the journal waits for that.
-void FileModel::CloseEmptied() {
+// A file that was emptied and is no longer open is written, and the journal waits for that. Only `synced` is open.
+void FileModel::CloseEmptied(uint64_t synced) {
   for (auto& [file, place] : places_) {
-    if (!place.is_emptied) continue;
+    if (!place.is_emptied || file == synced) continue;
     place.is_emptied = false;
     if (!Allocates(file, changes_.size())) continue;
     for (size_t i = 0; i < changes_.size(); ++i) {
@@ -137,6 +137,7 @@ void FileModel::BlockCopy::Resize(const Change& change) {
   disk_.resize(change.size);
   size_ = change.size;
   if (size_ >= change.size_before) return;
+  part_.clear();
   const uint64_t last = size_ / kBlock * kBlock;
   dead_.erase(dead_.lower_bound(EndOfBlock(size_)), dead_.end());
   dirty_.erase(dirty_.lower_bound(EndOfBlock(size_)), dirty_.end());
@@ -240,6 +241,7 @@ std::string FileModel::BlocksOf(uint64_t file, const Decide& decide) {
   }
   std::vector<const Change*> growing;
   for (const size_t i : own) {
+    if (changes_[i].kind == Kind::kSize && changes_[i].size < changes_[i].size_before) growing.clear();
     if (i >= first_lost && i < journal_end_ && changes_[i].kind == Kind::kData) growing.push_back(&changes_[i]);
   }
   copy.Grow(growing, file, decide);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "sim/host/host.h"
 #include "tests/host/file_model.h"
 #include "tools/words/findings.h"
@@ -146,9 +147,11 @@ struct stat StatusOf(const std::string& path) {
   return status;
 }
 
-// No file is open between two operations.
-void CloseEmptied(ChangeLog& log) {
-  for (const FilePtr& file : log.EmptiedFiles()) log.Close(file);
+// No file is open between two operations, and during a sync only its own.
+void CloseEmptied(ChangeLog& log, uint64_t synced_inode = 0) {
+  for (const FilePtr& file : log.EmptiedFiles()) {
+    if (file->status.st_ino != synced_inode) log.Close(file);
+  }
 }
 
 // Makes the operation here, and has the log know of it as sim/host/calls/disk.cc does.
@@ -175,7 +178,7 @@ void DoLogged(const FileOp& op, const FileModel& files, int64_t now, ChangeLog& 
   } else if (op.what == "fail") {
     log.FailSync(Open(op.file).get());
   } else if (op.what == "fsync" || op.what == "fdatasync") {
-    CloseEmptied(log);
+    CloseEmptied(log, StatusOf(op.file).st_ino);
     log.Sync(StatusOf(op.file), 0, UINT64_MAX, op.what == "fdatasync", now);
   } else if (op.what == "sync") {
     CloseEmptied(log);
@@ -375,6 +378,8 @@ const Rule kRules[] = {
     {"but where it fills new blocks", DiskModel::kExt4, kAll,
      {"create a", "write a 0 4096 x", "fsync a", "append a 0 2 y", "sleep 6000"}, "a=4096x",
      "n1 lost the only unsynced write to a, from byte 4096 on\n"},
+    {"no part of a long append comes back once the file was cut", DiskModel::kExt4, 1,
+     {"create a", "fsync a", "append a 0 80000 x", "truncate a 0", "sleep 6000"}, "a=", ""},
     {"blocks are written in any order", DiskModel::kExt4, kAll,
      {"create a", "write a 0 8192 x", "fsync a", "write a 4096 3 y", "write a 0 3 z"}, "a=3z8189x",
      "n1 lost 1 of 2 unsynced writes to a, from byte 4096 on\n"},
@@ -451,6 +456,7 @@ TEST_CASE("random operations of a program under the host") {
     const uint64_t most = seed % 5 == 4 ? UINT64_MAX : seed % 5;
     const Found found = CutPowerOf(ops, model, static_cast<int64_t>(std::min<uint64_t>(most, INT64_MAX)));
     CAPTURE(seed);
+    INFO(absl::StrJoin(ops, "; "));
     CHECK(found.before == files.List());
     files.CutPower(now, [&](const std::string&, uint64_t, uint64_t all) { return std::min(most, all); }, ".");
     CHECK(found.after == files.List());

@@ -234,7 +234,7 @@ void FileModel::Settle(int64_t now) {
 void FileModel::Do(const FileOp& op, int64_t now) {
   const std::string bytes(op.size, op.fill);
   const bool syncs = op.what.find("sync") != std::string::npos && op.what.find("dsync") == std::string::npos;
-  if ((syncs && op.what != "msync") || op.what == "fdatasync") CloseEmptied();
+  if ((syncs && op.what != "msync") || op.what == "fdatasync") CloseEmptied(op.file.empty() ? 0 : NumberOf(op.file));
   if (op.what == "create" || op.what == "mkdir" || op.what == "symlink" || op.what == "unnamed") {
     const uint64_t made = ++numbers_;
     files_[made].is_directory = op.what == "mkdir";

@@ -104,7 +104,7 @@ class FileModel {
   void FindPlace(uint64_t file, Change* change);
   bool Allocates(uint64_t file, size_t end) const;
   void Flush(uint64_t file, size_t end);
-  void CloseEmptied();
+  void CloseEmptied(uint64_t synced = 0);
   void LoseJournal(const Decide& decide);
   std::string BlocksOf(uint64_t file, const Decide& decide);
   void SeeHoles(uint64_t directory, const std::string& path);

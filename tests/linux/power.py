@@ -346,8 +346,12 @@ def failed_fsync_and_other_block() -> None:
     write("data", b"new", os.O_WRONLY, sync=True, offset=BLOCK)
 
 
+# Linux 6.15 to 6.18 leave NULs, and 7.3 does not. gyre shows both, since programs run on both.
+_LEAVES_NULS = (6, 15) <= tuple(int(part) for part in re.findall(r"\d+", os.uname().release)[:2]) <= (6, 18)
+
+
 @power_row("Where a failed fsync should have given blocks their place, what is written and synced there later may be NULs.", content("log"),
-           "NULs", rarely=("failed + new",), faults=(bad_disk(1, "fsync-error"), good_disk(3)))
+           *["NULs"] * _LEAVES_NULS, often=("NULs",), rarely=("NULs", "failed + new"), faults=(bad_disk(1, "fsync-error"), good_disk(3)))
 def failed_fsync_of_new_block() -> None:
     write("log", b"", sync=True)
     at(2)

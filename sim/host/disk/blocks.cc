@@ -46,6 +46,7 @@ class Choice {
   const DecideLoss decide_;
   size_t end_;             // of the changes that may be there
   size_t first_lost_ = 0;  // of the writes that the kernel had not begun to write
+  size_t cut_at_ = 0;      // the last change on disk that made the file shorter
   // Blocks that a failed sync should have given their place. Since Linux 6.15 they read as zeros afterwards, whatever
   // is written to them as long as they are in the page cache.
   bool has_dead_blocks_ = false;
@@ -87,6 +88,7 @@ void Choice::Follow(size_t i) {
   if (change.resizes && change.in_journal) {
     const uint64_t size = i + 1 < changes_.size() ? changes_[i + 1].size_before : SizeOf(file_.handle.get());
     FollowSize(change, size);
+    if (size < change.size_before) cut_at_ = i;
     const uint64_t block = BlockOf(size);
     if (size < change.size_before && size > block && block < change.new_from) KeepBlock(block, i + 1);
     return;
@@ -121,7 +123,7 @@ void Choice::GrowLastBlock() {
   if (first_lost_ >= end_ || blocks_.size == block || last == blocks_.seen.end()) return;
   if (changes_[last->second - 1].fate != Fate::kPending) return;  // it is in journal_size
   std::vector<uint64_t> sizes;
-  for (size_t i = first_lost_; i < end_; ++i) {
+  for (size_t i = std::max(first_lost_, cut_at_); i < end_; ++i) {
     const DataChange& change = changes_[i];
     const bool grows = change.size_before >= blocks_.size && change.size_before < BlockEnd(blocks_.size) &&
                        change.offset < BlockEnd(blocks_.size) && change.end() > change.size_before;
@@ -131,12 +133,12 @@ void Choice::GrowLastBlock() {
   if (lost < sizes.size()) blocks_.size = std::min(sizes[sizes.size() - lost - 1], BlockEnd(blocks_.size));
 }
 
-// The first blocks of a long append that the kernel was about to write may be there.
+// The first blocks of a long append that the kernel was about to write may be there, unless the file was cut since.
 void Choice::KeepPart() {
   if (first_lost_ >= end_) return;
   const DataChange& change = changes_[first_lost_];
   const uint64_t from = std::max(BlockOf(change.offset), std::min(change.new_from, change.end()));
-  if (change.end() - from <= kWholeAppend || change.number >= journal_end_) return;
+  if (change.end() - from <= kWholeAppend || change.number >= journal_end_ || cut_at_ > first_lost_) return;
   const auto written = static_cast<uint64_t>(decide_("part", file_.number, (change.end() - from - 1) / kPageBytes));
   for (uint64_t block = from; block < from + written * kPageBytes; block += kPageBytes) {
     if (dead_.count(block) == 0) blocks_.seen[block] = first_lost_ + 1;

@@ -178,6 +178,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.err.CloseWriteEnd();
   node.stub = spawned->stub;
   node.pid_namespace = spawned->pid_namespace;
+  node.user_namespace = spawned->user_namespace;
   node.directory = spawned->directory;
   if (node.directory != kNodeDirectory) node.stand_in = directories_.StandIn();
   if (files == Files::kKept && !volume_.valid() && spawned->volume.valid()) {

@@ -24,6 +24,17 @@ int main() {
   writer.join();
   MUST(close(fd));
   CHECK_ERRNO(open("guest.fifo", O_WRONLY | O_NONBLOCK), ENXIO);
-  MUST(unlink("guest.fifo"));
+  // A writer that is done, and has removed the name, before the reader runs again.
+  std::thread quick([] {
+    SleepFor(Span(kSecond));
+    const int out = MUST(open("guest.fifo", O_WRONLY));
+    MUST(unlink("guest.fifo"));
+    MUST(write(out, "y", 1));
+    MUST(close(out));
+  });
+  const int in = MUST(open("guest.fifo", O_RDONLY));
+  quick.join();
+  CHECK_EQ(read(in, &byte, 1), 1);
+  CHECK_EQ(read(in, &byte, 1), 0);
   say("opened after %lld ns", static_cast<long long>(opened));
 }

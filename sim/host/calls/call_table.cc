@@ -37,7 +37,11 @@ Outcome OnForbidden(Call& call) {
 
 // A user namespace alone changes only who a process is, and gives it no way out. Servers that refuse to be root need it
 // where the node's own namespace has no other user: who runs gyre without root can map only one.
-Outcome OnUnshare(Call& call) { return call.args[0] == CLONE_NEWUSER ? Pass() : OnForbidden(call); }
+Outcome OnUnshare(Call& call) {
+  if (call.args[0] != CLONE_NEWUSER) return OnForbidden(call);
+  call.node.nests_users = true;
+  return Pass();
+}
 
 #define ALLOW(name, reason) Allow(SYS_##name, #name, reason)
 #define FORBID(name) Trap(SYS_##name, #name, OnForbidden, kPrivilege)

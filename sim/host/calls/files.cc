@@ -111,9 +111,12 @@ void StampMade(Call& call) {
   const ScopedFd file = SeeDescriptor(*call.thread.process, static_cast<int>(call.result()));
   struct stat status;
   if (!file.valid() || fstat(file.get(), &status) != 0 || !IsPrivate(call.node, status)) return;
-  if (!call.node.has_inotify) return StampTimes(call.node, file.get(), status);
   // A watcher would be told of new times as of a change. They are set when the node looks at them.
-  if (IsReal(call.node, FromTimespec(status.st_mtim))) NoteWritten(call.node, status);
+  if (!call.node.has_inotify) {
+    StampTimes(call.node, file.get(), status);
+  } else if (IsReal(call.node, FromTimespec(status.st_mtim))) {
+    NoteWritten(call.node, status);
+  }
 }
 
 // An open of what is as it is for every node: a file, a FIFO, a directory.

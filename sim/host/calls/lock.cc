@@ -18,7 +18,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/calls/call_row.h"
+#include "sim/host/files/paths.h"
 #include "sim/host/tracee/descriptors.h"
+#include "sim/host/tracee/injected_call.h"
 
 namespace gyre {
 namespace {
@@ -149,40 +151,40 @@ bool IsSameFile(const ScopedFd& a, const ScopedFd& b) {
 // An open of a FIFO whose other side nobody has opened.
 class FifoWait : public Wait {
  public:
-  FifoWait(ScopedFd fifo, bool writes) : fifo_(std::move(fifo)), writes_(writes) {}
+  FifoWait(ScopedFd fifo, bool writes)
+      : fifo_(std::move(fifo)), writes_(writes), name_(PathOfDescriptor(fifo_.get())) {}
 
-  bool Ready(Call&) override { return both_sides_.valid() || (writes_ ? HasReader(fifo_) : HasWriter(fifo_)); }
-  // Another open of the FIFO has come: if it is one that this open waits for, both sides are kept open from now on.
-  bool Meet(const ScopedFd& fifo, uint64_t access) {
-    const bool is_other_side = access == O_RDWR || (access == O_WRONLY) != writes_;
-    if (both_sides_.valid() || !is_other_side || !IsSameFile(fifo_, fifo)) return false;
-    both_sides_ = ScopedFd(open(LinkTo(fifo).c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
-    return true;
+  bool Ready(Call&) override { return writes_ ? HasReader(fifo_) : HasWriter(fifo_); }
+  bool Awaits(const ScopedFd& fifo, uint64_t access) const {
+    return (access == O_RDWR || (access == O_WRONLY) != writes_) && IsSameFile(fifo_, fifo);
   }
-  ScopedFd TakeBothSides() { return std::move(both_sides_); }
+  // Whether the open would find this FIFO again, and so not block in another one.
+  bool HasItsName() const { return PathOfDescriptor(fifo_.get()) == name_; }
 
  private:
   const ScopedFd fifo_;  // O_PATH
   const bool writes_;
-  ScopedFd both_sides_;
+  const std::string name_;
 };
 
 }  // namespace
 
 // Of two that open the two sides both wait, so neither can be let into the kernel first. Who comes second finds the
-// first one held, and from then on we keep both sides open until the first one's open is done: the kernel counts an
-// opener that waits as present, too.
+// first one held. We then keep both sides open, and both opens are made before either thread goes on: each may remove
+// the FIFO's name next.
 Outcome OpenFifo(Call& call, ScopedFd fifo, uint64_t flags) {
-  if (auto* waited = dynamic_cast<FifoWait*>(call.waited)) {
-    // Closed with the action, once the open is done.
-    ScopedFd both_sides = waited->TakeBothSides();
-    if (both_sides.valid()) return PassThen(call, [kept = std::move(both_sides)](Call&) {});
-  }
   const uint64_t access = flags & O_ACCMODE;
+  ScopedFd both_sides;
   for (const auto& other : call.node.threads) {
     auto* waiting = other->state == ThreadState::kHeld ? dynamic_cast<FifoWait*>(other->wait.get()) : nullptr;
-    if (waiting != nullptr && waiting->Meet(fifo, access)) call.node.probe_needed = true;
+    if (waiting == nullptr || !waiting->Awaits(fifo, access)) continue;
+    if (!both_sides.valid()) both_sides = ScopedFd(open(LinkTo(fifo).c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC));
+    call.node.probe_needed = true;
+    if (!both_sides.valid() || !waiting->HasItsName()) continue;
+    const Call held = CallOf(call.node, *other);
+    WakeWith(call.node, *other, InjectCall(*other, held.nr, {held.args[0], held.args[1], held.args[2], held.args[3]}));
   }
+  if (both_sides.valid()) return PassThen(call, [kept = std::move(both_sides)](Call&) {});
   if (access == O_RDWR || (flags & O_NONBLOCK) != 0) return Pass();
   if (access == O_WRONLY ? HasReader(fifo) : HasWriter(fifo)) return Pass();
   return Hold(call, std::make_unique<FifoWait>(std::move(fifo), access == O_WRONLY));

@@ -35,7 +35,11 @@ Outcome OnMmap(Call& call) {
   if ((call.args[2] & PROT_EXEC) == 0) return Pass();
   const bool changes_unseen = shared || (call.args[2] & PROT_WRITE) != 0;
   if (changes_unseen) TrapCounter(call.node, *call.thread.process);
-  if ((call.args[3] & MAP_ANONYMOUS) == 0) return PassThen(call, PatchMapped);
+  if ((call.args[3] & MAP_ANONYMOUS) == 0) {
+    const int fd = static_cast<int>(call.args[4]);
+    if (!changes_unseen && NeedsNoPatch(call.node, *call.thread.process, fd, call.args[5], call.args[1])) return Pass();
+    return PassThen(call, PatchMapped);
+  }
   // Empty yet.
   if (changes_unseen) call.thread.process->code_changes_unseen = true;
   return Pass();

@@ -154,12 +154,11 @@ bool IsOfImage(const NodeState& node, uint64_t device) {
 }
 constexpr int64_t kDirectorySize = 4096;
 
-void SealStat(Call& call, const std::string& proc_name, uint64_t address) {
+// Writes what the node is to see of the kernel's `status` to the address. False if it has written nothing.
+bool SealStat(Call& call, const std::string& proc_name, struct stat status, uint64_t address) {
   NodeState& node = call.node;
-  struct stat status;
-  if (!ReadValue(call.pid(), address, &status)) return;
   const std::optional<Reported> reported = WhatToReport(node, proc_name, status);
-  if (!reported.has_value()) return;
+  if (!reported.has_value()) return false;
   // A C library then writes each line at once, and none is lost when the program is killed.
   if (node.assertions.Is(status)) status.st_blksize = 1;
   const bool is_stdin = S_ISFIFO(status.st_mode) && status.st_ino == node.in.inode();
@@ -180,8 +179,25 @@ void SealStat(Call& call, const std::string& proc_name, uint64_t address) {
   status.st_ino = reported->number;
   status.st_dev = DeviceOf(node, status.st_dev);
   if (!reported->links) status.st_nlink = 1;
-  WriteValue(call.pid(), address, status);
   if (is_stdin) node.stdin_status = status;
+  return WriteValue(call.pid(), address, status);
+}
+
+// An id of ours, as the node's user namespace shows it (stub.cc).
+uint32_t IdInside(const NodeState& node, uint32_t id, uint32_t own) {
+  constexpr uint32_t kUnmapped = 65534;
+  if (!node.user_namespace) return id;
+  if (id != own) return kUnmapped;
+  return node.spec->command.has_value() ? own : 0;
+}
+
+// Answers the fstat of a private file without a second stop: the loader makes one for each library. A descriptor needs
+// no permission, so the kernel tells us what it would tell the node.
+Outcome AnswerFstat(Call& call, int file, struct stat status, uint64_t address) {
+  if (StampTimes(call.node, file, status)) fstat(file, &status);
+  status.st_uid = IdInside(call.node, status.st_uid, geteuid());
+  status.st_gid = IdInside(call.node, status.st_gid, getegid());
+  return Return(SealStat(call, "", status, address) ? 0 : -EFAULT);
 }
 
 void SealStatx(Call& call, const std::string& proc_name, uint64_t address) {
@@ -236,8 +252,8 @@ Outcome PassAndSeal(Call& call, std::string proc_name) {
     const uint64_t address = StatCallOf(call).result;
     if (call.nr == SYS_statx) {
       SealStatx(call, proc_name, address);
-    } else {
-      SealStat(call, proc_name, address);
+    } else if (struct stat status; ReadValue(call.pid(), address, &status)) {
+      SealStat(call, proc_name, status, address);
     }
   });
 }
@@ -248,10 +264,18 @@ Outcome OnStat(Call& call) {
   std::string path;
   if (wanted.path != 0 && !ReadString(call.pid(), wanted.path, kPathSize, &path)) return Pass();
   // Some runtimes ask for stdin's kind before each read. Nothing of its pipe changes that a node may see.
-  const bool is_stdin = wanted.dirfd == 0 && !call.thread.process->descriptors->stdin_moved && path.empty() &&
-                        (wanted.path == 0 || (wanted.flags & AT_EMPTY_PATH) != 0);
-  if (is_stdin && call.nr != SYS_statx && call.node.stdin_status.has_value()) {
+  const bool is_fstat =
+      call.nr == SYS_fstat || (call.nr == SYS_newfstatat && path.empty() && wanted.flags == AT_EMPTY_PATH);
+  const bool is_stdin = wanted.dirfd == 0 && !call.thread.process->descriptors->stdin_moved;
+  if (is_fstat && is_stdin && call.node.stdin_status.has_value()) {
     return Return(WriteValue(call.pid(), wanted.result, *call.node.stdin_status) ? 0 : -EFAULT);
+  }
+  if (is_fstat && !call.node.nests_users) {
+    const SeenFile file(*call.thread.process, wanted.dirfd);
+    struct stat status;
+    if (fstat(file.get(), &status) == 0 && status.st_dev != call.node.proc_device) {
+      return IsPrivate(call.node, status) ? AnswerFstat(call, file.get(), status, wanted.result) : Pass();
+    }
   }
   const bool has_copies = call.node.has_index_copies && !call.thread.process->changed_root;
   const std::string copy = has_copies ? CopyOfIndex(path) : "";

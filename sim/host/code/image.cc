@@ -28,6 +28,8 @@
 #include "sim/host/code/jit_code.h"
 #include "sim/host/code/trap_site_files.h"
 #include "sim/host/code/vdso_page.h"
+#include "sim/host/files/paths.h"
+#include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/processors.h"
 
 namespace gyre {
@@ -131,10 +133,11 @@ uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
 }
 
 void PatchSites(NodeState& node, Process& process, const std::vector<TrapSite>& sites, const Mapping& mapping) {
+  const ScopedFd memory = sites.empty() ? ScopedFd() : OpenMemory(process.pid);
   for (const TrapSite& site : sites) {
     const std::vector<uint8_t> trap = TrapFor(site);
     const uint64_t address = mapping.start + site.offset;
-    if (!WriteCode(process.pid, address + site.opcode_at, trap.data(), trap.size())) {
+    if (!WriteCode(memory, address + site.opcode_at, trap.data(), trap.size())) {
       node.FindLeak("instruction", "unreplaced-instruction", {{"file", mapping.path}});
       continue;
     }
@@ -156,6 +159,18 @@ bool PatchFile(NodeState& node, Process& process, const Mapping& mapping) {
 }
 
 }  // namespace
+
+bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offset, uint64_t length) {
+  const SeenFile file(process, fd);
+  struct stat status;
+  // A file without a name, as of memfd_create, may be one that the program writes its code to.
+  if (fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_nlink == 0) return false;
+  const uint64_t pages = (length + PageSize() - 1) / PageSize() * PageSize();
+  const auto sites = FindTrapSitesInFile(absl::StrCat("/proc/self/fd/", file.get()), status, offset, pages);
+  if (!sites.ok() || !sites->empty()) return false;
+  if (!node.spec->container.has_value()) node.NoteOpened(PathOfDescriptor(file.get()));
+  return true;
+}
 
 // Memory that has become executable: the file that it shows, and what is in it beside that.
 void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t end, Origin origin) {

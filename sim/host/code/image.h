@@ -13,6 +13,9 @@ enum class Origin : uint8_t {
   kInUse,
 };
 void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t end, Origin origin);
+// Whether this part of an open file has no instruction to replace, so that its private, read-only mapping needs no
+// stop at the call's exit. The file is then noted as used.
+bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offset, uint64_t length);
 // Emulates the instruction that the thread was stopped at: a patched one at a SIGILL, one that faults (counter_fault.h)
 // at a SIGSEGV. False if there is none at that place.
 bool EmulateInstruction(NodeState& node, Thread& thread, int signal);

@@ -130,12 +130,8 @@ SearchedFiles& Searched() {
   return *searched;
 }
 
-absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path) {
-  const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return FileError("open", path, errno);
-  struct stat status;
-  if (fstat(fd, &status) != 0 || !S_ISREG(status.st_mode)) {
-    close(fd);
+absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path, const struct stat& status) {
+  if (!S_ISREG(status.st_mode)) {
     return absl::InvalidArgumentError(absl::StrCat("cannot search ", path, ": it is not a regular file"));
   }
   const FileIdentity identity = {status.st_dev, status.st_ino, static_cast<uint64_t>(status.st_size),
@@ -145,11 +141,10 @@ absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path
   {
     std::lock_guard<std::mutex> lock(searched.mutex);
     auto known = searched.by_identity.find(identity);
-    if (known != searched.by_identity.end()) {
-      close(fd);
-      return known->second;
-    }
+    if (known != searched.by_identity.end()) return known->second;
   }
+  const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return FileError("open", path, errno);
   MappedFile file(fd, static_cast<size_t>(status.st_size));
   const int error = errno;
   close(fd);
@@ -168,7 +163,14 @@ absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path
 
 absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, uint64_t file_offset,
                                                           uint64_t length) {
-  absl::StatusOr<std::shared_ptr<const Sites>> all = SitesOfFile(path);
+  struct stat status;
+  if (stat(path.c_str(), &status) != 0) return FileError("open", path, errno);
+  return FindTrapSitesInFile(path, status, file_offset, length);
+}
+
+absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, const struct stat& status,
+                                                          uint64_t file_offset, uint64_t length) {
+  absl::StatusOr<std::shared_ptr<const Sites>> all = SitesOfFile(path, status);
   if (!all.ok()) return all.status();
   std::vector<TrapSite> sites;
   for (TrapSite site : **all) {

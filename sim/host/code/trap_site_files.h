@@ -1,6 +1,8 @@
 // The trapped instructions of whole files.
 #pragma once
 
+#include <sys/stat.h>
+
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -16,5 +18,8 @@ namespace gyre {
 // Errors: the file cannot be read, or is for another machine.
 absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, uint64_t file_offset,
                                                           uint64_t length);
+// The same for a file whose status the caller has.
+absl::StatusOr<std::vector<TrapSite>> FindTrapSitesInFile(const std::string& path, const struct stat& status,
+                                                          uint64_t file_offset, uint64_t length);
 
 }  // namespace gyre

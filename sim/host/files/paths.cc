@@ -149,6 +149,11 @@ OpenedPath FollowPath(const NodeState& node, const Process& process, const std::
   opened.file = Resolve(node, process, path, follow, RESOLVE_NO_SYMLINKS);
   // Runtimes look for each module in many places. A path that ends before any link needs no walk part by part.
   if (!opened.file.valid() && errno == ENOENT && !absl::StrContains(path, "..")) return opened;
+  if (!opened.file.valid()) {
+    // Nor does one that stays on the root's file system, as that of a library does in /lib, a link to /usr/lib.
+    opened.file = Resolve(node, process, path, follow, RESOLVE_NO_XDEV);
+    if (!opened.file.valid() && errno == ENOENT && !absl::StrContains(path, "..")) return opened;
+  }
   if (!opened.file.valid()) opened.file = Resolve(node, process, path, follow);
   if (IsOfKernel(opened.name)) return opened;
   struct stat status;

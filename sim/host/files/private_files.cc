@@ -156,14 +156,14 @@ int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_
   return older || IsReal(node, time) ? instead : time;
 }
 
-void StampTimes(NodeState& node, int file, const struct stat& status) {
-  if (node.private_devices.count(status.st_dev) == 0) return;
+bool StampTimes(NodeState& node, int file, const struct stat& status) {
+  if (node.private_devices.count(status.st_dev) == 0) return false;
   PrivateFile& known = FileOf(node, status);
   const bool read = IsReal(node, FromTimespec(status.st_atim));
   const bool changed = IsReal(node, FromTimespec(status.st_mtim));
   const int64_t when = known.written != kNever ? known.written : node.clock.Value(CLOCK_REALTIME);
   known.written = kNever;
-  if (!read && !changed) return;
+  if (!read && !changed) return false;
   if (changed) known.changed = when;
   NoteVirtualTime(node, when);
   const timespec omit{0, UTIME_OMIT};
@@ -173,6 +173,7 @@ void StampTimes(NodeState& node, int file, const struct stat& status) {
   if (utimensat(link ? file : AT_FDCWD, path.c_str(), times, link ? AT_EMPTY_PATH : 0) != 0) {
     node.FindLeak("unsealed-file", "real-file-times", {{"error", std::strerror(errno)}});
   }
+  return true;
 }
 
 void NoteWritten(NodeState& node, const struct stat& status) {

@@ -44,8 +44,8 @@ void NoteVirtualTime(NodeState& node, int64_t time);
 // A time of a file, whose numbers are the node's own, as it may be reported. Files without a path may be as old as the
 // machine.
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead);
-// Writes virtual times over real ones. `file`: a descriptor of ours, O_PATH will do.
-void StampTimes(NodeState& node, int file, const struct stat& status);
+// Writes virtual times over real ones. `file`: a descriptor of ours, O_PATH will do. False: it had none.
+bool StampTimes(NodeState& node, int file, const struct stat& status);
 // The node wrote to the file just now.
 void NoteWritten(NodeState& node, const struct stat& status);
 

@@ -512,7 +512,11 @@ std::string TableName(const NodeState& node, const Thread& asking, absl::string_
   return absl::StrCat("/proc/#/", absl::StrJoin(parts.begin() + static_cast<ptrdiff_t>(rest), parts.end(), "/"));
 }
 
-bool Tells(const std::string& name) {
+bool Tells(std::string name) {
+  // TableName keeps the id of a process that has ended. Until it is reaped it has the same harmless files.
+  constexpr size_t kId = sizeof "/proc/" - 1;
+  const size_t after = absl::StartsWith(name, "/proc/") ? name.find_first_not_of("0123456789", kId) : kId;
+  if (after > kId && after != std::string::npos && name[after] == '/') name.replace(kId, after - kId, "#");
   for (const auto& row : kOtherFiles) {
     if (fnmatch(row.pattern, name.c_str(), FNM_PATHNAME | FNM_LEADING_DIR) == 0) return row.tells;
   }

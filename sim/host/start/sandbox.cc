@@ -326,6 +326,7 @@ absl::Status Birth::Fork(unsigned long namespaces, bool& refused) {
   }
   node_.stub = stub;
   node_.pid_namespace = (namespaces & CLONE_NEWPID) != 0;
+  node_.user_namespace = (namespaces & CLONE_NEWUSER) != 0;
   return absl::OkStatus();
 }
 

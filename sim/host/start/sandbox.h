@@ -56,6 +56,7 @@ struct SpawnedNode {
   pid_t stub = 0;  // both as the caller sees them
   pid_t main = 0;
   bool pid_namespace = false;
+  bool user_namespace = false;
   std::string directory = kNodeDirectory;  // its working directory
   // The file system that holds all that the node writes, so that it can outlive the node; invalid if there is none.
   ScopedFd volume;

@@ -26,6 +26,19 @@ bool IsNamed(const Process& process, int fd, const char* name);
 // The file that the descriptor leads to, to look at (fstat and the like) but not to use. From any stop.
 ScopedFd SeeDescriptor(const Process& process, int fd);
 
+// The same, by the copy that is kept if there is one.
+class SeenFile {
+ public:
+  SeenFile(const Process& process, int fd) : kept_(KeptCopy(process, fd)) {
+    if (kept_ == nullptr) own_ = SeeDescriptor(process, fd);
+  }
+  int get() const { return kept_ != nullptr ? kept_->get() : own_.get(); }
+
+ private:
+  const std::shared_ptr<DescriptorCopy> kept_;
+  ScopedFd own_;
+};
+
 struct DescriptorFacts {
   bool open = false;
   bool ready = false;      // for the events asked

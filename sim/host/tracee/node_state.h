@@ -259,6 +259,8 @@ struct NodeState {
   ScopedFd root;                 // its root directory, as seen from inside (O_PATH)
   pid_t stub = 0;
   bool getfd_denied = false;     // pidfd_getfd was refused once
+  bool user_namespace = false;   // of its own, in which only our ids are mapped
+  bool nests_users = false;      // a process has made a user namespace within it, and may see other ids
   bool pid_namespace = false;    // the stub's death ends all of the node
   int pids_given = 1;              // where there is none: ids given to threads, the stub's among them,
   absl::flat_hash_map<pid_t, int> virtual_pids;  // by real id, and the other way; looked up only

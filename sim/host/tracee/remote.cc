@@ -82,7 +82,14 @@ bool WriteMemory(pid_t pid, uint64_t address, const void* data, size_t size) {
 }
 
 bool WriteCode(pid_t pid, uint64_t address, const void* data, size_t size) {
-  const ScopedFd memory(open(absl::StrCat("/proc/", pid, "/mem").c_str(), O_RDWR | O_CLOEXEC));
+  return WriteCode(OpenMemory(pid), address, data, size);
+}
+
+ScopedFd OpenMemory(pid_t pid) {
+  return ScopedFd(open(absl::StrCat("/proc/", pid, "/mem").c_str(), O_RDWR | O_CLOEXEC));
+}
+
+bool WriteCode(const ScopedFd& memory, uint64_t address, const void* data, size_t size) {
   return memory.valid() && pwrite(memory.get(), data, size, static_cast<off_t>(address)) == static_cast<ssize_t>(size);
 }
 

@@ -55,9 +55,17 @@ const Protocol& BroadcastProtocol() {
   return *protocol;
 }
 
+std::vector<std::string> TopologyNames() {
+  std::vector<std::string> names;
+  for (const TopologyKind& kind : Topologies()) names.emplace_back(kind.name);
+  return names;
+}
+
+constexpr OwnOption kTopologyOption{"topology", "NAME", "One of {}", "grid", TopologyNames};
+
 Workload MakeBroadcast(const WorkloadOptions& options) {
-  const TopologyKind* kind = FindTopology(options.topology);
-  CHECK_THAT(kind != nullptr, options.topology);
+  const TopologyKind* kind = FindTopology(options.ValueOf(kTopologyOption));
+  CHECK_THAT(kind != nullptr, options.ValueOf(kTopologyOption));
   auto table = std::make_shared<RpcClientTable>();
   table->forgives = options.parity_maelstrom;
   table->protocol = &BroadcastProtocol();
@@ -101,7 +109,8 @@ const RegisteredWorkload kRegistered({.protocol = &BroadcastProtocol(),
                                       .form = "broadcast read=list",
                                       .phrases = "broadcast: adds {}\n"
                                                  "read: reads {#} elements",
-                                      .options = "topology",
+                                      .options = kTopologyOption.name,
+                                      .own_options = {&kTopologyOption, 1},
                                       .judge_options = "linearizable?",
                                       .compared = kSetFullKeys,
                                       .judge = JudgeBroadcast});

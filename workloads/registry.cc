@@ -42,6 +42,14 @@ const WorkloadRow* FindWorkload(std::string_view name) {
   return nullptr;
 }
 
+std::vector<const OwnOption*> OwnOptions() {
+  std::vector<const OwnOption*> options;
+  for (const WorkloadRow& row : Workloads()) {
+    for (const OwnOption& option : row.own_options) options.push_back(&option);
+  }
+  return options;
+}
+
 std::vector<std::string> WorkloadsWithOption(std::string_view option) {
   std::vector<std::string> names;
   for (const WorkloadRow& row : Workloads()) {

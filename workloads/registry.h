@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/types/span.h"
 #include "checkers/check_options.h"
 #include "checkers/verdict.h"
 #include "sim/history/op.h"
@@ -31,6 +32,7 @@ struct WorkloadRow {
   const char* phrases = "";
   // Names of the options of `gyre test` that concern this workload and not all, separated by spaces.
   const char* options = "";
+  absl::Span<const OwnOption> own_options = {};  // those of them that nobody else declares
   // How `gyre check` judges histories from files. Without a function it is as `check` does.
   const char* judge_options = "";  // as in Judge
   const char* compared = "";       // as in Judge
@@ -52,6 +54,8 @@ std::vector<const Protocol*> Protocols();
 // nullptr when there is none of that name.
 const WorkloadRow* FindWorkload(std::string_view name);
 
+// Those of all workloads, in their order.
+std::vector<const OwnOption*> OwnOptions();
 // The workloads that an option of `gyre test` is for; empty: all.
 std::vector<std::string> WorkloadsWithOption(std::string_view option);
 

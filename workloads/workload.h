@@ -15,6 +15,15 @@
 
 namespace gyre {
 
+// An option of `gyre test` that a workload brings along in its row.
+struct OwnOption {
+  const char* name;
+  const char* takes;  // as in tools/options/option.h
+  const char* help;
+  const char* otherwise;
+  std::vector<std::string> (*choices)() = nullptr;  // nullptr: any text
+};
+
 // The options that workloads read, after parsing.
 struct WorkloadOptions {
   std::vector<std::string> nodes;
@@ -22,13 +31,18 @@ struct WorkloadOptions {
   Duration time_limit = Seconds(60);
   // Mean operations per second over all threads, as a Ratio of an exact decimal; 0: the generator only sleeps.
   Ratio rate{5, 1};
-  std::string topology = "grid";
+  std::map<std::string, std::string> own;  // values of OwnOptions, by name
   Duration mean_latency;
   TxnLoad txn;
   // By node, the absolute paths of the test commands in its container.
   std::map<std::string, std::vector<std::string>> test_commands;
   std::string command;            // instead of these: the name of one that the first node runs once
   bool parity_maelstrom = false;  // errors end operations as there, where we differ
+
+  std::string ValueOf(const OwnOption& option) const {
+    const auto found = own.find(option.name);
+    return found == own.end() ? option.otherwise : found->second;
+  }
 };
 
 // Unusual but correct things in the replies of nodes. Filled during the run.

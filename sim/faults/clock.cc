@@ -135,7 +135,7 @@ absl::StatusOr<NemesisRecord> Reset(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kClockNemesis{
+extern constinit const Nemesis kClockNemesis{
     .name = "clock",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("clock", options); },
     .begin = {.f = "skew-clock",

@@ -37,8 +37,8 @@ std::string CrashInWords(const Fault& fault) {
 DiskUse DiskUseOf(const std::vector<Fault>& faults) {
   DiskUse use;
   for (const Fault& fault : faults) {
-    const bool breaks_disk = fault.f == kDiskNemesis.begin.f;
-    use.changes = use.changes || breaks_disk || fault.f == kPowerNemesis.begin.f || CrashPointOf(fault) > 0;
+    const bool breaks_disk = fault.f == "start-disk-fault";
+    use.changes = use.changes || breaks_disk || fault.f == "power-off" || CrashPointOf(fault) > 0;
     use.reads = use.reads || breaks_disk;
   }
   return use;

@@ -85,7 +85,7 @@ const DiskFaultKind* FindDiskFaultKind(std::string_view name) {
   return nullptr;
 }
 
-constinit const Nemesis kDiskNemesis{
+extern constinit const Nemesis kDiskNemesis{
     .name = "disk",
     .coverage = DiskCoverage,
     .begin = {.f = "start-disk-fault",

@@ -108,7 +108,7 @@ absl::StatusOr<NemesisRecord> Start(const Fault& fault, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kKillNemesis{
+extern constinit const Nemesis kKillNemesis{
     .name = "kill",
     .coverage = KillCoverage,
     .begin = {.f = "kill",

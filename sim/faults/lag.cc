@@ -108,7 +108,7 @@ absl::StatusOr<NemesisRecord> StopLag(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kLagNemesis{
+extern constinit const Nemesis kLagNemesis{
     .name = "lag",
     .coverage = [](const NemesisOptions& options, size_t count) {
       return count > 1 ? CoverageOfChoices("lag", options) : std::vector<std::string>();

@@ -36,7 +36,7 @@ absl::StatusOr<NemesisRecord> Join(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kMemberNemesis{
+extern constinit const Nemesis kMemberNemesis{
     .name = "member",
     .coverage = [](const NemesisOptions&, size_t node_count) {
       return node_count > 1 ? std::vector<std::string>{"member one"} : std::vector<std::string>();

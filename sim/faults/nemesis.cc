@@ -4,6 +4,10 @@
 
 namespace gyre {
 
+// Each in its file.
+extern const Nemesis kClockNemesis, kDiskNemesis, kKillNemesis, kLagNemesis, kMemberNemesis, kPartitionNemesis,
+    kPauseNemesis, kPowerNemesis, kSlowNemesis;
+
 absl::Span<const Nemesis> Nemeses() {
   static const Nemesis kNemeses[] = {kClockNemesis,     kDiskNemesis,  kKillNemesis,  kLagNemesis,  kMemberNemesis,
                                      kPartitionNemesis, kPauseNemesis, kPowerNemesis, kSlowNemesis};

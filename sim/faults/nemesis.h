@@ -131,15 +131,4 @@ const NemesisAct* FindNemesisAct(std::string_view f);
 // The nemesis that has the act. REQUIRES: FindNemesisAct returned it.
 const Nemesis& NemesisOf(const NemesisAct& act);
 
-// Each in its file.
-extern const Nemesis kClockNemesis;
-extern const Nemesis kDiskNemesis;
-extern const Nemesis kKillNemesis;
-extern const Nemesis kLagNemesis;
-extern const Nemesis kMemberNemesis;
-extern const Nemesis kPartitionNemesis;
-extern const Nemesis kPauseNemesis;
-extern const Nemesis kPowerNemesis;
-extern const Nemesis kSlowNemesis;
-
 }  // namespace gyre

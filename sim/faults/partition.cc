@@ -103,7 +103,7 @@ std::string PartitionInWords(const Fault& fault) {
 
 }  // namespace
 
-constinit const Nemesis kPartitionNemesis{
+extern constinit const Nemesis kPartitionNemesis{
     .name = "partition",
     .coverage = PartitionCoverage,
     .begin = {.f = "start-partition",

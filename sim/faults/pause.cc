@@ -17,7 +17,7 @@ absl::StatusOr<NemesisRecord> Resume(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kPauseNemesis{
+extern constinit const Nemesis kPauseNemesis{
     .name = "pause",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("pause", options); },
     .begin = {.f = "pause",

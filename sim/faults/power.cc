@@ -61,7 +61,7 @@ std::vector<Fault> OneByOne(const Fault& end, const Fault& begun, const NemesisO
 
 }  // namespace
 
-constinit const Nemesis kPowerNemesis{
+extern constinit const Nemesis kPowerNemesis{
     .name = "power",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("power", options); },
     .begin = {.f = "power-off",

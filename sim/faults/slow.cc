@@ -42,7 +42,7 @@ absl::StatusOr<NemesisRecord> SpeedUp(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
-constinit const Nemesis kSlowNemesis{
+extern constinit const Nemesis kSlowNemesis{
     .name = "slow",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("slow", options); },
     .begin = {.f = "start-slow",

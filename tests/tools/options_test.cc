@@ -137,7 +137,7 @@ TEST_CASE("defaults are Maelstrom's") {
   CHECK(run.rate.num == 5 * run.rate.den);
   CHECK(run.network.latency == Duration());
   CHECK(run.network.distribution == LatencyDistribution::kConstant);
-  CHECK(run.topology == "grid");
+  CHECK(run.of_workloads.ByName().at("topology") == "grid");
   CHECK(run.availability.empty());
   CHECK_FALSE(run.txn.key_count.has_value());
   CHECK(run.txn.max_length == 4);

@@ -37,7 +37,7 @@ Workload MakeUniqueIds(const WorkloadOptions& options) { return FindWorkload("un
 WorkloadOptions Nodes(int count, std::string topology = "grid") {
   WorkloadOptions options;
   for (int i = 1; i <= count; ++i) options.nodes.push_back("n" + std::to_string(i));
-  options.topology = std::move(topology);
+  options.own["topology"] = std::move(topology);
   return options;
 }
 

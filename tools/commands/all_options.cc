@@ -19,7 +19,8 @@ std::vector<OptionRow> AllOptions() {
       for (const OptionEntry& entry : entries) {
         const OptionSpec& spec = entry.spec;
         if (!spec.typed) continue;
-        OptionRow row{spec.name, spec.letter, spec.takes == nullptr ? "" : spec.takes, DefaultOf(entry), spec.help, {}};
+        const char* const takes = spec.takes == nullptr ? "" : spec.takes;
+        OptionRow row{spec.name, spec.letter, takes, DefaultOf(entry), HelpOf(spec), {}};
         if (entry.kind == OptionEntry::kRefused) row.meaning = Concat("Refused: ", spec.help);
         if (entry.kind == OptionEntry::kIgnored) row.meaning = Concat("Ignored: ", spec.help);
         if (spec.page == HelpPage::kWorkloads) {

@@ -74,7 +74,8 @@ CLI::Option* AddTo(CLI::App& app, const OptionSpec& spec) {
 void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::string* out) {
   std::string left = spec.letter == 0 ? "    " : Concat("-", std::string(1, spec.letter), ", ");
   left += Concat("--", spec.name, spec.takes == nullptr ? "" : " ", spec.takes == nullptr ? "" : spec.takes);
-  absl::StrAppendFormat(out, "  %-29s  %s%s\n", left, spec.help, otherwise.empty() ? "" : Concat(" (", otherwise, ")"));
+  absl::StrAppendFormat(out, "  %-29s  %s%s\n", left, HelpOf(spec),
+                        otherwise.empty() ? "" : Concat(" (", otherwise, ")"));
 }
 
 // Names of options, filled into lines below a heading; nothing if there are none.

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
@@ -159,6 +160,10 @@ Texts TextsOf(const Json& json) {
     for (std::string& text : TextsOf(each)) texts.push_back(std::move(text));
   }
   return texts;
+}
+
+std::string HelpOf(const OptionSpec& spec) {
+  return absl::StrReplaceAll(spec.help, {{"{}", absl::StrJoin(spec.choices.names(), ", ")}});
 }
 
 }  // namespace gyre

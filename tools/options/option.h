@@ -61,6 +61,9 @@ struct OptionSpec {
   bool typed = true;  // false: it is only a member of run.json
 };
 
+// The help, with the choices in the place of {}.
+std::string HelpOf(const OptionSpec& spec);
+
 // Options of Maelstrom that have no value here. `help` says why.
 struct Refused {};
 struct Ignored {};

@@ -18,7 +18,6 @@
 #include "tools/run/user_command.h"
 #include "tools/terminal/console.h"
 #include "workloads/registry.h"
-#include "workloads/topologies.h"
 
 namespace gyre {
 namespace {
@@ -249,6 +248,26 @@ absl::StatusOr<std::vector<Decision>> OverridesFromJson(const Json& json) {
 
 RunConfig::RunConfig() = default;
 
+OptionsOfWorkloads::OptionsOfWorkloads() {
+  size_t i = 0;
+  for (const OwnOption* option : OwnOptions()) {
+    std::string& value = values_.at(i++);
+    value = option->otherwise;
+    DescribeOption(&value, {.name = option->name,
+                            .takes = option->takes,
+                            .help = option->help,
+                            .page = HelpPage::kWorkloads,
+                            .choices = option->choices});
+  }
+}
+
+std::map<std::string, std::string> OptionsOfWorkloads::ByName() const {
+  std::map<std::string, std::string> values;
+  size_t i = 0;
+  for (const OwnOption* option : OwnOptions()) values[option->name] = values_.at(i++);
+  return values;
+}
+
 absl::Status ReadOption(const OptionSpec&, const Texts& texts, Environment* value) {
   value->clear();
   for (const std::string& text : texts) {
@@ -295,7 +314,6 @@ std::vector<std::string> ConsistencyModelChoices() {
 std::vector<std::string> DiskFaultChoices() { return NamesOf(DiskFaultKinds()); }
 std::vector<std::string> NemesisChoices() { return NamesOf(Nemeses()); }
 std::vector<std::string> PartitionKindChoices() { return NamesOf(PartitionKinds()); }
-std::vector<std::string> TopologyChoices() { return NamesOf(Topologies()); }
 
 std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   std::vector<NodeSpec> nodes;

@@ -2,6 +2,7 @@
 // of `gyre test` and `gyre sweep`, and a member of `config` in run.json. Plain values.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -36,7 +37,6 @@ std::vector<std::string> ConsistencyModelChoices();
 std::vector<std::string> DiskFaultChoices();
 std::vector<std::string> NemesisChoices();
 std::vector<std::string> PartitionKindChoices();
-std::vector<std::string> TopologyChoices();
 
 // Options whose fields belong to the simulator: it has their defaults.
 struct NetworkOptions : NetworkConfig {
@@ -73,7 +73,7 @@ struct FaultOptions : NemesisOptions {
   FaultOptions() {
     DescribeOption(&faults, {.name = "nemesis",
                              .takes = "FAULTS",
-                             .help = "Faults to inject: clock, disk, kill, lag, member, partition, pause, power, slow",
+                             .help = "Faults to inject: {}",
                              .choices = NemesisChoices,
                              .form = ListForm::kOneText});
     DescribeOption(&interval, {.name = "nemesis-interval",
@@ -144,6 +144,17 @@ struct TransactionOptions : TxnLoad {
                                   .page = HelpPage::kWorkloads,
                                   .choices = "constant zipf"});
   }
+};
+
+// Options that workloads declare themselves (OwnOption).
+class OptionsOfWorkloads {
+ public:
+  OptionsOfWorkloads();
+  std::map<std::string, std::string> ByName() const;
+
+ private:
+  // In the order of OwnOptions(). An array, since the list of options points into it across assignments.
+  std::array<std::string, 16> values_;
 };
 
 struct ProgramOptions : Program {
@@ -245,12 +256,7 @@ struct RunConfig {
                                   .takes = "SECONDS",
                                   .help = "Time in which each node must answer init",
                                   .page = HelpPage::kLimits});
-  std::string topology = Option(&topology, "grid",
-                                {.name = "topology",
-                                 .takes = "NAME",
-                                 .help = "One of grid, line, total, tree, tree2, tree3, tree4",
-                                 .page = HelpPage::kWorkloads,
-                                 .choices = TopologyChoices});
+  OptionsOfWorkloads of_workloads;
   TransactionOptions txn;
   std::vector<std::string> consistency_models =
       Option(&consistency_models, {"strict-serializable"}, {.name = "consistency-models",

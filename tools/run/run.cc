@@ -132,7 +132,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
   options.concurrency = config.concurrency;
   options.time_limit = config.time_limit;
   options.rate = config.rate;
-  options.topology = config.topology;
+  options.own = config.of_workloads.ByName();
   options.mean_latency = config.network.latency;
   options.txn = config.txn;
   for (const std::string& node : config.nodes) {

@@ -46,6 +46,7 @@ struct News {
   int rank;  // the worst is 0
   const char* text;
   bool wrong;
+  bool same = false;  // as in the sweep before
 };
 
 News NewsOf(uint64_t failures, const Comparison& compared) {
@@ -53,9 +54,9 @@ News NewsOf(uint64_t failures, const Comparison& compared) {
   if (common == 0) return failures > 0 ? News{3, "fails", true} : News{6, "passes", false};
   if (now > 0 && before == 0) return {0, "broke", true};
   if (now > before) return {1, "got worse", true};
-  if (failures == 0) return before > 0 ? News{5, "is fixed", false} : News{6, "still passes", false};
+  if (failures == 0) return before > 0 ? News{5, "is fixed", false} : News{6, "still passes", false, true};
   if (now == 0 && before == 0) return {3, "fails", true};  // on seeds that had not been tried
-  return now < before ? News{4, "got better", false} : News{2, "still fails", true};
+  return now < before ? News{4, "got better", false} : News{2, "still fails", true, true};
 }
 
 // 1, 2, 5, 10, ... seeds to a column.
@@ -155,6 +156,7 @@ std::pair<int, std::string> ProgramNews(const std::vector<const SweepFacts*>& sw
                               {"workload", now.workload},
                               {"change", news.text},
                               {"wrong", news.wrong},
+                              {"same", news.same},
                               {"tried", uint64_t{now.seeds.size()}},
                               {"failing", failing},
                               {"compared", compared.common},

@@ -26,7 +26,7 @@ function shortly(sweep) {
 }
 
 const colour = (program) => program.wrong ? "wrong" : "right";
-const changed = (program) => program.compared > 0 && !program.change.startsWith("still");
+const changed = (program) => program.compared > 0 && !program.same;
 const nameOf = (program) => visible(program.program || program.workload);
 
 // The columns of a sweep, joined where there is no room for each.
@@ -150,7 +150,7 @@ export class News {
     if (text === this.text) return;
     this.text = text;
     this.element.hidden = !programs.length && !damaged.length;
-    const told = programs.some(changed) ? programs.filter(changed) : programs.filter(({change}) => change.includes("fail"));
+    const told = programs.some(changed) ? programs.filter(changed) : programs.filter(({wrong}) => wrong);
     const named = told.slice(0, NAMED).map((program, i) => [i ? ", " : "", `${nameOf(program)} `, el("em", {class: colour(program)}, program.change)]);
     const others = told.length - NAMED;
     replace(this.headline, named.length ? [named, others > 0 ? `, and ${others} more` : "", "."] : "All programs pass.");

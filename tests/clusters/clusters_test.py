@@ -74,6 +74,17 @@ class Busybox(ClusterTest):
         self.assertRegex(run.stdout, "client/eventually_all_there.sh ended with status 1. The end of its output: lost: ")
 
 
+class Etcd(ClusterTest):
+    name = "etcd"
+
+    def test_reads_that_ask_no_leader_are_stale(self) -> None:
+        os.environ["SERIALIZABLE"] = "true"
+        self.addCleanup(os.environ.pop, "SERIALIZABLE")
+        runs = (self.run_cluster(seed, "--nemesis", "partition") for seed in range(1, 21))
+        run = next(each for each in runs if each.returncode != 0)
+        self.assertRegex(run.stdout, r"ended with status 1. The end of its output: etcd\d confirmed \d+, and etcd\d does not")
+
+
 class Nats(ClusterTest):
     name = "nats"
     faults = "kill,partition"  # it syncs each two minutes

@@ -55,6 +55,11 @@ def tiny() -> Sequence[Image]:
             client("busybox-client:1", [busybox(), own("busybox/client")])]
 
 
+def etcd() -> Sequence[Image]:
+    return [Image("etcd:3.4", [debian("etcd-server", "curl", without=("systemd",)), users()], {"Cmd": ["etcd"], "Env": [PATH]}),
+            client("etcd-client:3.4", [debian("curl", *SHELL), users(), own("etcd/client")])]
+
+
 def nats() -> Sequence[Image]:
     return [Image("nats:2", [debian("nats-server"), users()], {"Entrypoint": ["nats-server"], "Env": [PATH]}),
             client("nats-client:2", [debian("python3", *SHELL), users(), own("nats/client")])]
@@ -113,6 +118,7 @@ def zookeeper() -> Sequence[Image]:
 
 CLUSTERS: Mapping[str, Callable[[], Sequence[Image]]] = {
     "busybox": tiny,
+    "etcd": etcd,
     "nats": nats,
     "node": node,
     "postgresql": postgresql,

@@ -10,6 +10,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kStatus = 1, kPrinted = 2;  // places in a completion's value
+constexpr int64_t kNs = Seconds(1).ns();
 
 struct CommandCounts {
   int64_t started = 0;
@@ -22,13 +23,21 @@ struct CommandCounts {
 Verdict CheckCommands(const History& history, const CheckOptions& options) {
   Verdict verdict;
   std::map<std::string, CommandCounts> commands;
+  std::optional<Anomaly> unfinished;
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     // A history from a file may have other values.
     if (op.process == kNemesis || op.type != OpType::kInvoke || !op.value.is_string()) continue;
     CommandCounts& counts = commands[op.value.AsString()];
     ++counts.started;
-    if (history.pair(i) == History::kNone || history[history.pair(i)].type != OpType::kOk) continue;
+    if (history.pair(i) == History::kNone) continue;
+    if (const Op& end = history[history.pair(i)]; end.type != OpType::kOk) {
+      if (end.error != Json(kCommandUnfinished)) continue;
+      unfinished = {"command-unfinished", Json::ObjectOf({{"ops", Positions(history, i)},
+                                                          {"command", op.value},
+                                                          {"seconds", (end.time - op.time).ns() / kNs}})};
+      continue;
+    }
     const Json& answer = history[history.pair(i)].value;
     const bool has_ended = answer.is_array() && answer.AsArray().size() > kPrinted &&
                            answer.AsArray()[kStatus].is_int() && answer.AsArray()[kPrinted].is_string();
@@ -46,6 +55,10 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
                                                                    {"command", op.value},
                                                                    {"status", ended[kStatus]},
                                                                    {"printed", ended[kPrinted]}})});
+  }
+  if (unfinished.has_value()) {
+    verdict.valid = Merge(verdict.valid, Validity::kUnknown);
+    verdict.anomalies.push_back(*std::move(unfinished));
   }
   verdict.missing = "no command has ended";
   // One from a file may have lost them.

@@ -11,6 +11,10 @@
 
 namespace gyre {
 
+// Errors of commands without a status: a driver that was killed after the time limit, and a command that had to end.
+inline constexpr char kCommandStopped[] = "stopped";
+inline constexpr char kCommandUnfinished[] = "unfinished";
+
 // Operations are `run` of "node/command"; a completion is [that, status, the end of what the command printed]. A run
 // without any operation is valid: nothing was to be run, and the containers lived.
 Verdict CheckCommands(const History& history, const CheckOptions& options);

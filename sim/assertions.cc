@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "absl/strings/str_split.h"
 #include "sim/assertion_line.h"
 #include "sim/base/concat.h"
 #include "sim/envelope.h"
@@ -80,14 +81,20 @@ bool MayHaveFailed(const Json& assertion) {
   return FlagOf(assertion, "hit", true) && !FlagOf(assertion, "condition", false);
 }
 
+bool HasSetupComplete(std::string_view lines) {
+  if (lines.find("antithesis_setup") == std::string_view::npos) return false;
+  for (const absl::string_view line : absl::StrSplit(ToAbsl(lines), '\n')) {
+    const absl::StatusOr<Json> event = ParseJson(ToStd(line));
+    const Json* setup = event.ok() ? event->Find("antithesis_setup") : nullptr;
+    if (setup != nullptr && TextOf(*setup, "status") == "complete") return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 void Assertions::Read(uint32_t node, Stream stream, std::string_view bytes, Instant now) {
   if (bytes.empty()) return;
-  constexpr std::string_view kSetupMark = "\"antithesis_setup\"";
-  const size_t setup = is_setup_complete_ ? std::string_view::npos : bytes.find(kSetupMark);
-  is_setup_complete_ = is_setup_complete_ || (setup != std::string_view::npos &&
-                                              bytes.find("\"complete\"", setup) != std::string_view::npos);
   const size_t last = bytes.rfind('\n');
   const auto begun = begun_.find({node, stream});
   // Most logs have no assertion: they are searched, and not cut into lines.
@@ -100,6 +107,7 @@ void Assertions::Read(uint32_t node, Stream stream, std::string_view bytes, Inst
       whole = joined;
       begun_.erase(begun);
     }
+    if (stream == Stream::kFile && !setup_complete_at_.has_value() && HasSetupComplete(whole)) setup_complete_at_ = now;
     for (size_t mark; (mark = whole.find(kAssertionMark)) != std::string_view::npos;) {
       const size_t before = whole.rfind('\n', mark);
       const size_t begin = before == std::string_view::npos ? 0 : before + 1;

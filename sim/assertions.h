@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -37,8 +38,8 @@ class Assertions {
   void Read(uint32_t node, Stream stream, std::string_view bytes, Instant now);
   // The node has ended. A line that only lacks its end counts.
   void End(uint32_t node, Instant now);
-  // Whether a program has reported that the setup is complete: {"antithesis_setup": {"status": "complete"}}.
-  bool is_setup_complete() const { return is_setup_complete_; }
+  // When a program first wrote {"antithesis_setup": {"status": "complete"}} to its file.
+  std::optional<Instant> setup_complete_at() const { return setup_complete_at_; }
   // Those of the run so far, sorted.
   std::vector<AssertionSeen> Seen() const;
 
@@ -50,7 +51,7 @@ class Assertions {
   Findings* findings_;
   std::map<std::pair<uint32_t, Stream>, std::string> begun_;  // lines without their ends
   std::map<std::string, AssertionSeen> seen_;                 // by kind and message
-  bool is_setup_complete_ = false;
+  std::optional<Instant> setup_complete_at_;
   std::set<std::pair<uint32_t, std::string>> reported_;       // node and message, of those that were false
 };
 

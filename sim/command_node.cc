@@ -25,6 +25,7 @@ class CommandNode : public Node {
   explicit CommandNode(std::unique_ptr<Node> program) : program_(std::move(program)) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
+    has_ended_ = false;
     return program_->Start(now, incarnation, files);
   }
 
@@ -46,7 +47,12 @@ class CommandNode : public Node {
     if (!result.death.has_value()) return result;
     result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death))};
     result.death.reset();
+    has_ended_ = true;
     return result;
+  }
+
+  std::vector<Packet> Receive(LocalInstant now, std::vector<Packet> packets) override {
+    return has_ended_ ? Node::Receive(now, std::move(packets)) : program_->Receive(now, std::move(packets));
   }
 
   StepResult Kill(LocalInstant now) override { return program_->Kill(now); }
@@ -74,6 +80,7 @@ class CommandNode : public Node {
 
   const std::unique_ptr<Node> program_;
   Json run_;  // the request, while the program runs
+  bool has_ended_ = false;
   std::string tail_;
   DigestStream output_digest_;
 };

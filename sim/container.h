@@ -63,6 +63,13 @@ struct Restart {
   bool operator==(const Restart& other) const = default;
 };
 
+struct OwnTest {
+  std::vector<std::string> variables = {};  // "A=1", beside those of the container
+  std::vector<std::string> words = {};      // empty: there is none
+
+  bool operator==(const OwnTest& other) const = default;
+};
+
 // NodeSpec::program has its command and its whole environment. A program without a slash is looked for on the PATH of
 // that environment, in the image.
 struct Container {
@@ -80,8 +87,8 @@ struct Container {
   Restart restart = {};
   std::vector<std::vector<std::string>> after_start = {};  // commands that run in it once its program has started
   std::vector<std::string> test_commands = {};             // absolute paths, sorted (workloads/commands.cc)
-  // Kinds of faults that never befall it, as in the label com.antithesis.exclude_from_faults: network, pause, stop,
-  // kill.
+  OwnTest own_test = {};                                   // runs in their place; the run's record has it elsewhere
+  // Faults that never befall it, as in the label com.antithesis.exclude_from_faults ("network", "kill"), or "all".
   std::vector<std::string> spared_from = {};
 
   bool operator==(const Container& other) const = default;

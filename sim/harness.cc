@@ -223,6 +223,7 @@ void Harness::OnMessage(uint32_t slot, Instant now) {
     request.answered = true;
     const Json* type = body->Find("type");
     if (type == nullptr || *type != Json(request.expect)) request.wrong = Excerpt(text);
+    if (const Json* why = body->Find("text"); why != nullptr) request.why = *why;
     return true;
   };
   for (size_t i = 0; i < requests_.size(); ++i) {
@@ -260,7 +261,7 @@ Harness::State Harness::state() const {
     if (!request.answered || !request.wrong.empty()) failed = true;
   }
   if (failed) return State::kFailed;
-  const bool may_report = awaits_report_ && !timed_out_ && !servers_->assertions().is_setup_complete();
+  const bool may_report = awaits_report_ && !timed_out_ && !servers_->assertions().setup_complete_at().has_value();
   return all_sent && !may_report ? State::kDone : State::kWaiting;
 }
 
@@ -281,7 +282,15 @@ Json Harness::WhyNoAnswer(const Request& request) const {
   return Json::ObjectOf({{"what", what}, {"limit_ns", config_->init_timeout.ns()}});
 }
 
+Json Harness::WhyUnready(const Request& request) const {
+  if (request.answered) return Json::ObjectOf({{"what", "container-unready"}, {"why", request.why}});
+  const std::string& death = servers_->death(request.node);
+  if (!death.empty()) return Json::ObjectOf({{"what", "container-ended"}, {"how", death}});
+  return Json::ObjectOf({{"what", "container-late"}, {"limit_ns", config_->init_timeout.ns()}});
+}
+
 Json Harness::FailureOf(const Request& request) const {
+  if (request.expect == "await_ok") return WhyUnready(request);
   if (request.answered) return Json::ObjectOf({{"what", "wrong-answer"}, {"received", request.wrong}});
   if (const std::string& death = servers_->death(request.node); !death.empty()) {
     const bool forgot_to_read = request.type == "init" && death == "exit 0";

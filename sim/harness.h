@@ -55,6 +55,7 @@ class Harness {
     bool answered = false;
     std::string wrong = {};  // what was wrong with the answer
     Json stray = {};         // a reply that came and names another request, or none: facts
+    Json why = {};           // the text of an error that answered it
   };
   // A node that was started again, until it has answered all.
   struct Revival {
@@ -83,6 +84,8 @@ class Harness {
   // A reply that answers no request of the node: notes it with the one that it was probably meant for.
   void OnStray(NodeId src, const Json& body, std::string_view text);
   // Why a node did not pass the round: facts.
+  // Only containers are asked to say when they are ready.
+  Json WhyUnready(const Request& request) const;
   Json FailureOf(const Request& request) const;
   // REQUIRES: the node lives and has not answered.
   Json WhyNoAnswer(const Request& request) const;

@@ -508,6 +508,7 @@ SimulationResult Simulation::Result() {
   CHECK_THAT(history.ok(), history.status().ToString());
   result.history = *std::move(history);
   result.main_start = main_start_;
+  result.setup_complete_at = servers_.assertions().setup_complete_at();
   result.end = end_;
   result.reason = reason_;
   result.end_facts = std::move(end_facts_);

@@ -44,6 +44,7 @@ std::string_view ToString(EndReason reason);
 struct SimulationResult {
   History history;
   Instant main_start;         // when the main phase began; never, if it is 0
+  std::optional<Instant> setup_complete_at;  // as in assertions.h
   Instant end;                // virtual time at the end
   EndReason reason = EndReason::kCompleted;
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted

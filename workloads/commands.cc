@@ -25,7 +25,12 @@
 namespace gyre::commands {
 namespace {
 
-constexpr Duration kLongestCommand = Seconds(120);
+// Beyond the time limit: how long a command may take, and how long drivers may go on before they are killed. Less for
+// eventually_, which need not wait for them.
+constexpr Duration kLongestCommand = Seconds(600);
+constexpr Duration kLongestDriver = Seconds(120);
+constexpr Duration kLongestBeforeEventually = Seconds(5);
+constexpr char kEndingPath[] = "last";
 
 enum class Kind : uint8_t { kFirst, kParallel, kSerial, kSingleton, kAnytime, kEventually, kFinally };
 constexpr std::pair<std::string_view, Kind> kPrefixes[] = {
@@ -76,7 +81,16 @@ std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, c
 struct Progress {
   uint64_t seed = 0;  // set by the generators: it decides the template
   uint64_t open = 0;  // commands that were started and have not ended by themselves
+  Instant drivers_until;     // when those that still run are killed
+  bool is_given_up = false;  // a command that had to end still runs, so no other may start
 };
+
+bool IsRepeated(Kind kind) { return kind == Kind::kParallel || kind == Kind::kSerial || kind == Kind::kAnytime; }
+
+// REQUIRES: there are commands.
+const TestCommand& DrawOne(const std::vector<TestCommand>& commands, uint64_t seed, const std::string& path) {
+  return commands[Draw(seed, "operation", Key(path).hash()).Below(commands.size())];
+}
 
 // One command of these kinds, drawn from the seed; none if there is none.
 class OneGenerator : public Generator {
@@ -90,15 +104,15 @@ class OneGenerator : public Generator {
         progress_(std::move(progress)) {}
 
   Generated Next(const GeneratorContext& context) override {
-    if (taken_) return Exhausted{};
+    if (taken_ || progress_->is_given_up) return Exhausted{};
     progress_->seed = context.seed;
     std::set<Kind> kinds = kinds_;
     if (progress_->open > 0) kinds.erase(Kind::kFinally);
     const std::vector<TestCommand> commands = CommandsOf(templates_, context.seed, kinds);
     if (commands.empty()) return Exhausted{};
     if (context.free_threads.empty()) return Pending{};
-    const uint64_t chosen = Draw(context.seed, "operation", Key(path_).hash()).Below(commands.size());
-    return Emit{context.now, context.free_threads.front(), "run", commands[chosen].Value(), final_, path_, 0};
+    const Json value = DrawOne(commands, context.seed, path_).Value();
+    return Emit{context.now, context.free_threads.front(), "run", value, final_, path_, 0};
   }
   void Taken(const GeneratorContext&, const Emit&) override { taken_ = true; }
   GeneratorPtr Clone(std::string path) const override {
@@ -123,7 +137,7 @@ class DriverGenerator : public Generator {
   Generated Next(const GeneratorContext& context) override {
     if (!until_.has_value()) Begin(context);
     const bool is_over = singleton_.has_value() && singleton_taken_ && running_.empty();
-    if (context.now >= *until_ || is_over) return Exhausted{};
+    if (context.now >= *until_ || is_over || progress_->is_given_up) return Exhausted{};
     std::vector<TestCommand> commands = CommandsOf(templates_, context.seed, kinds_);
     if (singleton_.has_value() && !singleton_taken_) commands = {*singleton_};
     if (commands.empty() || context.free_threads.empty()) return Pending{*until_};
@@ -161,6 +175,9 @@ class DriverGenerator : public Generator {
   void Begin(const GeneratorContext& context) {
     progress_->seed = context.seed;
     until_ = context.now + limit_;
+    const std::vector<TestCommand> endings = CommandsOf(templates_, context.seed, {Kind::kEventually, Kind::kFinally});
+    const bool is_awaited = endings.empty() || DrawOne(endings, context.seed, kEndingPath).kind == Kind::kFinally;
+    progress_->drivers_until = *until_ + (is_awaited ? kLongestDriver : kLongestBeforeEventually);
     const std::vector<TestCommand> alone = CommandsOf(templates_, context.seed, {Kind::kSingleton});
     const bool has_others = !CommandsOf(templates_, context.seed, {Kind::kParallel, Kind::kSerial}).empty();
     const uint64_t chosen = alone.empty() ? 0 : Draw(context.seed, "driver", 0).Below(alone.size() + has_others);
@@ -193,7 +210,7 @@ class DriverGenerator : public Generator {
 
 class CommandClient : public Client {
  public:
-  CommandClient(std::shared_ptr<const Templates> templates, std::shared_ptr<const Progress> progress)
+  CommandClient(std::shared_ptr<const Templates> templates, std::shared_ptr<Progress> progress)
       : templates_(std::move(templates)), progress_(std::move(progress)) {}
 
   ClientAction Invoke(const Op& op) override {
@@ -201,19 +218,28 @@ class CommandClient : public Client {
     for (const auto& [prefix, kind] : kPrefixes) all.insert(kind);
     for (const TestCommand& command : CommandsOf(*templates_, progress_->seed, all)) {
       if (command.Value() != op.value) continue;
-      return Rpc{Json::ObjectOf({{"type", "run"}, {"command", command.place}}), command.node};
+      Json request = Json::ObjectOf({{"type", "run"}, {"command", command.place}});
+      must_end_ = !IsRepeated(command.kind);
+      if (!must_end_) request.Set("limit_ms", (progress_->drivers_until - op.time).ns() / 1'000'000);
+      return Rpc{std::move(request), command.node};
     }
     CHECK_THAT(false, op.value.Dump());
   }
   ClientAction OnReply(const Op& op, const Json&, Json reply) override {
     if (reply.Find("status") == nullptr) return ErrorCompletion(reply, op.value, false);
+    if (reply.Find("stopped") != nullptr) return Completion{OpType::kInfo, op.value, kCommandStopped, Json()};
     return Completion{OpType::kOk, Json::Array{op.value, reply.Take("status"), reply.Take("output")}, Json(), Json()};
   }
-  ClientAction OnTimeout(const Op& op, const Json&) override { return TimeoutCompletion(op.value, false); }
+  ClientAction OnTimeout(const Op& op, const Json&) override {
+    if (!must_end_) return TimeoutCompletion(op.value, false);
+    progress_->is_given_up = true;
+    return Completion{OpType::kInfo, op.value, kCommandUnfinished, Json()};
+  }
 
  private:
   const std::shared_ptr<const Templates> templates_;
-  const std::shared_ptr<const Progress> progress_;
+  const std::shared_ptr<Progress> progress_;
+  bool must_end_ = false;  // the command that runs
 };
 
 const Protocol& CommandsProtocol() {
@@ -221,7 +247,8 @@ const Protocol& CommandsProtocol() {
       "commands",
       "Test commands that the containers of a cluster bring along. Each must end with status 0. gyre itself answers "
       "these requests in each container.",
-      {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "which one, in the order of their paths"}}},
+      {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "which one, in the order of their paths"},
+                 {"limit_ms", FieldType::kInteger, Presence::kOptional, "the time after which it is killed"}}},
         {"run_ok",
          {{"status", FieldType::kInteger, Presence::kRequired, "its exit status; 128 and the signal if it was killed"},
           {"output", FieldType::kString, Presence::kRequired, "the end of what it printed"}}},
@@ -238,16 +265,15 @@ Workload MakeCommands(const WorkloadOptions& options) {
   workload.client.make = [shared, progress](const ClientContext&) {
     return std::make_unique<CommandClient>(shared, progress);
   };
-  workload.client.rpc_timeout = kLongestCommand;
+  workload.client.rpc_timeout = options.time_limit + kLongestCommand;
   if (!options.command.empty()) {
     workload.generator = std::make_unique<OneGenerator>("first", templates, std::set{Kind::kFirst}, false, progress);
-    workload.client.rpc_timeout = options.time_limit + kLongestCommand;  // its node ends it before that
     return workload;
   }
   workload.opening = std::make_unique<OneGenerator>("first", templates, std::set{Kind::kFirst}, false, progress);
   workload.generator = std::make_unique<DriverGenerator>("driver", templates, options.time_limit, progress);
   workload.final_generator = std::make_unique<OneGenerator>(
-      "last", templates, std::set{Kind::kEventually, Kind::kFinally}, true, progress);
+      kEndingPath, templates, std::set{Kind::kEventually, Kind::kFinally}, true, progress);
   return workload;
 }
 

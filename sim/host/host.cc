@@ -122,7 +122,7 @@ class ProcessHost : public Host {
   const NodeFilters& FiltersOf(const NodeSpec& spec) {
     if (config_.trace_node == spec.name && config_.choose == nullptr) return tracing_filters_;
     const bool watch_memory = spec.limits.memory_bytes != 0;
-    const auto [made, is_new] = filters_.try_emplace(watch_memory);
+    const auto [made, is_new] = filters_.try_emplace({watch_memory, spec.command.has_value()});
     FilterOptions options{.watch_memory = watch_memory,
                           .file_changes = config_.disk_use.changes,
                           .file_reads = config_.disk_use.reads,
@@ -137,7 +137,7 @@ class ProcessHost : public Host {
   }
 
   const HostConfig config_;
-  std::map<bool, NodeFilters> filters_;  // by whether they watch memory; a user's command is alone in its run
+  std::map<std::pair<bool, bool>, NodeFilters> filters_;  // by whether they watch memory, and are a user's command's
   const NodeFilters tracing_filters_;
   std::vector<ProcessNode*> nodes_;  // made; they outlive all calls but the destructor
   Watchdog watchdog_;

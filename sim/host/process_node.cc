@@ -102,7 +102,7 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
       spec_(std::move(spec)),
       index_(index),
       observed_(observed) {
-  if (spec_.command.has_value()) real_time_ = spec_.command->date * kSecond + PhaseOfClock(config_.seed);
+  if (HasOwnDate()) real_time_ = *spec_.command->date * kSecond + PhaseOfClock(config_.seed);
   if (config_.disk_use.changes || config_.disk_use.reads) disk_ = std::make_unique<Disk>(config_, index_);
 }
 
@@ -187,7 +187,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   volume_ = std::move(spawned->volume);
   for (const auto& [name, value] : sandbox.program.env) {
     if (name != kAssertionsVariable) continue;
-    node.assertions.SetPlaces(Relocated(value, node.directory), spec_.container.has_value() ? kNodeDirectory : "");
+    node.assertions.SetPlaces(Relocated(value, node.directory), spec_.container.has_value() ? kContainerOutput : "");
   }
   node.private_files = spawned->losses.empty() || spec_.container.has_value();
   node.has_index_copies = node.private_files && !spec_.container.has_value();
@@ -210,7 +210,7 @@ void ProcessNode::PrepareCommand() {
 
 int64_t ProcessNode::LimitCommand(int64_t next) {
   NodeState& node = *state_;
-  const int64_t limit = spec_.command->time_limit.ns();
+  const int64_t limit = spec_.command->time_limit->ns();
   const bool is_deadlock = next == kNever && !node.reaches_outside;
   if (node.death.has_value() || node.stuck.has_value() || (!is_deadlock && node.now() < limit)) {
     return std::min(next, limit);
@@ -244,7 +244,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   node.clock.step_start = start;
   PassIdleTime(node, LatestDue(node, start));
   // The clock of a command shows its date when it first runs.
-  if (spec_.command.has_value() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
+  if (HasOwnDate() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
   const int64_t own_start = node.now();
   node.clock.free_time = node.clock.starts() ? kFreeAtStart : kFreeInStep;
   // L may be ahead already; then it moves on by little, or a node that never blocks would run away from the others.
@@ -280,7 +280,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   int64_t next = cut_off ? node.now() : NextWake(node);
   if (!cut_off) next = std::min(next, NextLookAtYielders(node));
   if (node.network != nullptr) next = std::min(next, node.network->NextProbe());
-  if (spec_.command.has_value()) next = LimitCommand(next);
+  if (spec_.command.has_value() && spec_.command->time_limit.has_value()) next = LimitCommand(next);
   if (next != kNever) result.wake_at = LocalInstant(std::max(next, busy_until_));
   result.lines = node.out.TakeLines();
   TakeFindings(&result);

@@ -52,6 +52,7 @@ class ProcessNode : public Node {
   void TakeFindings(StepResult* result);
   void LimitOutput();
   void PrepareCommand();
+  bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
   // Ends a user's command that will not end by itself. `next`: when it has something to do. Returns when to look again.
   int64_t LimitCommand(int64_t next);
   void NoteInput(LocalInstant now, uint64_t lines_read);

@@ -8,6 +8,7 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <utility>
 
@@ -16,7 +17,7 @@ namespace {
 
 constexpr size_t kKept = 2000;  // bytes of what a command printed
 
-[[noreturn]] void RunChild(const Orders& orders, const Words& command, int output) {
+[[noreturn]] void RunChild(const Orders& orders, const Words& command, int output, const Words& variables) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -36,6 +37,7 @@ constexpr size_t kKept = 2000;  // bytes of what a command printed
     std::fprintf(stderr, "gyre: cannot enter %s: %s\n", orders.directory.c_str(), std::strerror(errno));
     _exit(126);
   }
+  for (const std::string& variable : variables) putenv(const_cast<char*>(variable.c_str()));
   std::vector<char*> words;
   for (const std::string& word : command) words.push_back(const_cast<char*>(word.c_str()));
   words.push_back(nullptr);
@@ -64,9 +66,9 @@ size_t CharacterAt(const std::string& text, size_t at) {
 
 }  // namespace
 
-pid_t StartChild(const Orders& orders, const Words& command, int output) {
+pid_t StartChild(const Orders& orders, const Words& command, int output, const Words& variables) {
   const pid_t pid = fork();
-  if (pid == 0) RunChild(orders, command, output);
+  if (pid == 0) RunChild(orders, command, output, variables);
   if (pid > 0) setpgid(pid, pid);
   return pid;
 }
@@ -75,7 +77,7 @@ int ShellStatus(int wait_status) {
   return WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 }
 
-Command::Command(const Orders& orders, const Words& command) {
+Command::Command(const Orders& orders, const Words& command, const Words& variables) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
     std::perror("gyre: no pipe for a command");
@@ -83,7 +85,7 @@ Command::Command(const Orders& orders, const Words& command) {
   }
   fcntl(ends[0], F_SETFL, O_NONBLOCK);
   output_ = ends[0];
-  pid_ = StartChild(orders, command, ends[1]);
+  pid_ = StartChild(orders, command, ends[1], variables);
   close(ends[1]);
 }
 

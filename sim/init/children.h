@@ -10,8 +10,8 @@
 namespace gyre {
 
 // Starts the command in a process group of its own, as the container's user and in its directory. It reads nothing, and
-// writes to `output`.
-pid_t StartChild(const Orders& orders, const Words& command, int output);
+// writes to `output`. `variables` ("A=1") are added to its environment.
+pid_t StartChild(const Orders& orders, const Words& command, int output, const Words& variables = {});
 
 // Its status as a shell has it: 128 and the signal for one that was killed.
 int ShellStatus(int wait_status);
@@ -19,7 +19,7 @@ int ShellStatus(int wait_status);
 // A command whose output goes on to stderr, and the end of which is kept.
 class Command {
  public:
-  Command(const Orders& orders, const Words& command);
+  Command(const Orders& orders, const Words& command, const Words& variables = {});
   ~Command();
   Command(Command&& other) noexcept;
   Command& operator=(Command&&) = delete;

@@ -13,6 +13,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/init/children.h"
@@ -43,7 +44,8 @@ struct Request {
         type(Text(line, "type")),
         until(Text(line, "until")),
         id(Number(line, "msg_id")),
-        command(Number(line, "command")) {}
+        command(Number(line, "command")),
+        limit_ms(Number(line, "limit_ms")) {}
 
   static std::string Text(const std::string& line, const char* name) {
     const std::string key = std::string("\"") + name + "\":\"";
@@ -59,7 +61,7 @@ struct Request {
   }
 
   std::string source, node, type, until;
-  long id, command;
+  long id, command, limit_ms;
 };
 
 // `rest`: members of the body.
@@ -85,6 +87,7 @@ class Supervisor {
   struct Test {
     Request request;
     Command command;
+    int64_t stop_at = kNever;
     bool stopped = false;
   };
 
@@ -92,6 +95,7 @@ class Supervisor {
   void Take(const Request& request);
   void StartProgram();
   void CheckHealth();
+  void StopOverdue();
   void TakeWish();
   void Reap();
   void OnProgramEnd(int status);
@@ -100,7 +104,7 @@ class Supervisor {
   // Answers all that await it.
   void Reached(const char* until);
   void Missed(const char* until, const std::string& why);
-  int64_t NextTime() const { return std::min(check_at_, restart_at_); }
+  int64_t NextTime() const;
 
   const Orders orders_;
   const int names_;
@@ -116,6 +120,10 @@ class Supervisor {
   bool is_completed_ = false;
   std::vector<Command> checks_;  // the one under way, if there is one
   int64_t check_at_ = kNever;
+  int64_t check_began_ = 0;
+  int64_t check_until_ = kNever;
+  int64_t counted_from_ = 0;  // when Docker would begin its next check; ours are more, and only those count
+  uint32_t failures_ = 0;
   std::vector<Test> tests_;
   std::vector<Request> awaiting_;
 };
@@ -125,6 +133,26 @@ void MakeDirectories(const std::string& path) {
   for (size_t end = 1; end < path.size(); ++end) {
     end = std::min(path.find('/', end), path.size());
     mkdir(path.substr(0, end).c_str(), 0755);
+  }
+}
+
+int64_t Supervisor::NextTime() const {
+  int64_t next = std::min({check_at_, check_until_, restart_at_});
+  for (const Test& test : tests_) next = std::min(next, test.stop_at);
+  return next;
+}
+
+void Supervisor::StopOverdue() {
+  const int64_t now = NowMs();
+  if (check_until_ <= now) {
+    check_until_ = kNever;
+    kill(-checks_.back().pid(), SIGKILL);
+  }
+  for (Test& test : tests_) {
+    if (test.stop_at > now) continue;
+    test.stop_at = kNever;
+    test.stopped = true;
+    kill(-test.command.pid(), SIGKILL);
   }
 }
 
@@ -149,6 +177,7 @@ void Supervisor::Run() {
     if (ready <= 0) {
       if (restart_at_ <= NowMs()) StartProgram();
       if (check_at_ <= NowMs()) CheckHealth();
+      StopOverdue();
       continue;
     }
     for (size_t i = 0; i < tests_.size(); ++i) {
@@ -181,13 +210,9 @@ void Supervisor::Take(const Request& request) {
   } else if (request.type == "await") {
     Await(request);
   } else if (request.type == "run" && static_cast<size_t>(request.command) < orders_.tests.size()) {
-    tests_.push_back({request, Command(orders_, orders_.tests[static_cast<size_t>(request.command)])});
-  } else if (request.type == "stop") {
-    for (Test& test : tests_) {
-      test.stopped = true;
-      kill(-test.command.pid(), SIGKILL);
-    }
-    AnswerOk(request);
+    const Words& test = orders_.tests[static_cast<size_t>(request.command)];
+    const int64_t stop_at = request.limit_ms < 0 ? kNever : NowMs() + request.limit_ms;
+    tests_.push_back({request, Command(orders_, test, orders_.test_variables), stop_at});
   } else if (request.type == "settle") {
     sync();
     AnswerOk(request);
@@ -216,29 +241,44 @@ void Supervisor::TakeWish() {
 void Supervisor::StartProgram() {
   restart_at_ = kNever;
   if (orders_.program.empty()) return;
+  if (access(orders_.completed.c_str(), F_OK) == 0) {
+    is_completed_ = is_healthy_ = true;
+    return;
+  }
   started_at_ = NowMs();
+  counted_from_ = started_at_ + orders_.health.interval_ms;
+  failures_ = 0;
   program_ = StartChild(orders_, orders_.program, 2);
-  if (orders_.health.empty()) is_healthy_ = true;
+  if (orders_.health.command.empty()) is_healthy_ = true;
   if (!is_healthy_) check_at_ = started_at_;
 }
 
 void Supervisor::CheckHealth() {
   check_at_ = kNever;
-  if (checks_.empty()) checks_.emplace_back(orders_, orders_.health);
+  if (!checks_.empty()) return;
+  checks_.emplace_back(orders_, orders_.health.command);
+  check_began_ = NowMs();
+  check_until_ = check_began_ + orders_.health.timeout_ms;
 }
 
 void Supervisor::OnHealthEnd(int status) {
   checks_.back().Read();
-  const std::string printed = checks_.back().Printed();
+  const Health& health = orders_.health;
+  const bool is_late = std::exchange(check_until_, kNever) == kNever;
+  const std::string printed = is_late ? "it takes longer than its timeout" : checks_.back().Printed();
   checks_.clear();
   const int64_t now = NowMs();
+  if (check_began_ >= counted_from_) {
+    counted_from_ = now + health.interval_ms;
+    if (check_began_ >= started_at_ + health.start_period_ms) ++failures_;
+  }
   if (status == 0) {
     is_healthy_ = true;
     Reached("healthy");
-  } else if (now - started_at_ < orders_.health_ms) {
+  } else if (failures_ < health.retries) {
     check_at_ = now + kCheckEveryMs;
   } else {
-    const std::string seconds = std::to_string(orders_.health_ms / 1000);
+    const std::string seconds = std::to_string((now - started_at_) / 1000);
     Missed("healthy", "its health check still fails after " + seconds + " s: " + printed);
   }
 }
@@ -284,6 +324,9 @@ void Supervisor::OnProgramEnd(int status) {
     std::fprintf(stderr, "gyre: the program ended with status %d\n", status);
     _exit(status);
   }
+  // A job that is done, such as a migration, does not run again after a fault.
+  close(open(orders_.completed.c_str(), O_CREAT | O_WRONLY, 0644));
+  sync();
   is_completed_ = true;
   Reached("completed");
   Missed("healthy", "its program has ended");

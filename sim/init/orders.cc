@@ -58,12 +58,20 @@ Orders ReadOrders(int argc, char** argv) {
     } else if (word == "restart") {
       ReadRestart(arguments.Take(), &orders);
     } else if (word == "health") {
-      orders.health_ms = std::strtoll(arguments.Take(), nullptr, 10);
-      orders.health = arguments.TakeCommand();
+      Health& health = orders.health;
+      for (int64_t* time : {&health.interval_ms, &health.timeout_ms, &health.start_period_ms}) {
+        *time = std::strtoll(arguments.Take(), nullptr, 10);
+      }
+      health.retries = static_cast<uint32_t>(std::strtoul(arguments.Take(), nullptr, 10));
+      health.command = arguments.TakeCommand();
+    } else if (word == "completed") {
+      orders.completed = arguments.Take();
     } else if (word == "after") {
       orders.after.push_back(arguments.TakeCommand());
     } else if (word == "test") {
       orders.tests.push_back(arguments.TakeCommand());
+    } else if (word == "test-variable") {
+      orders.test_variables.emplace_back(arguments.Take());
     } else {
       orders.program = arguments.TakeCommand();
     }

@@ -1,8 +1,8 @@
 // Orders: the arguments of a container's first program. Each is a word and what belongs to it; a command is the number
 // of its words, then these.
 //
-//   directory /data user 999:999:999,101 restart on-failure:5 health 60000 2 pg_isready -q after 1 /init.sh
-//   test 1 /opt/antithesis/test/v1/main/first_fill.sh program 3 postgres -c fsync=on
+//   directory /data user 999:999:999,101 restart on-failure:5 health 30000 5000 0 3 2 pg_isready -q
+//   after 1 /init.sh test 1 /opt/antithesis/test/v1/main/first_fill.sh program 3 postgres -c fsync=on
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,26 @@ namespace gyre {
 
 using Words = std::vector<std::string>;
 
+struct Health {
+  int64_t interval_ms = 0;
+  int64_t timeout_ms = 0;
+  int64_t start_period_ms = 0;
+  uint32_t retries = 0;
+  Words command;  // empty: healthy as soon as it runs
+};
+
 struct Orders {
   std::string directory = "/";
+  std::string completed;  // a file that is there once the program has ended with status 0
   uid_t user = 0;
   gid_t group = 0;
   std::vector<gid_t> groups;
   enum class Restart : uint8_t { kNever, kOnFailure, kAlways } restart = Restart::kNever;
   uint32_t most_restarts = 0;  // 0: no limit
-  int64_t health_ms = 0;       // the time in which a check must have succeeded
-  Words health;                // empty: healthy as soon as it runs
+  Health health;
   std::vector<Words> after;    // run once the program has started
   std::vector<Words> tests;
+  Words test_variables;  // "A=1": only tests have them
   Words program;
 };
 

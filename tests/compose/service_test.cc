@@ -205,10 +205,12 @@ TEST_CASE("what else a service says") {
           {"labels: {com.antithesis.exclude_from_faults: \"network, pause\", other: 1}",
            "  spared network\n  spared pause\n"},
           {"labels: {com.antithesis.exclude_from_faults: \"kill,clock\"}",
-           "  spared kill\ndocker-compose.yaml:4:13: no service is spared from the faults \"clock\".\n"},
+           "  spared kill\n  spared clock\n"},
           {"labels: {com.antithesis.exclude_from_faults: yes}",
-           "docker-compose.yaml:4:13: com.antithesis.exclude_from_faults takes network, pause, stop and kill, not "
-           "\"yes\"."},
+           "docker-compose.yaml:4:13: com.antithesis.exclude_from_faults takes clock, disk, kill, network, pause, "
+           "stop, throttle, not \"yes\"."},
+          {"networks: {default: {ipv6_address: \"fd00::3\"}}",
+           "docker-compose.yaml:4:40: ipv6_address is not supported; use the service's name, or ipv4_address."},
           {"ports: [22:22]\nexpose: [1]\nlogging: {driver: none}\ninit: true\ntty: true\nmem_limit: 1g\nulimits: "
            "{nofile: 1}",
            ""},

@@ -129,7 +129,7 @@ services:
     def test_what_never_gets_healthy_is_told(self):
         self.images({})
         done = self.compose("--seed", 1, status=1, text=COMPOSE.replace("/cgi-bin/get", "/cgi-bin/none"))
-        self.assertIn("its health check still fails after 5 s: wget: server returned error: HTTP/1.1 404 Not Found", done.out)
+        self.assertRegex(done.out, r"db did not get ready: its health check still fails after \d s: wget: server returned error: HTTP/1.1 404 Not Found")
 
     def test_power_failures_reach_what_containers_write(self):
         self.images({}, log="i=0; while sleep 0.1; do i=$((i+1)); echo $i >> /log; done")
@@ -162,20 +162,81 @@ services:
             self.compose("--seed", seed, "--time-limit", 5, "--nemesis", "power", text='services: {store: {image: "store:1"}}')
 
     def test_an_existing_test_can_be_the_only_client(self):
-        self.images({})
+        self.images({"parallel_driver_never.sh": "exit 1"})
         self.write("test.py", """import sys, time, urllib.request
 for i in range(5):
     with urllib.request.urlopen("http://db/cgi-bin/set?" + str(i)) as answer:
         assert answer.read() == b"saved\\n"
     time.sleep(0.1)
+print("collected 1 item", file=open("report", "w"))
+print("collected 1 item")
 with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
     sys.exit(answer.read() != (sys.argv[1] + "\\n").encode())
 """)
         for expected, status in ((4, 0), (3, 1)):
-            test = f"test=python3 {self.path('test.py')} {expected}"
-            done = self.compose("--seed", 1, "--time-limit", 5, "--client", test, "--doublecheck", status=status)
+            done = self.compose("--seed", 1, "--client", f"python3 test.py {expected}", "--doublecheck", status=status)
             self.assertIn("determinism exact", done.out)
-        self.assertIn("test exit: ended with exit 1", done.out)
+        self.assertIn("test/python3 ended with status 1. The end of its output: collected 1 item", done.out)
+        self.assertFalse(os.path.exists(self.path("report")))
+        env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
+        self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1, env=env).out)
+
+    def test_an_existing_test_runs_in_the_service_that_it_names(self):
+        self.images({})
+        test = "tests=WORD=7 sh -c 'hostname; wget -qO- http://db/cgi-bin/get | grep $WORD'"
+        done = self.compose("--seed", 1, "--client", test, status=1)
+        self.assertIn("tests/sh ended with status 1. The end of its output: tests", done.out)
+        done = self.compose("--seed", 1, "--client", test.replace("=7", "=0"), "--nemesis", "kill")
+        self.assertIn("before the first fault", done.out)
+
+    def test_a_command_that_does_not_end_is_no_success(self):
+        for name in ("eventually_wait.sh", "first_wait.sh", "singleton_driver_wait.sh"):
+            self.images({name: "sleep 9999", "finally_never.sh": "exit 1"} if name[0] != "e" else {name: "sleep 9999"})
+            done = self.compose("--seed", 1, "--time-limit", 1, status=2)
+            self.assertIn(f"tests/{name} had not ended after 601 s", done.out)
+
+    def test_a_long_command_is_judged(self):
+        self.images({"eventually_late.sh": "sleep 130; exit 1"})
+        self.compose("--seed", 1, "--time-limit", 1, status=1)
+
+    def test_drivers_that_go_on_are_stopped(self):
+        self.images({"anytime_watch.sh": "exec sleep 9999", "eventually_alone.sh": "! pgrep -f 'sleep 99[9]9'"})
+        self.compose("--seed", 1, "--time-limit", 1)
+        self.assertIn("eventually_alone.sh", self.operations()[-1][3])
+        self.images({"first_ok.sh": "true", "anytime_watch.sh": "exec sleep 9999", "finally_never.sh": "exit 1"})
+        self.assertIn("no finally_ command ran", self.compose("--seed", 1, "--time-limit", 1).out)
+
+    def test_a_job_that_is_done_does_not_run_again(self):
+        self.images({}, job="[ ! -e /done ] && touch /done")
+        done = self.compose("--seed", 1, "--time-limit", 30, "--nemesis", "kill,power", text='services: {job: {image: "job:1"}}')
+        self.assertIn("smoke test", done.err)
+        self.assertIn(":kill", self.read("store/latest/history.txt"))
+
+    def test_commands_wait_for_setup_complete(self):
+        report = """echo '{"antithesis_setup": {"status": "complete"}}'"""
+        script = f"{report}; sleep 40; touch /tmp/set; httpd -h /tmp; {report} >> $ANTITHESIS_OUTPUT_DIR/a.jsonl; exec sleep 9999"
+        self.images({"first_look.sh": "wget -qO- http://slow/set", "finally_wait.sh": "sleep 60"}, slow=script)
+        text = 'services: {slow: {image: "slow:1"}, tests: {image: "tests:1"}}'
+        self.compose("--seed", 1, "--time-limit", 1, text=text)
+        done = self.compose("--seed", 1, "--time-limit", 1, "--setup-timeout", 5, text=text, status=1)
+        self.assertIn("setup-complete was only reported at 40.", done.out)
+
+    def test_assertions_outlive_an_emptied_tmp(self):
+        false = '{"antithesis_assert": {"assert_type": "always", "condition": false, "message": "heard"}}'
+        self.images({"first_say.sh": f"rm -rf /tmp/*; echo '{false}' >> $ANTITHESIS_SDK_LOCAL_OUTPUT; true"})
+        self.assertIn("heard", self.compose("--seed", 1, "--time-limit", 1, status=1).out)
+
+    def test_health_checks_have_their_timeout_and_retries(self):
+        self.images({}, idle="exec sleep 9999")
+        for first in ("sleep 9999", "sleep 1.5; exit 1"):
+            check = f"{{test: '[ -e /seen ] || {{ touch /seen; {first}; }}', interval: 100ms, timeout: 2s, retries: 3}}"
+            self.compose("--seed", 1, "--time-limit", 1, text=f'services: {{idle: {{image: "idle:1", healthcheck: {check}}}}}')
+
+    def test_an_init_that_must_be_process_1_is_refused(self):
+        s6 = Layer({"/init": command("exit 100"), "/package/admin/s6-overlay/version": File(b"3")})
+        save(self.path("images.tar"), Image("s6:1", [self.shell, s6], {"Entrypoint": ["/init"]}))
+        done = self.compose(status=254, text='services: {app: {image: "s6:1"}}')
+        self.assertIn("app starts s6-overlay, which must be process 1", done.err)
 
     def test_containers_share_a_volume_that_both_name(self):
         self.images({}, maker="echo word > /shared/key", reader="cat /shared/key && echo more >> /shared/key; exec sleep 9999")

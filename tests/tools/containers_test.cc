@@ -78,5 +78,21 @@ TEST_CASE("containers start in the order that their dependencies ask for, and ot
   CHECK(SetupOf(config) == "app start\napp healthy 0\nkv init 1\napp settle 1 2\nkv x 3\n");
 }
 
+TEST_CASE("faults spare tests, jobs, and a service from what its label names") {
+  RunConfig config;
+  config.nodes = {"cache", "db", "job", "store", "tests"};
+  config.containers["cache"].container.spared_from = {"network"};
+  config.containers["db"].container.after = {{"job", Dependency::Until::kCompleted}};
+  config.containers["job"];
+  config.containers["store"].container.spared_from = {"network", "pause", "stop", "kill"};
+  config.containers["tests"].container.test_commands = {"/opt/antithesis/test/v1/main/first_fill.sh"};
+  using Names = std::vector<std::string>;
+  CHECK(StruckBy("partition", config) == Names{"db"});
+  CHECK(StruckBy("kill", config) == Names{"cache", "db"});
+  CHECK(StruckBy("clock", config) == Names{"cache", "db"});
+  config.nemesis.targets = {"db", "tests"};
+  CHECK(StruckBy("partition", config) == Names{"db", "tests"});
+}
+
 }  // namespace
 }  // namespace gyre

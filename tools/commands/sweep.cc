@@ -456,7 +456,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   }
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
-  absl::Status status = ResolveRun(&line, &options.run);
+  absl::Status status = ResolveRun(&line, &options.run, options.place.store);
   if (status.ok() && !options.seeds.has_value()) {
     status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for instance --seeds 1-1000.");
   }

@@ -219,7 +219,8 @@ class TestRuns {
 ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
   if (const std::optional<ExitStatus> end = TakeNamedTest("test", &line, console)) return *end;
   TestOptions& options = line.options;
-  if (const absl::Status status = ResolveRun(&line, &options.run); !status.ok()) return Refuse(status, console);
+  const absl::Status resolved = ResolveRun(&line, &options.run, options.place.store);
+  if (!resolved.ok()) return Refuse(resolved, console);
   options.run.config.seed = options.seed.has_value() ? *options.seed : DrawSeed();
   for (const std::string& note : line.notes) console.Complain(note);
   CatchInterrupts();

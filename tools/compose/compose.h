@@ -16,6 +16,7 @@ struct ContainerNode {
   std::string name = {};
   Program program = {};
   Container container = {};
+  bool reports_setup = false;  // its command, or a script that this names, speaks of setup-complete
 };
 
 struct ComposeCluster {

@@ -50,6 +50,11 @@ void ReadNetworks(const ServicePart& part) {
       network.address = parsed.value_or(0);
       network.place = address->place;
     }
+    if (const Yaml* address = value.Find("ipv6_address"); address != nullptr && network.address != 0) {
+      part.remarks->Note(address->place, "ipv6_address is left out: services reach each other by IPv4.");
+    } else if (address != nullptr) {
+      part.remarks->Refuse(address->place, "ipv6_address is not supported; use the service's name, or ipv4_address.");
+    }
     part.service->networks.push_back(std::move(network));
   }
 }

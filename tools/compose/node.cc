@@ -1,6 +1,9 @@
 #include "tools/compose/node.h"
 
+#include <algorithm>
+#include <filesystem>
 #include <map>
+#include <system_error>
 
 #include "sim/base/file.h"
 #include "tools/compose/container_files.h"
@@ -67,6 +70,28 @@ HealthCheck HealthOf(const ServiceHealth& own, const ImageConfig& image) {
   return health;
 }
 
+// The init system that `program` starts, if it is one that runs only as process 1; else "".
+std::string_view InsistentInit(const ContainerFiles& files, const std::string& program) {
+  if (program == "/init" && files.Find("/package/admin/s6-overlay").has_value()) return "s6-overlay";
+  return files.Find(program).value_or(program).ends_with("/systemd/systemd") ? "systemd" : "";
+}
+
+bool SpeaksOfSetup(std::string_view text) {
+  constexpr std::string_view kMarks[] = {"antithesis_setup", "setup_complete", "setup-complete", "setupComplete"};
+  return std::any_of(std::begin(kMarks), std::end(kMarks),
+                     [&](std::string_view mark) { return text.find(mark) != std::string_view::npos; });
+}
+
+bool ReportsSetup(const ContainerFiles& files, const std::string& directory, const Texts& words) {
+  constexpr uintmax_t kLongestScript = 1 << 20;
+  return std::any_of(words.begin(), words.end(), [&](const std::string& word) {
+    const std::string path = word.starts_with('/') ? word : Concat(directory, "/", word);
+    std::error_code error;
+    const bool is_script = std::filesystem::file_size(files.Find(path).value_or(""), error) <= kLongestScript;
+    return SpeaksOfSetup(word) || (is_script && SpeaksOfSetup(files.Read(path)));
+  });
+}
+
 }  // namespace
 
 ContainerNode MakeNode(const std::string& name, const Service& service, const Image& image, const ComposeFile& file,
@@ -106,6 +131,12 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
                                           EscapeForTerminal(service.name), " a command."));
     return node;
   }
+  if (const std::string_view init = InsistentInit(files, words[0]); !init.empty()) {
+    remarks->Refuse(service.place, Concat(EscapeForTerminal(service.name), " starts ", init,
+                                          ", which must be process 1, and under gyre is not; give the service an "
+                                          "entrypoint that starts its program itself."));
+  }
+  node.reports_setup = ReportsSetup(files, container.directory, words);
   node.program.bin = words[0];
   node.program.args.assign(words.begin() + 1, words.end());
   return node;

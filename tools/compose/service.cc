@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "tools/compose/service_part.h"
 #include "tools/terminal/console.h"
@@ -54,21 +55,16 @@ void ReadImage(const ServicePart& part) {
 
 void ReadLabels(const ServicePart& part) {
   constexpr std::string_view kSpared = "com.antithesis.exclude_from_faults";
-  static const Texts kKinds = {"kill", "network", "pause", "stop"};
-  static const Texts kOthers = {"clock", "disk", "throttle"};  // of other tools
-  const auto has = [](const Texts& kinds, const std::string& kind) {
-    return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
-  };
+  static const Texts kKinds = {"clock", "disk", "kill", "network", "pause", "stop", "throttle"};
   for (const auto& [name, value] : ReadPairs(part.key, part.value, part.remarks)) {
     if (name != kSpared) continue;
     const Texts kinds = absl::StrSplit(value.value_or(""), absl::ByAnyChar(", "), absl::SkipEmpty());
     for (const std::string& kind : kinds) {
-      if (has(kKinds, kind)) {
+      if (std::find(kKinds.begin(), kKinds.end(), kind) != kKinds.end()) {
         part.service->spared_from.push_back(kind);
-      } else if (has(kOthers, kind)) {
-        part.remarks->Note(part.value.place, Concat("no service is spared from the faults \"", kind, "\"."));
       } else {
-        part.Refuse(Concat(kSpared, " takes network, pause, stop and kill, not \"", EscapeForTerminal(kind), "\"."));
+        part.Refuse(Concat(kSpared, " takes ", absl::StrJoin(kKinds, ", "), ", not \"", EscapeForTerminal(kind),
+                           "\"."));
       }
     }
   }

@@ -24,13 +24,15 @@ namespace {
 
 // Containers have more to do before they are ready than a node, and databases need more room.
 constexpr Duration kTimeToStart = Seconds(300);
+// Where nothing shows that setup-complete will be reported. Each run of such a cluster pays for the wait.
+constexpr Duration kShortSetup = Seconds(10);
 constexpr uint64_t kFileBytes = uint64_t{4} << 30;
 
 bool IsGiven(const std::vector<std::string>& given, std::string_view name) {
   return std::find(given.begin(), given.end(), name) != given.end();
 }
 
-// The containers that an adapter is for: those that it names or, without names, all that faults may befall.
+// The containers that an adapter is for: those that it names or, without names, all that are under test.
 std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) {
   const size_t equals = adapter->find('=');
   std::vector<std::string> names = absl::StrSplit(adapter->substr(0, equals), ',');
@@ -41,7 +43,7 @@ std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) 
   }
   names.clear();
   std::copy_if(run.nodes.begin(), run.nodes.end(), std::back_inserter(names),
-               [&](const std::string& node) { return IsStruck(run, node); });
+               [&](const std::string& node) { return IsTested(run, node); });
   return names;
 }
 
@@ -70,6 +72,14 @@ absl::Status AddAdapters(const std::vector<std::string>& adapters, OtherWords* w
     }
   }
   return absl::OkStatus();
+}
+
+bool HasCommands(const ContainerNode& node) { return !node.container.test_commands.empty(); }
+
+Duration TimeForSetup(const std::vector<ContainerNode>& nodes) {
+  const auto reports = [](const ContainerNode& node) { return node.reports_setup; };
+  if (std::any_of(nodes.begin(), nodes.end(), reports)) return kTimeToStart;
+  return std::any_of(nodes.begin(), nodes.end(), HasCommands) ? kShortSetup : Duration();
 }
 
 std::string WholePath(const std::string& file) {
@@ -111,6 +121,13 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   if (!cluster.ok()) return cluster.status();
   words->notes.insert(words->notes.end(), cluster->notes.begin(), cluster->notes.end());
   for (const std::string& file : options->compose) run.compose.push_back(WholePath(file));
+  run.usual_setup_timeout = TimeForSetup(cluster->nodes);
+  if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
+  if (options->adapter.empty() && options->client.empty() &&
+      std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
+    words->notes.emplace_back("No container has test commands, so this is a smoke test: services must start, and not "
+                              "fail within --time-limit. --client runs a test of yours to its end.");
+  }
   run.nodes.clear();
   for (ContainerNode& node : cluster->nodes) {
     run.nodes.push_back(node.name);

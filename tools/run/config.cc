@@ -15,6 +15,7 @@
 #include "sim/services/services.h"
 #include "tools/options/decimal.h"
 #include "tools/run/container_json.h"
+#include "tools/run/existing_test.h"
 #include "tools/run/user_command.h"
 #include "tools/terminal/console.h"
 #include "workloads/registry.h"
@@ -332,11 +333,18 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   for (NodeSpec& node : nodes) {
     if (!node.container.has_value()) node.files = config.files;
     if (config.command.has_value()) node.command.emplace(*config.command).time_limit = config.time_limit;
+    if (!config.test.has_value() || config.test->node != node.name) continue;
+    if (node.container.has_value()) {
+      node.container->own_test = {config.test->variables, config.test->words};
+    } else {
+      node.command = UserCommand{config.test->directory, config.test->hidden};
+    }
   }
   return nodes;
 }
 
 std::vector<std::string> AskedNodes(const RunConfig& config) {
+  if (config.test.has_value()) return {config.test->node};
   std::vector<std::string> asked;
   const bool asks_tests = config.workload == kUsualOfContainers;
   std::copy_if(config.nodes.begin(), config.nodes.end(), std::back_inserter(asked), [&](const std::string& node) {
@@ -373,6 +381,7 @@ absl::Status CheckRun(const RunConfig& run) {
   for (const auto& [node, program] : run.own_programs) {
     if (status.ok()) status = CheckIsNode("--node", node, run.nodes);
   }
+  if (status.ok() && run.test.has_value()) status = CheckIsNode("--client", run.test->node, run.nodes);
   if (status.ok()) status = CheckClients(run.concurrency);
   if (status.ok()) status = CheckTimes(run);
   const bool is_alone = run.nodes.size() == 1 && run.clients.empty() && run.containers.empty() && run.faults.empty();
@@ -400,6 +409,7 @@ Json ConfigToJson(const RunConfig& config) {
   }
   if (!config.containers.empty()) json.Set("containers", std::move(containers));
   if (config.command.has_value()) json.Set("command", ToJson(*config.command));
+  if (config.test.has_value()) json.Set("test", ToJson(*config.test));
   if (!config.compose.empty()) json.Set("compose", Json::Array(config.compose.begin(), config.compose.end()));
   if (!config.files.empty()) json.Set("files", Json::Array(config.files.begin(), config.files.end()));
   Json::Array overrides;
@@ -415,7 +425,7 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   Described<RunConfig> described;
   const absl::Status read = ReadMembers(json, described.entries(), {"bin", "seed", "workload"},
                                         {"args", "clients", "command", "compose", "containers", "faults", "files",
-                                         "interpreter", "overrides", "programs"});
+                                         "interpreter", "overrides", "programs", "test"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};
@@ -434,6 +444,11 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
     absl::StatusOr<CommandConfig> command = CommandFromJson(*member);
     if (!command.ok()) return WrongConfig(Concat("has a wrong 'command': ", command.status().message()));
     config.command = *std::move(command);
+  }
+  if (const Json* member = json.Find("test")) {
+    absl::StatusOr<ExistingTest> test = ExistingTestFromJson(*member);
+    if (!test.ok()) return WrongConfig(Concat("has a wrong 'test': ", test.status().message()));
+    config.test = *std::move(test);
   }
   absl::StatusOr<std::vector<Decision>> decisions = OverridesFromJson(list("overrides"));
   if (!decisions.ok()) return WrongConfig(Concat("has a wrong override: ", decisions.status().message()));

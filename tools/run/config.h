@@ -213,6 +213,16 @@ struct CommandConfig : UserCommand {
   bool is_aimed = false;                // only overrides make long pauses (tools/search/aim.h)
 };
 
+// The only client of a run of containers (existing_test.h). On this machine its program is among the run's own.
+struct ExistingTest {
+  std::string typed = {};  // after --client
+  std::string node = {};
+  std::vector<std::string> variables = {};  // "A=1"
+  std::vector<std::string> words = {};
+  std::string directory = {};            // on this machine, as in UserCommand
+  std::vector<std::string> hidden = {};  // likewise
+};
+
 // A run, whole: after parsing nothing is looked up elsewhere.
 struct RunConfig {
   RunConfig();  // the initializers below
@@ -234,6 +244,7 @@ struct RunConfig {
   std::vector<std::string> files;               // of which programs of this machine get copies: whole paths
   std::map<std::string, ContainerConfig> containers;  // by node
   std::optional<CommandConfig> command;         // that the only node runs
+  std::optional<ExistingTest> test;             // that runs instead of the containers' test commands
   std::map<std::string, Program> clients;       // that run in the cluster beside those of the workload, by name
 
   std::string parity = Option(&parity, "", {.name = "parity",
@@ -256,6 +267,12 @@ struct RunConfig {
                                   .takes = "SECONDS",
                                   .help = "Time in which each node must answer init",
                                   .page = HelpPage::kLimits});
+  std::optional<Duration> setup_timeout =
+      Option(&setup_timeout, {}, {.name = "setup-timeout",
+                                  .takes = "SECONDS",
+                                  .help = "Time for containers to report setup-complete; else 10 or 300",
+                                  .page = HelpPage::kLimits});
+  std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file; not recorded
   OptionsOfWorkloads of_workloads;
   TransactionOptions txn;
   std::vector<std::string> consistency_models =

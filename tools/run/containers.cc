@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -29,6 +28,33 @@ std::vector<std::pair<std::string, const Container*>> ContainersOf(const RunConf
     if (found != config.containers.end()) containers.emplace_back(node, &found->second.container);
   }
   return containers;
+}
+
+// Whether the node does a job, such as a migration, for whose end another one waits.
+bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
+  const Dependency end{node, Dependency::Until::kCompleted};
+  return std::any_of(config.nodes.begin(), config.nodes.end(), [&](const std::string& other) {
+    const auto found = config.containers.find(other);
+    if (found == config.containers.end()) return false;
+    const std::vector<Dependency>& after = found->second.container.after;
+    return std::find(after.begin(), after.end(), end) != after.end();
+  });
+}
+
+// Words of the label com.antithesis.exclude_from_faults, with the nemeses that each keeps away.
+constexpr std::pair<std::string_view, std::string_view> kSpares[] = {
+    {"clock", "clock"},       {"disk", "disk"},   {"kill", "kill"},   {"kill", "power"},    {"network", "lag"},
+    {"network", "partition"}, {"pause", "pause"}, {"stop", "member"}, {"throttle", "slow"},
+};
+
+bool Has(const std::vector<std::string>& names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+// Antithesis knows these four words; who writes them all means all faults.
+bool SparesFromAll(const std::vector<std::string>& label) {
+  const auto has = [&](std::string_view word) { return Has(label, word); };
+  return has("all") || (has("network") && has("pause") && has("stop") && has("kill"));
 }
 
 }  // namespace
@@ -59,12 +85,6 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload) {
   const auto containers = ContainersOf(config);
   if (containers.empty()) return workload;
-  std::set<std::string> awaited_to_end;
-  for (const auto& [node, container] : containers) {
-    for (const Dependency& dependency : container->after) {
-      if (dependency.until == Dependency::Until::kCompleted) awaited_to_end.insert(dependency.node);
-    }
-  }
   std::vector<SetupRequest> setup;
   std::map<std::string, Places> places;
   std::vector<size_t> all_ready;
@@ -73,7 +93,7 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
     places[node] = {started, started + 1};
     all_ready.push_back(started + 1);
     setup.push_back({node, Json::ObjectOf({{"type", "start"}}), "start_ok"});
-    setup.push_back({node, Await(awaited_to_end.contains(node) ? "completed" : "healthy"), "await_ok", {started}});
+    setup.push_back({node, Await(IsAwaitedToEnd(config, node) ? "completed" : "healthy"), "await_ok", {started}});
   }
   for (const auto& [node, container] : containers) {
     for (const Dependency& dependency : container->after) {
@@ -101,10 +121,27 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
   return setup;
 }
 
-bool IsStruck(const RunConfig& config, const std::string& node) {
-  const auto container = config.containers.find(node);
-  if (container == config.containers.end()) return config.containers.empty();
-  return container->second.container.test_commands.empty() && container->second.container.spared_from.empty();
+bool IsTested(const RunConfig& config, const std::string& node) {
+  const auto found = config.containers.find(node);
+  if (found == config.containers.end()) return config.containers.empty() && !config.clients.contains(node);
+  const Container& container = found->second.container;
+  const bool runs_test = config.test.has_value() && config.test->node == node;
+  return container.test_commands.empty() && !runs_test && !SparesFromAll(container.spared_from) &&
+         !IsAwaitedToEnd(config, node);
+}
+
+std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config) {
+  std::vector<std::string> nodes = NodeNames(config);
+  std::erase_if(nodes, [&](const std::string& node) {
+    if (Has(config.nemesis.targets, node)) return false;
+    if (!IsTested(config, node)) return true;
+    const auto found = config.containers.find(node);
+    if (found == config.containers.end()) return false;
+    return std::any_of(std::begin(kSpares), std::end(kSpares), [&](const auto& row) {
+      return row.second == nemesis && Has(found->second.container.spared_from, row.first);
+    });
+  });
+  return nodes;
 }
 
 }  // namespace gyre

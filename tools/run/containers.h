@@ -1,6 +1,8 @@
 // Containers as the nodes of a run: where their images are, and in which order they start.
 #pragma once
 
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -17,7 +19,12 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes);
 // Then comes the workload's own setup.
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload);
 
-// Whether faults may befall the node: it has no test commands, and nobody has asked to spare it.
-bool IsStruck(const RunConfig& config, const std::string& node);
+// Whether the node is one of those under test: it is no client and no job that ends before others start, holds no
+// tests, and is not spared from all faults.
+bool IsTested(const RunConfig& config, const std::string& node);
+
+// The nodes that a nemesis may befall: those under test whose labels do not spare them from it, and those that
+// --fault-targets names.
+std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config);
 
 }  // namespace gyre

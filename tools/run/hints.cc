@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <vector>
 
+#include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/options/decimal.h"
 #include "tools/run/run_files.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/program_name.h"
@@ -63,10 +65,46 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
                 " --server` writes one, and `gyre help servers` explains it.");
 }
 
+// A test that passed has shown nothing about faults if none began while it ran.
+std::string HintOfQuickTest(const RunConfig& config, const SimulationResult& simulation) {
+  const Duration took = simulation.end - simulation.main_start;
+  if (!config.test.has_value() || config.faults.empty() || config.faults[0].at <= took) return "";
+  return Concat("Hint: the test ended after ", took.ns() / 1'000'000, " ms, before the first fault. With "
+                "--nemesis-interval ", FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
+                " faults begin at once, and change while it runs.\n");
+}
+
+// Commands that began before the cluster was set up may have failed for that alone.
+std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
+  const std::vector<Op>& ops = simulation.history.ops();
+  const std::optional<Instant> complete = simulation.setup_complete_at;
+  if (config.containers.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
+  return Concat("Hint: the test began at ", ToString(ops[0].time), ", and setup-complete was only reported at ",
+                ToString(*complete), ". With --setup-timeout 300 gyre waits for it.\n");
+}
+
+// A run that is valid without its finally_ has not been checked to the end.
+std::string HintOfSkippedEnding(const RunConfig& config, const History& history) {
+  const auto has_finally = [](const auto& named) {
+    const std::vector<std::string>& paths = named.second.container.test_commands;
+    return std::any_of(paths.begin(), paths.end(),
+                       [](const std::string& path) { return path.find("/finally_") != std::string::npos; });
+  };
+  const auto last = std::find_if(history.ops().rbegin(), history.ops().rend(),
+                                 [](const Op& op) { return op.process != kNemesis; });
+  if (last == history.ops().rend() || last->error != Json(kCommandStopped)) return "";
+  if (std::none_of(config.containers.begin(), config.containers.end(), has_finally)) return "";
+  return Concat("Hint: no finally_ command ran, since ", EscapeForTerminal(last->value.AsString()),
+                " did not end by itself.\n");
+}
+
 }  // namespace
 
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
-  if (result.valid == Validity::kValid) return "";
+  if (std::string hint = HintOfLateSetup(config, result.simulation); !hint.empty()) return hint;
+  if (result.valid == Validity::kValid) {
+    return HintOfQuickTest(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
+  }
   const std::string refusal = RefusalIn(result);
   for (const NodeSpec& node : NodesOf(config)) {
     if (node.container.has_value()) continue;

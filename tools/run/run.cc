@@ -17,6 +17,7 @@
 #include "sim/services/services.h"
 #include "tools/run/causes.h"
 #include "tools/run/containers.h"
+#include "tools/run/existing_test.h"
 #include "tools/run/run_files.h"
 #include "tools/words/anomaly.h"
 #include "tools/words/verdict.h"
@@ -26,7 +27,6 @@ namespace gyre {
 namespace {
 
 // The time after the start of containers in which one of them may still be setting up what the tests need.
-constexpr Duration kSetupReport = Seconds(10);
 
 // What a failed CHECK says of the run under way.
 struct UnderWay {
@@ -109,9 +109,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
     simulation.others.push_back({.name = service.name, .role = NodeRole::kService});
   }
   simulation.init_timeout = config.init_timeout;
-  for (const auto& [node, contained] : config.containers) {
-    if (!contained.container.test_commands.empty()) simulation.setup_report = kSetupReport;
-  }
+  simulation.setup_report = config.setup_timeout.value_or(Duration());
   simulation.max_messages = config.max_messages;
   simulation.max_line_bytes = config.max_line_bytes;
   return simulation;
@@ -141,6 +139,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     options.test_commands[node] = contained->second.container.test_commands;
   }
   if (config.command.has_value()) options.command = config.program.bin.substr(config.program.bin.rfind('/') + 1);
+  if (config.test.has_value()) options.command = NameOf(*config.test);
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
 }
@@ -283,15 +282,16 @@ void Report(const Host& host, const RunConfig& config, RunResult* result) {
 }  // namespace
 
 std::vector<Fault> FaultsOf(const RunConfig& config) {
-  const std::vector<std::string>& targets = config.nemesis.targets;
-  std::vector<std::string> nodes;
-  std::copy_if(config.nodes.begin(), config.nodes.end(), std::back_inserter(nodes),
-               [&](const std::string& node) { return config.containers.empty() || IsStruck(config, node); });
-  for (const auto& [client, program] : config.clients) {
-    if (std::find(targets.begin(), targets.end(), client) != targets.end()) nodes.push_back(client);
+  std::vector<Fault> plan;
+  NemesisOptions one = config.nemesis;
+  for (const std::string& nemesis : config.nemesis.faults) {
+    one.faults = {nemesis};
+    const std::vector<std::string> nodes = StruckBy(nemesis, config);
+    if (!nodes.empty()) plan = Merged(std::move(plan), PlanFaults(config.seed, nodes, one, config.time_limit));
   }
-  if (nodes.empty()) return config.faults_by_hand;
-  return Merged(PlanFaults(config.seed, nodes, config.nemesis, config.time_limit), config.faults_by_hand);
+  // Test commands may go on after the time limit, and must not wait for a fault that never ends.
+  if (config.workload == kUsualOfContainers) plan = Merged(plan, Healing(plan, config.time_limit));
+  return Merged(std::move(plan), config.faults_by_hand);
 }
 
 Wording WordingOf(const RunConfig& config) {
@@ -338,10 +338,11 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   if (!host.ok()) return host.status();
   std::vector<std::unique_ptr<Node>> nodes;
   for (NodeSpec& spec : specs) {
+    const bool is_command = spec.command.has_value();
     absl::StatusOr<std::unique_ptr<Node>> node =
         (*host)->MakeNode(std::move(spec), static_cast<uint32_t>(nodes.size()));
     if (!node.ok()) return node.status();
-    nodes.push_back(config.command.has_value() ? MakeCommandNode(*std::move(node)) : *std::move(node));
+    nodes.push_back(is_command ? MakeCommandNode(*std::move(node)) : *std::move(node));
   }
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {

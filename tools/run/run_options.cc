@@ -24,7 +24,9 @@
 #include "sim/net/partition.h"
 #include "tools/options/decimal.h"
 #include "tools/run/compose_options.h"
+#include "tools/run/containers.h"
 #include "tools/run/environment.h"
+#include "tools/run/existing_test.h"
 #include "tools/run/fault_file.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
@@ -130,7 +132,7 @@ uint64_t ClientsOf(std::string_view text, size_t nodes) {
 // Number of nodes by which --concurrency counts. Test commands of one container are run by as many clients as there are
 // nodes.
 size_t CountedNodes(const RunConfig& run) {
-  return run.workload == kUsualOfContainers ? run.nodes.size() : AskedNodes(run).size();
+  return run.workload == kUsualOfContainers && !run.test.has_value() ? run.nodes.size() : AskedNodes(run).size();
 }
 
 // Adds the programs that `option` gives to nodes, as they were typed.
@@ -201,18 +203,28 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   if (!nemesis.partition_kinds.empty() && !asked_for("partition")) {
     words->notes.push_back("--partition-kinds has no effect: it belongs to --nemesis partition.");
   }
-  const size_t count = run.nodes.size();
+  for (const std::string& name : nemesis.faults) {
+    if (!StruckBy(name, run).empty()) continue;
+    words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service holds tests or is spared by a "
+                                  "label; name one with --fault-targets."));
+  }
+  const std::vector<std::string> parted = StruckBy("partition", run);
+  const size_t count = parted.size();
   if (asked_for("partition") && count == 1) {
-    words->notes.push_back("--nemesis partition has no effect: a single node cannot be cut off.");
+    words->notes.push_back(
+        run.nodes.size() == 1 ? "--nemesis partition has no effect: a single node cannot be cut off."
+                              : Concat("--nemesis partition has no effect: faults strike only ", parted[0],
+                                       "; to cut it off from a client, name both with --fault-targets."));
   }
   for (const std::string& name : nemesis.partition_kinds) {
     const PartitionKind& kind = *FindPartitionKind(name);
-    if (!asked_for("partition") || count == 1 || count >= kind.fewest_nodes) continue;
+    if (!asked_for("partition") || count <= 1 || count >= kind.fewest_nodes) continue;
     words->notes.push_back(Concat("--partition-kinds ", name, " has no effect: it needs at least ", kind.fewest_nodes,
                                   " nodes, and there are ", count, "."));
   }
   const auto aims = [](const std::string& name) { return name != "partition"; };
-  if (nemesis.targets != NemesisOptions().targets && std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
+  if (run.containers.empty() && nemesis.targets != NemesisOptions().targets &&
+      std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it belongs to --nemesis with other faults than partition.");
   }
   if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for("kill")) {
@@ -265,6 +277,7 @@ std::string NodeWords(const RunConfig& config) {
 
 // " --adapter db='./kv.py --fast'", for each, and the same of clients.
 std::string AdapterWords(const RunConfig& config) {
+  if (config.test.has_value()) return Concat(" --client ", ShellWord(config.test->typed));
   std::string words;
   for (const auto& [client, program] : config.clients) {
     words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, program.env)));
@@ -297,6 +310,7 @@ absl::Status CheckConcurrencyText(const std::string& text) {
 RunConfig DefaultsOf(const RunConfig& run) {
   RunConfig defaults;
   if (!run.compose.empty()) SetDefaultsOfContainers({}, &defaults);
+  defaults.setup_timeout = run.usual_setup_timeout;
   defaults.concurrency = static_cast<uint32_t>(ClientsOf(RunOptions().concurrency, CountedNodes(run)));
   defaults.program.env = *NodeEnvironment({});
   SetDefaultsFor(run, {}, &defaults);
@@ -325,7 +339,7 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
                              found ? "." : "; name the program of a node by its path, or by its name on PATH."));
 }
 
-absl::Status ResolveRun(OtherWords* words, RunOptions* options) {
+absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
   RunConfig& run = options->config;
   if (!words->positional.empty()) {
     return absl::InvalidArgumentError(Concat("Unexpected '", EscapeForTerminal(words->positional[0]),
@@ -338,6 +352,8 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options) {
   faults.erase(std::unique(faults.begin(), faults.end()), faults.end());
   const bool has_containers = !options->compose.empty();
   absl::Status nodes = has_containers ? ResolveCompose(words, options) : ResolveNodes(words, options);
+  const bool has_test = has_containers && run.workload == kUsualOfContainers && !options->client.empty();
+  if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
   if (!nodes.ok()) return nodes;
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
     return absl::InvalidArgumentError("--adapter and --images belong to --compose FILE.");
@@ -359,7 +375,8 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options) {
     if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run)); !status.ok()) return status;
   }
   if (has_containers) {
-    absl::Status clients = ReadCommands("--client", options->client, *options, &run.clients);
+    absl::Status clients;
+    if (!has_test) clients = ReadCommands("--client", options->client, *options, &run.clients);
     for (auto& [client, program] : run.clients) {
       if (clients.ok()) clients = CheckIsFree(client, run);
       if (clients.ok()) clients = FindProgram("--client " + client, &program, &words->notes);

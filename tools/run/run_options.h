@@ -48,8 +48,8 @@ struct RunOptions {
                                                         .check = CheckConcurrencyText});
   std::vector<std::string> client =
       Option(&client, {}, {.name = "client",
-                           .takes = "NAME=COMMAND",
-                           .help = "Run a program in the cluster as a client (repeatable)",
+                           .takes = "[NAME=]COMMAND",
+                           .help = "Run a program in the cluster as a client; with --compose, your test",
                            .form = ListForm::kRepeated});
   std::vector<std::string> compose =
       Option(&compose, {}, {.name = "compose",
@@ -92,8 +92,8 @@ struct RunOptions {
 };
 
 // Completes `options->config` from the other options and words: nodes, clients, the program's path, the environment.
-// Adds notes on options that have no effect. Errors are one sentence.
-absl::Status ResolveRun(OtherWords* words, RunOptions* options);
+// Adds notes on options that have no effect. `store`: where runs are kept. Errors are one sentence.
+absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store = "store");
 
 // The absolute path of the program that `bin` means, looked for as sim/semantics.md says: PATH, then here. An error
 // begins with the `option` that names it.

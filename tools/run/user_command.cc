@@ -143,7 +143,7 @@ std::string ShellLineOfCommand(const RunConfig& config) {
 Json ToJson(const CommandConfig& command) {
   return Json::ObjectOf({{"directory", command.directory},
                          {"hidden", Json::Array(command.hidden.begin(), command.hidden.end())},
-                         {"date", ShowOption({}, Date{command.date})},
+                         {"date", ShowOption({}, Date{command.date.value_or(0)})},
                          {"words", Json::Array(command.words.begin(), command.words.end())},
                          {"aimed", command.is_aimed}});
 }

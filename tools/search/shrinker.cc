@@ -82,6 +82,7 @@ Remaining AllOf(size_t count) {
 RunConfig WithoutNode(const RunConfig& config, size_t node) {
   RunConfig smaller = config;
   const std::string name = config.nodes[node];
+  if (config.test.has_value() && config.test->node == name) smaller.test.reset();
   smaller.nodes.erase(smaller.nodes.begin() + static_cast<std::ptrdiff_t>(node));
   smaller.own_programs.erase(name);
   smaller.faults.clear();

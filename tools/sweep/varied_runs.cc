@@ -18,7 +18,8 @@ absl::StatusOr<RunConfig> ConfigOf(const Words& words, const Words& drawn) {
   absl::StatusOr<CommandLine<SweepOptions>> line =
       ParseCommandLine<SweepOptions>("sweep", AppendOptions(words, drawn));
   if (!line.ok()) return line.status();
-  if (absl::Status status = ResolveRun(&*line, &line->options.run); !status.ok()) return status;
+  const absl::Status resolved = ResolveRun(&*line, &line->options.run, line->options.place.store);
+  if (!resolved.ok()) return resolved;
   return std::move(line->options.run.config);
 }
 
@@ -73,7 +74,8 @@ absl::StatusOr<VariedRuns> VariedRuns::Of(const CommandLine<SweepOptions>& line)
 absl::StatusOr<VariedRuns> VariedRuns::Parse(const Words& words) {
   absl::StatusOr<CommandLine<SweepOptions>> line = ParseCommandLine<SweepOptions>("sweep", words);
   if (!line.ok()) return line.status();
-  if (absl::Status status = ResolveRun(&*line, &line->options.run); !status.ok()) return status;
+  const absl::Status resolved = ResolveRun(&*line, &line->options.run, line->options.place.store);
+  if (!resolved.ok()) return resolved;
   return Of(*line);
 }
 

@@ -7,6 +7,8 @@ namespace {
 constexpr AnomalyRow kCommandAnomalies[] = {
     {"command-failed", "{text command} [ended with status {status}]",
      ". The end of its output: {text printed}"},
+    {"command-unfinished", "{text command} [had not ended after {seconds} s]",
+     ". If it needs longer, raise --rpc-timeout; node-logs has its output."},
 };
 
 }  // namespace

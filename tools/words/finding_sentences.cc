@@ -250,6 +250,11 @@ constexpr Sentence kSentences[] = {
     {"answer-without-newline", Subject::kName,
      "answered $request without a newline at the end, which was not sent: |$line\n"
      "End each message with a newline, and flush stdout."},
+    {"container-ended", Subject::kName, "ended ($how) before it was ready."},
+    {"container-late", Subject::kName,
+     "was not ready within $limit_ns of virtual time: not healthy or, if others wait for its end, not done. "
+     "Raise --init-timeout if it needs longer."},
+    {"container-unready", Subject::kName, "did not get ready: |$why"},
     {"ended-early", Subject::kName, "ended ($how) before answering $request."},
     {"ended-without-reading", Subject::kName,
      "ended ($how) before answering $request. Does it read stdin in a loop?\n"

@@ -25,9 +25,10 @@ Program ContainerInit(const NodeSpec& spec) {
   CHECK(spec.container.has_value());
   const Container& container = *spec.container;
   Program init{kContainerInit, {"directory", container.directory}, spec.program.env};
-  init.env.insert(init.env.end(), {{"ANTITHESIS_OUTPUT_DIR", kNodeDirectory},
-                                   {kAssertionsVariable, absl::StrCat(kNodeDirectory, "/sdk.jsonl")},
+  init.env.insert(init.env.end(), {{"ANTITHESIS_OUTPUT_DIR", kContainerOutput},
+                                   {kAssertionsVariable, absl::StrCat(kContainerOutput, "/sdk.jsonl")},
                                    {"ANTITHESIS_STOP_FAULTS", kStopFaults}});
+  init.args.insert(init.args.end(), {"completed", absl::StrCat(kContainerOutput, "/.completed")});
   const User& user = container.user;
   const char* const more = user.groups.empty() ? "" : ":";
   init.args.insert(init.args.end(),
@@ -38,13 +39,20 @@ Program ContainerInit(const NodeSpec& spec) {
     init.args.insert(init.args.end(), {"restart", when + most});
   }
   if (const HealthCheck& health = container.health; !health.command.empty()) {
-    const Duration limit = health.start_period + health.interval * std::max<int64_t>(1, health.retries);
-    init.args.insert(init.args.end(), {"health", absl::StrCat(limit.ns() / 1'000'000)});
+    init.args.emplace_back("health");
+    for (const Duration time : {health.interval, health.timeout, health.start_period}) {
+      init.args.push_back(absl::StrCat(time.ns() / 1'000'000));
+    }
+    init.args.push_back(absl::StrCat(std::max(1U, health.retries)));
     init.args.push_back(absl::StrCat(health.command.size()));
     init.args.insert(init.args.end(), health.command.begin(), health.command.end());
   }
   for (const Words& command : container.after_start) AddCommand("after", command, &init.args);
   for (const std::string& test : container.test_commands) AddCommand("test", {test}, &init.args);
+  for (const std::string& variable : container.own_test.variables) {
+    init.args.insert(init.args.end(), {"test-variable", variable});
+  }
+  if (!container.own_test.words.empty()) AddCommand("test", container.own_test.words, &init.args);
   Words program = {spec.program.bin};
   program.insert(program.end(), spec.program.args.begin(), spec.program.args.end());
   AddCommand("program", program, &init.args);

@@ -131,7 +131,7 @@ void MountKept(const StubPlan& plan) {
   for (const char* path : {"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"}) MakeFile(root, path);
   Enter(root, "/tmp");
   chmod(".", 01777);
-  Enter(root, kNodeDirectory);
+  Enter(root, kContainerOutput);
   chmod(".", 01777);  // programs of all users write their assertions there
   for (const ImagePlan::Part& part : image.parts) {
     if (part.mount.kind != Mount::Kind::kMemory && !part.is_fresh) ShowPart(root, part);

@@ -27,6 +27,8 @@ inline constexpr char kNodeDirectory[] = "/tmp/gyre-node";  // home and working 
 // The variable that names the file to which an SDK writes assertions (sim/assertions.h), and that file.
 inline constexpr char kAssertionsVariable[] = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 inline constexpr char kAssertionsFile[] = "/tmp/gyre-node/.assertions.jsonl";
+// Where containers write assertions; not in /tmp, which their scripts may empty.
+inline constexpr char kContainerOutput[] = "/.gyre";
 inline constexpr uint32_t kMostCpus = 64;                   // the most processors that a node can see
 
 // The kinds of the decisions that make a pause (threads/late_threads.h): its length in ns; whether it is of the whole

@@ -1,0 +1,23 @@
+// `--compose FILE --client [NAME=]COMMAND`: a test that the user has, as the only client of the containers. One thread.
+#pragma once
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/run/run_options.h"
+
+namespace gyre {
+
+// Makes `--client` the run's only test command: in the container of the service NAME, else on a node of its own that
+// has the current directory. There it finds `store` empty, so that earlier seeds do not change what it does.
+// REQUIRES: the containers are resolved, and --client was given.
+absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options);
+
+// The command's name in histories, without its node: "pytest".
+std::string NameOf(const ExistingTest& test);
+
+// run.json's `test`. An error is a clause.
+Json ToJson(const ExistingTest& test);
+absl::StatusOr<ExistingTest> ExistingTestFromJson(const Json& json);
+
+}  // namespace gyre

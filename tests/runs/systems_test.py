@@ -18,6 +18,9 @@ CLUSTER = ("--node-count", "3", "--rate", "20", "--latency", "5", "--time-limit"
 LEASE = ("--node-count", "3", "--rate", "20", "--latency", "5", "--time-limit", "10", "--fixed", *runs.FIRST_FAILURE,
          "--doublecheck-ratio", "0", "--faults", os.path.join(SYSTEMS, "pause-holder.jsonl"))
 
+# Enough clients at once for transactions to meet.
+CROWD = ("--rate", "200", "--concurrency", "8n", "--time-limit", "3")
+
 
 def system(name, program):
     """An adapter; the test is skipped, loudly, where its server is not installed: a program in PATH, or a file."""
@@ -36,6 +39,21 @@ class Systems(runs.RunsTestCase):
         self.assertIn("did exactly the same", done.out)
         succeeded = sum(op["type"] == "ok" and op["process"] != "nemesis" for op in self.history())
         self.assertGreater(succeeded, 20, str(done))
+
+    def holds(self, workload: str, *words: str) -> None:
+        """A crowd finds nothing wrong, although many of its reads and of its writes succeed."""
+        self.gyre("test", "-w", workload, "--seed", "1", *CROWD, *words, status=0, timeout=280)
+        done = [op for op in self.history() if op["type"] == "ok"]
+        reads = sum(op["f"] == "read" if workload == "bank" else all(f == "r" for f, _, _ in op["value"])
+                    for op in done)
+        self.assertGreater(reads, 20)
+        self.assertGreater(len(done) - reads, 20)
+
+    def breaks(self, workload: str, anomaly: str, *words: str) -> None:
+        """A crowd finds the anomaly in some seed."""
+        done = self.gyre("sweep", "-w", workload, "--seeds", "1-10", "--fixed", "--doublecheck-ratio", "0",
+                         *runs.FIRST_FAILURE, *CROWD, *words, status=1, timeout=800)
+        self.assertIn(f"invalid  {anomaly}: ", done.out)
 
     def test_etcd(self):
         adapter = system("etcd", "etcd")
@@ -77,6 +95,13 @@ class Systems(runs.RunsTestCase):
                 self.assertIn(f"{anomaly}: " if anomaly else "8 seeds: 8 valid", done.out)
 
     @runs.wide
+    def test_transactions_of_etcd_are_isolated(self) -> None:
+        cluster = ("--bin", system("etcd", "etcd"), "--node-count", "3", "--latency", "5", "--rate", "100")
+        for workload in ("bank", "long-fork", "txn-list-append"):
+            with self.subTest(workload):
+                self.holds(workload, *cluster)
+
+    @runs.wide
     def test_redis_gives_a_fencing_token_twice(self):
         done = self.gyre("sweep", "-w", "lock", "--bin", system("redis", "redis-server"), *LEASE, "--seeds", "1-16",
                          "--lock-promise", "fencing", status=1, timeout=280)
@@ -112,6 +137,25 @@ class Systems(runs.RunsTestCase):
     @runs.wide
     def test_postgresql(self):
         self.twice_the_same(system("postgresql", "pg_ctlcluster"), "partition", [0], "txn-list-append")
+
+    @runs.wide
+    def test_postgresql_isolates_from_repeatable_read_on(self) -> None:
+        cluster = ("--bin", system("postgresql", "pg_ctlcluster"), "--node-count", "2", "--latency", "5", "--")
+        for workload, anomaly in (("bank", "wrong-total"), ("long-fork", "long-fork")):
+            with self.subTest(workload):
+                self.holds(workload, *cluster)
+                self.holds(workload, *cluster, "--isolation=repeatable-read")
+                self.breaks(workload, anomaly, *cluster, "--isolation=read-committed")
+
+    @runs.wide
+    def test_mariadb_loses_updates_at_repeatable_read(self) -> None:
+        cluster = ("--bin", system("mariadb", "mariadbd"), "--node-count", "3", "--latency", "5", "--")
+        self.holds("bank", *cluster)
+        self.breaks("bank", "wrong-total", *cluster, "--transaction-isolation=REPEATABLE-READ")
+
+    @runs.wide
+    def test_mariadb_has_no_long_fork(self) -> None:
+        self.holds("long-fork", "--bin", system("mariadb", "mariadbd"), "--node-count", "3", "--latency", "5")
 
     @runs.wide
     def test_mariadb_keeps_snapshot_isolation_if_it_is_told_to(self):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""lin-kv and lock on etcd: a member on each node, which serves that node's clients.
+"""lin-kv, lock, bank, long-fork and txn-list-append on etcd: a member on each node, which serves that node's clients.
 
     gyre test -w lin-kv --bin tests/systems/etcd.py --node-count 3 --rate 20 --latency 5 --nemesis partition
     gyre test -w lock --bin tests/systems/etcd.py --node-count 3 --rate 20 --latency 5 --nemesis pause
@@ -10,6 +10,9 @@ directory. One that leaves and joins has another member change the cluster. Requ
 
 A lock is a key with a lease, which this node keeps alive for its clients, as etcd's client library does. The revision at
 which the key was written is the fencing token.
+
+A transaction reads all keys at the revision of its first read. It sends its writes at the end, in one `txn` of etcd, on
+the condition that nothing that it has read has changed.
 
 --serializable: reads are answered by the member from what it knows; they may be old.
 --unfenced: what the lock protects is written without a look at tokens.
@@ -23,6 +26,7 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Callable
 
 import adapter
 
@@ -152,6 +156,8 @@ class Client:
     def __init__(self, node, server="127.0.0.1"):
         self.node = node
         self.connection = Connection(server)
+        # The present transaction: its revision, 0 before it has read; when what it has read was written; its writes.
+        self.snapshot, self.seen, self.written = 0, {}, {}
 
     def call(self, path, body):
         status, text = self.connection.post(f"/v3/{path}", json.dumps(body))
@@ -189,7 +195,46 @@ class Client:
             "success": [operation]})
         return int(done["header"]["revision"]) if done.get("succeeded") else None
 
+    def transfer(self, request: dict) -> None:
+        import accounts
+        accounts.transfer(self, request)
+
+    def txn(self, request):
+        writes = any(f != "r" for f, _, _ in request["txn"])
+        return {"txn": self.transact(lambda: [self.micro_operation(*each) for each in request["txn"]], writes)}
+
+    def transact(self, work: Callable[[], object], writes: bool) -> object:
+        self.snapshot, self.seen, self.written = 0, {}, {}
+        try:
+            done = work()
+        except OSError as error:  # No write has been sent.
+            raise adapter.DefiniteError(repr(error)) from error
+        unchanged = [{"key": encoded(key), "target": "MOD", "result": "EQUAL", "mod_revision": revision}
+                     for key, revision in self.seen.items()]
+        puts = [{"request_put": {"key": encoded(key), "value": encoded(value)}} for key, value in self.written.items()]
+        if puts and not self.call("kv/txn", {"compare": unchanged, "success": puts}).get("succeeded"):
+            raise adapter.DefiniteError("changed meanwhile", adapter.TXN_CONFLICT)
+        return done
+
+    def get(self, key: int) -> object:
+        if key in self.written:
+            return self.written[key]
+        answer = self.call("kv/range", {"key": encoded(key), "revision": self.snapshot, "serializable": serializable})
+        self.snapshot = self.snapshot or answer["header"]["revision"]
+        found = answer.get("kvs")
+        self.seen[key] = found[0]["mod_revision"] if found else 0
+        return decoded(found[0]) if found else None
+
+    def micro_operation(self, f: str, key: int, value: object) -> list:
+        if f == "r":
+            return [f, key, self.get(key)]
+        self.written[key] = value if f == "w" else [*(self.get(key) or []), value]
+        return [f, key, value]
+
     def read(self, request):
+        if "key" not in request:  # The bank's.
+            import accounts
+            return accounts.read(self)
         found = self.call("kv/range", {"key": encoded(request["key"]), "serializable": serializable}).get("kvs")
         if not found:
             raise adapter.DefiniteError("no such key", adapter.KEY_DOES_NOT_EXIST)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""txn-list-append on MariaDB with Galera: a server on each node, which serves that node's clients.
+"""txn-list-append, bank and long-fork on MariaDB with Galera: a server on each node, which serves that node's clients.
 
     gyre test -w txn-list-append --bin tests/systems/mariadb.py --node-count 3 --rate 20 --latency 5 --nemesis kill
 
-The first node makes the cluster. The others copy its files with rsync, also later if they have missed too much. A list is a
-row. To see that transactions on different nodes are not serializable:
+The first node makes the cluster. The others copy its files with rsync, also later if they have missed too much.
+A list or an account is a row. To see that transactions on different nodes are not serializable:
 
     gyre test -w txn-list-append --bin tests/systems/mariadb.py --node-count 3 --rate 100 --concurrency 4n --latency 5
         --key-count 5 --time-limit 10 --seed 1
@@ -19,6 +19,7 @@ import socket
 import struct
 import subprocess
 import sys
+from collections.abc import Callable
 
 import adapter
 
@@ -135,10 +136,22 @@ class Client:
         self.connection.query("CREATE DATABASE IF NOT EXISTS test")
         self.connection.query("CREATE TABLE IF NOT EXISTS test.lists (name VARCHAR(20) PRIMARY KEY, elements TEXT NOT NULL)")
 
+    def read(self, _: dict) -> dict:
+        import accounts
+        return accounts.read(self)
+
+    def transfer(self, request: dict) -> None:
+        import accounts
+        accounts.transfer(self, request)
+
     def txn(self, request):
+        writes = any(f != "r" for f, _, _ in request["txn"])
+        return {"txn": self.transact(lambda: [self.micro_operation(*each) for each in request["txn"]], writes)}
+
+    def transact(self, work: Callable[[], object], writes: bool) -> object:
         try:
             self.connection.query("BEGIN")
-            done = [self.micro_operation(*each) for each in request["txn"]]
+            done = work()
         except SqlError as error:
             raise refusal(error) from error
         except OSError as error:  # What was not asked to commit never will.
@@ -149,14 +162,16 @@ class Client:
             if error.code == DEADLOCK:
                 raise refusal(error) from error
             raise
-        return {"txn": done}
+        return done
 
     def micro_operation(self, f, key, value):
         if f == "r":
             rows = self.connection.query(f"SELECT elements FROM test.lists WHERE name = '{key}'")
-            return [f, key, json.loads(f"[{rows[0]}]") if rows else None]
-        self.connection.query(f"INSERT INTO test.lists VALUES ('{key}', '{value}') "
-                              f"ON DUPLICATE KEY UPDATE elements = CONCAT(elements, ',{value}')")
+            text = rows[0] if rows else "=null"  # "=7" is a number, "7,8" a list.
+            return [f, key, json.loads(text[1:] if text.startswith("=") else f"[{text}]")]
+        first, later = (f"'={value}'",) * 2 if f == "w" else (f"'{value}'", f"CONCAT(elements, ',{value}')")
+        self.connection.query(f"INSERT INTO test.lists VALUES ('{key}', {first}) "
+                              f"ON DUPLICATE KEY UPDATE elements = {later}")
         return [f, key, value]
 
 

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-"""txn-list-append on PostgreSQL: the first node is the primary, the others are hot standbys, one of them synchronous.
+"""txn-list-append, bank and long-fork on PostgreSQL: a primary on the first node, and hot standbys, one synchronous.
 
     gyre test -w txn-list-append --bin tests/systems/postgresql.py --node-count 2 --rate 20 --latency 5 --nemesis pause
 
 A standby begins as a copy that pg_basebackup makes. All transactions go to the primary; there is no failover, so that
-nothing is done while the primary is down. A list is a row.
+nothing is done while the primary is down. A list or an account is a row.
+
+--isolation=LEVEL: serializable, which is the default, repeatable-read or read-committed.
 
 --read-standby: a node asks its own server where a transaction only reads. That is not serializable: a standby makes a
 transaction visible before the primary does, and knows nothing of conflicts. To see it:
@@ -22,6 +24,7 @@ import struct
 import subprocess
 import sys
 import time
+from collections.abc import Callable
 
 import adapter
 
@@ -40,7 +43,11 @@ SETTINGS = {
 as_user = adapter.as_user("postgres")  # PostgreSQL refuses to run as root.
 SERIALIZATION_FAILURE, DEADLOCK = "40001", "40P01"
 read_standby = "--read-standby" in sys.argv
-postgres_arguments = [argument for argument in sys.argv[1:] if argument != "--read-standby"]
+levels = [argument.partition("=")[2] for argument in sys.argv if argument.startswith("--isolation=")]
+isolation = levels[-1].replace("-", " ").upper() if levels else "SERIALIZABLE"
+if isolation not in ("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"):
+    adapter.end(f"--isolation is serializable, repeatable-read or read-committed, not {levels[-1]}")
+postgres_arguments = [word for word in sys.argv[1:] if word != "--read-standby" and not word.startswith("--isolation=")]
 
 
 def make_primary():
@@ -119,19 +126,32 @@ class Client:
     def __init__(self, node):
         self.primary = Connection(node.names[0])
         self.standby = Connection("127.0.0.1") if read_standby and node.index > 0 else None
+        self.connection = self.primary  # Of the present transaction.
 
     def prepare(self):
         """Ends when a standby has the table, too."""
         self.primary.query("CREATE TABLE IF NOT EXISTS lists (key text PRIMARY KEY, elements text NOT NULL)")
 
+    def read(self, _: dict) -> dict:
+        import accounts
+        return accounts.read(self)
+
+    def transfer(self, request: dict) -> None:
+        import accounts
+        accounts.transfer(self, request)
+
     def txn(self, request):
-        if self.standby and all(f == "r" for f, _, _ in request["txn"]):
-            connection, isolation = self.standby, "REPEATABLE READ"  # The highest of a standby.
-        else:
-            connection, isolation = self.primary, "SERIALIZABLE"
+        writes = any(f != "r" for f, _, _ in request["txn"])
+        return {"txn": self.transact(lambda: [self.micro_operation(*each) for each in request["txn"]], writes)}
+
+    def transact(self, work: Callable[[], object], writes: bool) -> object:
+        connection, level = self.primary, isolation
+        if self.standby and not writes:
+            connection, level = self.standby, isolation.replace("SERIALIZABLE", "REPEATABLE READ")  # Its highest.
+        self.connection = connection
         try:
-            connection.query(f"BEGIN ISOLATION LEVEL {isolation}")
-            done = [self.micro_operation(connection, *each) for each in request["txn"]]
+            connection.query(f"BEGIN ISOLATION LEVEL {level}")
+            done = work()
         except SqlError as error:
             connection.query("ROLLBACK")
             raise adapter.DefiniteError(str(error), adapter.TXN_CONFLICT) from error
@@ -143,15 +163,16 @@ class Client:
             if error.code in (SERIALIZATION_FAILURE, DEADLOCK):
                 raise adapter.DefiniteError(str(error), adapter.TXN_CONFLICT) from error
             raise
-        return {"txn": done}
+        return done
 
-    @staticmethod
-    def micro_operation(connection, f, key, value):
+    def micro_operation(self, f, key, value):
         if f == "r":
-            rows = connection.query(f"SELECT elements FROM lists WHERE key = '{key}'")
-            return [f, key, json.loads(f"[{rows[0]}]") if rows else None]
-        connection.query(f"INSERT INTO lists VALUES ('{key}', '{value}') ON CONFLICT (key) "
-                         f"DO UPDATE SET elements = lists.elements || ',{value}'")
+            rows = self.connection.query(f"SELECT elements FROM lists WHERE key = '{key}'")
+            text = rows[0] if rows else "=null"  # "=7" is a number, "7,8" a list.
+            return [f, key, json.loads(text[1:] if text.startswith("=") else f"[{text}]")]
+        first, later = (f"'={value}'",) * 2 if f == "w" else (f"'{value}'", f"lists.elements || ',{value}'")
+        self.connection.query(f"INSERT INTO lists VALUES ('{key}', {first}) ON CONFLICT (key) "
+                              f"DO UPDATE SET elements = {later}")
         return [f, key, value]
 
 

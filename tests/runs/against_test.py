@@ -69,6 +69,7 @@ class Against(runs.RunsTestCase):
         self.assertIn("--against: cannot run SCRATCH/old", self.gyre(*SWEEP, "--bin", "./right", "--against", "./old",
                                                                      status=254).err)
         self.assertIn("--against takes a program", self.gyre(*SWEEP, "--bin", "./right", "--against", "", status=254).err)
+        self.assertIn("not a commit", self.gyre(*SWEEP, "--bin", "./right", "--against", "HEAD~1", status=254).err)
 
     def test_reports_name_a_command_for_any_checkout(self) -> None:
         for program in ("./wrong",), ("python3", "--", self.path("wrong")):

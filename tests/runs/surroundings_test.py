@@ -96,6 +96,16 @@ class Missed(WithNode):
         self.node("socket.create_connection(('localhost', 5432))")
         self.assertIn("localhost is the node, not this machine", self.hint(*TEST))
 
+    def test_peers_that_refuse(self) -> None:
+        self.node(echo="body.update(type='error', code=11, text='ConnectionRefusedError(111)')")
+        self.assertIn("must listen on 0.0.0.0", self.hint(*TEST, "--nodes", "n2"))
+
+    def test_a_run_that_is_over_before_its_first_fault(self) -> None:
+        self.node()
+        test = (*TEST, "--time-limit", "0.01", "--nemesis", "kill")
+        self.assertIn("before the first fault", self.gyre(*test, status=0).out)
+        self.assertNotIn("Hint", self.gyre(*test, "--nemesis-interval", "1").out)
+
     def test_server(self) -> None:
         self.node("socket.create_server(('', 80)).accept()")
         self.assertIn("`gyre new python echo --server` writes one", self.hint(*TEST))

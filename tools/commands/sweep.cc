@@ -204,9 +204,10 @@ class Sweep {
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
     const absl::StatusOr<Json> against = RunOld(seed, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
+    const bool has_passed = run->result.valid == Validity::kValid;
     return Json::ObjectOf({{"status", static_cast<int>(run->status)},
                            {"against", *against},
-                           {"hint", HintFor(config, run->result, options.surroundings.directory)},
+                           {"hint", has_passed ? "" : HintFor(config, run->result, options.surroundings.directory)},
                            {"result", ToJsonWithCoverage(run->record.result)},
                            {"difference", run->comparison.text},
                            {"files", std::string(run->files.message())}})

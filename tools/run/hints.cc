@@ -7,6 +7,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/options/decimal.h"
+#include "tools/run/containers.h"
 #include "tools/run/run_files.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/program_name.h"
@@ -65,11 +66,17 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
                 " --server` writes one, and `gyre help servers` explains it.");
 }
 
-// A test that passed has shown nothing about faults if none began while it ran.
-std::string HintOfQuickTest(const RunConfig& config, const SimulationResult& simulation) {
-  const Duration took = simulation.end - simulation.main_start;
-  if (!config.test.has_value() || config.faults.empty() || config.faults[0].at <= took) return "";
-  return Concat("Hint: the test ended after ", took.ns() / 1'000'000, " ms, before the first fault. With "
+// A run that passed has shown nothing about faults if it was over before the first.
+std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simulation) {
+  const Duration took = std::min(simulation.end - simulation.main_start, config.time_limit);
+  const bool has_begun = !config.faults.empty() && config.faults[0].at <= took;
+  if (has_begun || config.nemesis.faults.empty() || config.nemesis.interval.has_value()) return "";
+  const auto strikes = [&](const std::string& name) {
+    const size_t count = StruckBy(name, config).size();
+    return count > 0 && !FaultNames(NemesisOptions{.faults = {name}, .partition_kinds = {}}, count).empty();
+  };
+  if (std::none_of(config.nemesis.faults.begin(), config.nemesis.faults.end(), strikes)) return "";
+  return Concat("Hint: the test was over after ", took.ns() / 1'000'000, " ms, before the first fault. With "
                 "--nemesis-interval ", FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
                 " faults begin at once, and change while it runs.\n");
 }
@@ -103,13 +110,14 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
   if (std::string hint = HintOfLateSetup(config, result.simulation); !hint.empty()) return hint;
   if (result.valid == Validity::kValid) {
-    return HintOfQuickTest(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
+    return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
   }
   const std::string refusal = RefusalIn(result);
   for (const NodeSpec& node : NodesOf(config)) {
     if (node.container.has_value()) continue;
     std::string hint = HintOfNode(node, config, result.simulation, directory);
     if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
+    if (hint.empty() && config.nodes.size() > 1) hint = WhyPeersRefuse(refusal);
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
   return "";

@@ -37,6 +37,10 @@ absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& con
     words = command->words;
   }
   const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
+  if (!bin.ok() && text.starts_with("HEAD")) {
+    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: `git worktree add /tmp/old ",
+                                             ShellWord(text), "`, build it there, and name its program."));
+  }
   if (!bin.ok()) return bin.status();
   Program old = config.program;
   std::vector<std::string> notes;  // which --bin has had, too

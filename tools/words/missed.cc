@@ -106,6 +106,11 @@ std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
   return missed;
 }
 
+std::string WhyPeersRefuse(std::string_view refusal) {
+  if (!MentionsAny(refusal, {"connection refused", "connectionrefused", "econnrefused"})) return "";
+  return "nodes reach each other by their names, so a server must listen on 0.0.0.0, not on 127.0.0.1.";
+}
+
 std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log) {
   // Both are the words of adapter.py.
   const size_t line = log.rfind("Waiting for ");

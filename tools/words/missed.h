@@ -14,5 +14,7 @@ std::string WhatIsMissed(const NodeSpec& node, std::string_view log);
 
 // The same for an adapter that has refused requests with `refusal`, if that says that its server is not up.
 std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log);
+// The same for a cluster in which no operation succeeded, if `refusal` speaks of a refused connection.
+std::string WhyPeersRefuse(std::string_view refusal);
 
 }  // namespace gyre

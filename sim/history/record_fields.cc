@@ -1,10 +1,11 @@
 #include "sim/history/record_fields.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
@@ -24,25 +25,38 @@ class Synonyms {
   };
 
   Synonyms(std::initializer_list<std::pair<Meaning, const char*>> rows) {
+    size_t rank = 0;
     for (const auto& [meaning, words] : rows) {
       for (const absl::string_view word : absl::StrSplit(words, ' ')) {
-        known_.emplace(word, Word{meaning, known_.size()});
+        buckets_[BucketOf(ToStd(word))].emplace_back(ToStd(word), Word{meaning, rank++});
       }
     }
   }
 
   const Word* Find(std::string_view text) const {
-    if (const auto found = known_.find(ToAbsl(text)); found != known_.end()) return &found->second;
+    if (const Word* word = FindExactly(text)) return word;
     std::string letters;
     for (const char c : text) {
       if (absl::ascii_isalnum(c)) letters += absl::ascii_tolower(c);
     }
-    const auto found = known_.find(letters);
-    return found == known_.end() ? nullptr : &found->second;
+    return FindExactly(letters);
   }
 
  private:
-  absl::flat_hash_map<absl::string_view, Word> known_;  // looked up only
+  static constexpr size_t kBuckets = 256;
+
+  // Length and first letter suffice. A real hash of each member's name takes a tenth of the time of a long history.
+  static size_t BucketOf(std::string_view text) {
+    return text.empty() ? 0 : (text.size() * 32 + static_cast<unsigned char>(text[0])) % kBuckets;
+  }
+  const Word* FindExactly(std::string_view text) const {
+    for (const auto& [known, word] : buckets_[BucketOf(text)]) {
+      if (known == text) return &word;
+    }
+    return nullptr;
+  }
+
+  std::array<std::vector<std::pair<std::string_view, Word>>, kBuckets> buckets_;
 };
 
 const Synonyms<RecordField>::Word* FieldWord(std::string_view name) {

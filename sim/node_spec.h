@@ -36,7 +36,7 @@ struct NodeLimits {
 struct UserCommand {
   std::string directory = {};            // absolute path of its working directory
   std::vector<std::string> hidden = {};  // absolute paths of directories that it finds empty
-  // Of a command that runs alone. One in a cluster has the cluster's date, and may wait for other nodes.
+  // Both are unset in a cluster, where a command has the cluster's date and may wait for other nodes.
   std::optional<int64_t> date = {};         // at its start, in seconds since 1970
   std::optional<Duration> time_limit = {};  // after which it is ended, in virtual time
 };

@@ -54,7 +54,7 @@ std::vector<const Protocol*> Protocols();
 // nullptr when there is none of that name.
 const WorkloadRow* FindWorkload(std::string_view name);
 
-// Those of all workloads, in their order.
+// Lists the options that workloads declare, in the order of the workloads.
 std::vector<const OwnOption*> OwnOptions();
 // The workloads that an option of `gyre test` is for; empty: all.
 std::vector<std::string> WorkloadsWithOption(std::string_view option);

@@ -185,6 +185,7 @@ guest_names = [
   'spin_memory_peer',
   'spin_poll_go',
   'spin_poll_peer',
+  'spin_poll_ready',
   'splice',
   'stat_fields',
   'stat_order',

@@ -142,6 +142,7 @@ bool WasFoundReady(const Call& call) {
 
 // Passes the call if something is ready, or if it would not wait. REQUIRES: `wait`, unless `ready`.
 Outcome PassOrHold(Call& call, std::unique_ptr<Wait> wait, bool ready, int64_t timeout) {
+  if (ready && ++call.thread.ready_polls > VirtualClock::kPollsUntilBusy) call.node.clock.TickForBusyPoll();
   if (timeout == 0) {
     if (ready) {
       call.node.clock.Tick();

@@ -182,6 +182,8 @@ guest_names = [
   'spin_busy_peer',
   'spin_clock_peer',
   'spin_memory_counts',
+  'spin_memory_mixes',
+  'spin_memory_others',
   'spin_memory_peer',
   'spin_poll_go',
   'spin_poll_peer',

@@ -82,8 +82,9 @@ GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, 
   program.args = args;
   config.differ = differ;
   config.service_time = Duration(0);
-  // Some guests compute for seconds, and the machine may be an emulated one. One waits for the limit.
-  config.step_wall_limit = Seconds(bin.ends_with("spin_memory_counts") ? 1 : 600);
+  // Some guests compute for seconds, and the machine may be an emulated one.
+  const bool waits_for_limit = bin.ends_with("spin_memory_mixes");
+  config.step_wall_limit = Seconds(waits_for_limit ? 1 : 600);
   program.env = {{"HOME", "/tmp/gyre-node"},   {"LANG", "C.UTF-8"}, {"PATH", getenv("PATH")},
                  {"TMPDIR", "/tmp/gyre-node"}, {"TZ", "UTC"},       {"USER", "node"}};
   auto host = Host::Create(config);

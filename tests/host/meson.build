@@ -25,7 +25,7 @@ guest_leaks = {
   'jit_dual': 'wrote ' + seed_instruction + ' into executable memory, where no call shows it (/memfd:code (deleted), 0x',
   'jit_writable': 'wrote ' + seed_instruction + ' into executable memory, where no call shows it (memory without a file, 0x',
   'proc_telling': 'opened /proc/buddyinfo, which reveals the machine\'s state (thread ',
-  'spin_memory_counts': 'counts how often it looks at memory until another thread changes it',
+  'spin_memory_mixes': 'counts how often it looks at memory until another thread changes it',
   'terminal': 'opened /dev/ptmx',
 }
 foreach i : range(guest_names.length())

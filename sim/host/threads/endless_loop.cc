@@ -3,11 +3,15 @@
 // changed either, nothing will until somebody else changes it.
 //
 // Where the thread happened to be when it was interrupted follows from the wall clock. So it goes on to one certain
-// state of the loop: of those that a round has once, the one with the lowest instruction.
+// state of the loop: of those that a round has once, the one with the lowest instruction. From there it goes a part of
+// a round further, another part each time, since it may hold a lock in that state that the awaited thread needs.
 //
-// A loop that counts its looks never comes back to a state, and looks like one that computes. After the time in which a
-// step is given up otherwise the thread gives way wherever it is, and its instructions are remembered: whenever it
-// has made no others for a while, it gives way again.
+// A loop that counts its looks never comes back to a state, but its instructions repeat. If the count decides nothing
+// (loop_counter.h), the rounds up to a count that follows from the run are skipped, as if the thread had made them.
+//
+// Any other loop looks like one that computes. After the time in which a step is given up otherwise the thread gives
+// way wherever it is, and its instructions are remembered: whenever it has made no others for a while, it gives way
+// again.
 //
 // Left out: what the vector registers hold. A loop that counts there and nowhere else would be taken for an endless
 // one.
@@ -21,7 +25,9 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
+#include <cstring>
 #include <memory>
 #include <optional>
 #include <set>
@@ -31,15 +37,25 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/data_flow.h"
+#include "sim/host/threads/loop_counter.h"
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/call.h"
 #include "sim/host/tracee/remote.h"
+#include "sim/host/tracee/wait.h"
 
 namespace gyre {
 namespace {
 
 constexpr int kInterruptStop = SIGTRAP | PTRACE_EVENT_STOP << 8;
 constexpr int kCallStop = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
+
+// A thread that was found so often in one state has no news for others in loops. They would otherwise wake each other
+// for ever, and time would stand still for a sleeper that they all wait for.
+constexpr uint32_t kRepeatsUntilVain = 4;
+// In case it has, it still gets a turn after a pause, in ns of virtual time, which doubles so often.
+constexpr int64_t kFirstLoopPause = 1'000'000;
+constexpr uint32_t kMostLoopPauseDoublings = 10;
 
 // Where a thread is, and a digest of its registers.
 using State = std::pair<uint64_t, uint64_t>;
@@ -62,8 +78,14 @@ class Stepper {
     return ptrace(PTRACE_SINGLESTEP, tid_, nullptr, nullptr) == 0 && Await() && *status_ >> 8 == SIGTRAP &&
            ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info) == 0 && IsSingleStep(info) && Look();
   }
+  bool Step(size_t count) {
+    while (count > 0 && Step()) --count;
+    return count == 0;
+  }
   void GoOn() { ptrace(PTRACE_CONT, tid_, nullptr, nullptr); }
+  pid_t tid() const { return tid_; }
   const State& state() const { return state_; }
+  const Registers& registers() const { return registers_; }
 
  private:
   bool Await() {
@@ -118,7 +140,8 @@ uint64_t DigestOfMemory(pid_t pid) {
 }
 
 // The first of those that come once.
-std::optional<State> FirstSingle(std::vector<State> states) {
+template <typename T>
+std::optional<T> FirstSingle(std::vector<T> states) {
   std::sort(states.begin(), states.end());
   for (size_t i = 0; i < states.size(); ++i) {
     const bool as_before = i > 0 && states[i - 1] == states[i];
@@ -127,6 +150,105 @@ std::optional<State> FirstSingle(std::vector<State> states) {
   }
   return std::nullopt;
 }
+
+// The shortest sequence that `code` repeats at least twice; empty if there is none. By the prefix function of Knuth,
+// Morris and Pratt.
+std::vector<uint64_t> PeriodOf(std::vector<uint64_t> code) {
+  std::vector<size_t> borders(code.size());
+  for (size_t i = 1, border = 0; i < code.size(); ++i) {
+    while (border > 0 && code[i] != code[border]) border = borders[border - 1];
+    if (code[i] == code[border]) ++border;
+    borders[i] = border;
+  }
+  const size_t length = code.size() - borders.back();
+  code.resize(2 * length <= code.size() ? length : 0);
+  return code;
+}
+
+std::optional<DataFlow> NextDataFlow(const Stepper& stepper) {
+  const uint64_t at = stepper.registers().instruction();
+  std::array<uint8_t, kLongestInstruction> code{};
+  // The next page may not be mapped.
+  const size_t on_page = std::min<uint64_t>(code.size(), PageSize() - at % PageSize());
+  if (!ReadMemory(stepper.tid(), at, code.data(), code.size()) && !ReadMemory(stepper.tid(), at, code.data(), on_page)) {
+    return std::nullopt;
+  }
+  return DataFlowOf(code, stepper.registers());
+}
+
+std::optional<LoopValues> ValuesAt(const std::set<uint64_t>& addresses, const Stepper& stepper) {
+  const std::string registers = RegisterImage(stepper.registers());
+  LoopValues values;
+  for (const uint64_t at : addresses) {
+    if (at >= kRegistersAt) {
+      values[at] = static_cast<uint8_t>(registers[at - kRegistersAt]);
+    } else if (!ReadValue(stepper.tid(), at, &values[at])) {
+      return std::nullopt;
+    }
+  }
+  return values;
+}
+
+bool SetCounter(const LoopCounter& counter, uint64_t count, const Stepper& stepper) {
+  if (counter.at < kRegistersAt) return WriteMemory(stepper.tid(), counter.at, &count, counter.size);
+  Registers registers = stepper.registers();
+  std::memcpy(reinterpret_cast<char*>(&registers.Change()) + (counter.at - kRegistersAt), &count, counter.size);
+  return registers.Write(stepper.tid());
+}
+
+// Brings a thread whose instructions have repeated `period` to a state that follows from `turn`, if its loop only
+// counts. With kNothing it is still stopped.
+Found SkipRounds(Stepper& stepper, const std::vector<uint64_t>& period, uint64_t turn) {
+  const std::optional<uint64_t> place = FirstSingle(period);
+  if (!place.has_value()) return Found::kNothing;
+  for (size_t i = 0; i < period.size() && stepper.state().first != *place; ++i) {
+    if (!stepper.Step()) return Found::kStop;
+  }
+  // The first round shows which values to watch, the second how they change.
+  std::array<std::vector<DataFlow>, 2> rounds;
+  std::array<LoopValues, 2> values;
+  for (size_t i = 0; i < rounds.size(); ++i) {
+    while (rounds[i].size() < period.size()) {
+      std::optional<DataFlow> flow = NextDataFlow(stepper);
+      if (!flow.has_value()) return Found::kNothing;
+      rounds[i].push_back(*std::move(flow));
+      if (!stepper.Step()) return Found::kStop;
+    }
+    std::optional<LoopValues> inputs = ValuesAt(InputsOf(rounds[i]), stepper);
+    if (stepper.state().first != *place || rounds[i] != rounds[0] || !inputs.has_value()) return Found::kNothing;
+    values[i] = *std::move(inputs);
+  }
+  const std::optional<LoopCounter> counter = FindLoopCounter(rounds[1], values[0], values[1]);
+  if (!counter.has_value()) return Found::kNothing;
+  const std::optional<uint64_t> count = CountOfTurn(*counter, turn);
+  if (!count.has_value() || !SetCounter(*counter, *count, stepper)) return Found::kNothing;
+  // One more round computes all that follows from the count anew.
+  return stepper.Step(period.size()) ? Found::kEndlessLoop : Found::kStop;
+}
+
+// The thread stands in the certain state of an endless loop, of which `state` is a digest.
+Found Settle(Thread& thread, Stepper& stepper, size_t round_steps, uint64_t state) {
+  thread.loop_repeats = thread.loop_steps > 0 && state == thread.loop_state ? thread.loop_repeats + 1 : 0;
+  thread.loop_state = state;
+  thread.loop_steps = round_steps;
+  // Multiples of the golden ratio spread evenly, however few they are.
+  const uint32_t fraction = thread.loops_found++ * 0x9e3779b9U;
+  return stepper.Step(round_steps * fraction >> 32) ? Found::kEndlessLoop : Found::kStop;
+}
+
+class LoopWait : public Wait {
+ public:
+  explicit LoopWait(const NodeState& node) : turns_(node.turns), vain_turns_(node.vain_turns) {}
+  // Only a thread whose turn will come anyway may disregard vain ones.
+  bool Ready(Call& call) override {
+    return call.node.turns - turns_ > (deadline == kNever ? 0 : call.node.vain_turns - vain_turns_);
+  }
+
+ private:
+  // The node's, when the loop was found.
+  const uint64_t turns_;
+  const uint64_t vain_turns_;
+};
 
 }  // namespace
 
@@ -149,7 +271,7 @@ bool RunTime::IsLongerThan(int64_t span) const { return ComputedBy(process_) - b
 // By the clock, since a step takes ten times as long on some machines.
 bool RunTime::IsLookOver(size_t steps) const { return steps >= fewest_steps_ && WallNow() >= look_end_; }
 
-Found LookForEndlessLoop(Thread& thread, const RunTime& time, bool must_give_way, int* status) {
+Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, int* status) {
   if (ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return Found::kNothing;
   Stepper stepper(thread.tid, status);
   // On arm64 the registers show whether a thread is stepped, so the first state is one after a step, as the others are.
@@ -160,24 +282,37 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, bool must_give_way
     round.push_back(stepper.state());
     if (!stepper.Step()) return Found::kStop;
   } while (stepper.state() != start && !time.IsLookOver(round.size()));
-  const std::optional<State> place = stepper.state() == start ? FirstSingle(round) : std::nullopt;
+  const bool has_come_again = stepper.state() == start;
+  const std::optional<State> place = has_come_again ? FirstSingle(round) : std::nullopt;
   if (place.has_value()) {
     for (size_t i = 0; i < round.size() && stepper.state() != *place; ++i) {
       if (!stepper.Step()) return Found::kStop;
     }
     const uint64_t before = DigestOfMemory(thread.process->pid);
-    for (size_t i = 0; i < round.size(); ++i) {
+    // Counted anew: the first round may have begun on the way into the loop.
+    size_t steps = 0;
+    do {
       if (!stepper.Step()) return Found::kStop;
-    }
-    if (stepper.state() == *place && DigestOfMemory(thread.process->pid) == before) {
-      thread.loop_steps = round.size();
-      return Found::kEndlessLoop;
+    } while (++steps < round.size() && stepper.state() != *place);
+    if (steps == round.size() && stepper.state() == *place && DigestOfMemory(thread.process->pid) == before) {
+      return Settle(thread, stepper, steps, place->second);
     }
   }
-  std::set<uint64_t> code;
-  for (const State& state : round) code.insert(state.first);
+  std::vector<uint64_t> instructions;
+  instructions.reserve(round.size());
+  for (const State& state : round) instructions.push_back(state.first);
+  const std::set<uint64_t> code(instructions.begin(), instructions.end());
+  // Registers that came again, beside a count in memory, have ended the look after whole rounds: perhaps only one.
+  if (has_come_again) {
+    for (const State& state : round) instructions.push_back(state.first);
+  }
+  const std::vector<uint64_t> period = PeriodOf(std::move(instructions));
+  const Found skipped = SkipRounds(stepper, period, turn);
+  if (skipped == Found::kEndlessLoop) return Settle(thread, stepper, period.size(), stepper.state().first);
+  if (skipped == Found::kStop) return skipped;
   if (must_give_way) thread.loop_code.insert(code.begin(), code.end());
   if (std::includes(thread.loop_code.begin(), thread.loop_code.end(), code.begin(), code.end())) {
+    thread.loop_repeats = thread.loop_steps > 0 ? thread.loop_repeats + 1 : 0;
     thread.loop_steps = 1;
     return Found::kCountingLoop;
   }
@@ -187,6 +322,16 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, bool must_give_way
 
 bool IsLateInterruption(int status) { return WIFSTOPPED(status) && status >> 8 == kInterruptStop; }
 
-bool LoopWait::Ready(Call& call) { return call.node.turns != turns_; }
+void HoldInLoop(NodeState& node, Thread& thread) {
+  Deadline deadline;
+  if (thread.loop_repeats >= kRepeatsUntilVain) {
+    ++node.vain_turns;
+    const uint32_t doublings = std::min(thread.loop_repeats - kRepeatsUntilVain, kMostLoopPauseDoublings);
+    deadline = Deadline(node.now() + (kFirstLoopPause << doublings));
+  }
+  Call call = CallOf(node, thread);
+  Hold(call, std::make_unique<LoopWait>(node), deadline);
+  thread.state = ThreadState::kHeld;
+}
 
 }  // namespace gyre

@@ -1,8 +1,8 @@
 // A thread that waits for another one by looking at memory again and again, without a call. As one thread of a node
-// runs at a time, it would look for ever. It is found by its state, which comes again and again, and is always stopped
-// in the same one: so the run does not depend on when it was looked for. If it also counts how often it looked, no
-// state comes twice: then it is made to give way when it would be given up otherwise, and the run is leaky. One
-// thread: the tracer.
+// runs at a time, it would look for ever. It is found by its state, which comes again and again, and is stopped in one
+// that follows from the run: so the run does not depend on when it was looked for. If it also counts how often it looked, the
+// count is moved on to one that follows from the run. A loop that changes more than that is made to give way when it
+// would be given up otherwise, and the run is leaky. One thread: the tracer.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +10,6 @@
 #include <cstdint>
 
 #include "sim/host/tracee/node_state.h"
-#include "sim/host/tracee/wait.h"
 
 namespace gyre {
 
@@ -45,21 +44,14 @@ enum class Found : uint8_t {
   kStop,         // it had stopped by itself: `status` is as of waitpid(2)
 };
 
-// Looks what the running thread does, by single steps. With `must_give_way` it is taken to be in a loop that counts
-// unless another one is found; and whenever it is in that loop later.
-Found LookForEndlessLoop(Thread& thread, const RunTime& time, bool must_give_way, int* status);
+// Looks what the running thread does, by single steps; `turn` counts the node's turns. With `must_give_way` the thread
+// is taken to be in a loop that counts unless an endless one is found; and whenever it is in that loop later.
+Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, int* status);
 
 // Whether the thread was interrupted for a look when it had just stopped by itself. Nothing is to be done then.
 bool IsLateInterruption(int status);
 
-// Until another thread of the node has had a turn, and may have changed what the loop looks at.
-class LoopWait : public Wait {
- public:
-  explicit LoopWait(const NodeState& node) : turns_(node.turns) {}
-  bool Ready(Call& call) override;
-
- private:
-  const uint64_t turns_;  // of the node when the loop was found
-};
+// Holds a thread that was found in a loop until another one has had a turn, and may have changed what it looks at.
+void HoldInLoop(NodeState& node, Thread& thread);
 
 }  // namespace gyre

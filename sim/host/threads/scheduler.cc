@@ -209,7 +209,7 @@ bool Runner::LookAt(Thread& thread, std::optional<RunTime>* time, int* status) {
   const bool must_give_way = (*time)->IsLongerThan(node_.config->step_wall_limit.ns() / 4) &&
                              patience_.IsOver(thread.process->pid, thread.tid);
   if (!must_give_way && !(*time)->IsToBeLookedAt()) return false;
-  switch (LookForEndlessLoop(thread, **time, must_give_way, status)) {
+  switch (LookForEndlessLoop(thread, **time, node_.turns, must_give_way, status)) {
     case Found::kNothing:
       return false;
     case Found::kStop:
@@ -220,8 +220,7 @@ bool Runner::LookAt(Thread& thread, std::optional<RunTime>* time, int* status) {
       patience_ = Patience(node_.config->step_wall_limit.ns());
       [[fallthrough]];
     case Found::kEndlessLoop:
-      thread.state = ThreadState::kHeld;
-      thread.wait = std::make_unique<LoopWait>(node_);
+      HoldInLoop(node_, thread);
       return true;
   }
   return false;
@@ -242,8 +241,10 @@ bool Runner::WaitFor(pid_t tid, int* status) {
     const pid_t process = running == node_.by_tid.end() ? tid : running->second->process->pid;
     if (running != node_.by_tid.end()) ReapSiblings(node_, *running->second, WNOHANG);
     ServeWriter(process, tid);
+    // Asked before the look, which makes a thread in a loop give way if the time is up, and takes time itself.
+    const bool is_time_up = IsWallTimeUp(process, tid);
     if (running != node_.by_tid.end() && LookAt(*running->second, &time, status)) return true;
-    if (IsOverOutputLimit() || IsWallTimeUp(process, tid)) {
+    if (IsOverOutputLimit() || is_time_up) {
       node_.stuck = "";
       return false;
     }
@@ -272,7 +273,10 @@ bool Runner::WaitForExec(Thread& thread, int* status) {
 
 // Decides on what a thread that gets its turn has to do with its call. False if it has to be held again.
 bool Runner::PrepareCall(Thread& thread) {
-  if (thread.loop_steps > 0) thread.wait.reset();  // It was held in a loop, at no call.
+  if (thread.loop_steps > 0) {  // It was held in a loop, at no call.
+    thread.wait.reset();
+    thread.answer.reset();
+  }
   if (thread.wait != nullptr && !EndWait(thread)) return false;
   if (!thread.answer.has_value()) return true;
   if (node_.trace != nullptr) node_.trace->End(node_, thread, *thread.answer, "answered");

@@ -159,6 +159,9 @@ struct Thread {
   uint32_t most_yields = 4096;    // after so many of them it waits for what others do
   uint32_t times_left = 0;        // in such a state, while it only yields (yielders.h)
   size_t loop_steps = 0;          // of a round of the endless loop that it was found in (endless_loop.h)
+  uint64_t loop_state = 0;        // a digest of its state there
+  uint32_t loop_repeats = 0;      // times in a row that it was found in that state again, without a stop in between
+  uint32_t loops_found = 0;       // times that it was found in any
   std::set<uint64_t> loop_code;   // the instructions of one that counts, once it had to give way in it
   ThreadLateness lateness;
 };
@@ -321,6 +324,7 @@ struct NodeState {
   uint64_t call_count = 0;       // with those that stop only sometimes
   uint64_t stops = 0;
   uint64_t turns = 0;            // that its threads have had
+  uint64_t vain_turns = 0;       // of them, those that only went round an endless loop once more
   Json leak;                     // the first one's facts, or null
   std::vector<NodeFinding> findings;
   ReportedFindings reported;

@@ -1,4 +1,4 @@
-host_arch_files = files('architecture.cc', 'call_handler.cc', 'counting_jump.cc', 'emulation.cc', 'instructions.cc', 'registers.cc', 'vdso_code.cc')
+host_arch_files = files('architecture.cc', 'call_handler.cc', 'counting_jump.cc', 'data_flow.cc', 'emulation.cc', 'instructions.cc', 'registers.cc', 'vdso_code.cc')
 host_arch_libraries = cpp.find_library('Zydis', has_headers: 'Zydis/Zydis.h')
 # It runs in other programs, so it gets nothing that a compiler may add, whatever the build asks for.
 host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static_library('handler_code', 'handler_code.cc',

@@ -1,0 +1,12 @@
+#include "sim/host/arch/data_flow.h"
+
+namespace gyre {
+
+// gyre has no decoder of whole instructions for arm64.
+std::optional<DataFlow> DataFlowOf(absl::Span<const uint8_t> /*code*/, const Registers& /*regs*/) {
+  return std::nullopt;
+}
+
+std::string RegisterImage(const Registers& /*regs*/) { return {}; }
+
+}  // namespace gyre

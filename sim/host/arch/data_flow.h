@@ -1,0 +1,45 @@
+// The bytes that one instruction reads and writes. Registers have addresses too, above those of a program's memory.
+// Any thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/types/span.h"
+#include "sim/host/arch/registers.h"
+
+namespace gyre {
+
+// The address of the first byte of `RegisterImage`.
+inline constexpr uint64_t kRegistersAt = uint64_t{1} << 63;
+inline constexpr size_t kLongestInstruction = 15;
+
+struct Operand {
+  enum class Role : uint8_t {
+    kSteers,    // read: decides an address, the next instruction, or whether this one faults
+    kSum,       // read: a term of the sum; written: the sum. A copy is a sum of one term
+    kConstant,  // written: independent of what is read
+    kOther,
+  };
+  uint64_t at = 0;
+  uint64_t size = 0;  // in bytes, at most 8
+  Role role = Role::kOther;
+  bool operator==(const Operand&) const = default;
+};
+
+struct DataFlow {
+  std::vector<Operand> reads;
+  std::vector<Operand> writes;
+  bool operator==(const DataFlow&) const = default;
+};
+
+// Of the instruction that `code` begins with, for a thread that stands before it. Nothing unless it is a plain one, on
+// integers; and nothing on an architecture for which this is not written.
+std::optional<DataFlow> DataFlowOf(absl::Span<const uint8_t> code, const Registers& regs);
+
+// The bytes of `regs.machine()`, then one for each flag.
+std::string RegisterImage(const Registers& regs);
+
+}  // namespace gyre

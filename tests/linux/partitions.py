@@ -89,7 +89,7 @@ def stream_without_acknowledgements() -> None:
     time.sleep(0.5)
 
 
-@row("Where acknowledgements do not return, TCP_USER_TIMEOUT ends the connection with ETIMEDOUT.", "ETIMEDOUT", "after 2 s", n2=accept_all,
+@row("Where acknowledgements do not return, TCP_USER_TIMEOUT ends the connection with ETIMEDOUT.", "ETIMEDOUT", "after 3 s", n2=accept_all,
      faults=(deaf(3, n1="n2"),), within=1)
 def user_timeout_without_acknowledgements() -> None:
     at(1)

@@ -12,6 +12,21 @@ import runs
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 SERVERS = "tests/systems/seeds"
 WHOLE = "\n## The same run again"  # The heading behind what happened.
+# A broadcast whose gossip ends by a mistake in its first round.
+DYING_GOSSIP = """#!/usr/bin/env python3
+import json, sys, threading
+seen = []
+threading.Timer(1, lambda: seen[1000]).start()
+for line in sys.stdin:
+    message = json.loads(line)
+    request = message["body"]
+    body = {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"]}
+    if request["type"] == "broadcast":
+        seen.append(request["message"])
+    if request["type"] == "read":
+        body["messages"] = seen
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
 
 
 class Explain(runs.RunsTestCase):
@@ -52,6 +67,13 @@ class Explain(runs.RunsTestCase):
         for name, text in told.items():
             with self.subTest(name):
                 self.assertEqual(text if text is not None else golden[name], golden[name])
+
+    def test_a_thread_that_died_long_before(self) -> None:
+        self.write("node.py", DYING_GOSSIP, 0o755)
+        self.gyre("test", "-w", "broadcast", "--bin", "./node.py", "--node-count", "2", "--time-limit", "10",
+                  "--seed", "1", status=1)
+        self.assertRegex(self.gyre("explain", status=0).out,
+                         r"\*\*1\.0\d+ s\*\* +A thread of n\d dies: IndexError: list index out of range\n")
 
     def test_the_kept_seeds(self):
         self.compare("seeds", "stories.md", lambda name: WHOLE if name.startswith("rare-") else "\n## ")

@@ -53,6 +53,8 @@ std::string WhyUnheard(const Evidence& evidence, const Deed& added, const std::s
   const std::string cut = index.reasons()[first.lost].starts_with("partition") ? " in a partition" : "";
   const std::string what = Concat(index.endpoints()[first.from].name, "'s message about it to ",
                                   index.endpoints()[first.to].name);
+  // The add comes first, though its answer may reach the client later.
+  story->moments.front().time = std::min(story->moments.front().time, Instant(first.sent));
   story->moments.push_back({Instant(first.sent), Moment::Kind::kFault, Concat(what, " is lost", cut, ".")});
   return first.to == there ? Concat(what, " was lost", cut, ".") : known;
 }

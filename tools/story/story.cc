@@ -7,6 +7,7 @@
 #include "sim/base/concat.h"
 #include "tools/run/run.h"
 #include "tools/story/chains.h"
+#include "tools/story/dead_thread.h"
 #include "tools/story/tellers.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
@@ -121,6 +122,16 @@ void AddMessages(const Evidence& evidence, Story* story) {
   }
 }
 
+// It replaces the rarest line of the log, which is a weaker guess.
+void AddDeadThread(const Evidence& evidence, Instant until, Story* story) {
+  const std::optional<DeadThread> dead = FirstDeadThread(evidence.log(), until);
+  if (!dead.has_value()) return;
+  const std::string& node = evidence.config().nodes[dead->node];
+  const std::string error = Shortened(EscapeForTerminal(dead->error), kLogColumns);
+  std::erase_if(story->moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
+  story->moments.push_back({dead->time, Moment::Kind::kCause, Concat("A thread of ", node, " dies: ", error)});
+}
+
 void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
   const auto by_time = [](const Moment& a, const Moment& b) { return a.time < b.time; };
   std::stable_sort(story->moments.begin(), story->moments.end(), by_time);
@@ -133,6 +144,7 @@ void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
       AddFault(evidence, is_long ? whole : stretch, story);
     }
     AddLog(evidence, stretch, is_finding, story);
+    if (!is_finding) AddDeadThread(evidence, whole.to, story);
   }
   AddMessages(evidence, story);
   std::stable_sort(story->moments.begin(), story->moments.end(), by_time);

@@ -51,6 +51,10 @@ class Against(runs.RunsTestCase):
         self.assertIn("No seed is valid with either program",
                       self.gyre(*SWEEP, "--bin", "false", "--against", "false", status=2).out)
 
+    def test_an_old_program_that_never_works_is_named(self) -> None:
+        self.assertIn("\nThe old program is valid with no seed: setup-failed.\n",
+                      self.gyre(*SWEEP, "--bin", "./right", "--against", "false", status=0).out)
+
     def test_arguments_of_its_own(self) -> None:
         self.assertIn("  mended ", self.gyre(*SWEEP, "--bin", "python3", "--against", f"python3 {self.path('wrong')}",
                                              "--", self.path("right"), status=0).out)

@@ -185,12 +185,19 @@ class Commands(runs.RunsTestCase):
         self.assertIn("\nEvery message: gyre journal 'a store/latest'\n", elsewhere)
         self.assertIn("\nOn a web page: gyre serve 'a store'\n", elsewhere)
         self.assertEqual(self.pasted(f"{runs.GYRE} journal 'a store/latest'"), 0)
+        self.assertEqual(self.gyre("explain", "a store", status=0).out, self.gyre("explain", "a store/latest").out)
+        self.gyre("shrink", "--store", "a store", status=1)
         several = self.gyre(*words, "--test-count", "2", "--", "debug", status=1).out
         first, last = re.findall(r"\nEvery message: gyre journal(.*)\n", several)
         self.assertEqual((first, last), (" " + re.search(r"replay (\S+)", several).group(1), ""))
         shutil.rmtree(self.path("store"))
         self.assertEqual(self.gyre("explain", status=254).err,
                          "gyre: Which run? There is no store/latest here: name one, as in gyre explain DIR\n")
+
+    def test_options_of_a_neighbour(self) -> None:
+        self.assertIn(" It belongs to `gyre run` and `gyre sweep`.\n", self.gyre("test", "--seeds", "1-3", status=254).err)
+        self.assertIn("; for faults by chance: --nemesis kill,partition",
+                      self.gyre("test", "-w", "echo", "--bin", "true", "--faults", "kill,partition", status=254).err)
 
 
 if __name__ == "__main__":

@@ -2,8 +2,10 @@
 """gyre.toml: what a name stands for, and each mistake in the file."""
 
 import json
+import os
 import pathlib
 import re
+import subprocess
 import unittest
 
 import runs
@@ -63,6 +65,13 @@ class NamedTests(runs.RunsTestCase):
     def test_example_of_the_help(self) -> None:
         self.write("gyre.toml", "\n".join(re.findall(r"^  .*", self.gyre("help", "gyre.toml", status=0).out, re.M)))
         self.assertIn("--nemesis kill,partition --seeds 1-100 -- --level 3\n", self.gyre("sweep").out)
+
+    def test_the_file_of_a_directory_above_is_named(self) -> None:
+        self.write("gyre.toml", FILE)
+        os.makedirs(self.path("src/deep"))
+        done = subprocess.run([runs.GYRE, "test", "a"], cwd=self.path("src/deep"), capture_output=True, text=True,
+                              check=False)
+        self.assertIn(f"; run it in {os.path.realpath(self.scratch)}, which has.", done.stderr)
 
     def test_mistakes(self) -> None:
         for text, complaint in (

@@ -47,6 +47,18 @@ class New(runs.RunsTestCase):
         self.assertEqual(self.gyre("new", "go", "echo", "--server", status=254).err,
                          "gyre: Adapters are in Python, whatever the language of the server: gyre new python echo --server\n")
 
+    def test_mistakes_in_an_adapter(self) -> None:
+        self.gyre("new", "python", "lin-kv", "--server", "mine", status=0)
+        text = self.read("mine/lin-kv-adapter.py")
+        for old, new, said in (
+                ("node.run(*command)", 'node.run("sever")', "sever was not found; check its name"),
+                ("node.run(*command)", 'node.run("true")', "it must stay in the foreground"),
+                ('request["key"]', 'request["kee"]', "KeyError('kee') at wrong.py:")):
+            with self.subTest(said):
+                self.write("mine/wrong.py", text.replace(old, new), 0o755)
+                self.assertIn(said, self.gyre("test", "-w", "lin-kv", "--bin", "mine/wrong.py", "--node-count", "1",
+                                              "--time-limit", "1", "--rate", "20", "--seed", "1").out)
+
     def make_and_run(self, pair):
         """What is printed by the commands that gyre new prints, for a second of virtual time."""
         told = self.gyre("new", *pair, "-".join(pair), status=0).out

@@ -154,8 +154,8 @@ class Sweep(runs.RunsTestCase):
         statuses = [self.gyre("sweep", "status", name).out for name in ("whole.db", "part.db", "all.db")]
         line = statuses[0].splitlines()[2]
         kinds = {name: len(re.findall(f"fault: {name} ", tables[0])) for name in ("kill", "partition")}
-        self.assertEqual(line, f"faults: kill ({kinds['kill']} of 4 kinds), loss, "
-                               f"partition ({kinds['partition']} of 2 kinds)")
+        self.assertEqual(line, f"faults: kill ({kinds['kill']} of its 4 kinds), loss, "
+                               f"partition ({kinds['partition']} of its 2 kinds)")
         for text in (*statuses, resumed.out):
             self.assertIn(f"\n{line}\n", text)
         # The parts of another sweep are refused.

@@ -115,7 +115,18 @@ class Node:
         if self.leaves:
             return
         how = f"exited with status {status}" if status >= 0 else f"was killed by signal {-status}"
-        end(f"{server.args[0]} {how}")
+        advice = "; it must stay in the foreground, not become a daemon" if status == 0 else ""
+        end(f"{server.args[0]} {how}{advice}")
+
+
+def place_of_mistake(error):
+    """Where an error arose that is the adapter's own rather than a connection's: " at my.py:12"; else empty."""
+    if not isinstance(error, (AttributeError, LookupError, NameError, TypeError)):
+        return ""
+    trace = error.__traceback__
+    while trace.tb_next:
+        trace = trace.tb_next
+    return f" at {os.path.basename(trace.tb_frame.f_code.co_filename)}:{trace.tb_lineno}"
 
 
 class Workers:
@@ -182,7 +193,9 @@ class Adapter:
             self.start(self.node)
         except FileNotFoundError as error:
             install = os.path.join(os.path.dirname(os.path.abspath(__file__)), "install")
-            end(f"{error.filename} is not installed: `{install} {self.system}` installs it")
+            if os.path.exists(install):
+                end(f"{error.filename} is not installed: `{install} {self.system}` installs it")
+            end(f"{error.filename} was not found; check its name, or give its whole path")
         except Exception as error:
             end(f"{self.system} could not be started: {error!r}")
         last = None
@@ -209,7 +222,7 @@ class Adapter:
         except Exception as error:  # Whatever a connection that fails can cause.
             self.own.client = None
             code = TEMPORARILY_UNAVAILABLE if kind in READS else TIMEOUT
-            body = {"type": "error", "code": code, "text": repr(error)}
+            body = {"type": "error", "code": code, "text": repr(error) + place_of_mistake(error)}
         self.reply(message, body)
 
     def carry_out(self, kind, request):

@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/spelling.h"
+#include "tools/store/run_record.h"
 #include "tools/store/store.h"
 
 namespace gyre {
@@ -16,6 +17,23 @@ namespace {
 std::vector<const AnyCommand*>& List() {
   static std::vector<const AnyCommand*> list;
   return list;
+}
+
+bool HasOption(const AnyCommand& command, std::string_view word) {
+  bool has = false;
+  command.Describe([&](const std::vector<OptionEntry>& entries) {
+    has = std::any_of(entries.begin(), entries.end(), [&](const OptionEntry& entry) {
+      return entry.spec.typed && word.substr(0, word.find('=')) == Concat("--", entry.spec.name);
+    });
+  });
+  return has;
+}
+
+// The last run of this directory's store; without one, that of the store that --store names.
+std::string LatestFor(const Words& typed) {
+  std::string latest = LatestIn(StoreOptions().store);
+  const auto option = std::find(typed.begin(), typed.end(), "--store");
+  return Exists(latest) || typed.end() - option < 2 ? latest : LatestIn(*(option + 1));
 }
 
 }  // namespace
@@ -57,6 +75,20 @@ Words AnyCommand::WithDashes(Words words) const {
   return words;
 }
 
+ExitStatus AnyCommand::RefuseWords(const absl::Status& why, const Words& words, const Console& console) const {
+  const auto end = std::find(words.begin(), words.end(), "--");
+  const auto unknown = std::find_if(words.begin(), end, [&](const std::string& word) {
+    return word.starts_with("--") && !HasOption(*this, word);
+  });
+  std::vector<std::string> others;
+  for (const AnyCommand* other : Commands()) {
+    if (unknown != end && HasOption(*other, *unknown)) others.push_back(Concat("`gyre ", other->form_.name, "`"));
+  }
+  if (others.empty() || others.size() > 2) return Refuse(why, console);
+  console.Complain(Concat(why.message(), " It belongs to ", absl::StrJoin(others, " and "), "."));
+  return ExitStatus::kUsage;
+}
+
 bool AnyCommand::Begins(OtherWords* words, const Console& console, ExitStatus* status) const {
   if (words->help) {
     console.Print(Help());
@@ -65,12 +97,16 @@ bool AnyCommand::Begins(OtherWords* words, const Console& console, ExitStatus* s
   }
   *status = ExitStatus::kUsage;
   if (form_.takes_run && words->positional.empty()) {
-    const std::string latest = LatestIn(StoreOptions().store);
+    const std::string latest = LatestFor(words->typed);
     if (!Exists(latest)) {
       console.Complain(Concat("Which run? There is no ", latest, " here: name one, as in gyre ", form_.name, " DIR"));
       return false;
     }
     words->positional.push_back(latest);
+  }
+  // A store stands for its last run.
+  if (form_.takes_run && Exists(Concat(LatestIn(words->positional[0]), "/", kRunRecordFile))) {
+    words->positional[0] = LatestIn(words->positional[0]);
   }
   const size_t count = words->positional.size();
   if (!form_.checks_words || (count >= form_.least && count <= form_.most)) return true;

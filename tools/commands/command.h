@@ -52,6 +52,8 @@ class AnyCommand {
   std::string Help() const;
   // `words` with the -- that takes_command lets people leave out.
   Words WithDashes(Words words) const;
+  // Prints `why`, and the command that has an option which this one lacks.
+  ExitStatus RefuseWords(const absl::Status& why, const Words& words, const Console& console) const;
   // Whether the command may go on, with the run that was left out added to `words`; if not, `*status` is how it ends.
   bool Begins(OtherWords* words, const Console& console, ExitStatus* status) const;
 
@@ -71,10 +73,7 @@ class Command final : public AnyCommand {
 
   ExitStatus Run(const Words& words, const Console& console) const override {
     absl::StatusOr<CommandLine<Options>> line = ParseCommandLine<Options>(form().name, WithDashes(words));
-    if (!line.ok()) {
-      console.Complain(line.status());
-      return ExitStatus::kUsage;
-    }
+    if (!line.ok()) return RefuseWords(line.status(), words, console);
     if (line->help && other_help_ != nullptr) {
       if (const std::string help = other_help_(*line); !help.empty()) {
         console.Print(help);

@@ -1,7 +1,9 @@
 #include "tools/commands/named_tests.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
+#include <system_error>
 #include <vector>
 
 #include "absl/strings/str_format.h"
@@ -136,6 +138,16 @@ Words WithoutTestName(Words typed, const std::string& name, const OptionSpecs& s
   return typed;
 }
 
+// The nearest one; empty if there is none.
+std::string DirectoryAboveWithTests() {
+  std::error_code error;
+  for (std::filesystem::path at = std::filesystem::current_path(error); at.has_relative_path();) {
+    at = at.parent_path();
+    if (Exists((at / kTestFile).string())) return at.string();
+  }
+  return "";
+}
+
 }  // namespace
 
 bool AsksForNamedTest(const OtherWords& words) {
@@ -150,8 +162,10 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
   const std::string name = words.positional.empty() ? "" : words.positional[0];
   const std::string missing = Concat("There is no test '", EscapeForTerminal(name), "'");
   if (!Exists(kTestFile)) {
-    return absl::NotFoundError(
-        Concat(missing, ", as this directory has no ", kTestFile, "; a program is named with --bin PATH."));
+    const std::string above = DirectoryAboveWithTests();
+    return absl::NotFoundError(Concat(missing, ", as this directory has no ", kTestFile, "; ",
+                                      above.empty() ? "a program is named with --bin PATH."
+                                                    : Concat("run it in ", EscapeForTerminal(above), ", which has.")));
   }
   const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
   if (!tests.ok()) return tests.status();

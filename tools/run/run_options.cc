@@ -83,7 +83,13 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
   if (options->faults.empty()) return absl::OkStatus();
   const absl::StatusOr<std::string> text = ReadTextFile(options->faults);
-  if (!text.ok()) return absl::Status(text.status().code(), Concat("--faults: ", text.status().message()));
+  if (!text.ok()) {
+    const std::string first = options->faults.substr(0, options->faults.find(','));
+    const bool is_nemesis = std::any_of(Nemeses().begin(), Nemeses().end(),
+                                        [&](const Nemesis& nemesis) { return first == nemesis.name; });
+    const std::string hint = Concat("; for faults by chance: --nemesis ", EscapeForTerminal(options->faults));
+    return absl::Status(text.status().code(), Concat("--faults: ", text.status().message(), is_nemesis ? hint : ""));
+  }
   absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, NodeNames(run));
   if (!faults.ok()) {
     return absl::InvalidArgumentError(Concat("--faults: ", EscapeForTerminal(options->faults), ", ",

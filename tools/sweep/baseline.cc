@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "tools/terminal/console.h"
 
 namespace gyre {
 
@@ -38,9 +39,10 @@ const char* NameOf(SeedChange change) {
   return "";
 }
 
-void ChangedSeeds::Add(uint64_t seed, SeedChange change) {
+void ChangedSeeds::Add(uint64_t seed, const SeedEnd& old_end, const SeedEnd& new_end) {
   constexpr size_t kMostNamed = 10;
-  Row& row = rows_[change];
+  if (old_end.status != ExitStatus::kValid) old_groups_.insert(old_end.group);
+  Row& row = rows_[ChangeBetween(old_end, new_end)];
   ++row.count;
   row.first_seeds.insert(seed);
   if (row.first_seeds.size() > kMostNamed) row.first_seeds.erase(std::prev(row.first_seeds.end()));
@@ -57,6 +59,10 @@ std::string ChangedSeeds::Summary() const {
     text += "\n";
   }
   if (SayNothing()) return text + "No seed is valid with either program, so it is unknown whether anything broke.\n";
+  if (!rows_.contains(SeedChange::kBroke) && !rows_.contains(SeedChange::kStaysValid)) {
+    text += Concat("The old program is valid with no seed: ", EscapeForTerminal(*old_groups_.begin()),
+                   old_groups_.size() > 1 ? ", and other failures" : "", ".\n");
+  }
   const bool broke = rows_.contains(SeedChange::kBroke) || rows_.contains(SeedChange::kFailsOtherwise);
   return broke ? text : text + "Nothing broke.\n";
 }

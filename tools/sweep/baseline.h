@@ -31,7 +31,7 @@ const char* NameOf(SeedChange change);
 
 class ChangedSeeds {
  public:
-  void Add(uint64_t seed, SeedChange change);
+  void Add(uint64_t seed, const SeedEnd& old_end, const SeedEnd& new_end);
   // Whether there are seeds, and each fails alike with both programs, as when neither can start.
   bool SayNothing() const { return rows_.size() == 1 && rows_.contains(SeedChange::kFailsAlike); }
   // A line for each sort of change; empty without seeds.
@@ -43,6 +43,7 @@ class ChangedSeeds {
     std::set<uint64_t> first_seeds;
   };
   std::map<SeedChange, Row> rows_;
+  std::set<std::string> old_groups_;  // of the old program's failures
 };
 
 }  // namespace gyre

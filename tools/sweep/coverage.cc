@@ -58,7 +58,7 @@ size_t SweepCoverage::NewPairs() const {
   }));
 }
 
-// "kill (2 of 4 kinds), loss": each family once, those seen first.
+// "kill (2 of its 4 kinds), loss": each family once, those seen first.
 std::string SweepCoverage::FaultText() const {
   struct Family {
     size_t seen = 0;
@@ -74,7 +74,8 @@ std::string SweepCoverage::FaultText() const {
     if (!has_kinds) {
       parts.push_back(name);
     } else if (possible_.has_value()) {
-      parts.push_back(absl::StrFormat("%s (%d of %d kinds)", name, family.seen, std::max(family.seen, family.all)));
+      parts.push_back(absl::StrFormat("%s (%d of its %d kinds)", name, family.seen,
+                                      std::max(family.seen, family.all)));
     } else {
       parts.push_back(absl::StrFormat("%s (%d %s)", name, family.seen, family.seen == 1 ? "kind" : "kinds"));
     }

@@ -64,7 +64,7 @@ bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && ou
 void SweepReport::Add(const SweepOutcome& outcome) {
   ++count_;
   ++by_status_[outcome.status];
-  if (outcome.against.has_value()) changes_.Add(outcome.seed, ChangeBetween(*outcome.against, EndOf(outcome)));
+  if (outcome.against.has_value()) changes_.Add(outcome.seed, *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);

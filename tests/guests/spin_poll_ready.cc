@@ -20,7 +20,7 @@ int main() {
   SleepFor(kMilli);
   const int rested = RoundsIn(kMilli);
   if (!Native()) {
-    CHECK_LT(busy, 70'000);
+    CHECK_LT(busy, 120'000);
     CHECK_GT(rested, 700);
   }
   say("%d rounds in a second, %d in a millisecond", Native() ? 0 : busy, Native() ? 0 : rested);

@@ -61,7 +61,7 @@ Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
     const FutexKey key{0, thread.process->address_space, call.address};
     return Return(WakeFutex(node, key, static_cast<int>(call.woken), UINT32_MAX));
   }
-  if (call.kind == HandledCall::Kind::kMade && call.nr == SYS_epoll_pwait) ++thread.ready_polls;
+  if (call.nr == SYS_epoll_pwait) ++thread.busy_polls;
   if (call.kind != HandledCall::Kind::kEmptyPoll) return Pass();
   node.clock.CountEmptyPoll();
   if (thread.free_polls > 0) --thread.free_polls;
@@ -79,7 +79,7 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->empty_polls_left = static_cast<uint32_t>(std::min<uint64_t>(thread.free_polls, node.clock.PlainEmptyPolls()));
   desk->may_use_sockets = node.network == nullptr || node.network->lost.empty();
   desk->may_name_sockets = node.names_at_send;
-  const bool may_get_busy = thread.ready_polls + CallDesk::kMostCalls > VirtualClock::kPollsUntilBusy;
+  const bool may_get_busy = thread.busy_polls + CallDesk::kMostCalls >= VirtualClock::kPollsUntilBusy;
   desk->may_use_epoll = !process.polled_stdin && node.descriptor_timers.empty() && !may_get_busy;
   desk->may_wake = ListWaiters(node, process, desk);
   desk->tick = kTick;

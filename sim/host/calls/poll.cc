@@ -140,9 +140,14 @@ bool WasFoundReady(const Call& call) {
   return call.waited != nullptr && call.waited->found_ready_at == call.node.stops;
 }
 
+void CountBusyPoll(NodeState& node, Thread& thread) {
+  const uint64_t calls = node.digested_calls - std::exchange(thread.calls_at_poll, node.digested_calls);
+  if (++thread.busy_polls > VirtualClock::kPollsUntilBusy) node.clock.TickForBusyRound(calls);
+}
+
 // Passes the call if something is ready, or if it would not wait. REQUIRES: `wait`, unless `ready`.
 Outcome PassOrHold(Call& call, std::unique_ptr<Wait> wait, bool ready, int64_t timeout) {
-  if (ready && ++call.thread.ready_polls > VirtualClock::kPollsUntilBusy) call.node.clock.TickForBusyPoll();
+  if (ready || timeout == 0) CountBusyPoll(call.node, call.thread);
   if (timeout == 0) {
     if (ready) {
       call.node.clock.Tick();

@@ -16,7 +16,10 @@ constexpr int64_t kCheapReadsInRow = 8;
 // After so many empty polls, one after another, each costs twice as much; and how often that doubles.
 constexpr uint64_t kPollsOfOnePrice = 64;
 constexpr uint64_t kMostDoublings = 6;
-// After so many what the program has written is taken for its answer: it asks for the next request.
+// What a call of a busy loop costs, and how many of one round are paid for.
+constexpr int64_t kBusyCall = 8 * kTick;
+constexpr uint64_t kMostBusyCalls = 64;
+// After so many empty polls what the program has written is taken for its answer: it asks for the next request.
 constexpr uint64_t kPollsUntilDone = 16;
 // How much longer each sleep of a monitor is than the one before, if nothing else has happened in the node; and the
 // most that Go's monitor itself sleeps.
@@ -102,6 +105,10 @@ void VirtualClock::TickForEmptyPoll() {
   page->now += EmptyPollCost();
   CountEmptyPoll();
   if (empty_polls_ == kPollsUntilDone) look_at = now();
+}
+
+void VirtualClock::TickForBusyRound(uint64_t calls) {
+  page->now += kBusyCall * static_cast<int64_t>(std::min(calls, kMostBusyCalls));
 }
 
 int64_t VirtualClock::EmptyPollCost() const {

@@ -73,10 +73,10 @@ class VirtualClock {
   void Tick() { page->now += kTick; }
   void TickForRead();
   void TickForEmptyPoll();
-  // A thread that has found so many polls ready without blocking in between is in a busy loop, such as one around a
-  // descriptor that stays ready. Each further poll then takes as long as a round of a real event loop.
+  // A thread that has polled so often without blocking in between is in a busy loop, such as one around a descriptor
+  // that stays ready. Each further poll then pays for the calls of its round, which bounds the stops of a second.
   static constexpr uint64_t kPollsUntilBusy = 1024;
-  void TickForBusyPoll() { page->now += 16 * kTick; }
+  void TickForBusyRound(uint64_t calls);
   // For empty polls that move L in the page themselves: what the next one costs, how many in a row cost that and
   // have no other effect, and one that was made.
   int64_t EmptyPollCost() const;

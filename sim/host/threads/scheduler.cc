@@ -549,7 +549,7 @@ std::optional<Turn> Runner::Apply(Thread& thread, const Outcome& outcome, const 
     case Outcome::Kind::kHold:
       if (node_.trace != nullptr) node_.trace->Hold(node_, thread);
       thread.state = ThreadState::kHeld;
-      thread.ready_polls = 0;
+      thread.busy_polls = 0;
       AlertMonitor(node_, thread);
       return Turn::kHeld;
     case Outcome::Kind::kPass:

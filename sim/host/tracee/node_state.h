@@ -153,7 +153,8 @@ struct Thread {
   ExitFutexes exit_futexes;
   Leaving leaving = Leaving::kNot;
   uint32_t free_polls = 0;        // without result, that it may still make in this turn (calls/go_runtime.h)
-  uint64_t ready_polls = 0;       // that returned at once with a result, since it last blocked
+  uint64_t busy_polls = 0;        // that returned at once, since it last blocked
+  uint64_t calls_at_poll = 0;     // the node's digested calls before the last of them
   bool yielded = false;           // its last slice ended with nothing but a yield
   uint32_t yields = 0;            // turns in a row in which it did nothing else
   uint32_t most_yields = 4096;    // after so many of them it waits for what others do

@@ -85,7 +85,8 @@ ExitStatus AnyCommand::RefuseWords(const absl::Status& why, const Words& words, 
     if (unknown != end && HasOption(*other, *unknown)) others.push_back(Concat("`gyre ", other->form_.name, "`"));
   }
   if (others.empty() || others.size() > 2) return Refuse(why, console);
-  console.Complain(Concat(why.message(), " It belongs to ", absl::StrJoin(others, " and "), "."));
+  console.Complain(Concat(why.message(), " ", EscapeForTerminal(unknown->substr(0, unknown->find('='))),
+                          " belongs to ", absl::StrJoin(others, " and "), "."));
   return ExitStatus::kUsage;
 }
 

@@ -50,10 +50,10 @@ namespace {
 constexpr int kInterruptStop = SIGTRAP | PTRACE_EVENT_STOP << 8;
 constexpr int kCallStop = SIGTRAP | PTRACE_EVENT_SECCOMP << 8;
 
-// A thread that was found so often in one state has no news for others in loops. They would otherwise wake each other
-// for ever, and time would stand still for a sleeper that they all wait for.
+// Turns of a thread that was found so often in one state are vain: they wake no other such thread. These would
+// otherwise wake each other for ever, and time would stand still for a sleeper that they all wait for.
 constexpr uint32_t kRepeatsUntilVain = 4;
-// In case it has, it still gets a turn after a pause, in ns of virtual time, which doubles so often.
+// The pause after which such a thread gets a turn anyway, in ns of virtual time, and how often it doubles.
 constexpr int64_t kFirstLoopPause = 1'000'000;
 constexpr uint32_t kMostLoopPauseDoublings = 10;
 
@@ -170,9 +170,8 @@ std::optional<DataFlow> NextDataFlow(const Stepper& stepper) {
   std::array<uint8_t, kLongestInstruction> code{};
   // The next page may not be mapped.
   const size_t on_page = std::min<uint64_t>(code.size(), PageSize() - at % PageSize());
-  if (!ReadMemory(stepper.tid(), at, code.data(), code.size()) && !ReadMemory(stepper.tid(), at, code.data(), on_page)) {
-    return std::nullopt;
-  }
+  const auto read = [&](size_t size) { return ReadMemory(stepper.tid(), at, code.data(), size); };
+  if (!read(code.size()) && !read(on_page)) return std::nullopt;
   return DataFlowOf(code, stepper.registers());
 }
 

@@ -1,8 +1,8 @@
 // A thread that waits for another one by looking at memory again and again, without a call. As one thread of a node
-// runs at a time, it would look for ever. It is found by its state, which comes again and again, and is stopped in one
-// that follows from the run: so the run does not depend on when it was looked for. If it also counts how often it looked, the
-// count is moved on to one that follows from the run. A loop that changes more than that is made to give way when it
-// would be given up otherwise, and the run is leaky. One thread: the tracer.
+// runs at a time, it would look for ever. It is found by its state, which comes again and again, and is stopped in a
+// state that does not depend on when it was looked for. If it also counts how often it looked, the count is moved on
+// to one that follows from the run. A loop that changes more than that is made to give way when it would be given up
+// otherwise, and the run is leaky. One thread: the tracer.
 #pragma once
 
 #include <algorithm>

@@ -105,7 +105,8 @@ class FlowReader {
     const bool only_adds = Is(ZYDIS_MNEMONIC_LEA);
     const Role of_base = only_adds ? Role::kSum : Role::kSteers;
     const std::optional<uint64_t> base = ReadPart(memory.base, of_base);
-    const std::optional<uint64_t> index = ReadPart(memory.index, only_adds && memory.scale > 1 ? Role::kOther : of_base);
+    const Role of_index = only_adds && memory.scale > 1 ? Role::kOther : of_base;
+    const std::optional<uint64_t> index = ReadPart(memory.index, of_index);
     if (!base.has_value() || !index.has_value()) return std::nullopt;
     uint64_t address = *base + *index * memory.scale + static_cast<uint64_t>(memory.disp.value);
     if (memory.segment == ZYDIS_REGISTER_FS) address += regs_.machine().fs_base;

@@ -95,8 +95,9 @@ class InstallPackages(unittest.TestCase):
     def test_services_are_not_started(self):
         # The fake apt-get runs as the user of this test, who may write the policy of the machine only as root.
         machine = Machine(self)
-        for tool in ("mv", "tee", "chmod"):
-            machine.program(tool, f'echo "{tool} ${{*: -1}}" >>"$MACHINE/calls"\n')
+        # tee reads its input, or the writer may die of SIGPIPE.
+        for tool, reads in ("mv", ""), ("tee", "read -rd '' text || true\n"), ("chmod", ""):
+            machine.program(tool, f'{reads}echo "{tool} ${{*: -1}}" >>"$MACHINE/calls"\n')
         machine.program("rm", f'echo "rm ${{*: -1}}" >>"$MACHINE/calls"\nexec {shutil.which("rm")} "${{@/%policy-rc.d/none}}"\n')
         status, calls, _ = machine.install("--no-services", "missing")
         asked = [call for call in calls if "policy-rc.d" in call or call.startswith("install")]

@@ -246,7 +246,9 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   // The clock of a command shows its date when it first runs.
   if (HasOwnDate() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
   const int64_t own_start = node.now();
-  node.clock.free_time = node.clock.starts() ? kFreeAtStart : kFreeInStep;
+  const bool starts = node.clock.starts();
+  // The lead that the start-up had for free stays free: it differs with the length of the program's path.
+  node.clock.free_time = starts ? kFreeAtStart : kFreeInStep + std::max<int64_t>(started_at_ - start, 0);
   // L may be ahead already; then it moves on by little, or a node that never blocks would run away from the others.
   const int64_t free_until = std::max(start + node.clock.free_time, own_start + config_.service_time.ns());
   node.clock.until = std::max(std::min(until.ns(), own_start + kLongestStep), free_until);
@@ -266,6 +268,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
     cut_off = RunUntilQuiescent(node, watchdog_);
   }
 
+  if (starts && inbox.empty() && node.now() - start > kFreeInStep) started_at_ = node.now();
   if (!cut_off) node.clock.EndEmptyPolls();
   if (node.stuck.has_value()) SearchJitCode();
 

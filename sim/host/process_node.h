@@ -82,6 +82,7 @@ class ProcessNode : public Node {
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
   NodeProgress progress_;  // since its start, with what steps know
   int64_t busy_until_ = 0;  // L: when the last step's output left
+  int64_t started_at_ = 0;  // L at the end of a start-up without input that ran ahead by more than a step may
   int64_t real_time_ = kRealtimeStart;  // what that clock shows at L = 0
 };
 

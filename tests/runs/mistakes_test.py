@@ -195,7 +195,7 @@ class Commands(runs.RunsTestCase):
                          "gyre: Which run? There is no store/latest here: name one, as in gyre explain DIR\n")
 
     def test_options_of_a_neighbour(self) -> None:
-        self.assertIn(" --seeds belongs to `gyre run` and `gyre sweep`.\n",
+        self.assertIn(" --seeds belongs to `gyre run`, `gyre sweep`, `gyre zoo`.\n",
                       self.gyre("test", "--seeds", "1-3", status=254).err)
         self.assertIn("; for faults by chance: --nemesis kill,partition",
                       self.gyre("test", "-w", "echo", "--bin", "true", "--faults", "kill,partition", status=254).err)

@@ -203,6 +203,7 @@ class Systems(runs.RunsTestCase):
         adapter = self.write("absent.py", "#!/usr/bin/python3\nimport adapter\n"
                              "adapter.main('etcd', lambda node: node.run('no-such-server'), None)\n", 0o755)
         shutil.copy(os.path.join(SYSTEMS, "adapter.py"), self.scratch)
+        shutil.copy(os.path.join(SYSTEMS, "install"), self.scratch)
         done = self.gyre("test", "-w", "lin-kv", "--bin", adapter, "--nodes", "n1", "--seed", "1", status=1)
         self.assertRegex(done.out, r"no-such-server is not installed: `\S+/install etcd` installs it")
 

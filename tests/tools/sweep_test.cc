@@ -89,7 +89,7 @@ TEST_CASE("what a sweep covered does not depend on the order in which its seeds 
     CHECK(coverage.Unseen() == "");
     coverage.Expect({"kill all", "kill one", "loss", "pause one"});
     CHECK(coverage.Text() ==
-          "3 orders of messages (1 new in the last 100 seeds), faults: kill (1 of 2 kinds), loss");
+          "3 orders of messages (1 new in the last 100 seeds), faults: kill (1 of its 2 kinds), loss");
     CHECK(coverage.Unseen() == "kill all, pause one");
     CHECK(coverage.Table() ==
           "   seeds  for instance\n"

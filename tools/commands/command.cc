@@ -84,9 +84,9 @@ ExitStatus AnyCommand::RefuseWords(const absl::Status& why, const Words& words, 
   for (const AnyCommand* other : Commands()) {
     if (unknown != end && HasOption(*other, *unknown)) others.push_back(Concat("`gyre ", other->form_.name, "`"));
   }
-  if (others.empty() || others.size() > 2) return Refuse(why, console);
+  if (others.empty() || others.size() > 3) return Refuse(why, console);
   console.Complain(Concat(why.message(), " ", EscapeForTerminal(unknown->substr(0, unknown->find('='))),
-                          " belongs to ", absl::StrJoin(others, " and "), "."));
+                          " belongs to ", absl::StrJoin(others, ", "), "."));
   return ExitStatus::kUsage;
 }
 

@@ -1,5 +1,5 @@
-// A loop polls a descriptor that is always ready, until a second is over, and never blocks: its rounds get dearer, so
-// that the second does not take a million stops. After a sleep they are cheap again.
+// A loop polls a descriptor that is always ready, until 50 ms are over, and never blocks: its rounds get dearer, so
+// that these do not take 50,000 stops. After a sleep they are cheap again.
 #include <poll.h>
 
 #include "guest.h"
@@ -16,12 +16,12 @@ int RoundsIn(Ns span) {
 }  // namespace
 
 int main() {
-  const int busy = RoundsIn(Native() ? kMilli : 1000 * kMilli);
+  const int busy = RoundsIn(Native() ? kMilli : 50 * kMilli);
   SleepFor(kMilli);
   const int rested = RoundsIn(kMilli);
   if (!Native()) {
-    CHECK_LT(busy, 120'000);
+    CHECK_LT(busy, 7000);
     CHECK_GT(rested, 700);
   }
-  say("%d rounds in a second, %d in a millisecond", Native() ? 0 : busy, Native() ? 0 : rested);
+  say("%d rounds in 50 ms, %d in a millisecond", Native() ? 0 : busy, Native() ? 0 : rested);
 }

@@ -83,8 +83,13 @@ GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, 
   config.differ = differ;
   config.service_time = Duration(0);
   // Some guests compute for seconds, and the machine may be an emulated one.
+#if defined(__aarch64__)
+  constexpr int64_t kShortLimit = 10;  // in seconds: an emulator takes one for a look at a loop
+#else
+  constexpr int64_t kShortLimit = 1;
+#endif
   const bool waits_for_limit = bin.ends_with("spin_memory_mixes");
-  config.step_wall_limit = Seconds(waits_for_limit ? 1 : 600);
+  config.step_wall_limit = Seconds(waits_for_limit ? kShortLimit : 600);
   program.env = {{"HOME", "/tmp/gyre-node"},   {"LANG", "C.UTF-8"}, {"PATH", getenv("PATH")},
                  {"TMPDIR", "/tmp/gyre-node"}, {"TZ", "UTC"},       {"USER", "node"}};
   auto host = Host::Create(config);

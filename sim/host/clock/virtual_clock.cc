@@ -16,7 +16,7 @@ constexpr int64_t kCheapReadsInRow = 8;
 // After so many empty polls, one after another, each costs twice as much; and how often that doubles.
 constexpr uint64_t kPollsOfOnePrice = 64;
 constexpr uint64_t kMostDoublings = 6;
-// What a call of a busy loop costs, and how many of one round are paid for.
+// The price of a call in a busy loop, and the most calls of one round that are paid for.
 constexpr int64_t kBusyCall = 8 * kTick;
 constexpr uint64_t kMostBusyCalls = 64;
 // After so many empty polls what the program has written is taken for its answer: it asks for the next request.

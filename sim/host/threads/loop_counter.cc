@@ -34,7 +34,7 @@ class CounterTrail {
   bool Touches(const Operand& operand) const {
     return bytes_.lower_bound(operand.at) != bytes_.lower_bound(operand.at + operand.size);
   }
-  // Whether it is the counter plus a constant.
+  // True if the operand is the counter plus a constant.
   bool HoldsCount(const Operand& operand) const {
     for (uint64_t i = 0; i < operand.size; ++i) {
       const auto byte = bytes_.find(operand.at + i);

@@ -77,7 +77,7 @@ def main() -> None:
     parser.add_argument("pattern", nargs="?", default="", help="only bugs whose group and program match")
     parser.add_argument("--gyre", default="build/gyre")
     parser.add_argument("--runs", type=Path, default=Path("build/causes"))
-    parser.add_argument("--time-budget", default="120", help="of each bisect, in seconds")
+    parser.add_argument("--time-budget", default="60", help="of each bisect, in seconds")
     options = parser.parse_args()
     for bug in bugs_in(options.table):
         if not re.search(options.pattern, f"{bug.group} {bug.name}"):

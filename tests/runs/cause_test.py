@@ -13,7 +13,7 @@ CACHE = "-w lin-kv --node-count 1 --time-limit 5 --rate 10 --concurrency 4"
 # Program, bug, options of a sweep, its seed; the sentence, and the experiment.
 ROWS = [
     ("cpp-txn-2pl", "frees-early", "-w txn-list-append --node-count 3 --time-limit 2 --rate 15", 3,
-     r"lin-kv got write \(key value-9, .* after write \(key lock-9, value free\)", "in the order of sending, this run passes"),
+     r"n1 answered c2 with txn_ok at \S+ s, before write \(key value-9, .* had reached lin-kv", "reaches lin-kv at once, this run passes"),
     ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 20,
      r"In a power failure at \S+ s, n0 lost the renaming of snapshot\.new", "If the power failure takes nothing, this run passes"),
     ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 30,

@@ -125,6 +125,39 @@ TEST_CASE("a message that is put in order arrives just before the one that overt
   CHECK(remedies.all()[0].overrides.back().value == Microseconds(3999).ns());
 }
 
+// The cross-check of the first fact of that pattern, as "+delay 1=8001" for each override of a run that must pass and
+// "-..." of one that must fail; times in us.
+std::string CrossCheckOf(const char* script, std::string_view pattern) {
+  const Trace trace = TraceOf(script);
+  const Symptom symptom{{}, trace.size() - 1};
+  const RunFacts facts(trace, symptom);
+  const RunConfig config;
+  std::string text;
+  for (const auto& [id, trait] : facts.traits()) {
+    if (trait.pattern->name != pattern || trait.facts.empty()) continue;
+    CrossCheck check{{config, trace}, {config, trace}};
+    trait.pattern->cross_check(trait.facts[0], &check);
+    for (const auto& [sign, remedies] : {std::pair("+", &check.alike), std::pair("-", &check.shams)}) {
+      for (const Remedy& remedy : remedies->all()) {
+        for (const Decision& each : remedy.overrides) {
+          if (each.value == 0) continue;
+          text += Concat(sign, each.kind, " ", each.key, "=", each.kind == "delay" ? each.value / 1000 : each.value);
+        }
+      }
+    }
+  }
+  return text;
+}
+
+TEST_CASE("a cross-check undoes a fact in another way, and stirs the run without undoing it") {
+  CHECK(CrossCheckOf("1 send n0 n1 {}; 2 send n0 n1 {}; 5 get 1; 9 get 0", "overtaken") ==
+        "+delay 1=7001-delay 0=4001");
+  CHECK(CrossCheckOf("1 send n0 n1 {}; 3 get 0; 9 get 0", "twice") == "+delay 0=8000");
+  CHECK(CrossCheckOf("1 send n0 n1 {'type':'add'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 2 drop 1; "
+                     "8 send n0 n1 {'type':'add'}; 9 get 2; 20 send n0 n1 {'type':'add'}; 21 drop 3",
+                     "asked-again") == "+loss 3=1+loss 0=1");
+}
+
 TEST_CASE("conduct is suspect only if runs that fail share it and runs that pass do not") {
   const Trace wrong = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 3");
   const Trace right = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 4");

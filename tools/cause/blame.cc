@@ -164,4 +164,21 @@ std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, co
   return controls.all();
 }
 
+uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls) {
+  // Even in a fragile run a trait that no passing run has is worth naming.
+  if (suspect.stands_out && suspect.passing.count == 0) return controls;
+  const bool is_in_failures = 5 * suspect.failing.count >= 4 * suspect.failing.of;
+  switch (suspect.pattern->proof) {
+    case Pattern::Proof::kDirect:
+      return controls / 2;
+    case Pattern::Proof::kUsual:
+      if (suspect.is_close && is_in_failures) return controls * 3 / 8;
+      break;
+    case Pattern::Proof::kStrict:
+    case Pattern::Proof::kContrast:
+      break;
+  }
+  return suspect.tells_apart ? controls / 4 : 0;
+}
+
 }  // namespace gyre

@@ -16,4 +16,7 @@ Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& fail
 std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, const RunFacts& failing,
                                 const RunConfig& config, size_t most);
 
+// How many of so many controls may mend the run, too, before the experiment proves nothing.
+uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls);
+
 }  // namespace gyre

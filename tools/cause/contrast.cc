@@ -100,6 +100,15 @@ const NamedValue* KeyOf(const Trace& trace, EventId id) {
   return id == kNoEvent || trace[id].root == kNoEvent ? nullptr : trace[trace[id].root].said.Find("key");
 }
 
+bool IsAt(const std::optional<TurningPoint>& turn, const Trace& trace, const Fact& fact) {
+  return turn.has_value() && trace[fact.event].time >= turn->from && OriginOf(trace, fact) <= turn->to;
+}
+
+bool IsClose(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
+  const auto involves = [&](EventId id) { return id != kNoEvent && failing.symptom().Involves(failing.trace()[id]); };
+  return involves(fact.event) || involves(fact.earlier) || IsAt(turn, failing.trace(), fact);
+}
+
 double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
   const Trace& trace = failing.trace();
   const Symptom& symptom = failing.symptom();
@@ -116,7 +125,7 @@ double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<Tur
   }
   const uint32_t node = event.kind == TraceEvent::Kind::kFault ? fact.nodes[0] : event.node;
   if (node == trace[symptom.wrong].node) ties += kAtWrongNode;
-  if (turn.has_value() && event.time >= turn->from && OriginOf(trace, fact) <= turn->to) ties += kAtTurningPoint;
+  if (IsAt(turn, trace, fact)) ties += kAtTurningPoint;
   return ties;
 }
 
@@ -170,13 +179,18 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
     const Standing standing = StandingOf(trait, place++, OriginOf(failing.trace(), trait.facts[0]), peers);
     if (!is_mishap && !standing.stands_out) continue;
     const bool tells_apart = standing.contrast >= 1;
-    if (trait.pattern->is_commonplace && !standing.stands_out) continue;
+    if (trait.pattern->proof == Pattern::Proof::kContrast && !standing.stands_out) continue;
+    // A mishap that many failing runs do without is not what the program fails to handle.
+    const bool is_direct = trait.pattern->proof == Pattern::Proof::kDirect;
+    if (!is_direct && standing.failing.of >= kLeastFailing && 3 * standing.failing.count < 2 * standing.failing.of) {
+      continue;
+    }
     const double base = trait.pattern->weight + (is_mishap ? 0.6 : 1.5) * std::max(standing.contrast, -2.0);
     std::vector<Suspect> own;
     for (const Fact& fact : trait.facts) {
       const double ties = TiesOf(fact, failing, turn) * (is_mishap ? 1 : 0.5);
-      own.push_back(
-          {trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out, tells_apart});
+      own.push_back({trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out,
+                     tells_apart, IsClose(fact, failing, turn)});
     }
     // Among equals the last mishap has the best claim, as the run was right until then; and the first misconduct, as
     // the later ones follow from it.

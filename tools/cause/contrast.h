@@ -37,6 +37,7 @@ struct Suspect {
   Share failing;     // the same, and the failing run itself
   bool stands_out = false;  // the peers alone make the trait remarkable
   bool tells_apart = false;  // less: they show it clearly more often when they fail
+  bool is_close = false;     // it belongs to an operation that shows the failure, or lies at the turning point
 };
 
 // The facts that score high enough to be named if an experiment agrees, the best first.

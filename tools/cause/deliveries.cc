@@ -13,6 +13,11 @@ constexpr int64_t kTimesLate = 12;
 constexpr Duration kLeastLate = Milliseconds(20);
 
 void PutInOrder(const Fact& fact, Remedies* remedies) { remedies->InOrder(fact.event, fact.earlier); }
+void CheckOrder(const Fact& fact, CrossCheck* check) {
+  if (fact.earlier == kNoEvent) return;
+  check->alike.HeldBack(fact.earlier, fact.event);
+  check->shams.RightAfter(fact.event, fact.earlier);
+}
 void DeliverInTime(const Fact& fact, Remedies* remedies) { remedies->InTime(fact.event); }
 
 // Also lifts the fault that held the message up.
@@ -28,29 +33,38 @@ void Hurry(EventId end, Remedies* remedies) {
 void HurryEvent(const Fact& fact, Remedies* remedies) { Hurry(fact.event, remedies); }
 
 // event: a delivery; earlier: that of a later message of the same sender.
-constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder};
+constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder, CheckOrder};
 // The same; third: the line that the node logged on reading it.
-constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder};
+constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder, CheckOrder};
 // As the first, with two senders.
-constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder, true};
+constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder, CheckOrder, Pattern::Proof::kContrast};
 // event, earlier: the deliveries of a message that the network has duplicated.
 constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
-                         [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); }};
+                         [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); },
+                         [](const Fact& fact, CrossCheck* check) { check->alike.OnlyCopy(fact.event); }};
 // event, earlier: the deliveries of a request that was sent again; third: the end of the first answer.
-constexpr Pattern kAskedAgain{"asked-again", Pattern::Sort::kMishap, 7, [](const Fact& fact, Remedies* remedies) {
+constexpr Pattern kAskedAgain{"asked-again", Pattern::Sort::kMishap, 7,
+                              [](const Fact& fact, Remedies* remedies) {
                                 Hurry(fact.third, remedies);
                                 remedies->Lost(fact.event);
+                              },
+                              [](const Fact& fact, CrossCheck* check) {
+                                check->alike.OnlyThis(fact.event);
                               }};
 // event: a drop.
-constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, DeliverInTime};
+constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, DeliverInTime,
+                               [](const Fact& fact, CrossCheck* check) { check->alike.Belated(fact.event); },
+                               Pattern::Proof::kStrict};
 // event: the drop of an answer; earlier: the delivery of its request.
-constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime};
+constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr,
+                              Pattern::Proof::kContrast};
 // event: a delivery.
-constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, true};
+constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, nullptr, Pattern::Proof::kContrast};
 // event: the late delivery of a message that is older than a request; earlier: the answer to that request.
 constexpr Pattern kOldNews{"old-news", Pattern::Sort::kMishap, 6, HurryEvent};
 // event: the end of a message that followed from a request; earlier: the answer to that request.
-constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent};
+constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent, nullptr,
+                                 Pattern::Proof::kStrict};
 
 Duration LeastLate(const Trace& trace) {
   std::vector<Duration> delays;

@@ -24,12 +24,19 @@ struct Pattern {
     kRepeat,   // conduct, of which so many kinds are guessed that runs that pass must be all but free of it
     kLag,      // conduct, of a number that usually keeps up with another one
   };
+  // What a mishap needs to be named, beside a remedy that mends the run.
+  enum class Proof : uint8_t {
+    kDirect,    // little: its remedy changes nothing for a program that is indifferent to it
+    kUsual,
+    kStrict,    // controls that all fail: right programs show it all the time
+    kContrast,  // also to stand out, as conduct does: its remedy mends almost any race
+  };
   const char* name;  // a stable word
   Sort sort;
   double weight;  // how much such a fact tells a reader, on the scale of scores (contrast.h)
   void (*remedy)(const Fact& fact, Remedies* remedies);
-  // A mishap whose remedy mends almost any race, whatever its cause. It has to stand out as conduct does.
-  bool is_commonplace = false;
+  void (*cross_check)(const Fact& fact, CrossCheck* check) = nullptr;
+  Proof proof = Proof::kUsual;
 };
 
 // The meaning of the events is the pattern's.

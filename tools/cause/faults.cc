@@ -22,6 +22,9 @@ void SpareDeath(const Fact& fact, Remedies* remedies) {
   Spare(FaultOfDeath(remedies->trace(), fact.event), remedies->trace()[fact.event].node, remedies);
 }
 
+// A node that is merely away for as long forgets nothing.
+void CheckDeath(const Fact& fact, CrossCheck* check) { check->alike.Paused(fact.event); }
+
 void MendDisk(const Fact& fact, Remedies* remedies) {
   const uint32_t node = remedies->trace()[fact.event].node;
   Spare(LastFault(remedies->trace(), fact.event, "start-disk-fault", node), node, remedies);
@@ -40,22 +43,28 @@ void LiftThird(const Fact& fact, Remedies* remedies) { remedies->Without(fact.th
 void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
 
 // event: a death; earlier: a message that the node had just sent.
-constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, [](const Fact& fact, Remedies* remedies) {
+constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3,
+                             [](const Fact& fact, Remedies* remedies) {
                                remedies->Later(FaultOfDeath(remedies->trace(), fact.event));
                                SpareDeath(fact, remedies);
+                             },
+                             [](const Fact& fact, CrossCheck* check) {
+                               check->alike.Later(FaultOfDeath(check->alike.trace(), fact.event));
+                               CheckDeath(fact, check);
                              }};
 // event: a death; earlier: the start before it; third: the start after it; nodes: the others that ended with it.
-constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath};
+constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath, CheckDeath};
 // event: the finding that says between which calls a node was ended.
 constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
 // event: the finding that says what a power failure took; earlier: an answer that the node had given.
-constexpr Pattern kLostWrites{"lost-writes", Pattern::Sort::kMishap, 7, KeepWrites};
+constexpr Pattern kLostWrites{"lost-writes", Pattern::Sort::kMishap, 7, KeepWrites, nullptr, Pattern::Proof::kDirect};
 // event: the finding of a disk's fault; earlier: the next answer; third: the finding of the next power failure.
 constexpr Pattern kBadDisk{"bad-disk", Pattern::Sort::kMishap, 10, MendDisk};
 // event: the fault that sets the clock; third: the one that began it; amount: ns, or millionths of a drift.
-constexpr Pattern kClockBack{"clock-back", Pattern::Sort::kMishap, 8, SpareThird};
-constexpr Pattern kClockAhead{"clock-ahead", Pattern::Sort::kMishap, 6, SpareThird};
-constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird};
+constexpr Pattern kClockBack{"clock-back", Pattern::Sort::kMishap, 8, SpareThird, nullptr, Pattern::Proof::kDirect};
+constexpr Pattern kClockAhead{"clock-ahead", Pattern::Sort::kMishap, 6, SpareThird, nullptr, Pattern::Proof::kDirect};
+constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird, nullptr,
+                                Pattern::Proof::kDirect};
 constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareThird};
 // event: a node's message soon after a pause; third: the pause; amount: its length in ns.
 constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird};

@@ -46,6 +46,22 @@ void Remedies::InOrder(EventId delivery, EventId other) {
   Delay("in-order", delivery, early, Duration(early.value) + gap);
 }
 
+void Remedies::RightAfter(EventId delivery, EventId other) {
+  const TraceEvent& send = trace_[trace_[delivery].send];
+  const Duration gap = trace_[delivery].time - trace_[other].time - kJustBefore;
+  if (gap > Duration() && gap.ns() < send.value) Delay("right-after", delivery, send, Duration(send.value) - gap);
+}
+
+void Remedies::HeldBack(EventId delivery, EventId other) {
+  const TraceEvent& send = trace_[trace_[delivery].send];
+  Delay("held-back", delivery, send, Duration(send.value) + (trace_[other].time - trace_[delivery].time) + kJustBefore);
+}
+
+void Remedies::Belated(EventId drop) {
+  if (trace_[drop].text != "loss") return;
+  Delay("belated", drop, trace_[trace_[drop].send], config_.network.latency + kPostponed);
+}
+
 void Remedies::InTime(EventId end) {
   if (end == kNoEvent) return;
   const TraceEvent& event = trace_[end];
@@ -70,6 +86,27 @@ void Remedies::InTime(EventId end) {
 void Remedies::Once(EventId delivery) {
   const std::string& key = trace_[trace_[delivery].send].key;
   if (!key.empty()) all_.push_back({"once", delivery, {{"duplicate", key, 0, 0}}});
+}
+
+void Remedies::OnlyCopy(EventId copy) {
+  const TraceEvent& send = trace_[trace_[copy].send];
+  const int64_t delay = send.value + (trace_[copy].time - trace_[send.end].time).ns();
+  if (send.key.empty()) return;
+  all_.push_back({"only-copy", copy, {{"duplicate", send.key, 0, 0}, {"delay", send.key, delay, 0}}});
+}
+
+void Remedies::OnlyThis(EventId delivery) {
+  EventId last = trace_[delivery].send;
+  for (EventId id = last; id < trace_.size(); ++id) {
+    if (trace_[id].repeats == last) last = id;
+  }
+  Remedy remedy{"only-this", delivery};
+  for (EventId id = last; id != kNoEvent; id = trace_[id].repeats) {
+    const std::string& key = trace_[id].key;
+    if (id == trace_[delivery].send || key.empty()) continue;
+    remedy.overrides.insert(remedy.overrides.end(), {{"loss", key, 1, 0}, {"duplicate", key, 0, 0}});
+  }
+  if (!remedy.overrides.empty()) all_.push_back(std::move(remedy));
 }
 
 void Remedies::Lost(EventId delivery) {
@@ -128,6 +165,26 @@ void Remedies::Later(EventId fault) {
   std::vector<Fault> faults = config_.faults;
   for (size_t i = *place; i < faults.size(); ++i) faults[i].at = faults[i].at + kPostponed;
   all_.push_back({"later", fault, {}, std::move(faults)});
+}
+
+void Remedies::Paused(EventId death) {
+  const std::optional<size_t> place = PlaceInPlan(FaultOfDeath(trace_, death));
+  const Json* ended = place.has_value() ? config_.faults[*place].details.Find("nodes") : nullptr;
+  if (ended == nullptr) return;
+  const uint32_t node = trace_[death].node;
+  const auto is_start = [&](const TraceEvent& event) {
+    return event.kind == TraceEvent::Kind::kStart && event.node == node;
+  };
+  const auto start = std::find_if(trace_.events.begin() + death, trace_.events.end(), is_start);
+  if (start == trace_.events.end()) return;
+  const auto pause = [&](const Json& nodes, const std::optional<Fault>& rest) {
+    std::vector<Fault> faults = config_.faults;
+    faults[*place] = {faults[*place].at, "pause", "one", Json::ObjectOf({{"nodes", nodes}})};
+    if (rest.has_value()) faults = Merged(std::move(faults), {*rest});
+    all_.push_back({"paused", death, {}, Merged(std::move(faults), {{start->time - trace_.main_start, "resume", ""}})});
+  };
+  pause(Json::Array{trace_.names[node]}, WithoutNode(trace_.names[node], config_.faults[*place]));
+  if (ended->AsArray().size() > 1) pause(*ended, std::nullopt);
 }
 
 Json DetailsOf(const TraceEvent& event) {

@@ -33,8 +33,18 @@ class Remedies {
   void InOrder(EventId delivery, EventId other);
   // The message of `end` arrives: at once if it was delivered, after the usual time if it was dropped.
   void InTime(EventId end);
+  // The same message arrives just after that of `other`, which it follows anyway.
+  void RightAfter(EventId delivery, EventId other);
+  // The message of `delivery` is held back until that of `other` has arrived.
+  void HeldBack(EventId delivery, EventId other);
+  // The message of a drop arrives, long after it would have.
+  void Belated(EventId drop);
   void Once(EventId delivery);
+  // Of a duplicated message only the copy arrives.
+  void OnlyCopy(EventId copy);
   void Lost(EventId delivery);
+  // Of a request that was sent again, all other sendings are lost.
+  void OnlyThis(EventId delivery);
   // The decisions take their defaults: no preemption, the newest state, nothing lost from a disk.
   void Default(const char* how, const std::vector<EventId>& decisions);
   // The operation of `request` is invoked when that of `other` is over.
@@ -43,6 +53,8 @@ class Remedies {
   void Spares(EventId fault, uint32_t node);
   // The fault, and all later ones, come kPostponed later.
   void Later(EventId fault);
+  // The nodes that a fault ends together with the one of `death` are only paused: first that one, then all.
+  void Paused(EventId death);
 
   const Trace& trace() const { return trace_; }
   const std::vector<Remedy>& all() const { return all_; }
@@ -54,6 +66,12 @@ class Remedies {
   const RunConfig& config_;
   const Trace& trace_;
   std::vector<Remedy> all_;
+};
+
+// Experiments that tell whether a remedy has mended the run by undoing the fact, or merely by stirring things up.
+struct CrossCheck {
+  Remedies alike;  // undo the fact in another way: one of them must mend the run, too
+  Remedies shams;  // change as much and leave the fact: none of them may
 };
 
 inline constexpr Duration kPostponed = Milliseconds(300);

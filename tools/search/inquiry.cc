@@ -11,11 +11,20 @@
 namespace gyre {
 namespace {
 
-constexpr int64_t kRounds = 8;  // each with another seed, a mild run, two nearest ones and one at the turning point
+// A round has another seed, a mild run, two nearest ones and one at the turning point.
+constexpr int64_t kRunsARound = 5;
+constexpr int64_t kFewestRounds = 2;
+constexpr int64_t kMostRounds = 8;
 constexpr uint64_t kLeastToCompare = 24;  // runs for which there is time
 constexpr size_t kMostExperiments = 32;
 constexpr size_t kControls = 8;
-constexpr size_t kManyEvents = 30'000;  // runs with more get half the runs for comparison
+// The work of an inquiry for each minute of its time budget, and what a run and each start of a node add to it, in
+// events of a trace. With nodes in C++ an event takes 20 to 30 us.
+constexpr int64_t kWorkAMinute = 520'000;
+constexpr int64_t kWorkOfRun = 1'500;
+constexpr int64_t kWorkOfStart = 600;
+constexpr int64_t kFewestRuns = 20;
+constexpr int64_t kMostMinutes = 60;
 constexpr size_t kMostRefuted = 4;  // experiments that pass and prove nothing
 constexpr size_t kCalmRuns = 4;
 constexpr Duration kLeastOfOtherSeed = Seconds(3);  // another seed rarely fails as early as this one
@@ -61,6 +70,14 @@ void MakeMild(uint64_t number, RunConfig* config) {
   std::erase_if(config->faults, [&](const Fault& fault) { return begins(fault) && seen++ != kept; });
 }
 
+// How many runs like this one an inquiry may make, beside the controls of its last experiment.
+int64_t RunsAllowed(const Trace& trace, int64_t minutes) {
+  const auto is_start = [](const TraceEvent& event) { return event.kind == TraceEvent::Kind::kStart; };
+  const int64_t starts = std::count_if(trace.events.begin(), trace.events.end(), is_start);
+  const int64_t work = kWorkAMinute * std::clamp<int64_t>(minutes, 1, kMostMinutes);
+  return std::max(work / (kWorkOfRun + starts * kWorkOfStart + trace.size()), kFewestRuns);
+}
+
 // A run in which nobody gets an answer passes, too.
 bool AnswersAsWell(const Trace& passing, const RunFacts& failing) {
   const std::vector<EventId>& requests = failing.symptom().requests;
@@ -85,7 +102,8 @@ Cause Inquiry::Find() {
   trials_->BeginPhase(0.4);
   // Little is left to chance while the system recovers.
   const Instant calm = trace->main_start + config_.time_limit + Seconds(1);
-  const int64_t rounds = trace->size() > kManyEvents ? kRounds / 2 : kRounds;
+  runs_left_ = RunsAllowed(*trace, trials_->minutes());
+  const int64_t rounds = std::clamp(runs_left_ / 2 / kRunsARound, kFewestRounds, kMostRounds);
   // A handful of runs shows no contrast, and the experiments need the time more.
   if (trials_->runs_left() >= kLeastToCompare) {
     Compare(facts, FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds));
@@ -120,16 +138,17 @@ bool Inquiry::IsMended(const Trial& run) const {
 }
 
 Share Inquiry::RunCalmly() const {
-  const std::vector<RunSummary> runs = trials_->All(kCalmRuns, [&](size_t i) {
+  const auto calm = [&](size_t i) {
     RunConfig config = ConfigOf({Peer::Group::kMild, Instant(), false, {}}, i);
     config.faults.clear();
     config.network.latency = config_.network.latency + config_.network.jitter / 2;
     config.network.jitter = Duration();
     return config;
-  });
-  if (runs.size() < kCalmRuns) return {};
-  const auto fails = [&](const RunSummary& run) { return FailsAlike(run); };
-  return {static_cast<uint64_t>(std::count_if(runs.begin(), runs.end(), fails)), kCalmRuns};
+  };
+  const std::optional<size_t> other =
+      trials_->First(kCalmRuns, calm, [&](const RunSummary& run) { return !FailsAlike(run); });
+  if (other.has_value()) return {*other, *other + 1};
+  return trials_->stopped() ? Share() : Share{kCalmRuns, kCalmRuns};
 }
 
 std::optional<Trace> Inquiry::TraceOf(const RunConfig& config, RunSummary* summary) const {
@@ -186,6 +205,7 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
     }
     return Json(std::move(counts));
   };
+  runs_left_ -= static_cast<int64_t>(wanted.size());
   const auto make = [&, first = compared_](size_t i) { return ConfigOf(wanted[i], first + i); };
   for (const Trials::Examined& run : trials_->Examine(wanted.size(), make, tally)) {
     ++compared_;
@@ -200,35 +220,60 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
   }
 }
 
+std::optional<size_t> Inquiry::FirstToMend(absl::Span<const Remedy> remedies) {
+  const std::optional<size_t> found = trials_->FirstTrial(
+      remedies.size(), [&](size_t i) { return remedies[i].AppliedTo(config_); },
+      [&](const Trial& run) { return IsMended(run); });
+  runs_left_ -= static_cast<int64_t>(found.has_value() ? *found + 1 : remedies.size());
+  return found;
+}
+
 std::optional<Blame> Inquiry::Experiment(const RunFacts& facts) {
-  const std::vector<Suspect> suspects = Suspects(facts, peers_);
-  std::vector<std::pair<const Suspect*, Remedy>> experiments;
   std::set<std::string> planned;
+  const std::vector<Suspect> suspects = Suspects(facts, peers_);
+  std::vector<Remedy> experiments;
+  std::vector<const Suspect*> of;  // of each experiment
   for (const Suspect& suspect : suspects) {
     if (experiments.size() >= kMostExperiments) break;
     Remedies remedies(config_, facts.trace());
     suspect.pattern->remedy(suspect.fact, &remedies);
     for (const Remedy& remedy : remedies.all()) {
-      if (planned.insert(remedy.Identity()).second) experiments.emplace_back(&suspect, remedy);
+      if (!planned.insert(remedy.Identity()).second) continue;
+      experiments.push_back(remedy);
+      of.push_back(&suspect);
     }
   }
   size_t next = 0;
-  for (size_t refuted = 0; refuted < kMostRefuted; ++refuted) {
-    const std::optional<size_t> found = trials_->FirstTrial(
-        experiments.size() - next, [&](size_t i) { return experiments[next + i].second.AppliedTo(config_); },
-        [&](const Trial& run) { return IsMended(run); });
+  for (size_t refuted = 0; refuted < kMostRefuted && runs_left_ > 0;) {
+    const std::optional<size_t> found =
+        FirstToMend(absl::MakeConstSpan(experiments).subspan(next, static_cast<size_t>(runs_left_)));
     if (!found.has_value()) break;
-    const auto& [suspect, remedy] = experiments[next + *found];
-    if (std::optional<Blame> blame = Confirm(facts, *suspect, remedy)) return blame;
-    next += *found + 1;
+    next += *found;
+    const Suspect* const suspect = of[next];
+    trials_->BeginPhase(1);
+    if (!StandsCrossCheck(facts, *suspect)) {
+      while (next < of.size() && of[next] == suspect) ++next;
+      continue;
+    }
+    if (std::optional<Blame> blame = Confirm(facts, *suspect, experiments[next])) return blame;
+    ++next;
+    ++refuted;
   }
   return std::nullopt;
+}
+
+bool Inquiry::StandsCrossCheck(const RunFacts& facts, const Suspect& suspect) {
+  if (suspect.pattern->cross_check == nullptr) return true;
+  CrossCheck check{{config_, facts.trace()}, {config_, facts.trace()}};
+  suspect.pattern->cross_check(suspect.fact, &check);
+  if (!check.alike.all().empty() && !FirstToMend(check.alike.all()).has_value()) return false;
+  return !FirstToMend(check.shams.all()).has_value();
 }
 
 std::optional<Blame> Inquiry::Confirm(const RunFacts& facts, const Suspect& suspect, const Remedy& remedy) {
   RunConfig mended = remedy.AppliedTo(config_);
   RunSummary summary;
-  trials_->BeginPhase(1);
+  --runs_left_;
   const std::optional<Trace> passing = TraceOf(mended, &summary);
   if (!passing.has_value()) return std::nullopt;
   const bool lifts_fault = facts.trace()[remedy.about].kind == TraceEvent::Kind::kFault;
@@ -237,15 +282,13 @@ std::optional<Blame> Inquiry::Confirm(const RunFacts& facts, const Suspect& susp
   blame.others_remain = !Passes(summary);
   const std::vector<Remedy> controls = ControlsFor(suspect, remedy, facts, config_, kControls);
   const auto control = [&](size_t i) { return controls[i].AppliedTo(config_); };
+  runs_left_ -= static_cast<int64_t>(controls.size());
   for (const Trials::Examined& run : trials_->Examine(controls.size(), control, nullptr)) {
     blame.control.count += IsMended(run.trial) ? 1 : 0;
     ++blame.control.of;
   }
-  // Where the runs for comparison say nothing, the experiment has to stand alone.
-  const uint64_t tolerated = suspect.tells_apart ? blame.control.of / 4 : 0;
-  const bool is_proven = blame.control.count <= tolerated && (blame.control.of > 0 || controls.empty());
-  // In a fragile run only a trait that no passing run has is still worth naming.
-  if (!is_proven && !(suspect.stands_out && suspect.passing.count == 0)) return std::nullopt;
+  if (blame.control.of == 0 && !controls.empty()) return std::nullopt;
+  if (blame.control.count > ToleratedControls(suspect, blame.control.of)) return std::nullopt;
   passing_ = std::move(mended);
   return blame;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/types/span.h"
 #include "tools/cause/cause.h"
 #include "tools/cause/contrast.h"
 #include "tools/search/trials.h"
@@ -28,6 +29,8 @@ class Inquiry {
   RunConfig ConfigOf(const Peer& peer, uint64_t number) const;
   void Compare(const RunFacts& facts, std::vector<Peer> wanted);
   std::optional<Blame> Experiment(const RunFacts& facts);
+  bool StandsCrossCheck(const RunFacts& facts, const Suspect& suspect);
+  std::optional<size_t> FirstToMend(absl::Span<const Remedy> remedies);
   std::optional<Blame> Confirm(const RunFacts& facts, const Suspect& suspect, const Remedy& remedy);
   Share RunCalmly() const;
   bool FailsAlike(const RunSummary& run) const;
@@ -38,6 +41,7 @@ class Inquiry {
   const Trial& trial_;
   const Duration whole_;
   Trials* const trials_;
+  int64_t runs_left_ = 0;  // counted as if they were made one by one, so that the number of jobs changes nothing
   uint64_t compared_ = 0;  // runs, also those that neither pass nor fail alike
   std::vector<Peer> peers_;
   std::optional<RunConfig> passing_;

@@ -121,6 +121,8 @@ class Trials {
   // How many more runs there is time for, at the pace so far.
   uint64_t runs_left() const;
 
+  // The whole time budget, to the nearest minute.
+  int64_t minutes() const { return std::chrono::round<std::chrono::minutes>(deadline_ - begun_).count(); }
   uint64_t runs() const { return runs_; }
   // What all runs used, with their nodes.
   double cpu_seconds() const { return cpu_seconds_; }

@@ -175,6 +175,7 @@ uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls) {
       if (suspect.is_close && is_in_failures) return controls * 3 / 8;
       break;
     case Pattern::Proof::kStrict:
+    case Pattern::Proof::kTied:
     case Pattern::Proof::kContrast:
       break;
   }

@@ -81,7 +81,7 @@ struct Cause {
   bool is_elsewhere = false;  // the failure or its cause is only to be seen in the run that is cut short
   std::optional<Blame> blame;
   std::optional<TurningPoint> turning_point;
-  Share calm;               // runs that fail without faults, losses and reordering; made if there is no blame
+  Share calm;               // runs that fail without faults, losses and reordering
   std::string passing_run;  // its directory; empty: it is not stored
   Json passing_picture;     // that run as the page draws it (tools/story/story_json.h), or null
 

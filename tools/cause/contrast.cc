@@ -87,9 +87,10 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   // A cause is in all runs that fail, so its absence from them weighs double.
   standing.contrast = std::log2(ChanceOf(failing) * ChanceOf(failing) / std::sqrt(ChanceOf(passing) * normal));
   const bool is_level = 2 * usual.level >= usual.tests;
+  const bool is_rare = 4 * passing.count <= passing.of;
   const bool is_rule = sort == Pattern::Sort::kRepeat ? 10 * passing.count + kLeastTested < passing.of
-                       : sort == Pattern::Sort::kLag  ? is_level && 4 * passing.count <= passing.of
-                                                      : true;
+                       : sort == Pattern::Sort::kLag  ? is_level && is_rare
+                                                      : sort == Pattern::Sort::kMishap || is_telling || is_rare;
   standing.stands_out = is_rule && standing.contrast >= kLeastContrast && standing.failing.count >= kLeastFailing &&
                         5 * standing.failing.count >= 4 * standing.failing.of;
   return standing;
@@ -104,9 +105,12 @@ bool IsAt(const std::optional<TurningPoint>& turn, const Trace& trace, const Fac
   return turn.has_value() && trace[fact.event].time >= turn->from && OriginOf(trace, fact) <= turn->to;
 }
 
+bool Involves(const RunFacts& failing, EventId id) {
+  return id != kNoEvent && failing.symptom().Involves(failing.trace()[id]);
+}
+
 bool IsClose(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
-  const auto involves = [&](EventId id) { return id != kNoEvent && failing.symptom().Involves(failing.trace()[id]); };
-  return involves(fact.event) || involves(fact.earlier) || IsAt(turn, failing.trace(), fact);
+  return Involves(failing, fact.event) || Involves(failing, fact.earlier) || IsAt(turn, failing.trace(), fact);
 }
 
 double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
@@ -114,7 +118,7 @@ double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<Tur
   const Symptom& symptom = failing.symptom();
   const TraceEvent& event = trace[fact.event];
   const bool own = symptom.Involves(event) || fact.event == trace[symptom.wrong].trigger;
-  const bool other = fact.earlier != kNoEvent && symptom.Involves(trace[fact.earlier]);
+  const bool other = Involves(failing, fact.earlier);
   double ties = own || other ? kOfOperation : 0;
   if (own && other && event.root != trace[fact.earlier].root) ties += kOfSecondOperation;
   if (fact.event == symptom.wrong || fact.earlier == symptom.wrong) ties += kIsWrongAnswer;
@@ -188,6 +192,8 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
     const double base = trait.pattern->weight + (is_mishap ? 0.6 : 1.5) * std::max(standing.contrast, -2.0);
     std::vector<Suspect> own;
     for (const Fact& fact : trait.facts) {
+      const bool is_own = Involves(failing, fact.event) && Involves(failing, fact.earlier);
+      if (trait.pattern->proof == Pattern::Proof::kTied && !tells_apart && !is_own) continue;
       const double ties = TiesOf(fact, failing, turn) * (is_mishap ? 1 : 0.5);
       own.push_back({trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out,
                      tells_apart, IsClose(fact, failing, turn)});

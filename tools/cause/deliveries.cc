@@ -33,9 +33,10 @@ void Hurry(EventId end, Remedies* remedies) {
 void HurryEvent(const Fact& fact, Remedies* remedies) { Hurry(fact.event, remedies); }
 
 // event: a delivery; earlier: that of a later message of the same sender.
-constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder, CheckOrder};
+constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder, CheckOrder, Pattern::Proof::kTied};
 // The same; third: the line that the node logged on reading it.
-constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder, CheckOrder};
+constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder, CheckOrder,
+                                      Pattern::Proof::kTied};
 // As the first, with two senders.
 constexpr Pattern kCrossed{"crossed", Pattern::Sort::kMishap, 1, PutInOrder, CheckOrder, Pattern::Proof::kContrast};
 // event, earlier: the deliveries of a message that the network has duplicated.
@@ -114,7 +115,7 @@ void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts)
   } else if (!is_repeated) {
     facts->Note(kLostForGood, {send.shape}, {send.end});
   }
-  if (send.root == kNoEvent || send.request != kNoEvent) return;
+  if (send.root == kNoEvent || send.request != kNoEvent || trace[send.root].said.type == "read") return;
   const EventId answer = trace[send.root].answer;
   if (answer < send.end) facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
 }

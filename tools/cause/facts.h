@@ -29,6 +29,7 @@ struct Pattern {
     kDirect,    // little: its remedy changes nothing for a program that is indifferent to it
     kUsual,
     kStrict,    // controls that all fail: right programs show it all the time
+    kTied,      // also to tell failing runs from passing ones, or to concern the failure's own operations alone
     kContrast,  // also to stand out, as conduct does: its remedy mends almost any race
   };
   const char* name;  // a stable word

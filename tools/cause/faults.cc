@@ -22,6 +22,13 @@ void SpareDeath(const Fact& fact, Remedies* remedies) {
   Spare(FaultOfDeath(remedies->trace(), fact.event), remedies->trace()[fact.event].node, remedies);
 }
 
+// Only a later death shows that its closeness to a message matters. The last fault of a run cannot come later.
+void PostponeDeath(const Fact& fact, Remedies* remedies) {
+  const size_t before = remedies->all().size();
+  remedies->Later(FaultOfDeath(remedies->trace(), fact.event));
+  if (remedies->all().size() == before) SpareDeath(fact, remedies);
+}
+
 // A node that is merely away for as long forgets nothing.
 void CheckDeath(const Fact& fact, CrossCheck* check) { check->alike.Paused(fact.event); }
 
@@ -43,15 +50,8 @@ void LiftThird(const Fact& fact, Remedies* remedies) { remedies->Without(fact.th
 void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
 
 // event: a death; earlier: a message that the node had just sent.
-constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3,
-                             [](const Fact& fact, Remedies* remedies) {
-                               remedies->Later(FaultOfDeath(remedies->trace(), fact.event));
-                               SpareDeath(fact, remedies);
-                             },
-                             [](const Fact& fact, CrossCheck* check) {
-                               check->alike.Later(FaultOfDeath(check->alike.trace(), fact.event));
-                               CheckDeath(fact, check);
-                             }};
+constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, PostponeDeath,
+                             [](const Fact& fact, CrossCheck* check) { SpareDeath(fact, &check->alike); }};
 // event: a death; earlier: the start before it; third: the start after it; nodes: the others that ended with it.
 constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath, CheckDeath};
 // event: the finding that says between which calls a node was ended.
@@ -153,6 +153,7 @@ class FaultFinder {
     for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
     if (involved || facts_->symptom().wrong == kNoEvent) FindReplaced(id);
     if (2 * life->out_of_reach.size() < lives_.size() || event.root < partition_) return;
+    if (!facts_->symptom().carriers.empty()) return;  // an element may be passed on after the answer
     Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
     if (!involved && trace_[event.root].said.type == "read") {
       ++trait.tally.hits;  // another read changes nothing, so it is no suspect

@@ -163,7 +163,11 @@ class NumberFinder {
         if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
         if (is_echo && !is_forgotten) continue;  // the number is the asker's
         Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
-        if (IsBelow(field.value.AsInt(), peaks[i].value, &trait)) {
+        if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
+        // Operations that run side by side each have their numbers.
+        if (&pattern == &kFalls && event.root != kNoEvent) {
+          ++trait.tally.hits;
+        } else {
           facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});
         }
       }

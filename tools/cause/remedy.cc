@@ -23,6 +23,10 @@ RunConfig Remedy::AppliedTo(RunConfig config) const {
   return config;
 }
 
+bool Remedy::UndoesBadLuck() const {
+  return faults.has_value() || how == "arrives" || how == "in-order" || how == "lost" || how == "once";
+}
+
 std::string Remedy::Identity() const {
   std::string identity;
   for (const Decision& decision : overrides) AppendJsonLine(decision, &identity);

@@ -18,6 +18,8 @@ struct Remedy {
   std::string node = {};                          // that a fault spares
 
   RunConfig AppliedTo(RunConfig config) const;
+  // Whether it undoes a fault, a loss, a duplicate or an overtaking, of which a calm run has none.
+  bool UndoesBadLuck() const;
   // Equal for remedies that make the same run.
   std::string Identity() const;
 };

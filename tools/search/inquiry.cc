@@ -20,10 +20,10 @@ constexpr size_t kMostExperiments = 32;
 constexpr size_t kControls = 8;
 // The work of an inquiry for each minute of its time budget, and what a run and each start of a node add to it, in
 // events of a trace. With nodes in C++ an event takes 20 to 30 us.
-constexpr int64_t kWorkAMinute = 520'000;
+constexpr int64_t kWorkAMinute = 480'000;
 constexpr int64_t kWorkOfRun = 1'500;
 constexpr int64_t kWorkOfStart = 600;
-constexpr int64_t kFewestRuns = 20;
+constexpr int64_t kFewestRuns = 22;
 constexpr int64_t kMostMinutes = 60;
 constexpr size_t kMostRefuted = 4;  // experiments that pass and prove nothing
 constexpr size_t kCalmRuns = 4;
@@ -111,8 +111,11 @@ Cause Inquiry::Find() {
   if (const std::optional<TurningPoint> turn = TurningPointOf(peers_)) Compare(facts, PeersWithin(*turn, rounds));
   cause.turning_point = TurningPointOf(peers_);
   trials_->BeginPhase(0.8);
-  cause.blame = Experiment(facts);
-  if (!cause.blame.has_value()) cause.calm = RunCalmly();
+  const bool has_time = trials_->runs_left() >= kLeastToCompare;
+  if (has_time) cause.calm = RunCalmly();
+  runs_left_ -= static_cast<int64_t>(kCalmRuns);
+  cause.blame = Experiment(facts, cause.calm);
+  if (!has_time && !cause.blame.has_value()) cause.calm = RunCalmly();
   return cause;
 }
 
@@ -138,17 +141,16 @@ bool Inquiry::IsMended(const Trial& run) const {
 }
 
 Share Inquiry::RunCalmly() const {
-  const auto calm = [&](size_t i) {
+  const std::vector<RunSummary> runs = trials_->All(kCalmRuns, [&](size_t i) {
     RunConfig config = ConfigOf({Peer::Group::kMild, Instant(), false, {}}, i);
     config.faults.clear();
     config.network.latency = config_.network.latency + config_.network.jitter / 2;
     config.network.jitter = Duration();
     return config;
-  };
-  const std::optional<size_t> other =
-      trials_->First(kCalmRuns, calm, [&](const RunSummary& run) { return !FailsAlike(run); });
-  if (other.has_value()) return {*other, *other + 1};
-  return trials_->stopped() ? Share() : Share{kCalmRuns, kCalmRuns};
+  });
+  if (runs.size() < kCalmRuns) return {};
+  const auto fails = [&](const RunSummary& run) { return FailsAlike(run); };
+  return {static_cast<uint64_t>(std::count_if(runs.begin(), runs.end(), fails)), kCalmRuns};
 }
 
 std::optional<Trace> Inquiry::TraceOf(const RunConfig& config, RunSummary* summary) const {
@@ -228,7 +230,7 @@ std::optional<size_t> Inquiry::FirstToMend(absl::Span<const Remedy> remedies) {
   return found;
 }
 
-std::optional<Blame> Inquiry::Experiment(const RunFacts& facts) {
+std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& calm) {
   std::set<std::string> planned;
   const std::vector<Suspect> suspects = Suspects(facts, peers_);
   std::vector<Remedy> experiments;
@@ -238,6 +240,8 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts) {
     Remedies remedies(config_, facts.trace());
     suspect.pattern->remedy(suspect.fact, &remedies);
     for (const Remedy& remedy : remedies.all()) {
+      // A program that also fails without bad luck is wrong in something else than how it takes that.
+      if (calm.count > 0 && suspect.pattern->sort == Pattern::Sort::kMishap && remedy.UndoesBadLuck()) continue;
       if (!planned.insert(remedy.Identity()).second) continue;
       experiments.push_back(remedy);
       of.push_back(&suspect);

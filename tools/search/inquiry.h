@@ -28,7 +28,7 @@ class Inquiry {
   Symptom SymptomIn(const Trace& trace) const;
   RunConfig ConfigOf(const Peer& peer, uint64_t number) const;
   void Compare(const RunFacts& facts, std::vector<Peer> wanted);
-  std::optional<Blame> Experiment(const RunFacts& facts);
+  std::optional<Blame> Experiment(const RunFacts& facts, const Share& calm);
   bool StandsCrossCheck(const RunFacts& facts, const Suspect& suspect);
   std::optional<size_t> FirstToMend(absl::Span<const Remedy> remedies);
   std::optional<Blame> Confirm(const RunFacts& facts, const Suspect& suspect, const Remedy& remedy);

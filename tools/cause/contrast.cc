@@ -110,7 +110,10 @@ bool Involves(const RunFacts& failing, EventId id) {
 }
 
 bool IsClose(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
-  return Involves(failing, fact.event) || Involves(failing, fact.earlier) || IsAt(turn, failing.trace(), fact);
+  const auto is_close = [&](EventId id) {
+    return Involves(failing, id) || (id != kNoEvent && IsAt(turn, failing.trace(), {id}));
+  };
+  return is_close(fact.event) || is_close(fact.earlier);
 }
 
 double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {

@@ -94,7 +94,8 @@ void FindOvertakers(EventId id, const std::vector<EventId>& taken, RunFacts* fac
 void FindRepeatedRequest(EventId id, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const EventId send = trace[id].send;
-  if (trace[send].repeats == kNoEvent) return;
+  // Two reads of a key are two questions.
+  if (trace[send].repeats == kNoEvent || trace[send].said.type == "read") return;
   const TraceEvent& first = trace[trace[send].repeats];
   if (first.end == kNoEvent || trace[first.end].kind != TraceEvent::Kind::kReceive) return;
   if (first.answer == kNoEvent || trace[first.answer].end == kNoEvent) return;
@@ -117,7 +118,8 @@ void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts)
   }
   if (send.root == kNoEvent || send.request != kNoEvent || trace[send.root].said.type == "read") return;
   const EventId answer = trace[send.root].answer;
-  if (answer < send.end) facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
+  if (answer >= send.end || trace[answer].said.type == "error") return;
+  facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
 }
 
 void FindOldNews(EventId answer, Duration late, RunFacts* facts) {

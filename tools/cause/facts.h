@@ -26,7 +26,7 @@ struct Pattern {
   };
   // What a mishap needs to be named, beside a remedy that mends the run.
   enum class Proof : uint8_t {
-    kDirect,    // little: its remedy changes nothing for a program that is indifferent to it
+    kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
     kUsual,
     kStrict,    // controls that all fail: right programs show it all the time
     kTied,      // also to tell failing runs from passing ones, or to concern the failure's own operations alone

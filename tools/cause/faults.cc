@@ -53,7 +53,7 @@ void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.th
 constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, PostponeDeath,
                              [](const Fact& fact, CrossCheck* check) { SpareDeath(fact, &check->alike); }};
 // event: a death; earlier: the start before it; third: the start after it; nodes: the others that ended with it.
-constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath, CheckDeath};
+constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath, CheckDeath, Pattern::Proof::kDirect};
 // event: the finding that says between which calls a node was ended.
 constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
 // event: the finding that says what a power failure took; earlier: an answer that the node had given.

@@ -18,6 +18,7 @@ constexpr size_t kMostSeries = 96;
 // Outputs that are rarer than this are compared with numbers of other names, too.
 constexpr uint32_t kRareOutputs = 150;
 constexpr int64_t kLeastOfOtherName = 4;  // all small numbers are close to each other
+constexpr int64_t kLeastRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
 
 void Prevent(const Fact& fact, Remedies* remedies) {
   const Trace& trace = remedies->trace();
@@ -69,12 +70,14 @@ class NumberFinder {
     }
     for (const NamedValue* field : own) {
       if (!field->value.is_int()) continue;
-      CheckOrder(id, *field);
-      CheckTrigger(id, *field);
+      if (field->value.AsInt() < kLeastRandom) {
+        CheckOrder(id, *field);
+        CheckTrigger(id, *field);
+      }
       if (field->name[0] != '#') CheckOnce(id, *field, own);
     }
     for (const NamedValue* field : own) {
-      if (field->value.is_int()) Raise(id, *field);
+      if (field->value.is_int() && field->value.AsInt() < kLeastRandom) Raise(id, *field);
     }
   }
 
@@ -164,8 +167,8 @@ class NumberFinder {
         if (is_echo && !is_forgotten) continue;  // the number is the asker's
         Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
         if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
-        // Operations that run side by side each have their numbers.
-        if (&pattern == &kFalls && event.root != kNoEvent) {
+        // Operations that run side by side each have their numbers, and so has a message that is sent again.
+        if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
           ++trait.tally.hits;
         } else {
           facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});

@@ -17,7 +17,7 @@ void Separate(const Fact& fact, Remedies* remedies) {
 
 // earlier, third: two deliveries for one operation at one node; event: a delivery for another operation between them.
 constexpr Pattern kInterleaved{"interleaved", Pattern::Sort::kMishap, 2, Separate};
-// event, earlier: the deliveries of two requests, the second before the first is answered.
+// event, earlier: the deliveries of two requests at one node, the second before the first is answered.
 constexpr Pattern kOverlap{"overlap", Pattern::Sort::kMishap, 1, Separate};
 // third: the decision; event, earlier: the deliveries of requests that were open.
 constexpr Pattern kPreempted{"preempted", Pattern::Sort::kMishap, 5, [](const Fact& fact, Remedies* remedies) {
@@ -69,7 +69,7 @@ void FindRivals(EventId request, RunFacts* facts) {
     if (facts->symptom().Involves(rival) ? id > request : ++rivals > kMostRivals) continue;
     if (const std::optional<Fact> fact = Interleaving(trace, first, second)) {
       facts->Note(kInterleaved, {}, *fact);
-    } else {
+    } else if (trace[first].peer == trace[second].peer) {
       const auto [earlier, later] = std::minmax(trace[first].end, trace[second].end);
       facts->Note(kOverlap, {}, {later, earlier});
     }

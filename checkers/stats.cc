@@ -41,11 +41,13 @@ bool SaysMismatch(const Op& op) {
 // What a node was asked.
 struct Asked {
   Counts cas;
-  Counts others;  // Their share of successes shows how often the node worked.
+  Counts writes;
+  Counts reads;  // and all else
 };
 
 // Whether all cas of a right system may have failed by chance. `mismatches` of them found another value. Each node is
-// looked at by itself, as all cas may have gone to one that was cut off.
+// looked at by itself, as all cas may have gone to one that was cut off. How often it worked is judged by its writes,
+// where the history has any: a system may go on reading while it can change nothing.
 //
 // One that is carried out finds its value with odds of 1 in 5 (lin-kv has five), so that of n, with the share a of the
 // other operations that succeeded, n * a / 5 should. If 14 should have and none has, it is less than one right run in
@@ -56,8 +58,10 @@ bool MayBeChance(const std::map<std::string_view, Asked>& nodes, int64_t mismatc
   constexpr int64_t kNotEvenTried = 7;
   int64_t carried_out = 0;
   int64_t when_mostly_there = 0;
+  const bool has_writes =
+      std::any_of(nodes.begin(), nodes.end(), [](const auto& node) { return node.second.writes.all() > 0; });
   for (const auto& [unused, asked] : nodes) {
-    const Counts& others = asked.others;
+    const Counts& others = has_writes ? asked.writes : asked.reads;
     if (others.ok == 0) continue;
     carried_out += asked.cas.all() * others.ok / others.all();
     if (others.ok * 10 >= others.all() * 9) when_mostly_there += asked.cas.all();
@@ -160,7 +164,7 @@ Verdict CheckStats(const History& history, const CheckOptions& options) {
     all.Add(op.type);
     by_f[f].Add(op.type);
     Asked& asked = nodes[NodeOf(op, options)];
-    (f == "cas" ? asked.cas : asked.others).Add(op.type);
+    (f == "cas" ? asked.cas : f == "write" ? asked.writes : asked.reads).Add(op.type);
     if (SaysMismatch(op)) ++mismatches;
     if (f == "cas" && IsUnsupported(op)) ++unsupported;
     if (op.type == OpType::kOk || MayAlwaysFail(f)) continue;

@@ -209,6 +209,17 @@ History AllCasFail(int reads, int ok, int cas, int mismatches) {
   return History::Make(std::move(ops)).value();
 }
 
+TEST_CASE("stats: a system that reads but can change nothing is not convicted by its cas") {
+  const auto judged = [](OpType write) {
+    std::vector<End> ends(100, End{"read", OpType::kOk, 1});
+    ends.resize(120, End{"write", write, "net-timeout"});
+    ends.resize(200, End{"cas", OpType::kInfo, "net-timeout"});
+    return CheckStats(Ended(ends), {}).valid;
+  };
+  CHECK(judged(OpType::kInfo) == Validity::kUnknown);
+  CHECK(judged(OpType::kOk) == Validity::kInvalid);
+}
+
 TEST_CASE("stats: where every cas may have failed by chance, it takes more operations to tell") {
   struct Row {
     int reads, ok, cas, mismatches;

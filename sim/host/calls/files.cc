@@ -63,8 +63,9 @@ struct Opening {
 // removed at the call's exit.
 Outcome OpenInstead(Call& call, const Opening& opening, const std::string& content) {
   const std::string outside = StandInFrom(call.node, *call.thread.process);
-  unlink(outside.c_str());
-  const ScopedFd file(open(outside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0444));
+  const auto make = [&] { return open(outside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0444); };
+  ScopedFd file(make());
+  if (!file.valid() && unlink(outside.c_str()) == 0) file = ScopedFd(make());
   const bool written = file.valid() && write(file.get(), content.data(), content.size()) ==
                                            static_cast<ssize_t>(content.size());
   if (written && LendPath(call, opening.slot, opening.path, call.node.stand_in)) {
@@ -164,8 +165,7 @@ Outcome OnOpen(Call& call) {
   const int directory = opening.directory = at ? static_cast<int>(call.args[0]) : AT_FDCWD;
   const std::string path = AbsolutePath(call.node, process, directory, opening.path);
   opening.opened = FollowPath(call.node, process, path, (opening.flags & O_NOFOLLOW) == 0);
-  struct stat status {};
-  if (opening.opened.file.valid()) fstat(opening.opened.file.get(), &status);
+  const struct stat& status = opening.opened.status;
   if (IsRandomDevice(opening.opened.name, status)) return OpenInstead(call, opening, RandomFile(call.node));
   if (const auto copied = OpenCopy(call, opening)) return *copied;
   if (call.node.assertions.IsAt(opening.opened.name) && (opening.flags & O_ACCMODE) != O_RDONLY) {

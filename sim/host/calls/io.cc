@@ -65,6 +65,7 @@ Outcome Read(Call& call) {
   const int fd = static_cast<int>(call.args[0]);
   Process& process = *call.thread.process;
   if (fd == 0 && !process.descriptors->stdin_moved) return ReadStdin(call, fd);
+  if (!process.has_signalfd && IsStoredFile(call.node, process, fd)) return BeforeRead(call, fd).value_or(Pass());
   Outcome timer;
   if (ReadTimerfd(call, &timer)) return timer;
   DescriptorFacts facts = Inspect(call.thread, fd, POLLIN, true);

@@ -195,8 +195,10 @@ uint32_t IdInside(const NodeState& node, uint32_t id, uint32_t own) {
 // no permission, so the kernel tells us what it would tell the node.
 Outcome AnswerFstat(Call& call, int file, struct stat status, uint64_t address) {
   if (StampTimes(call.node, file, status)) fstat(file, &status);
-  status.st_uid = IdInside(call.node, status.st_uid, geteuid());
-  status.st_gid = IdInside(call.node, status.st_gid, getegid());
+  static const uid_t user = geteuid();
+  static const gid_t group = getegid();
+  status.st_uid = IdInside(call.node, status.st_uid, user);
+  status.st_gid = IdInside(call.node, status.st_gid, group);
   return Return(SealStat(call, "", status, address) ? 0 : -EFAULT);
 }
 

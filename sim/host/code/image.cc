@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <optional>
@@ -104,6 +105,23 @@ bool SkipToNull(pid_t pid, uint64_t* at) {
   }
 }
 
+// The auxiliary vector that begins there, without its end. The strings of the stack lie behind it.
+std::vector<Elf64_auxv_t> AuxiliaryVectorAt(pid_t pid, uint64_t at) {
+  std::vector<Elf64_auxv_t> entries;
+  std::array<Elf64_auxv_t, 32> piece;
+  for (size_t count = piece.size(); count > 0;) {
+    if (!ReadMemory(pid, at + entries.size() * sizeof piece[0], piece.data(), count * sizeof piece[0])) {
+      count /= 2;
+      continue;
+    }
+    for (size_t i = 0; i < count; ++i) {
+      if (piece[i].a_type == AT_NULL) return entries;
+      entries.push_back(piece[i]);
+    }
+  }
+  return entries;
+}
+
 // Walks the new program's stack to the auxiliary vector and rewrites what must not be real. Returns what PrepareVdso
 // does.
 uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
@@ -116,7 +134,7 @@ uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   uint64_t headers = 0;
   uint64_t headers_count = 0;
   uint64_t instruction = 0;
-  for (Elf64_auxv_t entry{}; ReadValue(pid, at, &entry) && entry.a_type != AT_NULL; at += sizeof entry) {
+  for (Elf64_auxv_t entry : AuxiliaryVectorAt(pid, at)) {
     if (entry.a_type == AT_PHDR) headers = entry.a_un.a_val;
     if (entry.a_type == AT_PHNUM) headers_count = entry.a_un.a_val;
     if (entry.a_type == AT_SYSINFO_EHDR) {
@@ -127,6 +145,7 @@ uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
     } else if (HideProcessor(&entry)) {
       WriteValue(pid, at, entry);
     }
+    at += sizeof entry;
   }
   thread.process->linked_by_go = IsLinkedByGo(pid, headers, headers_count);
   return instruction;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -146,19 +147,18 @@ ScopedFd ResolvePath(const NodeState& node, const Process& process, int dirfd, c
 OpenedPath FollowPath(const NodeState& node, const Process& process, const std::string& path, bool follow) {
   if (path.empty() || !node.root.valid()) return {ScopedFd(), Normal(path)};
   OpenedPath opened{ScopedFd(), Normal(path)};
-  opened.file = Resolve(node, process, path, follow, RESOLVE_NO_SYMLINKS);
-  // Runtimes look for each module in many places. A path that ends before any link needs no walk part by part.
-  if (!opened.file.valid() && errno == ENOENT && !absl::StrContains(path, "..")) return opened;
-  if (!opened.file.valid()) {
-    // Nor does one that stays on the root's file system, as that of a library does in /lib, a link to /usr/lib.
-    opened.file = Resolve(node, process, path, follow, RESOLVE_NO_XDEV);
-    if (!opened.file.valid() && errno == ENOENT && !absl::StrContains(path, "..")) return opened;
+  // Runtimes look for each module in many places. A path needs no walk part by part if it ends before any link, or on
+  // the root's file system, as most do in an image.
+  std::array<uint64_t, 2> limits = {RESOLVE_NO_SYMLINKS, RESOLVE_NO_XDEV};
+  if (node.spec->container.has_value()) std::swap(limits[0], limits[1]);
+  for (const uint64_t limit : limits) {
+    opened.file = Resolve(node, process, path, follow, limit);
+    if (opened.file.valid()) break;
+    if (errno == ENOENT && !absl::StrContains(path, "..")) return opened;
   }
   if (!opened.file.valid()) opened.file = Resolve(node, process, path, follow);
-  if (IsOfKernel(opened.name)) return opened;
-  struct stat status;
-  const bool found = opened.file.valid() && fstat(opened.file.get(), &status) == 0;
-  if (found && node.kernel_devices.count(status.st_dev) == 0) return opened;
+  const bool found = opened.file.valid() && fstat(opened.file.get(), &opened.status) == 0;
+  if (IsOfKernel(opened.name) || (found && node.kernel_devices.count(opened.status.st_dev) == 0)) return opened;
   // Nothing is there, or what is in /proc: where a link leads through /proc/self, we cannot follow it.
   opened.name = FollowLinks(node, process, path);
   return opened;

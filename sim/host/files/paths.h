@@ -2,6 +2,8 @@
 // One thread: the tracer.
 #pragma once
 
+#include <sys/stat.h>
+
 #include <string>
 
 #include "sim/host/tracee/call.h"
@@ -21,6 +23,7 @@ ScopedFd ResolvePath(const NodeState& node, const Process& process, int dirfd, c
 struct OpenedPath {
   ScopedFd file;
   std::string name;
+  struct stat status = {};  // of the file
 };
 OpenedPath FollowPath(const NodeState& node, const Process& process, const std::string& path, bool follow);
 

@@ -28,7 +28,7 @@ const DescriptorCopy::KindAndInode& DescriptorCopy::Identity() {
   if (identity_.has_value()) return *identity_;
   struct stat status {};
   fstat(get(), &status);
-  return identity_.emplace(KindAndInode{status.st_mode & S_IFMT, status.st_ino});
+  return identity_.emplace(KindAndInode{status.st_mode & S_IFMT, status.st_dev, status.st_ino});
 }
 
 const std::string& DescriptorCopy::anonymous_name() {

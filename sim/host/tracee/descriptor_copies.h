@@ -24,8 +24,9 @@ class DescriptorCopy {
   explicit DescriptorCopy(ScopedFd file) : file_(std::move(file)) {}
 
   int get() const { return file_.get(); }
-  // The S_IFMT bits of its mode, and its inode.
+  // The S_IFMT bits of its mode, its device and its inode.
   mode_t kind() { return Identity().kind; }
+  dev_t device() { return Identity().device; }
   uint64_t inode() { return Identity().inode; }
   // The name in /proc of an object without a path, such as "anon_inode:inotify"; "" of all else.
   const std::string& anonymous_name();
@@ -35,6 +36,7 @@ class DescriptorCopy {
  private:
   struct KindAndInode {
     mode_t kind = 0;
+    dev_t device = 0;
     uint64_t inode = 0;
   };
   const KindAndInode& Identity();

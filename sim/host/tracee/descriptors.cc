@@ -18,6 +18,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -326,6 +327,14 @@ void AskSignalfd(const Thread& thread, int fd, DescriptorFacts* facts) {
 uint64_t SignalsAt(const Thread& thread, int fd) {
   const std::string mask = MaskOfSignalfd(*thread.process, fd);
   return mask.empty() ? 0 : PendingOf(thread) & std::strtoull(mask.c_str(), nullptr, 16);
+}
+
+bool IsStoredFile(const NodeState& node, const Process& process, int fd) {
+  bool denied;
+  const std::shared_ptr<DescriptorCopy> copy = process.keeps_copies ? CopyOf(process, fd, &denied) : nullptr;
+  // Objects without a path, such as an eventfd, are regular files to some kernels.
+  return copy != nullptr && S_ISREG(copy->kind()) &&
+         (major(copy->device()) != 0 || node.private_devices.count(copy->device()) != 0);
 }
 
 bool IsStdin(NodeState& node, Thread& thread, int fd) {

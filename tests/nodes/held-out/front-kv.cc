@@ -4,9 +4,9 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
-// checks-on-timer: looks at the end of its lease in the timer, not at each read
 // compares-with-saved: judges a cas by the saved value, not by what its batch has made of it
 // falls-back-to-copy: answers a read from its last copy of the record when the owner is silent
+// refuses-on-silence: tells the client that a request has failed when the owner is silent
 // renews-unchanged: a renewal without changes leaves the version as it is
 // trusts-owners-date: compares the date that the owner has put in the record with its own
 
@@ -52,7 +52,6 @@ class Front {
     });
     node_.Every(Node::Milliseconds(250), [this] {
       if (!owns_) return Watch();
-      leased_ = Clock::now() < lease_end_;
       Save();
     });
   }
@@ -72,6 +71,7 @@ class Front {
       return node_.Rpc(record_.at("owner").get<std::string>(), {{"type", "forward"}, {"op", op}}, kLease / 2);
     } catch (const RpcError& error) {
       if (error.code == 0 && op.at("type") == "read" && bug_ == "falls-back-to-copy") return OnSaved(op);
+      if (error.code == 0 && bug_ == "refuses-on-silence") throw RpcError(11, "the owner is not available");
       throw;
     }
   }
@@ -84,8 +84,7 @@ class Front {
 
   json Serve(const json& request, const json& op) {
     if (op.at("type") == "read") {
-      if (bug_ != "checks-on-timer") leased_ = Clock::now() < lease_end_;
-      if (!leased_) throw RpcError(11, "the lease has ended");
+      if (Clock::now() >= lease_end_) throw RpcError(11, "the lease has ended");
       return OnSaved(op);
     }
     changes_.push_back({request, op, nullptr});
@@ -133,7 +132,6 @@ class Front {
     }
     record_ = next;
     lease_end_ = asked + kLease;
-    leased_ = Clock::now() < lease_end_;
     return true;
   }
 
@@ -160,7 +158,6 @@ class Front {
   Node node_;
   json record_;
   bool owns_ = false;
-  bool leased_ = false;
   bool saving_ = false;
   Clock::time_point lease_end_;
   Clock::time_point changed_at_;  // When this node first saw the present version.
@@ -173,6 +170,6 @@ class Front {
 int main(int argc, char** argv) {
   const std::string bug = ChosenBug(
       argc, argv,
-      {"checks-on-timer", "compares-with-saved", "falls-back-to-copy", "renews-unchanged", "trusts-owners-date"});
+      {"compares-with-saved", "falls-back-to-copy", "refuses-on-silence", "renews-unchanged", "trusts-owners-date"});
   Front(bug).Run();
 }

@@ -61,9 +61,9 @@ def answer_of(bisect: list[str]) -> list[str]:
         if lines[2].startswith("When: "):
             process.send_signal(signal.SIGINT)
         process.stdout.read()
-    if lines[2].startswith(("Why: ", "When: ")):
-        return lines[2:]
-    return ["nothing" if process.returncode in (0, 2) else "bisect failed"]
+    if process.returncode not in (0, 2, 128 + signal.SIGINT):
+        return ["bisect failed"]
+    return lines[2:] if lines[2].startswith(("Why: ", "When: ")) else ["nothing"]
 
 
 def used_seconds() -> float:

@@ -40,6 +40,13 @@ TEST_CASE("a failure is visible from where no part of the history that is longer
   }
 }
 
+TEST_CASE("an element that a queue has lost is visible when a later one comes out") {
+  RunConfig config;
+  config.workload = "queue";
+  const History history = Parse("0:enqueue1 0:ok 0:enqueue2 0:ok 1:dequeue 1:ok2 0:enqueue3 0:ok 1:dequeue 1:ok3");
+  CHECK(FirstVisible(config, history, "lost") == 5);
+}
+
 bool LosesTheFirst(const std::vector<Op>& ops, size_t length, const Json& element) {
   const History part = History::Make({ops.begin(), ops.begin() + static_cast<std::ptrdiff_t>(length)}).value();
   const Verdict verdict = JudgeHistory(OfSet(), part);

@@ -58,7 +58,9 @@ bool IsSame(const Anomaly& whole, const Anomaly& part) {
   const Json* other = part.witness.is_object() ? part.witness.Find("key") : nullptr;
   if (key != nullptr && other != nullptr && *key != *other) return false;
   if (whole.kind != "lost-write" && whole.kind != "unseen") return true;
-  return *part.witness.Find("value") == *whole.witness.Find("value");
+  const Json* value = whole.witness.Find("value");
+  const Json* missing = part.witness.Find("value");
+  return value == nullptr || (missing != nullptr && *missing == *value);
 }
 
 // The read that proves a set's element lost: the first that began after it was known and after each read that returned
@@ -90,7 +92,7 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
   const std::vector<Anomaly> anomalies = JudgeHistory(config, history).anomalies;
   const Anomaly* whole = EarliestOf(anomalies, anomaly);
   if (whole == nullptr) return std::nullopt;
-  if (whole->kind == "lost") return FirstToMiss(history, whole->witness);
+  if (whole->kind == "lost" && whole->witness.Find("known") != nullptr) return FirstToMiss(history, whole->witness);
   const auto visible = [&](size_t length) {
     const absl::StatusOr<History> part =
         History::Make({ops.begin(), ops.begin() + static_cast<std::ptrdiff_t>(length)});

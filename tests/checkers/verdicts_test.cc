@@ -258,7 +258,7 @@ TEST_CASE("stats: where every cas may have failed by chance, it takes more opera
 }
 
 TEST_CASE("stats: no cas succeeds where they were all sent to a node that is cut off") {
-  // Process 0 reads at n0; process 1 writes and compares at n1, which knows no leader for most of the time.
+  // Process 0 writes at n0; process 1 writes and compares at n1, which knows no leader for most of the time.
   std::vector<Op> ops;
   const auto add = [&ops](uint32_t process, const char* f, OpType type, const char* error) {
     Op op;
@@ -273,7 +273,7 @@ TEST_CASE("stats: no cas succeeds where they were all sent to a node that is cut
   };
   for (int i = 0; i < 200; ++i) {
     const bool there = i < 30;
-    add(0, "read", OpType::kOk, nullptr);
+    add(0, "write", OpType::kOk, nullptr);
     add(1, "write", there ? OpType::kOk : OpType::kFail, there ? nullptr : "temporarily-unavailable");
     add(1, "cas", OpType::kFail, there ? "precondition-failed" : "temporarily-unavailable");
   }

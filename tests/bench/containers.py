@@ -20,7 +20,9 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "clusters"))
-from images import SHELL, TESTS, File, Image, Layer, busybox, client, debian, save, users
+from images import SHELL, TESTS, client, users
+from make_image import File, Image, Layer, busybox, save
+from packages import debian
 
 COMMAND = TESTS + "serial_driver_get"
 NATIVE = f"""/bin/busybox ip link set lo up

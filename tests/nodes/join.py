@@ -8,7 +8,7 @@ import pathlib
 import sys
 
 HEAD = """
-static int Run(int (*main)(), int, char**) { return main(); }
+[[maybe_unused]] static int Run(int (*main)(), int, char**) { return main(); }
 static int Run(int (*main)(int, char**), int argc, char** argv) { return main(argc, argv); }
 """
 

@@ -5,26 +5,45 @@
 fs = import('fs')
 nlohmann_json = dependency('nlohmann_json', required: false)
 if nlohmann_json.found()
-  cpp_sources = []
-  foreach name : ['batch-counter', 'block-ids', 'boot-ids', 'broadcast-flood', 'broadcast-no-gossip',
-      'broadcast-threads', 'cached-kv', 'clock-ids', 'delta-set', 'disk-kv', 'durable-raft', 'durable-set', 'echo',
-      'echo-pool', 'g-counter', 'g-set', 'kafka', 'kafka-lin-kv', 'lease-kv', 'lin-kv-proxy', 'log-kv', 'paxos-kv',
-      'pn-counter', 'quorum-kv', 'raft', 'segment-log', 'seq-kv-counter', 'sequencer-queue', 'txn-2pc', 'txn-2pl',
-      'txn-local', 'txn-lww', 'txn-occ', 'txn-replicas', 'txn-root', 'txn-thunks', 'unique-ids']
-    cpp_sources += 'cpp' / name + '.cc'
+  # Sources by the names of their programs. Those with held-out bugs are built by `ninja held-out` alone.
+  usual = {}
+  foreach name : ['block-ids', 'boot-ids', 'broadcast-flood', 'broadcast-no-gossip', 'broadcast-threads', 'cached-kv',
+      'clock-ids', 'disk-kv', 'durable-raft', 'durable-set', 'echo', 'echo-pool', 'g-counter', 'g-set', 'kafka',
+      'kafka-lin-kv', 'lin-kv-proxy', 'log-kv', 'pn-counter', 'raft', 'seq-kv-counter', 'txn-2pl', 'txn-local', 'txn-lww',
+      'txn-occ', 'txn-replicas', 'txn-root', 'txn-thunks', 'unique-ids']
+    usual += {'cpp-' + name: 'cpp' / name + '.cc'}
   endforeach
   foreach name : ['flood-stderr', 'flood-stdout', 'fork-bomb', 'racy-ids', 'spins']
-    cpp_sources += 'bad' / name + '.cc'
+    usual += {'bad-' + name: 'bad' / name + '.cc'}
+  endforeach
+  held_out = {}
+  foreach name : ['batch-counter', 'delta-set', 'lease-kv', 'paxos-kv', 'quorum-kv', 'segment-log', 'sequencer-queue', 'txn-2pc']
+    held_out += {'cpp-' + name: 'cpp' / name + '.cc'}
+  endforeach
+  foreach name : ['backup-kv', 'chain-kv', 'checkpoint-queue', 'digest-set', 'epoch-txn', 'front-kv', 'intent-txn',
+      'journal-lock', 'ledger-bank', 'marker-bank', 'merge-kv', 'moving-kv', 'producer-log', 'range-ids', 'record-lock',
+      'relay-broadcast', 'routed-log', 'snapshot-txn', 'spool-queue', 'standby-queue', 'stream-counter', 'tiered-log',
+      'undo-bank', 'view-kv']
+    held_out += {'held-out-' + name: 'held-out' / name + '.cc'}
   endforeach
   # Compiled together, in a tenth of the time that each alone would take; no program has more than its own part.
-  joined_nodes = static_library('joined_nodes',
-    custom_target(input: cpp_sources, output: 'joined_nodes.cc', command: [files('join.py'), '@OUTPUT@', '@INPUT@']),
-    include_directories: 'cpp', dependencies: [nlohmann_json, dependency('threads')],
-    cpp_args: ['-ffunction-sections', '-fdata-sections'])
-  foreach source : cpp_sources
-    executable(source.replace('/', '-').replace('.cc', ''), 'main.cc', link_with: joined_nodes,
-      link_args: '-Wl,--gc-sections', dependencies: dependency('threads'),
-      cpp_args: '-DNODE_MAIN=' + fs.stem(source).underscorify() + '_main')
+  foreach group, programs : {'nodes': usual, 'held_out': held_out}
+    sources = []
+    foreach name, source : programs
+      sources += source
+    endforeach
+    joined = static_library('joined_' + group,
+      custom_target(input: sources, output: 'joined_' + group + '.cc', command: [files('join.py'), '@OUTPUT@', '@INPUT@']),
+      include_directories: 'cpp', dependencies: [nlohmann_json, dependency('threads')],
+      cpp_args: ['-ffunction-sections', '-fdata-sections'], build_by_default: group == 'nodes')
+    built = []
+    foreach name, source : programs
+      built += executable(name, 'main.cc', link_with: joined, link_args: '-Wl,--gc-sections', dependencies: dependency('threads'),
+        cpp_args: '-DNODE_MAIN=' + fs.stem(source).underscorify() + '_main', build_by_default: group == 'nodes')
+    endforeach
+    if group == 'held_out'
+      alias_target('held-out', built)
+    endif
   endforeach
   # By itself, as tools/quickstart needs no other.
   executable('cpp-broadcast', 'cpp/broadcast.cc', dependencies: [nlohmann_json, dependency('threads')])

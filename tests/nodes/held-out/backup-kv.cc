@@ -1,7 +1,7 @@
 // Lin-kv by a primary and its backups. A view in the service lin-kv names the primary and the nodes that are in sync.
 // The primary answers when all of those have its state; one of them takes over when it falls silent. All is in memory.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // promotes-any: a node takes over although the view no longer has it in sync
 // ignores-lost-claim: leads although another node has changed the view first

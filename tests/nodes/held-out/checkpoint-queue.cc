@@ -1,7 +1,7 @@
 // A queue in one node: a ring that grows, a journal of numbered changes, and now and then a checkpoint, which is put
 // together a few elements at a time while requests go on. A start loads the checkpoint and replays the later changes.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // grows-in-place: enlarges the ring without unwrapping it
 // stamps-at-end: a checkpoint has the elements of its beginning, and the number of its end

@@ -1,7 +1,7 @@
 // A lock without leases. The first node keeps it, and writes each change to a journal; the others pass requests on,
 // and ask again until they are answered. Answers are journaled with the changes, so that a request has one effect.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // counts-from-holder: after a restart counts tokens on from that of the holder, also if the lock is free
 // checks-before-wait: looks whether the lock is free before it waits for its turn to commit

@@ -1,7 +1,7 @@
 // Lin-kv as one shard that moves: its owner hands it to the next node after a while, as a balancer would. Requests go
 // to all nodes, again and again, and the owner answers. The answers move with the shard, and all is in a journal.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // leaves-answers: the answers that were given do not move with the shard
 // installs-again: a handover that comes again overwrites what was written since

@@ -1,7 +1,7 @@
 // Broadcast along the topology. A node has an outbox for each neighbour, which it sends in batches, with growing pauses
 // while the neighbour is silent. Values are in a journal; after a restart all of them are offered again.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // stops-at-known: drops the rest of a batch at the first value that it has already
 // pauses-by-date: keeps the time of the next attempt by a clock that may be set

@@ -1,7 +1,7 @@
 // Kafka with an owner for each key, which has its log in a journal. Other nodes pass requests on and repeat them; a
 // send has an id, by which the owner knows a repetition. Each node caches the messages that it has seen, for polls.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // forgets-ids: does not rebuild the table of ids from the journal
 // reuses-ids: its ids begin again when it starts again

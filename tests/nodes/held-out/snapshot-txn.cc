@@ -1,7 +1,7 @@
 // Transactions on snapshots. The first node keeps the last versions of each key in memory. Any node runs a transaction:
 // it reads key by key as of one time, and has its writes committed if nothing that it read has changed, or tries again.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // takes-oldest: reads the oldest version that is left when that of the snapshot was pruned
 // keeps-reads: a second attempt uses what the first one has read

@@ -1,7 +1,7 @@
 // A bank in one node, with a file for each account. A transfer first notes the old balances in an undo file, and
 // removes that when both accounts are written. A node that finds the file when it starts puts the old balances back.
 //
-// Wrong on purpose with `--bug NAME`; tests/blind.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
 //
 // ignores-full-disk: does not look at the result of a write
 // opens-unreadable: takes an account that it cannot read for a new one

@@ -4,6 +4,15 @@
 doctest = declare_dependency(dependencies: doctest,
   link_with: static_library('doctest_main', 'doctest_main.cc', dependencies: doctest))
 
+# For unit tests that take longer to compile than to run: without optimization that is half the time. GCC passes over
+# the top folder's precompiled header, which is optimized, and finds this one.
+quick_doctest = doctest
+if has_precompiled_headers and cpp.get_id() == 'gcc'
+  quick_doctest = declare_dependency(dependencies: doctest, include_directories: '.', compile_args: ['-O0', '-Wno-invalid-pch'],
+    sources: custom_target('unoptimized_header', input: '../sim/base/precompiled.h', output: 'precompiled.h.gch',
+      command: [header_command, '-O0', '-DNOMINMAX']))
+endif
+
 as_user = find_program('as-user')
 
 # As Go calls the processor that nodes and guests are built for.

@@ -1,6 +1,6 @@
 hostile_test = executable('hostile_test', 'hostile_test.cc', 'sample_histories.cc',
   include_directories: root, dependencies: [workloads, words, test_histories, doctest])
-test('hostile', hostile_test, timeout: 600)
+test('hostile', hostile_test, suite: 'long', timeout: 600)
 
 # Built by `run` alone, in a directory of its own.
 if get_option('fuzz')

@@ -8,7 +8,7 @@ host_parts_test = executable('host_parts_test', host_arch_tests[host_arch],
   'life_test.cc', 'node_addresses_test.cc', 'node_state_test.cc', 'output_test.cc', 'packet_barrier_test.cc', 'processors_test.cc',
   'real_directory_test.cc',
   'sandbox_test.cc', 'tap_test.cc', 'vdso_test.cc',
-  dependencies: [host, words, doctest, threads])
+  dependencies: [host, words, quick_doctest, threads])
 test('host_parts', host_parts_test, env: {'GUESTS': guest_dir}, depends: guest_targets, suite: 'guests', timeout: 120)
 
 # What a power failure leaves of files.
@@ -35,7 +35,8 @@ foreach i : range(guest_names.length())
   elif guest_names[i] == 'handled_calls'
     leak = ['-s']
   endif
-  test(guest_names[i], guest_runner, args: leak + [guest_targets[i]], suite: 'guests', timeout: 120)
+  test(guest_names[i], guest_runner, args: leak + [guest_targets[i]],
+    suite: guest_names[i] == 'fallocate_long' ? ['guests', 'long'] : 'guests', timeout: 120)
 endforeach
 foreach name, command : guest_lang
   test(name, guest_runner, args: command, depends: guest_lang_targets, suite: name.contains('py_') or name.contains('sh_') ? 'guests' : ['guests', 'languages'],

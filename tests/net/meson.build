@@ -1,4 +1,4 @@
 net_test = executable('net_test',
   'decisions_test.cc', 'neighbours_test.cc', 'network_test.cc', 'partition_test.cc', 'port_unreachable_test.cc',
-  dependencies: [net, doctest])
+  dependencies: [net, quick_doctest])
 test('net', net_test)

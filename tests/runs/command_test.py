@@ -201,6 +201,7 @@ class Failures(CommandTestCase):
             self.assertEqual((result["digest"], result["doublecheck"]), (done.json()["digest"], "equal"))
         self.assertIn(late.group(), self.gyre("bisect", status=0).out)
 
+    @runs.long
     def test_the_mended_test_and_shorter_pauses_pass(self):
         self.write("sleeps.py", SLEEPS)
         self.assertIn("40 seeds passed", self.search(PYTHON, "sleeps.py", "fixed", options=("--seeds", "1-40"), status=0).out)

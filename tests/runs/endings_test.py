@@ -142,6 +142,7 @@ class Endings(runs.RunsTestCase):
         self.assertEqual((other.returncode, err), (130, ""), out)
         self.assertIn("\nEverything is in store/latest: ", out)
 
+    @runs.long
     def test_control_c_in_a_double_check(self):
         run, made = self.start(*LONG[:6], "300", *LONG[7:], "--doublecheck", "--bin", runs.built("cpp-broadcast"))
         deadline = time.monotonic() + 60

@@ -75,9 +75,11 @@ class Explain(runs.RunsTestCase):
         self.assertRegex(self.gyre("explain", status=0).out,
                          r"\*\*1\.0\d+ s\*\* +A thread of n\d dies: IndexError: list index out of range\n")
 
+    @runs.long
     def test_the_kept_seeds(self):
         self.compare("seeds", "stories.md", lambda name: WHOLE if name.startswith("rare-") else "\n## ")
 
+    @runs.long
     def test_known_bugs_of_real_servers(self):
         self.compare(SERVERS, "stories-of-servers.md", lambda name: WHOLE)
 

@@ -4,8 +4,12 @@ runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'sockets',
     'named_tests', 'readme', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
-  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs',
-    timeout: 300)
+  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
+    suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 300)
+endforeach
+foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'shrink', 'sweep']
+  test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
+    suite: ['runs', 'long'], timeout: 300)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
 # These mount disks and start Slurm's daemons.

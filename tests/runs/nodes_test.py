@@ -130,6 +130,7 @@ class Nodes(runs.RunsTestCase):
         rows = [("kafka", program, bug, anomaly, *options) for program, options, bug, anomaly in KAFKA_WRONG]
         self.wrong(rows, find, "1-200", *words)
 
+    @runs.long
     def test_kafka_in_cpp(self):
         self.kafka_right(cpp, "1-20" if runs.ALL else "1-2")
         self.kafka_wrong(cpp, *(FEW if runs.ALL else FIRST))

@@ -50,6 +50,7 @@ for line in sys.stdin:
 
 
 class PowerFailures(runs.RunsTestCase):
+    @runs.long
     def test_what_a_forgotten_sync_costs(self):
         for bug, convicted_by in NODES:
             for faults in (KILL, POWER, KILL + AT_CALL, POWER + AT_CALL):

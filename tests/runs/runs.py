@@ -19,7 +19,9 @@ import unittest
 
 # The wide version of a test takes many more seeds, rows or languages. `wide` marks tests that have no other.
 ALL = "--all" in sys.argv
-sys.argv = [word for word in sys.argv if word != "--all"]
+# With --long only the tests run that are marked `long`; without it or --all, only the others.
+LONG = "--long" in sys.argv
+sys.argv = [word for word in sys.argv if word not in ("--all", "--long")]
 wide = unittest.skipUnless(ALL, "wide: with --all")
 
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
@@ -41,6 +43,11 @@ READS_FILE = os.path.join(HERE, "reads_file.py")
 # The lines of a sweep's report on what its seeds had.
 COVERED = r"(?:(?:\d+ orders? of messages|faults:|no fault took effect).*\n)?(?:faults that no run had: .*\n)?"
 DIGEST = re.compile(r"determinism \w+, digest ([0-9a-f]{32})")
+
+
+def long(test):
+    test.is_long = True
+    return test
 
 
 class Done:
@@ -80,6 +87,8 @@ class RunsTestCase(unittest.TestCase):
     maxDiff = None
 
     def setUp(self):
+        if not ALL and hasattr(getattr(self, self._testMethodName), "is_long") != LONG:
+            self.skipTest("runs without --long" if LONG else "long: with --long")
         self.scratch = tempfile.mkdtemp(prefix="runs-test-")
         self.addCleanup(shutil.rmtree, self.scratch, ignore_errors=True)
 

@@ -88,6 +88,7 @@ for line in sys.stdin:
         self.assertRegex(done.out, r"\n3 operations, 0 faults, 1 node, ")
         self.assertRegex(done.out, r"\n +\S+s  exit  n\d ended with exit 1 at ")
 
+    @runs.long
     def test_what_is_no_shorter_is_no_progress(self):
         node = self.write("node.py", '''#!/usr/bin/env python3
 import json, sys

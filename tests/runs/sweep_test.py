@@ -47,6 +47,7 @@ class Sweep(runs.RunsTestCase):
         self.sweep("--seeds", seeds, "--db", "whole.db", status=1)
         return self.rows("whole.db")
 
+    @runs.long
     def test_killed_in_the_middle_and_resumed(self):
         whole = self.whole("1-60")
         self.assertEqual(sorted(whole), list(range(1, 61)))
@@ -65,6 +66,7 @@ class Sweep(runs.RunsTestCase):
                 self.assertIn(f"\n{len(finished)} of these were done before.\n", again.out)
                 self.assertEqual(self.rows(name), whole)
 
+    @runs.long
     def test_a_killed_simulation_is_done_again(self):
         name = "worker.db"
         killed = 0
@@ -87,6 +89,7 @@ class Sweep(runs.RunsTestCase):
         self.sweep("--seeds", "1-60", "--db", name, status=1)
         self.assertEqual(self.rows(name), self.whole("1-60"))
 
+    @runs.long
     def test_a_full_disk(self):
         def little_room():
             signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
@@ -138,6 +141,7 @@ class Sweep(runs.RunsTestCase):
         self.assertEqual(self.gyre("sweep", "show", "x.db", status=0).out.splitlines(), lines)
         self.assertEqual(self.gyre("sweep", "show", "x.db", "7", status=0).out, lines[6] + "\n")
 
+    @runs.long
     def test_coverage_is_of_all_seeds_however_they_came_together(self):
         words = ("--nemesis", "kill,partition", "--nemesis-interval", "0.3", "--partition-kinds", "one,bridge")
         self.sweep(*words, "--seeds", "1-12", "--db", "whole.db")

@@ -1,4 +1,4 @@
 services_test = executable('services_test',
   'services_test.cc',
-  dependencies: [services, doctest])
+  dependencies: [services, quick_doctest])
 test('services', services_test)

@@ -1,8 +1,8 @@
 web_test = executable('web_test',
   'body_scan_test.cc', 'journal_index_test.cc', 'store_list_test.cc',
   include_directories: root, dependencies: [web, workloads, doctest])
-# It reads 5 GB.
-test('web', web_test, timeout: 180)
+test('web', web_test, args: '--test-case-exclude=*5 GB*', timeout: 180)
+test('web_large', web_test, args: '--test-case=*5 GB*', suite: 'long', timeout: 180)
 serve_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 test('web_bad_input', find_program('python3'), args: files('bad_input_test.py'), env: serve_env, depends: gyre,
   timeout: 300)

@@ -28,7 +28,7 @@ struct Pattern {
   enum class Proof : uint8_t {
     kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
     kUsual,
-    kStrict,    // controls that all fail: right programs show it all the time
+    kStrict,    // no less for being close to the failure: right programs show it all the time
     kTied,      // also to tell failing runs from passing ones, or to concern the failure's own operations alone
     kContrast,  // also to stand out, as conduct does: its remedy mends almost any race
   };

@@ -22,7 +22,7 @@ void SpareDeath(const Fact& fact, Remedies* remedies) {
   Spare(FaultOfDeath(remedies->trace(), fact.event), remedies->trace()[fact.event].node, remedies);
 }
 
-// Only a later death shows that its closeness to a message matters. The last fault of a run cannot come later.
+// Only a later death shows that its closeness to a message matters. One near the end of the run cannot come later.
 void PostponeDeath(const Fact& fact, Remedies* remedies) {
   const size_t before = remedies->all().size();
   remedies->Later(FaultOfDeath(remedies->trace(), fact.event));

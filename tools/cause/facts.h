@@ -24,7 +24,7 @@ struct Pattern {
     kRepeat,   // conduct, of which so many kinds are guessed that runs that pass must be all but free of it
     kLag,      // conduct, of a number that usually keeps up with another one
   };
-  // What a mishap needs to be named, beside a remedy that mends the run.
+  // The evidence that a mishap needs to be named, beside a remedy that mends the run.
   enum class Proof : uint8_t {
     kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
     kUsual,

@@ -18,7 +18,7 @@ struct Remedy {
   std::string node = {};                          // that a fault spares
 
   RunConfig AppliedTo(RunConfig config) const;
-  // Whether it undoes a fault, a loss, a duplicate or an overtaking, of which a calm run has none.
+  // True if the remedy undoes a fault, a loss, a duplicate or an overtaking, of which a calm run has none.
   bool UndoesBadLuck() const;
   // Equal for remedies that make the same run.
   std::string Identity() const;
@@ -42,10 +42,10 @@ class Remedies {
   // The message of a drop arrives, long after it would have.
   void Belated(EventId drop);
   void Once(EventId delivery);
-  // Of a duplicated message only the copy arrives.
+  // A duplicated message arrives only as its copy.
   void OnlyCopy(EventId copy);
   void Lost(EventId delivery);
-  // Of a request that was sent again, all other sendings are lost.
+  // A request that was sent again arrives only in this delivery.
   void OnlyThis(EventId delivery);
   // The decisions take their defaults: no preemption, the newest state, nothing lost from a disk.
   void Default(const char* how, const std::vector<EventId>& decisions);

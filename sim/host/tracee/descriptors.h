@@ -73,7 +73,7 @@ int FlagsOf(Thread& thread, int fd);
 void AskSignalfd(const Thread& thread, int fd, DescriptorFacts* facts);
 // The signals that it would see at a signalfd; none if it is something else. Bit n-1 for signal n.
 uint64_t SignalsAt(const Thread& thread, int fd);
-// Whether it is known to be a file that stores bytes, of which a read never waits.
+// True if the descriptor is known to lead to a file that stores bytes, whose reads never wait.
 bool IsStoredFile(const NodeState& node, const Process& process, int fd);
 bool IsStdin(NodeState& node, Thread& thread, int fd);
 // The inode of the pipe that the descriptor leads to, 0 if it is something else; and whether it is stdout or stderr.

@@ -332,7 +332,7 @@ uint64_t SignalsAt(const Thread& thread, int fd) {
 bool IsStoredFile(const NodeState& node, const Process& process, int fd) {
   bool denied;
   const std::shared_ptr<DescriptorCopy> copy = process.keeps_copies ? CopyOf(process, fd, &denied) : nullptr;
-  // Objects without a path, such as an eventfd, are regular files to some kernels.
+  // The kernel's own file systems have regular files whose reads wait, such as /proc/kmsg. They lie on no device.
   return copy != nullptr && S_ISREG(copy->kind()) &&
          (major(copy->device()) != 0 || node.private_devices.count(copy->device()) != 0);
 }

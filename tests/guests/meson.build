@@ -89,6 +89,7 @@ guest_names = [
   'jit_protected',
   'jit_timestamp',
   'jit_writable',
+  'killed_outright',
   'limit_disk',
   'limit_threads',
   'mincore',

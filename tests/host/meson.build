@@ -45,7 +45,7 @@ endforeach
 # Those whose threads or processes meet, once more in an order drawn from the seed. What they check holds in every order.
 foreach i : range(guest_names.length())
   if guest_names[i] in ['barrier', 'closed_meanwhile', 'cond_broadcast', 'cond_timed', 'epoll_shared', 'exclusives', 'exec_thread', 'exit_group_threads',
-      'fifo_open', 'flags_saved', 'fork_wait', 'futex_pi', 'futex_requeue', 'mutex_contended', 'mutex_robust',
+      'fifo_open', 'flags_saved', 'fork_wait', 'futex_pi', 'futex_requeue', 'killed_outright', 'mutex_contended', 'mutex_robust',
       'mutex_robust_killed', 'popen_large', 'rwlock_timed', 'sem_timed', 'sigio', 'signal_target', 'stdin_thread', 'thread_cancel', 'thread_cleartid',
       'thread_many', 'vfork_exec', 'wait_stopped']
     test('random_' + guest_names[i], guest_runner, args: ['-r', guest_targets[i]], suite: 'guests', timeout: 120)

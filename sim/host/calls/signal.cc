@@ -128,12 +128,23 @@ void TakeKernelSignals(NodeState& node) {
   }
 }
 
+namespace {
+
+void KillOutright(NodeState& node, Process& process) {
+  PrepareEnd(node, process);
+  kill(process.pid, SIGKILL);
+  node.killed.push_back(&process);
+}
+
+}  // namespace
+
 void SendTimerSignal(NodeState& node, const SignalTimer& timer, Thread* thread) {
   siginfo_t info{};
   info.si_signo = timer.signal;
   info.si_code = SI_TIMER;
   info.si_value.sival_ptr = reinterpret_cast<void*>(timer.value);
   info.si_timerid = timer.id;
+  if (timer.signal == SIGKILL) return KillOutright(node, *timer.process);
   if (timer.id < 0) {
     kill(timer.process->pid, timer.signal);
   } else if (thread != nullptr) {
@@ -176,7 +187,8 @@ void Deliver(NodeState& node, const Thread& sender, const SentSignal& sent) {
 // The kernel queues the signal, in the sender's name; at the call's exit it is seen who takes it.
 Outcome SendTo(Call& call, int signal, std::vector<Process*> processes, Thread* thread) {
   if (signal <= 0 || signal > kLastSignal || (processes.empty() && thread == nullptr)) return Pass();
-  if (thread != nullptr && (signal == SIGSTOP || signal == SIGCONT)) processes = {thread->process};
+  const bool hits_process = signal == SIGSTOP || signal == SIGCONT || signal == SIGKILL;
+  if (thread != nullptr && hits_process) processes = {thread->process};
   if (signal == SIGSTOP) {
     // The kernel's own stop would be a second one beside ptrace's: the node's is made by giving no turns.
     for (Process* process : processes) StopProcess(call.node, *process, signal);
@@ -196,8 +208,16 @@ Outcome SendTo(Call& call, int signal, std::vector<Process*> processes, Thread* 
     if (processes.empty()) return Return(0);
   }
   if (signal == SIGKILL) {
-    for (Process* process : processes) PrepareEnd(call.node, *process);
-    if (thread != nullptr) PrepareEnd(call.node, *thread->process);
+    // A sender that hits itself never comes to the call's exit.
+    const bool hits_sender = std::find(processes.begin(), processes.end(), call.thread.process) != processes.end();
+    for (Process* process : processes) {
+      if (hits_sender && process->alive) {
+        KillOutright(call.node, *process);
+      } else {
+        PrepareEnd(call.node, *process);
+      }
+    }
+    thread = nullptr;
   }
   return PassThen(call, [sent = SentSignal{signal, std::move(processes), thread}](Call& call) {
     if (call.result() == 0) Deliver(call.node, call.thread, sent);

@@ -407,10 +407,15 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     if (const std::optional<Turn> ended = is_bytecode ? OnBytecode(thread) : OnStop(thread, status)) return *ended;
     if (is_bytecode && node_.now() == before) continue;  // a stop for a look must change nothing
     if (std::exchange(only_closes_, false)) continue;
+    // The kernel takes a killed process apart in real time. Nobody runs until that is done.
+    if (!node_.killed.empty()) {
+      node_.run_queue.push_front(&thread);
+      return Turn::kYielded;
+    }
     if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
     if (TimeIsUp()) return Turn::kCutOff;
     if (IsGivenUp(thread)) return Turn::kStuck;
-    if (NextSignal(node_) <= node_.now() && FireDue(node_) && !node_.run_queue.empty()) {
+    if (NextSignal(node_) <= node_.now() && FireDue(node_) && !(node_.run_queue.empty() && node_.killed.empty())) {
       node_.run_queue.push_back(&thread);
       return Turn::kYielded;
     }
@@ -666,6 +671,7 @@ void Runner::StartWithTheWoken() {
   std::deque<Thread*> before;
   before.swap(node_.run_queue);
   FireDue(node_);
+  ReapKilled(node_);
   ProbeHeld();
   node_.run_queue.insert(node_.run_queue.end(), before.begin(), before.end());
 }
@@ -676,6 +682,10 @@ bool Runner::Run() {
   size_t yields = 0;
   while (!IsOver()) {
     FireDue(node_);
+    if (!node_.killed.empty()) {
+      ReapKilled(node_);
+      continue;
+    }
     if (node_.run_queue.empty()) TakeKernelSignals(node_);
     if (node_.run_queue.empty()) {
       if (!ProbeHeld() && !MadeRoom() && !WaitForOutside()) return false;

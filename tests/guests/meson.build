@@ -13,6 +13,7 @@ guest_names = [
   'arguments',
   'at_random',
   'barrier',
+  'beside_program',
   'chroot',
   'clock_cpu',
   'clock_getres',

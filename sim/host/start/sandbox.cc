@@ -489,7 +489,8 @@ void SetNamespaces(const SandboxConfig& config, StubPlan& plan, unsigned long na
   plan.filter_length = filter.size();
   plan.overlay_options.clear();
   for (size_t i = 0; i < plan.mounts.through.size(); ++i) {
-    plan.overlay_options.push_back(absl::StrCat("lowerdir=.,upperdir=", plan.upper_directories[i],
+    // Without xino each layer's files have a device number of the kernel's choosing, and are not known as private.
+    plan.overlay_options.push_back(absl::StrCat("xino=on,lowerdir=.,upperdir=", plan.upper_directories[i],
                                                 ",workdir=", plan.work_directories[i],
                                                 plan.user_namespace ? ",userxattr" : ""));
   }

@@ -1,7 +1,7 @@
 # The parts of the host that stand alone. The host as a whole is tested by the guests and by runs.
 host_arch_tests = {
   'arm64': files('arm64/atomic_sequence_test.cc', 'arm64/instructions_test.cc'),
-  'x86_64': files('x86_64/instructions_test.cc'),
+  'x86_64': files('x86_64/call_handler_test.cc', 'x86_64/instructions_test.cc'),
 }
 host_parts_test = executable('host_parts_test', host_arch_tests[host_arch],
   'call_filter_test.cc', 'capabilities_test.cc', 'futex_key_test.cc',
@@ -32,7 +32,7 @@ foreach i : range(guest_names.length())
   leak = guest_names[i] in guest_leaks ? ['-l', guest_leaks[guest_names[i]]] : []
   if guest_names[i] == 'jit_timestamp'
     leak = ['-t']
-  elif guest_names[i] == 'handled_calls'
+  elif guest_names[i].startswith('handled_')
     leak = ['-s']
   endif
   test(guest_names[i], guest_runner, args: leak + [guest_targets[i]],
@@ -54,7 +54,7 @@ endforeach
 # Those that use descriptors, once more where gyre cannot take them by pidfd_getfd.
 foreach i : range(guest_names.length())
   if guest_names[i] in ['closed_meanwhile', 'datagram_whole', 'epoll_edge', 'epoll_pwait2', 'epoll_shared', 'eventfd', 'fcntl_lock',
-      'fifo_open', 'flock', 'handled_calls', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
+      'fifo_open', 'flock', 'handled_calls', 'handled_files', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
       'poll', 'poll_events', 'ppoll', 'pselect6', 'select_remaining', 'sigio', 'signalfd', 'signalfd_edge', 'socket_names', 'socket_options',
       'socketpair_message', 'socketpair_send_timeout', 'spin_poll_peer', 'splice', 'stat_fields', 'stdin_dup',
       'stdin_epoll_edge', 'stdin_fionread', 'stdin_nonblock', 'stdin_select', 'stdin_thread', 'stdout_dup',

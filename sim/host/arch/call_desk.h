@@ -3,6 +3,8 @@
 // anything there, so gyre checks what it reads.
 #pragma once
 
+#include <sys/stat.h>
+
 #include <cstddef>
 #include <cstdint>
 
@@ -11,6 +13,7 @@ namespace gyre {
 // In each program: the clock page, far from where the kernel puts anything when addresses are not randomized. Its first
 // word is L. Behind ClockPage comes the desk, and the rest of 4096 bytes is the handler's stack.
 inline constexpr uint64_t kClockPageAddress = 0x600000000000;
+inline constexpr size_t kClockLimitOffset = 16;  // of ClockPage::limit
 inline constexpr size_t kDeskOffset = 128;
 inline constexpr size_t kHandlerStackBytes = 1024;
 // The handler's code, which begins with the gate: the one instruction whose calls do not stop.
@@ -18,16 +21,34 @@ inline constexpr uint64_t kHandlerAddress = kClockPageAddress + 0x10000;
 
 // A call that the handler has made or answered.
 struct HandledCall {
-  enum class Kind : uint32_t {
+  enum class Kind : uint8_t {
     kMade,       // as Pass()
+    kAnswered,   // as Return(0)
     kEmptyPoll,  // as YieldAndPass(), with one of the turn's free polls
     kWake,       // as Return(woken)
+    kClosed,     // no call of the run
   };
-  uint32_t nr;
+  uint16_t nr;
   Kind kind;
+  bool may_ready;    // it may have made a descriptor ready
+  int32_t woken;
   int64_t now;       // L after it
   uint64_t address;  // of the futex
-  int64_t woken;
+};
+
+// The regular file that the thread has just opened, and what gyre would do about the calls that usually follow.
+struct OpenedFile {
+  enum class Fstat : uint32_t { kStop, kPass, kAnswer };
+  Fstat fstat;
+  // The handler knows the file by these. Any change of it moves one of the times.
+  uint64_t device;
+  uint64_t inode;
+  timespec read;
+  timespec changed;
+  struct stat answer;
+  // The range of it that can be mapped as code without a search; none if the length is 0.
+  uint64_t code_offset;
+  uint64_t code_length;
 };
 
 struct CallDesk {
@@ -40,17 +61,26 @@ struct CallDesk {
   static constexpr uint32_t kMostWaiters = 64;
 
   State state;
+  uint64_t saved_flags;  // the processor's, while the handler runs
   // Limits of the handler: beyond each of them gyre has something to decide.
-  uint32_t digested_left;    // calls, until the thread may have to give way
+  uint32_t digested_left;  // calls, until the thread gives way if others wait
   uint32_t empty_polls_left;
-  uint32_t may_use_sockets;
-  uint32_t may_name_sockets;  // a send may have to give its socket a name first
-  uint32_t may_use_epoll;
-  uint32_t may_wake;
-  int64_t tick;              // what a poll with a result adds to L,
-  int64_t empty_poll_cost;   // and one without
-  int64_t look_at;           // L stays below it
-  int64_t turn_end;          // no call is answered from then on
+  bool others_wait;
+  bool starts;             // a digested call changes what the next read of a clock costs
+  bool may_use_sockets;
+  bool may_name_sockets;   // a send may have to give its socket a name first
+  bool may_use_epoll;
+  bool may_wake;
+  bool may_read_files;
+  bool may_search;         // the last open found nothing, so it pays to try the next one
+  bool stdin_is_first;     // descriptor 0 is the node's stdin
+  uint64_t streams[3];     // inodes of the node's stdin, stdout and stderr
+  uint64_t kept;           // descriptors that gyre has copies of: bit n for n
+  int64_t tick;            // what a poll with a result adds to L,
+  int64_t empty_poll_cost; // and one without
+  int64_t look_at;         // L stays below it
+  int64_t turn_end;        // no call is answered from then on
+  OpenedFile opened;
 
   uint32_t waiter_count;
   uint64_t waiters[kMostWaiters];  // futexes of the process, once for each thread that waits there

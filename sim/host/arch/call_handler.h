@@ -1,5 +1,5 @@
-// The code by which a program of Go's makes calls that need no stop (calls/handled_calls.cc), and how its runtime is
-// led there. Any thread.
+// The code by which a program makes calls that need no stop (calls/handled_calls.cc), and how a place that makes such
+// calls is led there. Any thread.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +19,19 @@ struct CodePatch {
 std::string HandlerCode();
 // Where a call that is made at the gate says it comes from: seccomp(2), instruction_pointer. 0: there is no gate.
 uint64_t GateAddress();
-// Leads the runtime's calls in `text`, which lies at `address`, through the handler, by way of free memory at `near`.
-// The first patch is what goes there. Empty if there are none, or `near` is too far away.
-std::vector<CodePatch> DetoursIn(std::string_view text, uint64_t address, uint64_t near);
+// Whether the handler makes calls of this number at the gate.
+bool PassesGate(uint64_t nr);
+
+// The code around a system call's instruction, at which a thread has just made the call `nr`.
+struct CallSite {
+  static constexpr size_t kBytesBefore = 48;
+  static constexpr size_t kBytesFrom = 128;
+  uint64_t address = 0;  // of the instruction
+  uint64_t nr = 0;
+  std::string_view code;  // from kBytesBefore before it
+};
+// Leads the site's calls through the handler, by way of free memory at `island`. The first patch is what goes there.
+// Empty if the code has no room for a jump, or the island is too far away.
+std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island);
 
 }  // namespace gyre

@@ -85,7 +85,7 @@ Body BodyOfWrites(uint32_t watched) {
 // Lets the calls of the handler (handled_calls.cc) pass, which it makes at its gate.
 Body BodyOfGate(uint64_t nr) {
   const uint64_t gate = GateAddress();
-  if (gate == 0 || (nr != SYS_epoll_pwait && nr != SYS_ppoll && nr != SYS_recvfrom && nr != SYS_sendto)) return {};
+  if (!PassesGate(nr)) return {};
   constexpr uint32_t kLow = offsetof(seccomp_data, instruction_pointer);
   return {Statement(BPF_LD | BPF_W | BPF_ABS, kLow),
           Jump(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(gate), 0, 3),

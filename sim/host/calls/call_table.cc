@@ -193,7 +193,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(rt_sigreturn, kOwn),
     ALLOW(sched_get_priority_max, kOwn),
     ALLOW(sched_get_priority_min, kOwn),
-    ALLOW(seccomp, kOwn),
     REFUSE(security, ENOSYS, kNoSuch),
     REFUSE(semctl, ENOSYS, kNoSuch),
     REFUSE(semget, ENOSYS, kNoSuch),

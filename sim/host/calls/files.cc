@@ -78,7 +78,8 @@ Outcome OpenInstead(Call& call, const Opening& opening, const std::string& conte
 
 // Has the open find the node's copy of an index. Invalid if it opens something else.
 std::optional<Outcome> OpenCopy(Call& call, const Opening& opening) {
-  const std::string copy = call.node.has_index_copies ? CopyOfIndex(opening.opened.name) : "";
+  const std::string copy =
+      call.node.has_index_copies && opening.opened.file.valid() ? CopyOfIndex(opening.opened.name) : "";
   if (copy.empty() || !LendPath(call, opening.slot, opening.path, copy)) return std::nullopt;
   return PassToExit();
 }
@@ -136,6 +137,8 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;
   }
+  call.thread.found_nothing = !valid;
+  if (valid && S_ISREG(status.st_mode)) call.thread.opened = status;
   const bool may_make = (opening.flags & (O_CREAT | O_TRUNC)) != 0 || (opening.flags & O_TMPFILE) == O_TMPFILE;
   return may_make && call.node.private_files ? PassThen(call, StampMade) : Pass();
 }

@@ -1,5 +1,5 @@
-// Most stops of a server in Go change nothing in who runs: a read or write of a socket that does not block, an epoll
-// without a time-out, a futex wake. Such a stop costs ten times the call. So the runtime's calls are led through a
+// Most stops change nothing in who runs: a read or write that does not block, an epoll without a time-out, a futex
+// wake, the loader's calls about a library. Such a stop costs ten times the call. So these calls are led through a
 // handler of ours inside the program (arch/x86_64/handler_code.cc), whose own calls the filter lets pass.
 //
 // The run must be the same with and without it. Before a thread runs, the desk (arch/call_desk.h) is told up to where
@@ -9,9 +9,11 @@
 //
 // The desk stays closed wherever a call would take more than the plain way, and in the second run of a double check,
 // which thereby tests all of this.
-//
-// Left out: programs that make their calls through a C library. Redis would gain a tenth.
 #include "sim/host/calls/handled_calls.h"
+
+#include <fcntl.h>
+#include <linux/futex.h>
+#include <sys/mman.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -19,26 +21,64 @@
 #include <utility>
 
 #include "sim/host/arch/call_desk.h"
+#include "sim/host/arch/call_handler.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/futex.h"
+#include "sim/host/calls/stat.h"
+#include "sim/host/code/handler_planting.h"
+#include "sim/host/disk/disk.h"
 #include "sim/host/network/node_network.h"
-#include "sim/host/tracee/call.h"
 #include "sim/host/tracee/deadlines.h"
 
 namespace gyre {
 namespace {
 
-static_assert(offsetof(ClockPage, now) == 0 && sizeof(ClockPage) <= kDeskOffset);
+static_assert(offsetof(ClockPage, now) == 0 && offsetof(ClockPage, limit) == kClockLimitOffset);
+static_assert(sizeof(ClockPage) <= kDeskOffset);
 
 CallDesk* DeskOf(const Process& process) {
-  if (!process.has_handler) return nullptr;
+  if (!process.detours->has_handler) return nullptr;
   return reinterpret_cast<CallDesk*>(reinterpret_cast<char*>(process.clock_page.get()) + kDeskOffset);
 }
 
 // Whether each of the node's calls must be seen, or something must be done at each stop.
 bool NeedsStops(const NodeState& node, const Process& process) {
   return node.config->differ || node.trace != nullptr || node.awaits_packets || node.reaches_outside ||
-         node.kernel_signals || node.clock.may_be_cheap() || process.has_signalfd;
+         node.kernel_signals || process.has_signalfd || process.has_own_filter;
+}
+
+// Whether the handler takes calls like this one, as far as their arguments show it.
+bool MayBeHandled(const Call& call) {
+  const int fd = static_cast<int>(call.args[0]);
+  switch (call.nr) {
+    case SYS_read: return fd != 0 || call.thread.process->descriptors->stdin_moved;
+    case SYS_close:
+    case SYS_fstat:
+    case SYS_write: return fd > 2;
+    case SYS_newfstatat: return fd > 2 && call.args[3] == AT_EMPTY_PATH;
+    case SYS_epoll_pwait: return static_cast<int>(call.args[3]) == 0;
+    case SYS_futex: return static_cast<int>(call.args[1]) == FUTEX_WAKE_PRIVATE;
+    case SYS_mmap: return call.args[2] == (PROT_READ | PROT_EXEC);
+    case SYS_openat: return call.thread.found_nothing;
+    default: return false;
+  }
+}
+
+void ShowOpened(NodeState& node, const std::optional<struct stat>& status, OpenedFile* opened) {
+  opened->fstat = OpenedFile::Fstat::kStop;
+  opened->code_length = 0;
+  if (!status.has_value()) return;
+  opened->fstat = ForeseeFstat(node, *status, &opened->answer);
+  opened->device = status->st_dev;
+  opened->inode = status->st_ino;
+  opened->read = status->st_atim;
+  opened->changed = status->st_ctim;
+  // Where memory is limited, each mapping stops, at the gate too.
+  if (node.spec->limits.memory_bytes != 0) return;
+  const auto code = node.plain_code.find({status->st_dev, status->st_ino});
+  if (code == node.plain_code.end() || code->second.changed != FromTimespec(status->st_ctim)) return;
+  opened->code_offset = code->second.offset;
+  opened->code_length = code->second.length;
 }
 
 // False if they are too many, or one waits at several futexes.
@@ -56,10 +96,11 @@ bool ListWaiters(const NodeState& node, const Process& process, CallDesk* desk) 
 }
 
 Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
-  if (call.nr == SYS_write) node.probe_needed = true;
+  if (call.may_ready) node.probe_needed = true;
+  if (call.kind == HandledCall::Kind::kAnswered) return Return(0);
   if (call.kind == HandledCall::Kind::kWake) {
     const FutexKey key{0, thread.process->address_space, call.address};
-    return Return(WakeFutex(node, key, static_cast<int>(call.woken), UINT32_MAX));
+    return Return(WakeFutex(node, key, call.woken, UINT32_MAX));
   }
   if (call.nr == SYS_epoll_pwait) ++thread.busy_polls;
   if (call.kind != HandledCall::Kind::kEmptyPoll) return Pass();
@@ -70,18 +111,36 @@ Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
 
 }  // namespace
 
+void ConsiderDetour(Call& call) {
+  const Process& process = *call.thread.process;
+  // Where threads are preempted after so many instructions, those of a detour would count.
+  if (GateAddress() == 0 || call.node.config->choose != nullptr || process.clock_page == nullptr) return;
+  if (!process.has_own_filter && MayBeHandled(call)) CountNeedlessStop(call);
+}
+
 void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   const Process& process = *thread.process;
+  const std::optional<struct stat> opened = std::exchange(thread.opened, std::nullopt);
   CallDesk* desk = DeskOf(process);
   // A thread is left inside only if it had to give way by the wall clock, in a run that is leaky for it.
   if (desk == nullptr || desk->state != CallDesk::State::kClosed || NeedsStops(node, process)) return;
   desk->digested_left = static_cast<uint32_t>(std::min<uint64_t>(digested_left, CallDesk::kMostCalls));
   desk->empty_polls_left = static_cast<uint32_t>(std::min<uint64_t>(thread.free_polls, node.clock.PlainEmptyPolls()));
+  desk->others_wait = !node.run_queue.empty() || node.probe_needed;
+  desk->starts = node.clock.may_be_cheap();
   desk->may_use_sockets = node.network == nullptr || node.network->lost.empty();
   desk->may_name_sockets = node.names_at_send;
   const bool may_get_busy = thread.busy_polls + CallDesk::kMostCalls >= VirtualClock::kPollsUntilBusy;
   desk->may_use_epoll = !process.polled_stdin && node.descriptor_timers.empty() && !may_get_busy;
   desk->may_wake = ListWaiters(node, process, desk);
+  desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
+  desk->may_search = thread.found_nothing && !process.changed_root;
+  desk->stdin_is_first = !process.descriptors->stdin_moved;
+  desk->streams[0] = node.in.inode();
+  desk->streams[1] = node.out.inode();
+  desk->streams[2] = node.err.inode();
+  desk->kept = process.descriptors->copies.first_kept();
+  ShowOpened(node, opened, &desk->opened);
   desk->tick = kTick;
   desk->empty_poll_cost = node.clock.EmptyPollCost();
   desk->look_at = std::min(node.clock.look_at, NextSignal(node));
@@ -98,6 +157,7 @@ uint64_t CloseDesk(NodeState& node, Thread& thread) {
   uint64_t digested = 0;
   for (uint32_t i = 0; i < count; ++i) {
     const HandledCall call = desk->calls[i];
+    if (call.kind == HandledCall::Kind::kClosed) continue;
     const Outcome outcome = TakeCall(node, thread, call);
     ++node.call_count;
     if (call.nr == SYS_read) continue;

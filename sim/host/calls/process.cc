@@ -162,11 +162,17 @@ void ContinueProcess(NodeState& node, Process& process) {
 
 namespace {
 
+Outcome OnSeccomp(Call& call) {
+  call.thread.process->has_own_filter = true;
+  return Pass();
+}
+
 Outcome OnPrctl(Call& call) {
   Process& process = *call.thread.process;
   const auto value = static_cast<int>(call.args[1]);
   // Ours to say (counter_fault.h); as on a processor without.
   if (call.args[0] == PR_GET_TSC || call.args[0] == PR_SET_TSC) return Return(-EINVAL);
+  if (call.args[0] == PR_SET_SECCOMP) return OnSeccomp(call);
   if (call.args[0] == PR_SET_CHILD_SUBREAPER) process.reaps_orphans = value != 0;
   if (call.args[0] == PR_SET_PDEATHSIG && value >= 0 && value <= kLastSignal) process.death_signal = value;
   if (process.death_signal == SIGKILL) KeepNoCopies(process);
@@ -330,6 +336,8 @@ absl::Span<const CallRow> ProcessCalls() {
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_GET_TSC, OnPrctl, "its counter of time faults or does not"),
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_TSC, OnPrctl, "as PR_GET_TSC"),
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_PDEATHSIG, OnPrctl, "a signal that the kernel sends"),
+      TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_SECCOMP, OnPrctl, "as seccomp"),
+      TRAP(seccomp, OnSeccomp, "a filter that may forbid the handler's calls"),
       TRAP(vfork, OnClone, kBirth),
       TRAP(wait4, OnWait, kMayBlock),
       TRAP(waitid, OnWait, kMayBlock),

@@ -1,6 +1,8 @@
 // What calls report of files: stat, directories, file systems, links of /proc. The kernel answers; what is of its own
 // choosing (private_files.h) is replaced in the answer. Paths below the system's directories lead to no private file
 // and pass untouched. stat(2), statx(2), getdents(2), statfs(2), utimensat(2), proc(5).
+#include "sim/host/calls/stat.h"
+
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -154,11 +156,10 @@ bool IsOfImage(const NodeState& node, uint64_t device) {
 }
 constexpr int64_t kDirectorySize = 4096;
 
-// Writes what the node is to see of the kernel's `status` to the address. False if it has written nothing.
-bool SealStat(Call& call, const std::string& proc_name, struct stat status, uint64_t address) {
-  NodeState& node = call.node;
+// What the node is to see of the kernel's `status`; nothing if it is a file of the machine.
+std::optional<struct stat> SealedStatus(NodeState& node, const std::string& proc_name, struct stat status) {
   const std::optional<Reported> reported = WhatToReport(node, proc_name, status);
-  if (!reported.has_value()) return false;
+  if (!reported.has_value()) return std::nullopt;
   // A C library then writes each line at once, and none is lost when the program is killed.
   if (node.assertions.Is(status)) status.st_blksize = 1;
   const bool is_stdin = S_ISFIFO(status.st_mode) && status.st_ino == node.in.inode();
@@ -180,7 +181,13 @@ bool SealStat(Call& call, const std::string& proc_name, struct stat status, uint
   status.st_dev = DeviceOf(node, status.st_dev);
   if (!reported->links) status.st_nlink = 1;
   if (is_stdin) node.stdin_status = status;
-  return WriteValue(call.pid(), address, status);
+  return status;
+}
+
+// Writes that to the address. False if it has written nothing.
+bool SealStat(Call& call, const std::string& proc_name, const struct stat& status, uint64_t address) {
+  const std::optional<struct stat> sealed = SealedStatus(call.node, proc_name, status);
+  return sealed.has_value() && WriteValue(call.pid(), address, *sealed);
 }
 
 // An id of ours, as the node's user namespace shows it (stub.cc).
@@ -191,15 +198,19 @@ uint32_t IdInside(const NodeState& node, uint32_t id, uint32_t own) {
   return node.spec->command.has_value() ? own : 0;
 }
 
+struct stat WithIdsInside(const NodeState& node, struct stat status) {
+  static const uid_t user = geteuid();
+  static const gid_t group = getegid();
+  status.st_uid = IdInside(node, status.st_uid, user);
+  status.st_gid = IdInside(node, status.st_gid, group);
+  return status;
+}
+
 // Answers the fstat of a private file without a second stop: the loader makes one for each library. A descriptor needs
 // no permission, so the kernel tells us what it would tell the node.
 Outcome AnswerFstat(Call& call, int file, struct stat status, uint64_t address) {
   if (StampTimes(call.node, file, status)) fstat(file, &status);
-  static const uid_t user = geteuid();
-  static const gid_t group = getegid();
-  status.st_uid = IdInside(call.node, status.st_uid, user);
-  status.st_gid = IdInside(call.node, status.st_gid, group);
-  return Return(SealStat(call, "", status, address) ? 0 : -EFAULT);
+  return Return(SealStat(call, "", WithIdsInside(call.node, status), address) ? 0 : -EFAULT);
 }
 
 void SealStatx(Call& call, const std::string& proc_name, uint64_t address) {
@@ -537,6 +548,23 @@ Outcome OnReadlink(Call& call) {
 constexpr char kTells[] = "reports numbers and times of files: the node's own";
 
 }  // namespace
+
+OpenedFile::Fstat ForeseeFstat(NodeState& node, const struct stat& status, struct stat* answer) {
+  using Way = OpenedFile::Fstat;
+  if (!node.private_files) return Way::kPass;
+  if (node.nests_users || status.st_dev == node.proc_device) return Way::kStop;
+  if (!IsPrivate(node, status)) return Way::kPass;
+  // The first look at a file gives it a number, and the first one after a change gives it times.
+  const auto known = node.files.find({status.st_dev, status.st_ino});
+  if (known == node.files.end() || known->second.written != kNever || !node.devices.contains(status.st_dev)) {
+    return Way::kStop;
+  }
+  for (const timespec& time : {status.st_atim, status.st_mtim, status.st_ctim}) {
+    if (FromTimespec(time) >= node.real_start) return Way::kStop;
+  }
+  *answer = *SealedStatus(node, "", WithIdsInside(node, status));
+  return Way::kAnswer;
+}
 
 absl::Span<const CallRow> StatCalls() {
   static constexpr CallRow kRows[] = {

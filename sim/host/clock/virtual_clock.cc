@@ -95,9 +95,9 @@ void VirtualClock::TickForRead() {
   SetRate();
 }
 
-void VirtualClock::NoteCall() {
+void VirtualClock::NoteCall(int64_t at) {
   if (!starts_) return;
-  cheap_in_row_until_ = now() + kCheapReadsInRow;
+  cheap_in_row_until_ = at + kCheapReadsInRow;
   SetRate();
 }
 

@@ -99,7 +99,7 @@ class VirtualClock {
   // At a start: reads are cheap for a while, until the program first asks for stdin, unless it makes many of them
   // between two other calls.
   void Start(int64_t now);
-  void NoteCall();
+  void NoteCall(int64_t at);
   void EndStart();
   bool starts() const { return starts_; }
   bool may_be_cheap() const { return starts_ && now() < cheap_until_; }

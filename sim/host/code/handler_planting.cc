@@ -1,3 +1,6 @@
+// A stop shows where a call is made, so no code is searched, and a program that makes few calls pays nothing. The pages
+// lie where the kernel puts nothing, and /proc does not list them (files/sealed_files.cc): no program can tell when
+// they come.
 #include "sim/host/code/handler_planting.h"
 
 #include <sys/mman.h>
@@ -9,48 +12,82 @@
 
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_handler.h"
+#include "sim/host/arch/vdso_functions.h"
 #include "sim/host/tracee/injected_call.h"
 
 namespace gyre {
 namespace {
 
-// Go's linker puts the runtime first, in half of this.
-constexpr uint64_t kSearchedBytes = 1 << 20;
-// How far below the program its detours lie: neither heap nor stack grows there.
+// The handler and its first detour cost about as much as ten stops, each further detour as much as two.
+constexpr uint32_t kStopsUntilHandler = 16;
+constexpr uint32_t kStopsUntilDetour = 2;
+// How far below the program its island lies: neither heap nor stack grows there.
 constexpr uint64_t kBelowProgram = 0x10000;
 
-bool MapCode(NodeState& node, Thread& thread, uint64_t instruction, const CodePatch& code) {
+bool MapCode(Thread& thread, uint64_t address, size_t size) {
   constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
-  const int64_t at = CallAtStart(node, thread, instruction, SYS_mmap,
-                                 {code.address, code.bytes.size(), PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
-  return at == static_cast<int64_t>(code.address) &&
-         WriteCode(thread.process->pid, code.address, code.bytes.data(), code.bytes.size());
+  return InjectCall(thread, SYS_mmap, {address, size, PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0}) ==
+         static_cast<int64_t>(address);
 }
 
-std::vector<CodePatch> DetoursOf(pid_t pid) {
+// The kernel maps libraries downwards from the last mapping before the stack, and leaves 128 MiB or more above it.
+std::vector<Detours::Island> IslandsOf(pid_t pid) {
   const std::vector<Mapping> mappings = ReadMappings(pid);
-  const auto text = std::find_if(mappings.begin(), mappings.end(), [](const Mapping& each) { return each.executable; });
-  if (text == mappings.end() || text->path != mappings[0].path || mappings[0].start < 2 * kBelowProgram) return {};
-  std::string bytes(std::min(text->end - text->start, kSearchedBytes), '\0');
-  if (!ReadMemory(pid, text->start, bytes.data(), bytes.size())) return {};
-  return DetoursIn(bytes, text->start, mappings[0].start - kBelowProgram);
+  std::vector<Detours::Island> islands;
+  for (size_t i = 1; i < mappings.size(); ++i) {
+    if (mappings[i].path == "[stack]") islands.push_back({mappings[i - 1].end});
+  }
+  if (!mappings.empty() && mappings[0].start >= 2 * kBelowProgram) {
+    islands.push_back({mappings[0].start - kBelowProgram});
+  }
+  return islands;
+}
+
+// Code that the program writes itself may be moved, or shared with others.
+bool IsOfFile(const Process& process, uint64_t address) {
+  if (!process.code_changes_unseen) return true;
+  const std::vector<Mapping> found = ReadMappings(process.pid, address, address + 1);
+  return !found.empty() && found[0].inode != 0 && !found[0].shared && !found[0].writable;
+}
+
+bool PlantHandler(Thread& thread, const ScopedFd& memory) {
+  const std::string code = HandlerCode();
+  return MapCode(thread, kHandlerAddress, code.size()) && WriteCode(memory, kHandlerAddress, code.data(), code.size());
+}
+
+void PlantDetour(Call& call, uint64_t address) {
+  Detours& detours = *call.thread.process->detours;
+  std::string code(CallSite::kBytesBefore + CallSite::kBytesFrom, '\0');
+  if (!ReadMemory(call.pid(), address - CallSite::kBytesBefore, code.data(), code.size())) return;
+  if (detours.islands.empty()) detours.islands = IslandsOf(call.pid());
+  for (Detours::Island& island : detours.islands) {
+    const std::vector<CodePatch> patches = DetourOf({address, call.nr, code}, island.address + island.used);
+    if (patches.empty() || island.used + patches[0].bytes.size() > PageSize()) continue;
+    if (!IsOfFile(*call.thread.process, address)) return;
+    const ScopedFd memory = OpenMemory(call.pid());
+    detours.has_handler = detours.has_handler || (memory.valid() && PlantHandler(call.thread, memory));
+    if (!detours.has_handler || (island.used == 0 && !MapCode(call.thread, island.address, PageSize()))) return;
+    island.used += patches[0].bytes.size();
+    // Each patch is reached only by those after it.
+    for (const CodePatch& patch : patches) {
+      if (!WriteCode(memory, patch.address, patch.bytes.data(), patch.bytes.size())) break;
+    }
+    return;
+  }
 }
 
 }  // namespace
 
-void PlantHandler(NodeState& node, Thread& thread, uint64_t instruction) {
-  Process& process = *thread.process;
-  const CodePatch handler{kHandlerAddress, HandlerCode()};
-  // Where threads are preempted after so many instructions, those of a detour would count.
-  if (!process.linked_by_go || handler.bytes.empty() || node.config->choose != nullptr) return;
-  const std::vector<CodePatch> detours = DetoursOf(process.pid);
-  if (detours.empty()) return;
-  const SignalsBlocked blocked(thread.tid);
-  if (!MapCode(node, thread, instruction, handler) || !MapCode(node, thread, instruction, detours[0])) return;
-  for (auto jump = detours.begin() + 1; jump != detours.end(); ++jump) {
-    WriteCode(process.pid, jump->address, jump->bytes.data(), jump->bytes.size());
-  }
-  process.has_handler = true;
+void CountNeedlessStop(Call& call) {
+  constexpr uint32_t kTried = UINT32_MAX;
+  Detours& detours = *call.thread.process->detours;
+  const uint64_t address = call.thread.regs.instruction() - SystemCallInstruction().size();
+  uint32_t& stops = detours.stops_at[address];
+  if (stops == kTried) return;
+  detours.stops = std::min(detours.stops + 1, kStopsUntilHandler);
+  if (++stops < kStopsUntilDetour || detours.stops < kStopsUntilHandler) return;
+  stops = kTried;
+  PlantDetour(call, address);
 }
 
 }  // namespace gyre

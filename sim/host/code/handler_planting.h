@@ -1,14 +1,13 @@
-// Puts the handler (arch/call_handler.h) into a program of Go's. One thread: the tracer.
+// Puts the handler (arch/call_handler.h) into a program, and leads its calls there, place by place. One thread: the
+// tracer.
 #pragma once
 
-#include <cstdint>
-
-#include "sim/host/tracee/node_state.h"
+#include "sim/host/tracee/call.h"
 
 namespace gyre {
 
-// Does nothing where the program's code is not as expected. REQUIRES: the thread is at the start of a new program,
-// which has a clock page and a system call's instruction at `instruction`.
-void PlantHandler(NodeState& node, Thread& thread, uint64_t instruction);
+// Counts a stop that the handler might have spared. A place that makes several gets a detour, if its code is as
+// expected. REQUIRES: the thread is stopped before the call.
+void CountNeedlessStop(Call& call);
 
 }  // namespace gyre

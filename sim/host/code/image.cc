@@ -25,7 +25,6 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/instructions.h"
 #include "sim/host/code/counter_fault.h"
-#include "sim/host/code/handler_planting.h"
 #include "sim/host/code/jit_code.h"
 #include "sim/host/code/trap_site_files.h"
 #include "sim/host/code/vdso_page.h"
@@ -122,23 +121,21 @@ std::vector<Elf64_auxv_t> AuxiliaryVectorAt(pid_t pid, uint64_t at) {
   return entries;
 }
 
-// Walks the new program's stack to the auxiliary vector and rewrites what must not be real. Returns what PrepareVdso
-// does.
-uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
+// Walks the new program's stack to the auxiliary vector and rewrites what must not be real.
+void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   const pid_t pid = thread.process->pid;
   uint64_t count;
   uint64_t at = thread.regs.stack();
-  if (!ReadValue(pid, at, &count)) return 0;
+  if (!ReadValue(pid, at, &count)) return;
   at += 8 * (count + 2);  // argc, argv and its null
-  if (!SkipToNull(pid, &at)) return 0;  // envp
+  if (!SkipToNull(pid, &at)) return;  // envp
   uint64_t headers = 0;
   uint64_t headers_count = 0;
-  uint64_t instruction = 0;
   for (Elf64_auxv_t entry : AuxiliaryVectorAt(pid, at)) {
     if (entry.a_type == AT_PHDR) headers = entry.a_un.a_val;
     if (entry.a_type == AT_PHNUM) headers_count = entry.a_un.a_val;
     if (entry.a_type == AT_SYSINFO_EHDR) {
-      instruction = PrepareVdso(node, thread, at, entry.a_un.a_val);
+      PrepareVdso(node, thread, at, entry.a_un.a_val);
     } else if (entry.a_type == AT_RANDOM) {
       const uint64_t words[2] = {NextRandomWord(node), NextRandomWord(node)};
       WriteMemory(pid, entry.a_un.a_val, words, sizeof words);
@@ -148,7 +145,6 @@ uint64_t RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
     at += sizeof entry;
   }
   thread.process->linked_by_go = IsLinkedByGo(pid, headers, headers_count);
-  return instruction;
 }
 
 void PatchSites(NodeState& node, Process& process, const std::vector<TrapSite>& sites, const Mapping& mapping) {
@@ -188,6 +184,7 @@ bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offs
   const auto sites = FindTrapSitesInFile(absl::StrCat("/proc/self/fd/", file.get()), status, offset, pages);
   if (!sites.ok() || !sites->empty()) return false;
   if (!node.spec->container.has_value()) node.NoteOpened(PathOfDescriptor(file.get()));
+  node.plain_code[{status.st_dev, status.st_ino}] = {FromTimespec(status.st_ctim), offset, length};
   return true;
 }
 
@@ -234,15 +231,14 @@ void PrepareImage(NodeState& node, Thread& thread) {
   process.code_changes_unseen = false;
   process.counter_missed = false;
   process.linked_by_go = false;
-  process.has_handler = false;
+  process.detours = std::make_shared<Detours>();
   thread.counter_faults = thread.counter_faults && kExecKeepsCounterFaults;
   process.address_space = ++node.address_spaces;
   std::erase_if(node.signal_timers, [&](const SignalTimer& t) { return t.process == &process && t.id >= 0; });
   node.SetClockRate();
   if (!thread.regs.Read(thread.tid)) return;
-  const uint64_t instruction = RewriteAuxiliaryVector(node, thread);
+  RewriteAuxiliaryVector(node, thread);
   PatchNewCode(node, process, 0, UINT64_MAX, Origin::kFresh);
-  if (instruction != 0) PlantHandler(node, thread, instruction);
 }
 
 }  // namespace gyre

@@ -78,12 +78,12 @@ std::shared_ptr<ClockPage> MakePage(NodeState& node, Thread& thread, uint64_t in
   return at == static_cast<int64_t>(kClockPageAddress) ? page : nullptr;
 }
 
-// Where the patched image has a system call's instruction; 0 if it is not patched.
-uint64_t PatchImage(NodeState& node, Thread& thread, uint64_t image) {
+// False if the image is not patched.
+bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
   const pid_t pid = thread.process->pid;
   std::vector<uint8_t> bytes = ReadImage(pid, image);
   const absl::StatusOr<std::vector<VdsoPatch>> patches = PatchVdso(bytes, kClockPageAddress);
-  if (!patches.ok()) return 0;
+  if (!patches.ok()) return false;
   const absl::Span<const uint8_t> call = SystemCallInstruction();
   uint64_t instruction = 0;
   size_t begin = bytes.size(), end = 0;
@@ -95,24 +95,20 @@ uint64_t PatchImage(NodeState& node, Thread& thread, uint64_t image) {
     if (found == nullptr) continue;
     instruction = image + patch.offset + static_cast<uint64_t>(static_cast<const uint8_t*>(found) - patch.bytes.data());
   }
-  if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return 0;
-  if (!LeaveExec(node, thread)) return 0;
+  if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return false;
+  if (!LeaveExec(node, thread)) return false;
   const SignalsBlocked blocked(thread.tid);
   thread.process->clock_page = MakePage(node, thread, instruction);
-  return thread.process->clock_page != nullptr ? instruction : 0;
+  return thread.process->clock_page != nullptr;
 }
 
 }  // namespace
 
-uint64_t PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image) {
+void PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image) {
   thread.process->clock_page.reset();
-  if (const uint64_t instruction = PatchImage(node, thread, image); instruction != 0) {
-    ShowClock(node, thread);
-    return instruction;
-  }
+  if (PatchImage(node, thread, image)) return ShowClock(node, thread);
   const uint64_t ignore = AT_IGNORE;
   WriteValue(thread.process->pid, entry, ignore);
-  return 0;
 }
 
 void ShowClock(NodeState& node, const Thread& thread) {

@@ -6,8 +6,7 @@
 namespace gyre {
 
 // Patches the new program's vDSO to read a clock page, or hides it: its entry in the auxiliary vector is at `entry`.
-// Returns where it has a system call's instruction now, for CallAtStart; 0 if it is hidden.
-uint64_t PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image);
+void PrepareVdso(NodeState& node, Thread& thread, uint64_t entry, uint64_t image);
 // Before the thread runs: the node's clock goes on in the page that its program reads.
 void ShowClock(NodeState& node, const Thread& thread);
 

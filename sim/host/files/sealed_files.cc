@@ -21,6 +21,7 @@
 #include "absl/strings/strip.h"
 #include "sim/base/rng.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/constant_files.h"
 #include "sim/host/files/name_files.h"
@@ -228,9 +229,18 @@ uint64_t NumberOf(NodeState& node, uint64_t device, uint64_t inode, mode_t mode 
 }
 
 // The address space with the node's own numbers of devices and files in it.
+// The handler's pages come when it pays (code/handler_planting.cc).
+bool IsOfHandler(const Detours& detours, absl::string_view line) {
+  const auto begins_at = [&](uint64_t address) { return absl::StartsWith(line, absl::StrFormat("%08x-", address)); };
+  const auto is_island = [&](const Detours::Island& island) { return island.used != 0 && begins_at(island.address); };
+  return detours.has_handler &&
+         (begins_at(kHandlerAddress) || std::any_of(detours.islands.begin(), detours.islands.end(), is_island));
+}
+
 std::string ProcessMaps(NodeState& node, const Subject& subject) {
   std::string sealed;
   for (absl::string_view line : absl::StrSplit(ReadOwn(node, subject, "maps"), '\n', absl::SkipEmpty())) {
+    if (IsOfHandler(*subject.process->detours, line)) continue;
     char range[64], flags[8], offset[24];
     unsigned int device_major = 0, device_minor = 0;
     unsigned long inode = 0;

@@ -207,8 +207,8 @@ constexpr char kNamespaces[] =
 constexpr char kNotOffered[] = "nothing is to be done: the processor or the hypervisor does not offer it";
 
 constexpr Row kRows[] = {
-    {"calls without a stop", ProbeHandler, "lets servers in Go use their sockets at full speed",
-     "nothing but speed: servers in Go take about a third longer", "needs x86-64 and Linux 6.5"},
+    {"calls without a stop", ProbeHandler, "lets nodes use sockets, pipes and files at full speed",
+     "nothing but speed: servers take up to half as long again", "needs x86-64 and Linux 6.5"},
     {"cpuid faulting", TrapProcessorModel, "hides the processor's model from programs",
      "programs see the real processor: a run may differ on another model", kNotOffered},
     {"memory cgroup", ProbeMemoryCgroup, "limits the memory of a node as a whole",

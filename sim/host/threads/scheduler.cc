@@ -520,6 +520,7 @@ std::optional<Turn> Runner::OnCall(Thread& thread) {
   thread.leaving = Leaving::kNot;
   Call call = CallOf(node_, thread);
   const CallRow* row = FindCall(call.nr, call.args);
+  ConsiderDetour(call);
   only_closes_ = row != nullptr && row->stops_for == StopsFor::kCopies && !SeesAll();
   if (only_closes_) return std::nullopt;
   if (node_.trace != nullptr && IsOnlyTraced(thread, row)) return std::nullopt;

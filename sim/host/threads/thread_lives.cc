@@ -119,7 +119,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->shares_memory = parent.shares_memory;
     process->has_signalfd = parent.has_signalfd;
     process->linked_by_go = parent.linked_by_go;
-    process->has_handler = parent.has_handler;
+    process->has_own_filter = parent.has_own_filter;
     process->quiet_children = parent.quiet_children;
     process->changed_root = parent.changed_root;
     process->trap_sites = parent.trap_sites;
@@ -131,6 +131,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     // Memory that is the parent's too is searched at the parent's end.
     const bool own_memory = process->address_space != parent.address_space;
     process->code_changes_unseen = own_memory && parent.code_changes_unseen;
+    process->detours = own_memory ? std::make_shared<Detours>(*parent.detours) : parent.detours;
     process->counter_missed = parent.counter_missed;
   }
   Thread& child = AddThread(node, born, process);

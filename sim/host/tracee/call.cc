@@ -36,7 +36,7 @@ void DigestCall(NodeState& node, const Thread& thread, uint32_t nr, const Outcom
   const uint64_t became =
       static_cast<uint64_t>(outcome.kind) << 56 ^ static_cast<uint64_t>(returns ? outcome.value : 0);
   ++node.digested_calls;
-  node.clock.NoteCall();
+  node.clock.NoteCall(now);
   node.calls.Add(uint64_t{thread.ordinal} << 16 | nr);
   node.calls.Add(became);
   if (node.call_log.size() < node.config->keep_calls) node.call_log.push_back({now, thread.ordinal, nr, became});

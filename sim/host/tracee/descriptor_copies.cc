@@ -22,6 +22,8 @@ bool AreWeShort(int newest) {
   return static_cast<rlim_t>(newest) >= most;
 }
 
+uint64_t BitOf(int fd) { return fd >= 0 && fd < 64 ? uint64_t{1} << fd : 0; }
+
 }  // namespace
 
 const DescriptorCopy::KindAndInode& DescriptorCopy::Identity() {
@@ -51,11 +53,18 @@ void DescriptorCopies::Keep(int fd, std::shared_ptr<DescriptorCopy> copy) {
   const auto at = static_cast<size_t>(fd);
   if (at >= copies_.size()) copies_.resize(at + 1);
   copies_[at] = std::move(copy);
+  first_kept_ |= BitOf(fd);
 }
 
 void DescriptorCopies::Drop(int fd) {
   const auto at = static_cast<size_t>(fd);
   if (at < copies_.size()) copies_[at].reset();
+  first_kept_ &= ~BitOf(fd);
+}
+
+void DescriptorCopies::DropAll() {
+  copies_.clear();
+  first_kept_ = 0;
 }
 
 }  // namespace gyre

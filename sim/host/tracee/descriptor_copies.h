@@ -58,10 +58,13 @@ class DescriptorCopies {
   // Does nothing where the number is too high, or we are short of descriptors ourselves.
   void Keep(int fd, std::shared_ptr<DescriptorCopy> copy);
   void Drop(int fd);
-  void DropAll() { copies_.clear(); }
+  void DropAll();
+  // Which of the first 64 are kept: bit n for n.
+  uint64_t first_kept() const { return first_kept_; }
 
  private:
   std::vector<std::shared_ptr<DescriptorCopy>> copies_;  // by the node's number
+  uint64_t first_kept_ = 0;
 };
 
 }  // namespace gyre

@@ -29,6 +29,7 @@
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/assertion_file.h"
 #include "sim/host/tracee/descriptor_copies.h"
+#include "sim/host/tracee/detours.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/lateness.h"
 #include "sim/host/tracee/logged_call.h"
@@ -55,6 +56,13 @@ struct PrivateFile {
   int64_t born = 0;             // when the node met it
   int64_t changed = 0;          // its last change, as far as the node has looked
   int64_t written = kNever;     // a write since then
+};
+
+// A range of a file that was mapped as code and has no instruction to replace.
+struct PlainCode {
+  int64_t changed = 0;  // the file's status, by the machine's clock
+  uint64_t offset = 0;
+  uint64_t length = 0;
 };
 
 // Where a futex lives: an address in an address space, or an offset in a shared file.
@@ -113,7 +121,8 @@ struct Process {
   bool code_changes_unseen = false;  // has executable memory that it can write to without a call (jit_code.h)
   rlimit processor_limit{RLIM_INFINITY, RLIM_INFINITY};  // RLIMIT_CPU, as the process has set it
   bool linked_by_go = false;    // its program has Go's runtime
-  bool has_handler = false;     // and makes some calls without a stop (calls/handled_calls.h)
+  bool has_own_filter = false;  // of seccomp, which may forbid what the handler does (calls/handled_calls.h)
+  std::shared_ptr<Detours> detours = std::make_shared<Detours>();  // shared as its address space is
   bool counter_missed = false;  // reading the counter is no fault then (counter_fault.h) in some thread
   std::shared_ptr<ClockPage> clock_page;  // that its vDSO reads; nullptr: each read of a clock stops
   absl::flat_hash_map<uint64_t, uint32_t> trap_sites;  // patched address -> kind and registers (looked up only)
@@ -150,6 +159,8 @@ struct Thread {
   bool counter_faults = false;    // reading the counter is a fault in it (counter_fault.h)
   uint64_t processors = 1;        // that it may run on: bit n for processor n (processors.h)
   uint64_t edge_signals = 0;      // that an edge-triggered epoll has reported, still pending: bit n-1 for signal n
+  std::optional<struct stat> opened;  // the regular file that it is opening, until the handler has been told
+  bool found_nothing = false;     // at its last open
   ExitFutexes exit_futexes;
   Leaving leaving = Leaving::kNot;
   uint32_t free_polls = 0;        // without result, that it may still make in this turn (calls/go_runtime.h)
@@ -255,6 +266,7 @@ struct NodeState {
   int64_t real_start = 0;        // when it was started by the machine's clock, since 1970
   absl::flat_hash_set<int64_t> virtual_times;  // of files, that the machine's clock may come to; looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;  // by device and inode; looked up only
+  absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PlainCode> plain_code;  // likewise
   uint64_t file_numbers = 0;     // given so far
   size_t most_files = 8192;      // when `files` has so many, those that are no more are forgotten
   absl::flat_hash_map<uint64_t, uint64_t> devices;      // real number -> the node's; looked up only

@@ -5,6 +5,7 @@ namespace gyre {
 
 std::string HandlerCode() { return {}; }
 uint64_t GateAddress() { return 0; }
-std::vector<CodePatch> DetoursIn(std::string_view, uint64_t, uint64_t) { return {}; }
+bool PassesGate(uint64_t) { return false; }
+std::vector<CodePatch> DetourOf(const CallSite&, uint64_t) { return {}; }
 
 }  // namespace gyre

@@ -1,8 +1,13 @@
 // A detour replaces only what stands before a SYSCALL instruction, and ends at that instruction or behind it. So a call
-// that stops does so where it always did, and no signal handler or traceback of the runtime ever sees our code.
+// that stops does so where it always did, and no signal handler or traceback of the program ever sees our code.
 #include "sim/host/arch/call_handler.h"
 
+#include <Zydis/Zydis.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
 #include <cstring>
+#include <optional>
 
 #include "sim/host/arch/call_desk.h"
 
@@ -20,17 +25,17 @@ constexpr std::string_view kCall = "\x0f\x05"sv;           // syscall
 constexpr std::string_view kGate = "\x0f\x05\xc3"sv;       // syscall; ret
 constexpr size_t kGateBytes = 64;                          // with padding, so that the code keeps its alignment
 constexpr size_t kJumpBytes = 5;
+constexpr size_t kCallAt = CallSite::kBytesBefore;         // in a site's code
 
-// Assembly of Go's runtime around a SYSCALL. `moved` has room for a jump, and nothing jumps into it.
+// What libraries have before a SYSCALL besides `mov $nr, %eax`. `moved` works at any address, and nothing jumps
+// into it.
 constexpr struct {
-  std::string_view before, moved, after;
-} kSites[] = {
-    // runtime.epollwait, up to Go 1.19
-    {"\x49\xc7\xc0\x00\x00\x00\x00"sv, "\xb8\x19\x01\x00\x00"sv, "\x89\x44\x24\x20\xc3"sv},
-    // runtime.futex
-    {"\x44\x8b\x4c\x24\x28"sv, "\xb8\xca\x00\x00\x00"sv, "\x89\x44\x24\x30\xc3"sv},
-    // Syscall6, from Go 1.19 on: all calls of the program's, and later epoll's too
-    {"\x49\x89\xf2\x48\x89\xfa"sv, "\x48\x89\xce\x48\x89\xdf"sv, "\x48\x3d\x01\xf0\xff\xff"sv},
+  std::string_view before, moved;
+} kLeadIns[] = {
+    {""sv, "\x31\xc0"sv},                                         // xor %eax, %eax: read
+    {""sv, "\x4c\x8b\x4c\x24\x08"sv},                             // mov 8(%rsp), %r9: glibc's syscall()
+    {""sv, "\x4c\x89\x5c\x24\x08"sv},                             // mov %r11, 8(%rsp): calls that can be cancelled
+    {"\x49\x89\xf2\x48\x89\xfa"sv, "\x48\x89\xce\x48\x89\xdf"sv},  // Go's Syscall6, from 1.19 on
 };
 
 template <typename Integer>
@@ -43,6 +48,64 @@ void Append(Integer value, std::string* code) {
 // From the end of an instruction.
 int32_t Distance(uint64_t end, uint64_t target) { return static_cast<int32_t>(target - end); }
 
+CodePatch JumpAt(uint64_t address, uint64_t target) {
+  CodePatch jump{address, "\xe9"};
+  Append(Distance(address + kJumpBytes, target), &jump.bytes);
+  return jump;
+}
+
+std::optional<ZydisDecodedInstruction> InstructionAt(std::string_view code, size_t at) {
+  ZydisDecoder decoder;
+  ZydisDecoderInit(&decoder, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
+  ZydisDecodedInstruction instruction;
+  const bool is_valid = at < code.size() && ZYAN_SUCCESS(ZydisDecoderDecodeInstruction(
+                                                &decoder, nullptr, code.data() + at, code.size() - at, &instruction));
+  return is_valid ? std::optional(instruction) : std::nullopt;
+}
+
+// Whether an instruction begins there, and the bytes are not the end of a longer one. Decodings that begin anywhere
+// fall into step after a few instructions: all that arrive at the call must pass that place.
+bool BeginsInstruction(std::string_view code, size_t place) {
+  constexpr size_t kStarts = 4;
+  bool any = false;
+  for (size_t start = 0; start < kStarts; ++start) {
+    size_t at = start;
+    bool passes = false;
+    while (at < kCallAt) {
+      passes = passes || at == place;
+      const std::optional<ZydisDecodedInstruction> instruction = InstructionAt(code, at);
+      at += instruction.has_value() ? instruction->length : 1;
+    }
+    if (at == kCallAt && !passes) return false;
+    any = any || at == kCallAt;
+  }
+  return any;
+}
+
+// The instructions before the call that a jump can replace; empty if they are not known.
+std::string_view MovedAt(const CallSite& site) {
+  const std::string_view code = site.code.substr(0, kCallAt);
+  std::string sets_number = "\xb8";
+  Append(static_cast<uint32_t>(site.nr), &sets_number);
+  size_t length = code.ends_with(sets_number) ? sets_number.size() : 0;
+  for (const auto& [before, moved] : kLeadIns) {
+    if (code.ends_with(std::string(before).append(moved))) length = moved.size();
+  }
+  return length != 0 && BeginsInstruction(site.code, kCallAt - length) ? code.substr(kCallAt - length) : ""sv;
+}
+
+// The first padding behind the call that has room for a jump, and that nothing runs into.
+std::optional<size_t> PaddingIn(std::string_view code) {
+  bool has_left = false;
+  for (size_t at = kCallAt;;) {
+    const std::optional<ZydisDecodedInstruction> instruction = InstructionAt(code, at);
+    if (!instruction.has_value()) return std::nullopt;
+    if (has_left && instruction->mnemonic == ZYDIS_MNEMONIC_NOP && instruction->length >= kJumpBytes) return at;
+    has_left = instruction->mnemonic == ZYDIS_MNEMONIC_RET || instruction->mnemonic == ZYDIS_MNEMONIC_JMP;
+    at += instruction->length;
+  }
+}
+
 }  // namespace
 
 std::string HandlerCode() {
@@ -53,31 +116,38 @@ std::string HandlerCode() {
 
 uint64_t GateAddress() { return kHandlerAddress + kCall.size(); }
 
-std::vector<CodePatch> DetoursIn(std::string_view text, uint64_t address, uint64_t near) {
-  if (near > address || address + text.size() - near > INT32_MAX) return {};
-  const uint64_t entry = kHandlerAddress + kGateBytes + static_cast<uint64_t>(gyre_handler_entry - gyre_handler_begin);
-  std::vector<CodePatch> patches(1);
-  std::string detours;
-  for (const auto& site : kSites) {
-    const std::string whole = std::string(site.before).append(site.moved).append(kCall).append(site.after);
-    const void* found = memmem(text.data(), text.size(), whole.data(), whole.size());
-    if (found == nullptr) continue;
-    const uint64_t moved = address + static_cast<uint64_t>(static_cast<const char*>(found) - text.data()) +
-                           site.before.size();
-    std::string jump = "\xe9";
-    Append(Distance(moved + kJumpBytes, near + detours.size()), &jump);
-    jump.resize(site.moved.size(), '\xcc');
-    patches.push_back({moved, jump});
-    // SYSCALL destroys rcx and r11, so they are free.
-    detours.append(site.moved).append("\x48\x8d\x0d");  // lea rcx, [the SYSCALL]
-    Append(Distance(near + detours.size() + sizeof(int32_t), moved + site.moved.size()), &detours);
-    detours.append("\x49\xbb");  // mov r11, entry
-    Append(entry, &detours);
-    detours.append("\x41\xff\xe3");  // jmp r11
+bool PassesGate(uint64_t nr) {
+  constexpr uint64_t kCalls[] = {SYS_close,   SYS_epoll_pwait, SYS_fstat, SYS_mmap,   SYS_newfstatat,
+                                 SYS_openat2, SYS_ppoll,       SYS_read,  SYS_sendto, SYS_write};
+  return std::find(std::begin(kCalls), std::end(kCalls), nr) != std::end(kCalls);
+}
+
+std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
+  constexpr uint64_t kReach = INT32_MAX - 4096;
+  if (std::max(site.address, island) - std::min(site.address, island) > kReach) return {};
+  if (site.code.size() < kCallAt || !site.code.substr(kCallAt).starts_with(kCall)) return {};
+  const std::string_view moved = MovedAt(site);
+  if (moved.empty()) return {};
+
+  // SYSCALL destroys rcx and r11, so they are free.
+  std::string detour = std::string(moved).append("\x48\x8d\x0d");  // lea rcx, [the SYSCALL]
+  Append(Distance(island + detour.size() + sizeof(int32_t), site.address), &detour);
+  detour.append("\x49\xbb");  // mov r11, entry
+  Append(kHandlerAddress + kGateBytes + static_cast<uint64_t>(gyre_handler_entry - gyre_handler_begin), &detour);
+  detour.append("\x41\xff\xe3");  // jmp r11
+
+  const uint64_t from = site.address - moved.size();
+  if (moved.size() >= kJumpBytes) {
+    CodePatch jump = JumpAt(from, island);
+    jump.bytes.resize(moved.size(), '\xcc');
+    return {{island, detour}, jump};
   }
-  if (detours.empty()) return {};
-  patches[0] = {near, detours};
-  return patches;
+  // Two bytes hold only a short jump, which goes to a long one.
+  const std::optional<size_t> padding = PaddingIn(site.code);
+  if (!padding.has_value()) return {};
+  static_assert(CallSite::kBytesFrom - kJumpBytes <= INT8_MAX);
+  const size_t distance = *padding - kCallAt;
+  return {{island, detour}, JumpAt(site.address + distance, island), {from, {'\xeb', static_cast<char>(distance)}}};
 }
 
 }  // namespace gyre

@@ -1,0 +1,168 @@
+// Calls about files and pipes that are made through the C library mostly do not stop, and do what they would otherwise.
+// The runner's second run has them all stop, so what is printed here, with the instant of each call, compares the two
+// ways.
+#include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <atomic>
+#include <string>
+#include <thread>
+
+#include "guest.h"
+#include "proc.h"
+
+// Wakes a futex with the carry and overflow flags set, and returns how many of them still are.
+extern "C" int FlagsAcrossWake(int* word);
+__asm__(R"(
+    .text
+    .fill 48, 1, 0x90
+FlagsAcrossWake:
+    mov $129, %esi
+    mov $1, %edx
+    mov $0x80, %al
+    add %al, %al
+    mov $202, %eax
+    syscall
+    setc %al
+    seto %dl
+    add %dl, %al
+    movzbl %al, %eax
+    ret
+)");
+
+namespace {
+
+constexpr int kRounds = 100;
+
+std::atomic<uint64_t> all_seen;
+char buffer[8192];
+
+long Seen(long result) {
+  const long told = result < 0 ? -errno : result;
+  all_seen = (all_seen * 31 + static_cast<uint64_t>(told)) * 31 + static_cast<uint64_t>(now_ns());
+  return told;
+}
+
+struct stat SeenStatus(int fd) {
+  struct stat status {};
+  CHECK_EQ(Seen(fstat(fd, &status)), 0);
+  for (const long fact : {static_cast<long>(status.st_ino), static_cast<long>(status.st_dev), status.st_size,
+                          ToNs(status.st_mtim), ToNs(status.st_ctim), static_cast<long>(status.st_uid)}) {
+    Seen(fact);
+  }
+  return status;
+}
+
+// As the loader does.
+void Load(const char* path) {
+  const int fd = MUST(open(path, O_RDONLY | O_CLOEXEC));
+  CHECK_EQ(Seen(read(fd, buffer, 4)), 4);
+  CHECK_EQ(std::memcmp(buffer, "\177ELF", 4), 0);
+  SeenStatus(fd);
+  MUST(munmap(MUST(mmap(nullptr, 4096, PROT_READ | PROT_EXEC, MAP_PRIVATE, fd, 0)), 4096));
+  CHECK_EQ(Seen(close(fd)), 0);
+  CHECK_EQ(Seen(close(fd)), -EBADF);
+}
+
+// What was foreseen at an open is of that file as it was then.
+void Change(const char* program) {
+  const int own = MUST(open("data", O_RDWR | O_CREAT, 0600));
+  const int fd = MUST(open(program, O_RDONLY));
+  CHECK_NE(SeenStatus(own).st_ino, SeenStatus(fd).st_ino);
+  CHECK_EQ(Seen(syscall(SYS_fstat, fd, nullptr)), -EFAULT);
+  const int again = MUST(open("data", O_RDONLY));
+  const off_t size = SeenStatus(own).st_size;
+  MUST(pwrite(own, "x", 1, size));
+  CHECK_EQ(SeenStatus(again).st_size, size + 1);
+  for (const int each : {own, fd, again}) MUST(close(each));
+}
+
+void Search() {
+  for (const char* path : {"/usr/none", "/usr/none/a", "/lib/none", "/usr/../none", "none", "/proc/none"}) {
+    CHECK_EQ(Seen(open(path, O_RDONLY)), -ENOENT);
+  }
+  CHECK_EQ(Seen(open("/tmp/gyre-node/dangling", O_RDONLY)), -ENOENT);
+  CHECK_EQ(Seen(open("/tmp/gyre-node/dangling", O_RDONLY | O_NOFOLLOW)), -ELOOP);
+  CHECK_EQ(Seen(open("/usr/none", O_RDONLY)), -ENOENT);
+  const int uptime = MUST(open("/tmp/gyre-node/uptime", O_RDONLY));
+  Seen(read(uptime, buffer, sizeof buffer));
+  Seen(buffer[3]);
+  MUST(close(uptime));
+}
+
+// The reader waits, and must be found ready after writes that did not stop.
+void Pipe() {
+  int ends[2];
+  MUST(pipe(ends));
+  std::thread reader([&] {
+    for (char byte = 0; Seen(read(ends[0], &byte, 1)) == 1;) CHECK_EQ(byte, 'x');
+  });
+  for (int i = 0; i < 10 * kRounds; ++i) {
+    CHECK_EQ(Seen(write(ends[1], "xx", 2)), 2);
+    if (i % 150 == 0) SleepFor(Span(kMilli));
+  }
+  MUST(close(ends[1]));
+  reader.join();
+  MUST(close(ends[0]));
+  MUST(pipe(ends));
+  MUST(close(ends[0]));
+  CHECK_EQ(Seen(write(ends[1], "x", 1)), -EPIPE);
+}
+
+// The handler would ask what kind of file it reads.
+void WithOwnFilter(const char* program) {
+  const pid_t child = MUST(fork());
+  if (child == 0) {
+    const int fd = MUST(open(program, O_RDONLY));
+    sock_filter filter[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fstat, 0, 1),
+                            BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
+                            BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+    const sock_fprog whole = {4, filter};
+    MUST(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));
+    MUST(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &whole));
+    for (int i = 0; i < 10; ++i) CHECK_EQ(read(fd, buffer, 1), 1);
+    _exit(0);
+  }
+  int status = 0;
+  MUST(waitpid(child, &status, 0));
+  CHECK_EQ(status, 0);
+}
+
+long CodeMappings() {
+  const std::string maps = ReadAll("/proc/self/maps");
+  long count = 0;
+  for (size_t at = 0; (at = maps.find(" r-xp ", at + 1)) != std::string::npos;) ++count;
+  return count;
+}
+
+}  // namespace
+
+int main(int, char** argv) {
+  signal(SIGPIPE, SIG_IGN);
+  const long mappings = CodeMappings();
+  if (!Native()) {
+    MUST(symlink("/none", "dangling"));
+    MUST(symlink("/proc/uptime", "uptime"));
+  }
+  // The first rounds are within the start-up, where each call changes what the next reads of a clock cost.
+  for (int round = 0; round < kRounds; ++round) {
+    Load(argv[0]);
+    Load("/bin/sh");
+    if (round % 10 == 0) Change(argv[0]);
+    if (round % 10 == 0 && !Native()) Search();
+    int word = 0;
+    CHECK_EQ(FlagsAcrossWake(&word), 2);
+    if (round == kRounds / 2) LeaveStartUp();
+  }
+  Pipe();
+  WithOwnFilter(argv[0]);
+  CHECK_EQ(CodeMappings(), mappings);
+  say("seen %llx", Native() ? 0 : static_cast<unsigned long long>(all_seen));
+}

@@ -9,7 +9,9 @@ host_parts_test = executable('host_parts_test', host_arch_tests[host_arch],
   'real_directory_test.cc',
   'sandbox_test.cc', 'tap_test.cc', 'vdso_test.cc',
   dependencies: [host, words, quick_doctest, threads])
-test('host_parts', host_parts_test, env: {'GUESTS': guest_dir}, depends: guest_targets, suite: 'guests', timeout: 120)
+# Alone, since it makes directories in /var/lib that any node would be shown; and first, so that nobody waits for that.
+test('host_parts', host_parts_test, env: {'GUESTS': guest_dir}, depends: guest_targets, suite: 'guests', timeout: 120,
+  is_parallel: false, priority: 100)
 
 # What a power failure leaves of files.
 disk_test = executable('disk_test', 'disk_test.cc', 'block_model.cc', 'file_model.cc',

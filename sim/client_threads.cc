@@ -119,7 +119,7 @@ void ClientThreads::OpenClient(Thread& thread, Instant now) {
   CHECK(thread.client != nullptr);
   const uint32_t number = static_cast<uint32_t>(thread.process.value()) + 1;
   const uint32_t sender_index = static_cast<uint32_t>(config_->nodes.size()) + number;
-  thread.endpoint = transit_->AddEndpoint(absl::StrCat("c", number), NodeRole::kClient, sender_index, now);
+  thread.endpoint = transit_->AddEndpoint(ClientName(number), NodeRole::kClient, sender_index, now);
   thread.next_msg_id = 1;
   thread.given_up.clear();
   thread_of_.resize(thread.endpoint.value() + 1, -1);

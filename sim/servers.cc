@@ -315,7 +315,7 @@ void Servers::Down(uint32_t node, bool loses_power, Instant now) {
     server.off = true;
     packet_transit_->LosePower(node, now);
   }
-  if (server.death.empty()) Close(node, loses_power ? "power failure" : "killed by the nemesis", now);
+  if (server.death.empty()) Close(node, loses_power ? kDeathByPower : kDeathByKill, now);
 }
 
 // The node is no more: what was on its way into it is lost.

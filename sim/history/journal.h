@@ -19,6 +19,13 @@ namespace gyre {
 
 inline constexpr uint32_t kJournalVersion = 1;
 
+// The texts of a death that a fault has caused.
+inline constexpr char kDeathByKill[] = "killed by the nemesis";
+inline constexpr char kDeathByPower[] = "power failure";
+// A journal does not say what a message followed from. Its readers take it for the last one that its sender had read,
+// if that was so long before at most.
+inline constexpr Duration kReaction = Milliseconds(1);
+
 struct JournalRecord {
   enum class Kind : uint8_t {
     kEndpoint,  // a new endpoint: node = its id, text = its name, role

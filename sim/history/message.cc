@@ -11,6 +11,8 @@ bool IsClientName(std::string_view name) {
   return name.size() > 1 && name[0] == 'c' && name.find_first_not_of("0123456789", 1) == std::string_view::npos;
 }
 
+std::string ClientName(uint64_t number) { return Concat("c", number); }
+
 NodeId Roster::Add(std::string name, NodeRole role) {
   const NodeId id(size());
   CHECK_THAT(by_name_.emplace(name, id).second, "endpoint " + name + " is there already");

@@ -15,6 +15,7 @@ enum class NodeRole : uint8_t { kServer, kClient, kService };
 
 // Whether it is one of c0, c1, ...: the harness, and the clients of the workload.
 bool IsClientName(std::string_view name);
+std::string ClientName(uint64_t number);
 
 // Names and roles of the endpoints of a run, in the order of their ids. Owned by the simulation. One thread.
 class Roster {

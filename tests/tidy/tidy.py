@@ -71,7 +71,10 @@ BANS = [
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
      "tools/cause tools/run tools/search tools/store tools/story tools/sweep tools/web", "",
      "a text is not searched for what it says: ask tools/words for the part, or whoever wrote it for the fact"),
-    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc",
+    (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
+     r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
+     "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
+    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]
 
@@ -209,7 +212,7 @@ def tidy(paths, read):
     yield from check_top_level(known)
     yield from check_chapters(known)
     for path in paths:
-        if not path.endswith(SOURCES + (".py", ".build", ".sh")):
+        if not path.endswith(SOURCES + (".py", ".build", ".sh", ".js")):
             yield from check_shape(path, [])
             continue
         lines = read(path)
@@ -234,6 +237,8 @@ def self_test():
         "sim/net/g.cc": ["// TODO: later"],
         "tools/story/s.cc": ["const size_t at = anomaly.text.find(kPhrase);"],
         "tools/story/t.cc": ['if (said.find(" ended with ") != std::string::npos) return;'],
+        "tools/web/page/u.js": ['const says = !message.label.endsWith(" ok");'],
+        "tools/web/page/v.js": ['const name = fault.text.split(":")[0];'],
         "sim/net/h.cc": ["x" * 121],
         "sim/net/q.cc": ["// Ordered as absent.md says."],
         "sim/net/i.cc": ["x"] * 601,

@@ -10,9 +10,6 @@
 namespace gyre {
 namespace {
 
-// An output follows from a delivery if it leaves within this time.
-constexpr Duration kReaction = Milliseconds(1);
-
 class Linker {
  public:
   explicit Linker(Trace* trace) : trace_(*trace), events_(trace->events), readers_(trace->names.size()) {}

@@ -35,7 +35,7 @@ void AddWithNeighbours(const JournalIndex& index, uint32_t number, std::vector<u
   for (size_t i = 0; i < kMostForerunners && before != kNoMessageIndex; ++i, before = messages[before].cause) {
     numbers->push_back(before);
   }
-  const size_t end = index.FirstSent(messages[number].ended + Milliseconds(1).ns());
+  const size_t end = index.FirstSent(messages[number].ended + kReaction.ns());
   size_t followers = 0;
   for (size_t i = index.FirstSent(messages[number].ended); i < end; ++i) {
     if (messages[i].read == number && ++followers <= kMostFollowers) numbers->push_back(static_cast<uint32_t>(i));

@@ -134,8 +134,8 @@ std::string DidOf(const Sighting& seen, Tense tense = Tense::kPast) {
     case TraceEvent::Kind::kLog:
       return Concat(verb("logged", "logs"), " \"", Shortened(seen.text, kQuotedLine), "\"");
     case TraceEvent::Kind::kDeath:
-      if (seen.text == "power failure") return verb("lost power", "loses power");
-      return seen.text == "killed by the nemesis" ? verb("was killed", "is killed") : verb("ended", "ends");
+      if (seen.text == kDeathByPower) return verb("lost power", "loses power");
+      return seen.text == kDeathByKill ? verb("was killed", "is killed") : verb("ended", "ends");
     case TraceEvent::Kind::kFinding:
       return InOneLine(DeedInWords(RunFinding{seen.time, seen.node, "", seen.details}));
     default:

@@ -3,14 +3,12 @@
 #include <algorithm>
 
 #include "absl/container/flat_hash_set.h"
-#include "sim/base/concat.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kMostChain = 2'000;
 constexpr int kMostSteps = 10'000;  // from a message back to its root
-constexpr int64_t kReaction = 1'000'000;  // ns in which a node does something about a message
 constexpr std::string_view kHarness = "c0";
 constexpr int kMostWaits = 8;    // packets that an answer had to wait for, one after the other
 constexpr int kMostEarlier = 2;  // of them before the request: a late answer, and what it answers
@@ -41,7 +39,7 @@ std::string ClientOf(const JournalIndex& index, ProcessId process, size_t concur
 
 std::string ClientOf(bool keeps_clients, ProcessId process, size_t concurrency) {
   const size_t number = static_cast<size_t>(process.value());
-  return Concat("c", (keeps_clients ? number % std::max<size_t>(concurrency, 1) : number) + 1);
+  return ClientName((keeps_clients ? number % std::max<size_t>(concurrency, 1) : number) + 1);
 }
 
 uint32_t RootOf(const JournalIndex& index, uint32_t message) {
@@ -78,7 +76,7 @@ std::vector<uint32_t> CausesOf(const JournalIndex& index, uint32_t node, int64_t
   size_t i = index.FirstSent(time + 1);
   for (const size_t stop = i > kMostChain ? i - kMostChain : 0; i-- > stop;) {
     const IndexedMessage& m = index.messages()[i];
-    if (m.to != node || m.fate != Fate::kTaken || m.ended > time || m.ended < time - kReaction) continue;
+    if (m.to != node || m.fate != Fate::kTaken || m.ended > time || m.ended < time - kReaction.ns()) continue;
     if (last == kNoMessageIndex || index.messages()[last].ended < m.ended) last = static_cast<uint32_t>(i);
   }
   std::vector<uint32_t> causes;

@@ -44,7 +44,7 @@ std::vector<FaultSpan> SpansOf(const std::vector<Fault>& faults, Instant main_st
     std::vector<size_t>& begun = open[nemesis.name];
     if (act == &nemesis.begin) {
       begun.push_back(spans.size());
-      spans.push_back({main_start + fault.at, end, Caption(nemesis, fault), &fault});
+      spans.push_back({main_start + fault.at, end, nemesis.name, Caption(nemesis, fault), &fault});
     } else {
       for (const size_t span : begun) spans[span].to = main_start + fault.at;
       begun.clear();

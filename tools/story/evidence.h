@@ -38,6 +38,7 @@ struct Deed {
 struct FaultSpan {
   Instant from;
   Instant to;
+  std::string name;  // of its nemesis
   std::string text;  // "partition: n1 n2 do not hear n3"
   const Fault* fault = nullptr;  // its beginning, in the configuration
 };

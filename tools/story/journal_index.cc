@@ -1,7 +1,7 @@
 // What a message followed from is not in a journal, so it is told from what is: a message that answers another, by
 // in_reply_to, followed from that; any other from the message that its sender read last, if that was at the same step,
-// which is to say within kStep. A node that reads several lines at once makes this a guess among them. It is used to
-// gather what belongs to an operation, never to judge.
+// which is to say within kReaction. A node that reads several lines at once makes this a guess among them. It is used
+// to gather what belongs to an operation, never to judge.
 #include "tools/story/journal_index.h"
 
 #include <sys/stat.h>
@@ -29,7 +29,6 @@ constexpr size_t kMostEvents = 20'000;
 constexpr size_t kMostNames = 1'000;   // of types, which nodes make up
 constexpr size_t kNameBytes = 60;
 constexpr size_t kTextBytes = 2'000;
-constexpr int64_t kStep = 1'000'000;   // ns
 constexpr uint64_t kTellEvery = 4'096;  // records
 
 // Numbers for names, in the order of their appearance; of very many the later ones are one.
@@ -105,7 +104,8 @@ class IndexBuilder {
     message.from = record.node.value();
     message.to = record.peer.value();
     const uint32_t read = last_read_[message.from];
-    if (read != kNoMessageIndex && message.sent - index_->messages_[read].ended <= kStep) message.read = read;
+    const bool reacts = read != kNoMessageIndex && message.sent - index_->messages_[read].ended <= kReaction.ns();
+    if (reacts) message.read = read;
     return message;
   }
 

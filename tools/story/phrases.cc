@@ -56,6 +56,19 @@ std::string PartsInWords(std::string_view phrases, const Json& value, std::strin
   return text;
 }
 
+// " key 3"; empty if the body has nothing worth a label.
+std::string CarriedBy(std::string_view body) {
+  const absl::StatusOr<Json> json = ParseJson(body);
+  if (!json.ok()) return "";
+  for (const auto& [name, before] : kCarried) {
+    const Json* value = json->Find(name);
+    if (value == nullptr || value->is_null() || value->is_object()) continue;
+    const std::string text = value->is_string() ? EscapeForTerminal(value->AsString()) : value->Dump();
+    return Concat(" ", before, Shortened(text, kLabelBytes));
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string Brief(const Json& value) { return Shortened(EscapeForTerminal(value.Dump()), kBriefBytes); }
@@ -75,15 +88,7 @@ std::string OneOf(std::vector<std::string> values) {
 std::string MessageInWords(std::string_view type, std::string_view body) {
   std::string words(type);
   std::replace(words.begin(), words.end(), '_', ' ');
-  const absl::StatusOr<Json> json = ParseJson(body);
-  if (!json.ok()) return words;
-  for (const auto& [name, before] : kCarried) {
-    const Json* value = json->Find(name);
-    if (value == nullptr || value->is_null() || value->is_object()) continue;
-    const std::string text = value->is_string() ? EscapeForTerminal(value->AsString()) : value->Dump();
-    return Concat(words, " ", before, Shortened(text, kLabelBytes));
-  }
-  return words;
+  return words + CarriedBy(body);
 }
 
 std::string LabelOf(const JournalIndex& index, size_t message, std::string_view body) {
@@ -91,6 +96,13 @@ std::string LabelOf(const JournalIndex& index, size_t message, std::string_view 
   PacketSummary packet;
   if (!m.is_packet) return MessageInWords(index.types()[m.type], body);
   return ParseSummary(body, &packet) ? Shortened(PacketInWords(packet), kPacketBytes) : index.types()[m.type];
+}
+
+bool HasNews(const JournalIndex& index, size_t message, std::string_view body) {
+  const IndexedMessage& m = index.messages()[message];
+  if (!m.is_packet) return !index.types()[m.type].ends_with("_ok") || !CarriedBy(body).empty();
+  PacketSummary packet;
+  return !ParseSummary(body, &packet) || ContentOf(packet).size == 0 || !TextIn(ContentOf(packet).start).empty();
 }
 
 std::string BodyInWords(const JournalIndex& index, size_t message, std::string_view body) {

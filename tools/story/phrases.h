@@ -21,6 +21,8 @@ std::string MessageInWords(std::string_view type, std::string_view body);
 // The same of a message or a packet of the index, whose body is `body`; and what it carried, in full.
 std::string LabelOf(const JournalIndex& index, size_t message, std::string_view body);
 std::string BodyInWords(const JournalIndex& index, size_t message, std::string_view body);
+// Whether its label says more than a packet's size, or than that a request was done.
+bool HasNews(const JournalIndex& index, size_t message, std::string_view body);
 
 // "0, 2 or 4", in order.
 std::string OneOf(std::vector<std::string> values);

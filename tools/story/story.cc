@@ -85,7 +85,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
     const std::string does = rarest.is_known ? Concat(MeaningOfLogLine(text), ".")
                                              : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
     const std::string& node = evidence.config().nodes[rarest.node];
-    story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does)});
+    story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does), node});
     if (evidence.index() != nullptr) {
       const std::vector<uint32_t> causes =
           CausesOf(*evidence.index(), rarest.node, rarest.time.ns(), kMostCauses);

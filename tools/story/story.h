@@ -22,6 +22,7 @@ struct Moment {
   Instant time;
   Kind kind = Kind::kOperation;
   std::string text;  // a sentence
+  std::string node = {};  // of kLog: whose line it is
 };
 
 // What one operation saw of another, or did not see though it came first.

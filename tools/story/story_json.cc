@@ -48,6 +48,7 @@ Json MomentsOf(const Story& story) {
     moments.push_back(Json::ObjectOf({{"time", moment.time.ns()},
                                       {"kind", kMomentKinds[static_cast<size_t>(moment.kind)]},
                                       {"text", moment.text}}));
+    if (!moment.node.empty()) moments.back().Set("node", moment.node);
   }
   return moments;
 }
@@ -102,9 +103,14 @@ Json MessagesOf(const JournalIndex& index, const std::vector<uint32_t>& numbers,
                                 {"from", index.endpoints()[m.from].name},
                                 {"to", index.endpoints()[m.to].name},
                                 {"label", LabelOf(index, number, body)},
+                                {"news", HasNews(index, number, body)},
                                 {"body", BodyInWords(index, number, body).substr(0, kMostBody)},
                                 {"fate", kFates[static_cast<size_t>(is_lost ? Fate::kLost : m.fate)]},
                                 {"reason", is_lost || m.sent_again ? index.reasons()[m.lost] : ""}});
+    for (const uint32_t end_of_it : {m.from, m.to}) {
+      const IndexedEndpoint& endpoint = index.endpoints()[end_of_it];
+      if (endpoint.role == NodeRole::kClient) json.Set("client", endpoint.name);
+    }
     if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
       json.Set("port", PortOf(index, m));
       json.Set("words", Shortened(PacketInWords(packet), kPacketColumns));
@@ -169,6 +175,7 @@ Json FaultsOf(const Story& story, const Evidence& evidence) {
     if (fault.to < story.moments.front().time || fault.from > story.moments.back().time) continue;
     faults.push_back(Json::ObjectOf({{"from", fault.from.ns()},
                                      {"to", fault.to.ns()},
+                                     {"name", fault.name},
                                      {"text", fault.text},
                                      {"f", fault.fault->f},
                                      {"details", fault.fault->details}}));

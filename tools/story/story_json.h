@@ -13,16 +13,17 @@ namespace gyre {
 //  "cause": null | {"label", "why", "evidence", "remedy", "number", "lanes" and "passing_lanes": {node: [{"from",
 //   "text"}]}, "passing": null | the story of the run that passes}, "blamed": [numbers of the messages that it names],
 //  "values": [{"from", "text": "2 or 4", "count"}]: what the key could hold from then on,
-//  "moments": [{"time", "kind": "operation" | "fault" | "log" | "wrong" | "cause", "text"}],
+//  "moments": [{"time", "kind": "operation" | "fault" | "log" | "wrong" | "cause", "text", "node" of a log}],
 //  "operations": [{"position", "client", "node", "from", "to", "f", "words", "end"}], that prove it; of a test command
 //   its container is the client, and there is no node
 //  "sights": [{"from", "to", "text", "missed"}]: what these saw of one another, by their positions,
 //  "messages": [{"number", "sent", "ended", "from", "to", "label", "body", "fate": "taken" | "lost" | "under way",
-//   "reason"}],
+//   "reason", "news": its label says more than a size or "done", "client" if one end is one}],
 //  "traffic": [{"from", "to", "rare": [message], "packets", "directions": [{"from", "to", "port", "words"}]}]: packets
 //   from one moment to the next that are not among the messages, which have the "port" and "words" of those that are
 //  "lines": [{"time", "node", "text", "meaning", "rare"} | {"left_out"}]: the log; of common lines only some
-//  "faults": [{"from", "to", "text", "f", "details"}]}: those of the time between. Times are in ns of the journal.
+//  "faults": [{"from", "to", "name", "text", "f", "details"}]}: those of the time between.
+// Times are in ns of the journal.
 Json ToJson(const Story& story, const Evidence& evidence);
 
 // {"workload", "seed", "program", "nodes", "directory", "commands": [that run it again], "stories",

@@ -13,6 +13,7 @@ const LATE = 2e8;     // ns from which on a packet only waits: the time after wh
 const HATCH = "url(#hatch)";
 const WORDS = "600 14px";
 const LABEL = "11px";
+const EXPECTED = ", expected ";
 
 const ruler = document.createElement("canvas").getContext("2d");
 function widthOf(text, font) {
@@ -25,10 +26,9 @@ export function isWrong(story, operation) {
 }
 
 // What a packet says, and how late it was. Its size alone is left to the bubble.
-function packetLabel({label, sent, ended}) {
-  const text = /^[\d.]+ [kMG]?B$/.test(label) ? "" : label;
+function packetLabel({label, news, sent, ended}) {
   const late = ended - sent > LATE ? `${((ended - sent) / 1e9).toFixed(1)} s later` : "";
-  return [text, late].filter(Boolean).join(", ");
+  return [news ? label : "", late].filter(Boolean).join(", ");
 }
 
 export class Picture {
@@ -67,7 +67,7 @@ export class Picture {
     this.narrow = width < NARROW;
     this.left = this.narrow ? 44 : 92;
     const wordsOf = (operation) => operationText(operation) +
-      (isWrong(this.story, operation) && this.story.expected ? `, expected ${this.story.expected}` : "");
+      (isWrong(this.story, operation) && this.story.expected ? EXPECTED + this.story.expected : "");
     this.layout = lanesOf({...this.story, ...this.cast}, this.nodes, width - this.left - 8, (text) => widthOf(text, WORDS), wordsOf);
     this.walls = wallsOf(this.story, this.layout);
     const [from, to] = [this.left + 14, width - 14];
@@ -221,11 +221,11 @@ export class Picture {
       this.taken.push([from, y - 5, to, y + 5]);
       return this.thing(`fault ${number}`, fault.from, "fault", svg("rect", {x: from, y: y - 5, width: to - from, height: 10, fill: HATCH}), words);
     };
-    const walls = this.walls.map((wall) => hatched(wall, wall.number, wall.y, "partition"));
+    const walls = this.walls.map((wall) => hatched(wall, wall.number, wall.y, this.story.faults[wall.number].name));
     const onNodes = this.story.faults.flatMap((fault, number) => {
       const nodes = fault.details.nodes ?? Object.keys(fault.details.clocks ?? {});
       return nodes.filter((node) => this.layout.lanes.has(node))
-        .map((node) => hatched(fault, number, this.layout.lanes.get(node).y, visible(fault.text.split(":")[0])));
+        .map((node) => hatched(fault, number, this.layout.lanes.get(node).y, fault.name));
     });
     return [...walls, ...onNodes].filter(Boolean);
   }
@@ -236,16 +236,15 @@ export class Picture {
     const x = this.x(operation.from);
     const width = Math.max(this.x(operation.to) - x, 4);
     const tall = operation.end === "fail" ? 5 : 10;  // not by colour alone
-    const wide = Math.max(...lines.map((line) => widthOf(line, WORDS)));
+    const wide = Math.max(...lines.map(({text}) => widthOf(text, WORDS)));
     const at = Math.max(Math.min(x, this.width - wide - 4), this.left);
-    let isExpected = false;  // what follows is what it should have shown
-    const words = lines.map((line, number) => {
+    const ownLength = operationText(operation).length;  // behind it comes what it should have shown
+    const words = lines.map(({text, begin}, number) => {
       const top = y - 16 - 18 * (lines.length - 1 - number);
       this.taken.push([at, top - 13, at + wide, top + 4]);
-      const [shown, expected] = isExpected ? ["", line] : wrong ? line.split(/, expected ?/) : [line];
-      const comma = expected !== undefined && !isExpected ? svg("tspan", {class: "soft"}, ", expected ") : null;
-      isExpected ||= expected !== undefined;
-      return svg("text", {class: "halo", x: at, y: top}, shown, comma, expected ? svg("tspan", {class: "right"}, expected) : null);
+      const [own, soft] = [ownLength, ownLength + EXPECTED.length].map((end) => Math.max(end - begin, 0));
+      const part = (kind, words) => words ? svg("tspan", {class: kind}, words) : null;
+      return svg("text", {class: "halo", x: at, y: top}, text.slice(0, own), part("soft", text.slice(own, soft)), part("right", text.slice(soft)));
     });
     return this.thing(`operation ${i}`, operation.from, `operation ${operation.end}${wrong ? " wrong" : ""}`,
       svg("rect", {x, y: y - tall, width, height: tall, rx: 2}),
@@ -283,11 +282,11 @@ export class Picture {
     const ofClient = role(message.from) === "client" || role(message.to) === "client";
     const answered = ofClient && this.story.operations.find(({client, to}) => client === message.to && message.ended === to);
     const wrong = answered && isWrong(this.story, answered);
-    const says = answered && !message.label.endsWith(" ok");  // more than that it was done
+    const says = answered && (message.port || message.news);
     const isLate = message.fate !== "lost" && message.ended > this.end;  // still under way when it had gone wrong
     const arrived = message.fate === "taken" && !isLate;
     const wall = this.walls.find(({from, to, y}) => from <= message.ended && message.sent <= to && (y - y1) * (y - y2) < 0);
-    const share = arrived ? 1 : wall && message.reason.startsWith("partition") ? (wall.y - y1) / (y2 - y1) : 0.6;
+    const share = arrived ? 1 : wall && message.reason === "partition" ? (wall.y - y1) / (y2 - y1) : 0.6;
     // What is lost at once has a way to go all the same.
     const reach = isLate ? this.width + 40 : arrived || x2 - x1 > 8 ? x2 : x1 + 24 * Math.sign(this.width - x1 - 30);
     const [x, y] = [x1 + (reach - x1) * share, y1 + (y2 - y1) * share];

@@ -1,6 +1,5 @@
 // Where everything has its place in the picture of a failure: a row for each operation, a lane for each node and service.
 
-const CLIENT = /^c\d+$/;
 const MOST_NODES = 9;   // that are all shown; of more those that take part
 const LINE = 18;        // px of a line of an operation's words
 const MOST_WORDS = 3;   // lines of them
@@ -19,7 +18,7 @@ function orderOf(nodes, faults) {
   return sides.flatMap((side) => nodes.filter((node) => deaf.get(node) === side));
 }
 
-// The words in lines that fit, by `widthOf`; what is too much ends in an ellipsis.
+// The words in lines that fit, by `widthOf`: [{text, begin: its place in `words`}]. What is too much ends in an ellipsis.
 function wrapped(words, room, widthOf) {
   const lines = [""];
   for (const word of words.split(" ")) {
@@ -29,10 +28,13 @@ function wrapped(words, room, widthOf) {
   }
   const shown = lines.slice(0, MOST_WORDS);
   if (lines.length > MOST_WORDS) shown[MOST_WORDS - 1] += " …";
+  let next = 0;
   return shown.map((line) => {
+    const begin = next;
+    next += line.length + 1;
     let cut = line;
     while (cut.length > 4 && widthOf(cut) > room) cut = `${cut.slice(0, -4)}…`;
-    return cut;
+    return {text: cut, begin};
   });
 }
 
@@ -53,10 +55,11 @@ export function lanesOf(story, nodes, room, widthOf, wordsOf) {
   const lanes = new Map();
   const add = (name, role, gap) => lanes.set(name, {y: y += gap, role});
   const beside = [...taking].filter((name) => !nodes.includes(name) && !named.has(name));
-  for (const name of beside.filter((other) => CLIENT.test(other))) add(name, "client", 30);
+  const clients = new Set(story.messages.map(({client}) => client));
+  for (const name of beside.filter((other) => clients.has(other))) add(name, "client", 30);
   y += 6;
   for (const node of orderOf(shown, story.faults)) add(node, "node", 42);
-  for (const name of beside.filter((other) => !CLIENT.test(other))) add(name, "service", 42);
+  for (const name of beside.filter((other) => !clients.has(other))) add(name, "service", 42);
   return {rows, lanes, height: y + 22};
 }
 

@@ -61,7 +61,7 @@ export class StoryLog {
   }
 
   line(line) {
-    const number = this.story.moments.findIndex((moment) => moment.kind === "log" && moment.time === line.time && moment.text.startsWith(line.node));
+    const number = this.story.moments.findIndex((moment) => moment.kind === "log" && moment.time === line.time && moment.node === line.node);
     return el("li", {class: line.rare ? "rare" : "common", "data-time": line.time, onclick: () => this.choose(line.time)},
       el("time", {}, (line.time / 1e9).toFixed(3)), el("b", {}, line.node),
       el("span", {title: line.meaning ? visible(line.text) : null}, number < 0 ? null : el("span", {class: "badge log"}, number + 1),

@@ -98,6 +98,15 @@ std::vector<ValueLane> LanesOf(const Trace& trace, const std::string& name, cons
   return lanes;
 }
 
+// The next start of the event's node before the failure, or kNoEvent.
+EventId NextStart(const RunFacts& failing, EventId event) {
+  const Trace& trace = failing.trace();
+  for (EventId id = event; id < failing.horizon(); ++id) {
+    if (trace[id].kind == TraceEvent::Kind::kStart && trace[id].node == trace[event].node) return id;
+  }
+  return kNoEvent;
+}
+
 }  // namespace
 
 Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& failing, const Trace& passing) {
@@ -115,6 +124,10 @@ Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& fail
     const auto [first, last] = std::minmax(fact.event, fact.earlier);
     const EventId start = LastAtNode(trace, last, TraceEvent::Kind::kStart);
     if (start > first) blame.restart = SightingOf(trace, start, fields);
+  }
+  // What a disk's fault has left behind often shows only when the node reads its files again.
+  if (blame.event.kind == TraceEvent::Kind::kFinding && !blame.restart.has_value() && !blame.third.has_value()) {
+    blame.restart = SightingOf(trace, NextStart(failing, fact.event), fields);
   }
   for (const uint32_t node : fact.nodes) blame.nodes.push_back(trace.names[node]);
   blame.amount = fact.amount;

@@ -58,7 +58,8 @@ constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath,
 constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
 // event: the finding that says what a power failure took; earlier: an answer that the node had given.
 constexpr Pattern kLostWrites{"lost-writes", Pattern::Sort::kMishap, 7, KeepWrites, nullptr, Pattern::Proof::kDirect};
-// event: the finding of a disk's fault; earlier: the next answer; third: the finding of the next power failure.
+// event: the finding of a disk's fault; earlier: the node's answer in that step, or else its next one; third: the
+// finding of the next power failure.
 constexpr Pattern kBadDisk{"bad-disk", Pattern::Sort::kMishap, 10, MendDisk};
 // event: the fault that sets the clock; third: the one that began it; amount: ns, or millionths of a drift.
 constexpr Pattern kClockBack{"clock-back", Pattern::Sort::kMishap, 8, SpareThird, nullptr, Pattern::Proof::kDirect};
@@ -68,7 +69,8 @@ constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, Spar
 constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareThird};
 // event: a node's message soon after a pause; third: the pause; amount: its length in ns.
 constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird};
-// event: an answer to a client; third: a partition; nodes: those out of the node's reach, at least half of all.
+// event: an answer that a node gave a client by itself; third: a partition; nodes: those out of the node's reach, at
+// least half of all.
 constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4, LiftThird};
 // event: a node's answer for one of the failure's operations; earlier: the line by which another node had taken over;
 // third: the partition that kept this from the first.
@@ -112,6 +114,8 @@ class FaultFinder {
     EventId start = kNoEvent;
     EventId death = kNoEvent;
     EventId promise = kNoEvent;  // the last answer for one of the failure's operations
+    EventId answer = kNoEvent;   // the last one to a client
+    EventId served = kNoEvent;   // the last of these that was no error
     std::vector<Fact> disk_faults;  // since the last power failure
     EventId skew = kNoEvent;
     int64_t ahead = 0;  // ns, of its clock
@@ -149,16 +153,31 @@ class FaultFinder {
       const Duration length = life->resumed - trace_[life->pause].time;
       facts_->Note(kWokeUp, {}, {.event = id, .third = life->pause, .nodes = {event.node}, .amount = length.ns()});
     }
-    if (!trace_.IsClient(event.peer) || event.root == kNoEvent || event.said.type == "error") return;
+    if (!trace_.IsClient(event.peer) || event.root == kNoEvent) return;
+    life->answer = id;
+    if (event.said.type == "error") return;
+    life->served = id;
     for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
     if (involved || facts_->symptom().wrong == kNoEvent) FindReplaced(id);
-    if (2 * life->out_of_reach.size() < lives_.size() || event.root < partition_) return;
+    FindCutOff(id, *life);
+  }
+
+  // Lifting a partition mends all that it has stirred up, so the answer itself must be a risk.
+  void FindCutOff(EventId id, const Life& life) {
+    const TraceEvent& event = trace_[id];
+    if (2 * life.out_of_reach.size() < lives_.size() || event.root < partition_) return;
     if (!facts_->symptom().carriers.empty()) return;  // an element may be passed on after the answer
+    if (event.trigger == kNoEvent || trace_[event.trigger].send != event.root) return;
+    const auto has_moved_on = [&](uint32_t other) {
+      return lives_[other].served != kNoEvent && lives_[other].served > partition_;
+    };
+    const bool is_read = trace_[event.root].said.type == "read";
+    if (is_read && std::none_of(life.out_of_reach.begin(), life.out_of_reach.end(), has_moved_on)) return;
     Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
-    if (!involved && trace_[event.root].said.type == "read") {
+    if (!facts_->symptom().Involves(event) && is_read) {
       ++trait.tally.hits;  // another read changes nothing, so it is no suspect
     } else {
-      facts_->Note(trait, {.event = id, .third = partition_, .nodes = life->out_of_reach});
+      facts_->Note(trait, {.event = id, .third = partition_, .nodes = life.out_of_reach});
     }
   }
 
@@ -192,7 +211,11 @@ class FaultFinder {
     const Json* what = details.Find("what");
     if (what == nullptr) return;
     if (*what == "crash") facts_->Note(kCrashPoint, {details.Find("call")->Hash()}, {id});
-    if (*what == "disk-error" || *what == "flipped-bit") life->disk_faults.push_back({id});
+    if (*what == "disk-error" || *what == "flipped-bit") {
+      // A step's findings follow its messages.
+      const bool has_answered = life->answer != kNoEvent && trace_[life->answer].time == trace_[id].time;
+      life->disk_faults.push_back({id, has_answered ? life->answer : kNoEvent});
+    }
     if (*what != "power") return;
     facts_->Note(kLostWrites, {}, {id, std::exchange(life->promise, kNoEvent)});
     CloseDiskFaults(id, life);

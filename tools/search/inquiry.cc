@@ -20,7 +20,7 @@ constexpr size_t kMostExperiments = 32;
 constexpr size_t kControls = 8;
 // The work of an inquiry for each minute of its time budget, and what a run and each start of a node add to it, in
 // events of a trace. With nodes in C++ an event takes 20 to 30 us.
-constexpr int64_t kWorkAMinute = 480'000;
+constexpr int64_t kWorkAMinute = 440'000;
 constexpr int64_t kWorkOfRun = 1'500;
 constexpr int64_t kWorkOfStart = 600;
 constexpr int64_t kFewestRuns = 22;

@@ -25,8 +25,8 @@ using CauseSentence = std::pair<std::string_view, std::string_view>;
 constexpr CauseSentence kCauseSentences[] = {
     {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
     {"asked-again", "{e} twice, at {b.time} and at {e.time}: {e.peer} sent it again, as the answer {c.fate}."},
-    {"bad-disk", "At {e.time} {e}.[ It started again at {r.time}.][ It {b.did} at {b.time}.][ In a power failure "
-                 "at {c.time}, {c}.]"},
+    {"bad-disk", "At {e.time} {e}.[ It started again at {r.first}.][ It {b.did} at {b.time}.][ It started again at "
+                 "{r.last}.][ In a power failure at {c.time}, {c}.]"},
     {"below-others", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} {b}."},
     {"below-own", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} it {b.did}."},
     {"clock-ahead", "The clock of {nodes} jumped ahead by {length} at {e.time}."},
@@ -204,6 +204,10 @@ class BlameWriter {
     if (aspect == "delay") return LengthInWords(seen.time - seen.sent);
     if (aspect == "did") return DidOf(seen);
     if (aspect == "fault") return FaultOf(seen);
+    if (aspect == "first" || aspect == "last") {  // its time, if it came before or after the earlier one
+      const bool is_last = blame_.earlier.has_value() && seen.time > blame_.earlier->time;
+      return is_last == (aspect == "last") ? Tell(seen.time) : "";
+    }
     if (aspect == "gap") return LengthInWords(Duration(std::abs((seen.time - blame_.event.time).ns())));
     if (aspect == "later") {
       return seen.sent == blame_.event.sent ? "right after it" : Concat("at ", Tell(seen.sent));

@@ -1,12 +1,14 @@
 // Lin-kv by a primary and its backups. A view in the service lin-kv names the primary and the nodes that are in sync.
 // The primary answers when all of those have its state; one of them takes over when it falls silent. All is in memory.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
-// promotes-any: a node takes over although the view no longer has it in sync
 // ignores-lost-claim: leads although another node has changed the view first
-// shrinks-in-memory: stops waiting for a silent backup, but changes the view only when one joins
 // keeps-answers: a deposed primary keeps its waiting answers, and sends them when it leads again
+// promotes-any: a node takes over although the view no longer has it in sync
+// reads-at-once: the primary answers a read without waiting for its backups
+// refuses-when-deposed: a deposed primary says that its waiting requests have failed, though a backup may have them
+// shrinks-in-memory: stops waiting for a silent backup, but changes the view only when one joins
 
 #include <algorithm>
 #include <chrono>
@@ -74,6 +76,7 @@ class Replica {
     const json& body = request.at("body");
     const json reply = ApplyToRegister(body, values_[body.at("key").dump()]);
     json answer = {{"type", "answer"}, {"request", request}, {"reply", reply}};
+    if (bug_ == "reads-at-once" && body.at("type") == "read") return Answer(answer);
     waiting_.emplace_back(++number_, std::move(answer));
     Ship();
     Release();
@@ -124,6 +127,12 @@ class Replica {
     std::cerr << "no longer primary\n";
     leads_ = false;
     primary_.clear();
+    if (bug_ == "refuses-when-deposed") {
+      for (auto& [number, answer] : waiting_) {
+        answer["reply"] = ErrorBody(11, "this node is not the primary");
+        Answer(answer);
+      }
+    }
     if (bug_ != "keeps-answers") waiting_.clear();
   }
 
@@ -201,7 +210,8 @@ class Replica {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"promotes-any", "ignores-lost-claim", "shrinks-in-memory", "keeps-answers"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"ignores-lost-claim", "keeps-answers", "promotes-any", "reads-at-once",
+                                     "refuses-when-deposed", "shrinks-in-memory"});
   Replica(bug).Run();
 }

@@ -4,10 +4,11 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
+// asks-successor: asks the next node for a key that is not committed, and not the tail
 // cleans-at-any-commit: takes a key for committed when one of its changes is, though a later one is still on its way
 // confirms-repeats: a middle node reports entries that come again as committed, since it has them already
+// journals-for-successor: the tail keeps no journal, since it has nobody to pass entries on to
 // starts-clean: after a restart takes all keys in its journal for committed
-// asks-successor: asks the next node for a key that is not committed, and not the tail
 
 #include <algorithm>
 #include <cstddef>
@@ -85,7 +86,7 @@ class Link {
   }
 
   void Store(const json& entry) {
-    AppendToJournal(entry);
+    if (bug_ != "journals-for-successor" || !IsTail()) AppendToJournal(entry);
     Apply(entry);
   }
 
@@ -136,7 +137,8 @@ class Link {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"cleans-at-any-commit", "confirms-repeats", "starts-clean", "asks-successor"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"asks-successor", "cleans-at-any-commit", "confirms-repeats",
+                                     "journals-for-successor", "starts-clean"});
   Link(bug).Run();
 }

@@ -1,11 +1,13 @@
 // A queue in one node: a ring that grows, a journal of numbered changes, and now and then a checkpoint, which is put
 // together a few elements at a time while requests go on. A start loads the checkpoint and replays the later changes.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
+// empties-journal: empties the journal after a checkpoint, with the changes that came while it was made
 // grows-in-place: enlarges the ring without unwrapping it
-// stamps-at-end: a checkpoint has the elements of its beginning, and the number of its end
+// numbers-from-replay: numbers its changes from 1 again after a start that had nothing to replay
 // replays-last: replays the last change that the checkpoint has already
+// stamps-at-end: a checkpoint has the elements of its beginning, and the number of its end
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -57,7 +59,8 @@ class Queue {
     if (std::ifstream in("checkpoint"); in) {
       const json checkpoint = json::parse(in);
       for (const json& element : checkpoint.at("elements")) Push(element);
-      number_ = saved_ = checkpoint.at("number");
+      saved_ = checkpoint.at("number");
+      if (bug_ != "numbers-from-replay") number_ = saved_;
     }
     const std::int64_t first = bug_ == "replays-last" ? saved_ : saved_ + 1;
     ReplayJournal([this, first](const json& record) {
@@ -113,6 +116,7 @@ class Queue {
       std::perror("checkpoint");
       std::_Exit(1);
     }
+    if (bug_ == "empties-journal" && truncate("journal", 0) != 0) std::perror("journal");
     std::cerr << "checkpoint at change " << saved_ << "\n";
   }
 
@@ -128,6 +132,7 @@ class Queue {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"grows-in-place", "stamps-at-end", "replays-last"});
+  const std::string bug = ChosenBug(
+      argc, argv, {"empties-journal", "grows-in-place", "numbers-from-replay", "replays-last", "stamps-at-end"});
   Queue(bug).Run();
 }

@@ -3,9 +3,10 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
-// sums-elements: a digest is the sum of the elements, so different buckets may have the same
-// stays-busy: a repair that gets no answer leaves the peer marked as being asked, and it is never asked again
+// caps-answer: cuts a long answer to a repair short, and always sends the same beginning
 // leaves-index-empty: after a restart has its elements in the buckets, but not in the index that finds repeated ones
+// stays-busy: a repair that gets no answer leaves the peer marked as being asked, and it is never asked again
+// sums-elements: a digest is the sum of the elements, so different buckets may have the same
 
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +51,7 @@ class Replica {
 
  private:
   static constexpr std::size_t kBuckets = 4;
+  static constexpr std::size_t kPage = 32;
 
   static std::uint64_t Hash(const json& element) { return std::hash<std::string>()(element.dump()); }
 
@@ -71,6 +73,7 @@ class Replica {
     for (std::size_t i = 0; i < kBuckets; ++i) {
       if (digests.at(i) != digests_[i]) elements.insert(elements.end(), buckets_[i].begin(), buckets_[i].end());
     }
+    if (bug_ == "caps-answer" && elements.size() > kPage) elements.erase(elements.begin() + kPage, elements.end());
     return {{"type", "compare_ok"}, {"elements", elements}};
   }
 
@@ -99,6 +102,6 @@ class Replica {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"sums-elements", "stays-busy", "leaves-index-empty"});
+  const std::string bug = ChosenBug(argc, argv, {"caps-answer", "leaves-index-empty", "stays-busy", "sums-elements"});
   Replica(bug).Run();
 }

@@ -4,10 +4,12 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
-// runs-as-arrived: runs the batches of an epoch in the order in which they came
+// forgets-own-batches: after a restart tells a peer that is behind that its earlier batch was empty
 // gives-up-on-peer: takes the batch of a peer that is silent for a second for empty
-// seals-in-memory: journals its batch only when the epoch runs, and so seals another one after a restart
 // reads-ahead: answers a transaction that only reads at once, from its own copy
+// runs-as-arrived: runs the batches of an epoch in the order in which they came
+// seals-in-memory: journals its batch only when the epoch runs, and so seals another one after a restart
+// takes-late-batch: takes a late batch of the epoch before for that of the present one
 
 #include <algorithm>
 #include <cstddef>
@@ -106,7 +108,8 @@ class Scheduler {
     }
     const json own = epoch < Epoch() ? history_[epoch] : sealed_;
     if (body.at("asks") == true && !own.is_null()) Tell(peer, epoch, own, false);
-    if (epoch < Epoch() || Has(peer)) return;
+    const bool old = bug_ == "takes-late-batch" ? epoch + 1 < Epoch() : epoch < Epoch();
+    if (old || Has(peer)) return;
     arrived_.emplace_back(peer, body.at("txns"));
     RunEpoch();
   }
@@ -134,7 +137,7 @@ class Scheduler {
     for (const json& batch : record.at("batches")) {
       for (const json& txn : batch.at(1)) Execute(txn);
     }
-    history_.push_back(record.at("own"));
+    history_.push_back(bug_ == "forgets-own-batches" ? json::array() : record.at("own"));
   }
 
   const std::string bug_;
@@ -151,7 +154,8 @@ class Scheduler {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"runs-as-arrived", "gives-up-on-peer", "seals-in-memory", "reads-ahead"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"forgets-own-batches", "gives-up-on-peer", "reads-ahead", "runs-as-arrived",
+                                     "seals-in-memory", "takes-late-batch"});
   Scheduler(bug).Run();
 }

@@ -9,6 +9,7 @@
 // refuses-on-silence: tells the client that a request has failed when the owner is silent
 // renews-unchanged: a renewal without changes leaves the version as it is
 // trusts-owners-date: compares the date that the owner has put in the record with its own
+// watches-owner-only: counts the time for a takeover from the last change of owner, not from the last renewal
 
 #include <chrono>
 #include <cstdint>
@@ -142,7 +143,8 @@ class Front {
     } catch (const RpcError&) {
       return;  // The next tick asks again.
     }
-    if (Version(record) != Version(record_)) changed_at_ = Clock::now();
+    const bool same_owner = !record.is_null() && !record_.is_null() && record.at("owner") == record_.at("owner");
+    if (bug_ == "watches-owner-only" ? !same_owner : Version(record) != Version(record_)) changed_at_ = Clock::now();
     record_ = record;
     if (!record.is_null() && !Expired()) return;
     owns_ = Swap(record.is_null() ? json::object() : record.at("values"), Version(record) + 1);
@@ -168,8 +170,8 @@ class Front {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(
-      argc, argv,
-      {"compares-with-saved", "falls-back-to-copy", "refuses-on-silence", "renews-unchanged", "trusts-owners-date"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"compares-with-saved", "falls-back-to-copy", "refuses-on-silence",
+                                     "renews-unchanged", "trusts-owners-date", "watches-owner-only"});
   Front(bug).Run();
 }

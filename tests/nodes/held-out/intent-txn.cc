@@ -6,6 +6,7 @@
 //
 // breaks-locks-alone: a reader removes an old lock without asking the primary
 // commits-unlocked: does not look whether the primary still had its lock
+// compares-starts: looks for a conflict by the start of the last writer, not by its commit
 // stamps-before-locking: takes the time of the commit before it has the locks
 // unlocks-any: an abort removes the locks of its rows whoever has them
 
@@ -116,7 +117,8 @@ class Coordinator {
   bool Lock(const json& key, const json& lock) {
     const json locked = Update(key, [&](json& row) {
       const json& versions = row.at("versions");
-      if (!row.at("lock").is_null() || (!versions.empty() && versions.back().at("at") > lock.at("start"))) return false;
+      const char* time = bug_ == "compares-starts" ? "start" : "at";
+      if (!row.at("lock").is_null() || (!versions.empty() && versions.back().at(time) > lock.at("start"))) return false;
       row.at("lock") = lock;
       return true;
     });
@@ -151,7 +153,8 @@ class Coordinator {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"breaks-locks-alone", "commits-unlocked", "stamps-before-locking", "unlocks-any"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"breaks-locks-alone", "commits-unlocked", "compares-starts",
+                                     "stamps-before-locking", "unlocks-any"});
   Coordinator(bug).Run();
 }

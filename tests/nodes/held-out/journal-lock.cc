@@ -1,11 +1,12 @@
 // A lock without leases. The first node keeps it, and writes each change to a journal; the others pass requests on,
 // and ask again until they are answered. Answers are journaled with the changes, so that a request has one effect.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
-// counts-from-holder: after a restart counts tokens on from that of the holder, also if the lock is free
 // checks-before-wait: looks whether the lock is free before it waits for its turn to commit
+// counts-from-holder: after a restart counts tokens on from that of the holder, also if the lock is free
 // evicts-at-restart: frees the lock when the node of its holder has started again
+// journals-old-holder: journals with an answer the holder from before the request
 
 #include <cstdint>
 #include <iostream>
@@ -64,9 +65,11 @@ class Keeper {
     const std::string id = question.at("id");
     if (answers_.contains(id)) return answers_.at(id);
     Greet(origin, question.at("boot"));
+    const std::string before = holder_;
     json reply = Decide(origin, operation, bug_ == "checks-before-wait" ? was_free : holder_.empty());
+    const std::string& holder = bug_ == "journals-old-holder" ? before : holder_;
     AppendToJournal(
-        {{"id", id}, {"reply", reply}, {"holder", holder_}, {"origin", origin_}, {"token", token_}, {"fence", fence_}});
+        {{"id", id}, {"reply", reply}, {"holder", holder}, {"origin", origin_}, {"token", token_}, {"fence", fence_}});
     answers_[id] = reply;
     return reply;
   }
@@ -124,6 +127,7 @@ class Keeper {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"counts-from-holder", "checks-before-wait", "evicts-at-restart"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"checks-before-wait", "counts-from-holder", "evicts-at-restart", "journals-old-holder"});
   Keeper(bug).Run();
 }

@@ -4,6 +4,7 @@
 // Wrong on purpose with `--bug NAME`:
 //
 // advances-twice: two handlers that have fetched the same event both move the position on
+// assumes-posted: takes an event for posted when its cas gets no answer
 // reposts-event: posts the same balances at the next place when another event has taken its place
 // shows-pending: changes its balances before the event has its place, and puts the old ones back if it gets none
 // splits-snapshot: keeps the balances and the position of the snapshot under two keys
@@ -76,6 +77,16 @@ class Teller {
     }
   }
 
+  // Whether the event has got the place.
+  bool Post(int position, const json& event) {
+    try {
+      return CasKey(node_, "lin-kv", Place(position), "free", event);
+    } catch (const RpcError& error) {
+      if (error.code != 0 || bug_ != "assumes-posted") throw;
+      return true;
+    }
+  }
+
   json Transfer(const json& body) {
     const std::size_t from = body.at("from");
     const std::size_t to = body.at("to");
@@ -90,7 +101,7 @@ class Teller {
       }
       const int position = position_;
       if (bug_ == "shows-pending") Set(event);
-      if (!CasKey(node_, "lin-kv", Place(position), "free", event)) {
+      if (!Post(position, event)) {
         if (bug_ == "shows-pending") Set(old);
         continue;
       }
@@ -115,6 +126,6 @@ class Teller {
 
 int main(int argc, char** argv) {
   const std::string bug =
-      ChosenBug(argc, argv, {"advances-twice", "reposts-event", "shows-pending", "splits-snapshot"});
+      ChosenBug(argc, argv, {"advances-twice", "assumes-posted", "reposts-event", "shows-pending", "splits-snapshot"});
   Teller(bug).Run();
 }

@@ -4,6 +4,7 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
+// credits-on-arrival: books money when it arrives, ahead of a marker that is still missing
 // hurries-markers: hands a marker on when it arrives, ahead of packets that are still missing
 // records-in-one: counts money on its way for only one of the snapshots that wait for its channel
 // repeats-last: takes the packet that it has delivered last for a new one
@@ -101,12 +102,14 @@ class Branch {
     const int number = body.at("number");
     node_.Send(peer, {{"type", "received"}, {"number", number}});
     if (bug_ == "repeats-last" ? number < channel.delivered : number <= channel.delivered) return;
-    channel.early[number] = body.at("content");
+    const bool is_new = channel.early.insert_or_assign(number, body.at("content")).second;
+    const bool hurries = bug_ == "credits-on-arrival";
+    if (hurries && is_new && body.at("content").at("do") == "credit") Deliver(peer, body.at("content"));
     if (bug_ == "hurries-markers" && body.at("content").at("do") == "mark") Mark(peer, body.at("content"));
     while (!channel.early.empty() && channel.early.begin()->first <= channel.delivered + 1) {
       const auto packet = channel.early.extract(channel.early.begin());
       channel.delivered = packet.key();
-      Deliver(peer, packet.mapped());
+      if (!hurries || packet.mapped().at("do") != "credit") Deliver(peer, packet.mapped());
     }
   }
 
@@ -187,6 +190,7 @@ class Branch {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"hurries-markers", "records-in-one", "repeats-last"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"credits-on-arrival", "hurries-markers", "records-in-one", "repeats-last"});
   Branch(bug).Run();
 }

@@ -3,10 +3,13 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
-// overlooks-frozen: a read does not look at what is frozen and not yet in a table
-// merges-backwards: the older table wins when two that are merged have the same key
-// skips-unreadable: a read goes on to older tables when one cannot be read
+// counts-logs-only: after a start numbers on from its logs alone, so that a new table may pass for an old one
+// leaves-log-name-unsynced: does not sync the directory when it begins a new log
 // leaves-table-unsynced: removes the log of a table that is not synced
+// merges-backwards: the older table wins when two that are merged have the same key
+// merges-unreadable: a merge goes on without a table that it cannot read
+// overlooks-frozen: a read does not look at what is frozen and not yet in a table
+// skips-unreadable: a read goes on to older tables when one cannot be read
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -82,7 +85,7 @@ class Tree {
       if (extension != ".table" && extension != ".log") continue;
       const int number = std::stoi(file.path().stem());
       (extension == ".table" ? tables_ : logs_).insert(number);
-      generation_ = std::max(generation_, number + 1);
+      if (extension == ".log" || bug_ != "counts-logs-only") generation_ = std::max(generation_, number + 1);
     }
     for (const int number : logs_) {
       Sync(Name(number, ".log"));
@@ -110,7 +113,7 @@ class Tree {
     if (reply.at("type") == "read_ok" || reply.at("type") == "error") return reply;
     AppendLine(Name(generation_, ".log"), {{key, value}});
     Sync(Name(generation_, ".log"));
-    if (logs_.insert(generation_).second) Sync(".");
+    if (logs_.insert(generation_).second && bug_ != "leaves-log-name-unsynced") Sync(".");
     memory_[key] = value;
     return reply;
   }
@@ -149,7 +152,7 @@ class Tree {
     if (bug_ == "merges-backwards") std::reverse(inputs.begin(), inputs.end());
     json merged = json::object();
     for (const int number : inputs) {
-      if (!Load(Name(number, ".table"), merged)) return;
+      if (!Load(Name(number, ".table"), merged) && bug_ != "merges-unreadable") return;
     }
     WriteTable(output, merged, true);
     RemoveOldest(tables_, ".table");
@@ -168,7 +171,8 @@ class Tree {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"overlooks-frozen", "merges-backwards", "skips-unreadable", "leaves-table-unsynced"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"counts-logs-only", "leaves-log-name-unsynced", "leaves-table-unsynced",
+                                     "merges-backwards", "merges-unreadable", "overlooks-frozen", "skips-unreadable"});
   Tree(bug).Run();
 }

@@ -1,12 +1,13 @@
 // Lin-kv as one shard that moves: its owner hands it to the next node after a while, as a balancer would. Requests go
 // to all nodes, again and again, and the owner answers. The answers move with the shard, and all is in a journal.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
-// leaves-answers: the answers that were given do not move with the shard
 // installs-again: a handover that comes again overwrites what was written since
-// reads-while-leaving: answers reads until the next owner has acknowledged the shard
+// leaves-answers: the answers that were given do not move with the shard
 // notes-leaving-late: journals that the shard has left only when that is acknowledged
+// reads-while-leaving: answers reads until the next owner has acknowledged the shard
+// takes-shard-back: goes on as owner when its handover is not acknowledged for a while
 
 #include <algorithm>
 #include <cstdint>
@@ -112,6 +113,9 @@ class Host {
       if (bug_ != "notes-leaving-late") AppendToJournal({{"do", "leave"}});
       role_ = Role::kLeaving;
     }
+    if (role_ == Role::kLeaving && bug_ == "takes-shard-back" && ++ticks_ >= 2 * kTicksToStay) {
+      Record({{"do", "install"}, {"epoch", epoch_}, {"values", values_}, {"answers", answers_}});
+    }
     if (role_ == Role::kLeaving) {
       const json answers = bug_ == "leaves-answers" ? json::object() : answers_;
       node_.Send(Next(), {{"type", "handover"}, {"epoch", epoch_ + 1}, {"values", values_}, {"answers", answers}});
@@ -167,7 +171,8 @@ class Host {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"leaves-answers", "installs-again", "reads-while-leaving", "notes-leaving-late"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"installs-again", "leaves-answers", "notes-leaving-late", "reads-while-leaving",
+                                     "takes-shard-back"});
   Host(bug).Run();
 }

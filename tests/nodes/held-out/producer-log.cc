@@ -4,9 +4,10 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
+// acknowledges-overtaken: takes a batch for a repeated one if a later one of its producer has come, and drops it
 // answers-log-end: answers a repeated batch with offsets that it counts back from the present end of the log
 // one-offset-per-key: all messages of a batch that have the same key are told the offset of the first
-// acknowledges-overtaken: takes a batch for a repeated one if a later one of its producer has come, and drops it
+// remembers-five: the broker remembers only the last five batches of a producer, though more may be on their way
 // replays-by-key: rebuilds a batch from the journal through a map, which keeps one message of each key
 
 #include <algorithm>
@@ -117,6 +118,7 @@ class Broker {
     } else {
       AppendToJournal(batch);
       offsets = Append(batch, batch.at("sends"));
+      if (bug_ == "remembers-five" && stored.size() > 5) stored.erase(stored.begin());
     }
     node_.Send(origin,
                {{"type", "stored"}, {"producer", batch.at("producer")}, {"sequence", sequence}, {"offsets", offsets}});
@@ -169,7 +171,8 @@ class Broker {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"answers-log-end", "one-offset-per-key", "acknowledges-overtaken", "replays-by-key"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"acknowledges-overtaken", "answers-log-end", "one-offset-per-key",
+                                     "remembers-five", "replays-by-key"});
   Broker(bug).Run();
 }

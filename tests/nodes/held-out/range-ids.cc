@@ -5,6 +5,7 @@
 //
 // frees-twice: takes a rest back without looking whether its loan is still open
 // journals-new-only: does not journal a loan that is made of a rest
+// keeps-unconfirmed: goes on with a rest whose return was not confirmed
 // uses-while-returning: keeps its range until the lender has confirmed the return
 
 #include <algorithm>
@@ -64,6 +65,10 @@ class Ids {
       Ask(rest);
     } catch (const RpcError& error) {
       std::cerr << "giving up on returning loan " << loan << ": " << error.text << "\n";
+      if (bug_ == "keeps-unconfirmed" && loan_ == loan) {
+        next_ = rest.at("first");
+        return;
+      }
     }
     if (loan_ == loan) next_ = end_;
   }
@@ -134,6 +139,7 @@ class Ids {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"frees-twice", "journals-new-only", "uses-while-returning"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"frees-twice", "journals-new-only", "keeps-unconfirmed", "uses-while-returning"});
   Ids(bug).Run();
 }

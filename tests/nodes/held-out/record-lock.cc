@@ -3,10 +3,11 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
+// caches-fence: accepts a write without asking if its token is the greatest that this node has seen
+// frees-to-zero: a release leaves an empty record, without the token, if the lease has run out
+// keeps-token: a client that takes over an expired lease gets the token that the record has
 // releases-by-write: checks the record and then frees it by a write, which may undo a newer grant
 // token-from-clock: the token is the time of the node that grants the lock
-// caches-fence: accepts a write without asking if its token is the greatest that this node has seen
-// keeps-token: a client that takes over an expired lease gets the token that the record has
 
 #include <algorithm>
 #include <chrono>
@@ -74,9 +75,10 @@ class Locker {
     if (record.at("holder") != body.at("holder") || record.at("token") != body.at("token")) {
       throw RpcError(22, "the client has not the lock");
     }
+    const bool forgets = bug_ == "frees-to-zero" && Now() >= record.at("until").get<std::int64_t>();
     if (bug_ == "releases-by-write") {
       WriteKey(node_, "lin-kv", "lock", Free(record.at("token")));
-    } else if (!CasKey(node_, "lin-kv", "lock", record, Free(record.at("token")))) {
+    } else if (!CasKey(node_, "lin-kv", "lock", record, Free(forgets ? json(0) : record.at("token")))) {
       throw RpcError(22, "the lease has expired");
     }
     return {{"type", "release_ok"}};
@@ -91,6 +93,6 @@ class Locker {
 
 int main(int argc, char** argv) {
   const std::string bug =
-      ChosenBug(argc, argv, {"releases-by-write", "token-from-clock", "caches-fence", "keeps-token"});
+      ChosenBug(argc, argv, {"caches-fence", "frees-to-zero", "keeps-token", "releases-by-write", "token-from-clock"});
   Locker(bug).Run();
 }

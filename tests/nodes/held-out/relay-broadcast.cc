@@ -1,12 +1,13 @@
 // Broadcast along the topology. A node has an outbox for each neighbour, which it sends in batches, with growing pauses
 // while the neighbour is silent. Values are in a journal; after a restart all of them are offered again.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
-// stops-at-known: drops the rest of a batch at the first value that it has already
-// pauses-by-date: keeps the time of the next attempt by a clock that may be set
 // clears-when-down: empties the outbox of a neighbour that it takes for down
 // journals-own-only: acknowledges a neighbour's values without writing them to the journal
+// pauses-by-date: keeps the time of the next attempt by a clock that may be set
+// settles-up-to: takes an acknowledgement for all values up to its greatest
+// stops-at-known: drops the rest of a batch at the first value that it has already
 
 #include <algorithm>
 #include <chrono>
@@ -84,6 +85,7 @@ class Relay {
     Link& link = links_.at(neighbour);
     if (link.attempts >= kAttemptsUntilDown) std::cerr << neighbour << " is back\n";
     for (const json& value : values) link.outbox.erase(value);
+    if (bug_ == "settles-up-to") link.outbox.erase(link.outbox.begin(), link.outbox.upper_bound(values.back()));
     link.attempts = 0;
     link.next_attempt = {};
   }
@@ -111,7 +113,7 @@ class Relay {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"stops-at-known", "pauses-by-date", "clears-when-down", "journals-own-only"});
+  const std::string bug = ChosenBug(
+      argc, argv, {"clears-when-down", "journals-own-only", "pauses-by-date", "settles-up-to", "stops-at-known"});
   Relay(bug).Run();
 }

@@ -1,12 +1,13 @@
 // Kafka with an owner for each key, which has its log in a journal. Other nodes pass requests on and repeat them; a
 // send has an id, by which the owner knows a repetition. Each node caches the messages that it has seen, for polls.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
+// caches-from-zero: files the messages of a poll under their place in the answer, not under their offset
 // forgets-ids: does not rebuild the table of ids from the journal
 // reuses-ids: its ids begin again when it starts again
 // serves-past-holes: answers a poll with all that it has cached, also beyond a hole
-// caches-from-zero: files the messages of a poll under their place in the answer, not under their offset
+// stands-in: appends to a log of its own when the owner does not answer
 
 #include <algorithm>
 #include <cstddef>
@@ -103,6 +104,7 @@ class Broker {
         if (error.code != 0) throw;
       }
     }
+    if (bug_ == "stands-in" && action == "append") return Serve(question);
     throw RpcError(0, "the owner does not answer");
   }
 
@@ -152,6 +154,7 @@ class Broker {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"forgets-ids", "reuses-ids", "serves-past-holes", "caches-from-zero"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"caches-from-zero", "forgets-ids", "reuses-ids", "serves-past-holes", "stands-in"});
   Broker(bug).Run();
 }

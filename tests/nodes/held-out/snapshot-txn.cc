@@ -1,12 +1,14 @@
 // Transactions on snapshots. The first node keeps the last versions of each key in memory. Any node runs a transaction:
 // it reads key by key as of one time, and has its writes committed if nothing that it read has changed, or tries again.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
-// takes-oldest: reads the oldest version that is left when that of the snapshot was pruned
-// keeps-reads: a second attempt uses what the first one has read
+// checks-writes-only: a commit looks for changes only in the keys that it writes
 // judges-again: a repeated commit is judged anew, and conflicts with itself
+// keeps-reads: a second attempt uses what the first one has read
+// retries-on-silence: runs a transaction again when its commit got no answer
 // shares-begin: a transaction joins a request for a snapshot that is already on its way
+// takes-oldest: reads the oldest version that is left when that of the snapshot was pruned
 
 #include <cstddef>
 #include <cstdint>
@@ -91,6 +93,7 @@ class Database {
         if (error.code != 0) throw;
       }
     }
+    if (bug_ == "retries-on-silence" && question.at("do") == "commit") return false;
     throw RpcError(0, "the store does not answer");
   }
 
@@ -120,6 +123,7 @@ class Database {
   bool Commit(const json& question) {
     const std::int64_t time = question.at("time");
     for (const auto& read : question.at("reads").items()) {
+      if (bug_ == "checks-writes-only" && !question.at("writes").contains(read.key())) continue;
       if (Versions(read.key()).rbegin()->first > time) return false;
     }
     ++now_;
@@ -144,6 +148,8 @@ class Database {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"takes-oldest", "keeps-reads", "judges-again", "shares-begin"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"checks-writes-only", "judges-again", "keeps-reads", "retries-on-silence",
+                                     "shares-begin", "takes-oldest"});
   Database(bug).Run();
 }

@@ -3,9 +3,10 @@
 //
 // Wrong on purpose with `--bug NAME`:
 //
-// saves-unfenced: the active node saves by a write, and so does not notice that another has taken over
 // promotes-old-copy: a standby takes over with the elements that it read at its last check
 // resends-to-successor: passes a request that got no answer on again when another node has become active
+// saves-unfenced: the active node saves by a write, and so does not notice that another has taken over
+// trusts-empty-copy: a standby answers a dequeue by itself when its last copy of the queue is empty
 
 #include <iostream>
 #include <string>
@@ -40,6 +41,9 @@ class Station {
     if (active_) return Serve(operation);
     const std::string active = record_.at("active");
     if (active.empty() || active == node_.id()) throw RpcError(11, "no node is known to be active");
+    if (bug_ == "trusts-empty-copy" && operation.at("type") == "dequeue" && record_.at("elements").empty()) {
+      return {{"type", "dequeue_ok"}, {"element", nullptr}};
+    }
     try {
       json reply = node_.Rpc(active, {{"type", "pass"}, {"operation", operation}});
       reply.erase("in_reply_to");
@@ -114,6 +118,7 @@ class Station {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"saves-unfenced", "promotes-old-copy", "resends-to-successor"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"promotes-old-copy", "resends-to-successor", "saves-unfenced", "trusts-empty-copy"});
   Station(bug).Run();
 }

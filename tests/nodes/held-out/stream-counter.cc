@@ -5,6 +5,7 @@
 //
 // applies-overlap: adds all of a piece of which only the end is new
 // ships-unsaved: sends additions that are not yet in its journal
+// skips-zero-sums: does not journal a piece whose additions cancel out, and so forgets its position
 // trims-for-reachable: does not wait for a silent peer before it drops additions
 
 #include <algorithm>
@@ -109,7 +110,7 @@ class Counter {
       int sum = 0;
       for (std::size_t at = known; at < deltas.size(); ++at) sum += deltas.at(at).get<int>();
       const json record = {{"peer", name}, {"end", from + deltas.size()}, {"sum", sum}};
-      AppendToJournal(record);
+      if (sum != 0 || bug_ != "skips-zero-sums") AppendToJournal(record);
       Absorb(record);
     }
     node_.Send(name, {{"type", "position"}, {"at", peer.received}});
@@ -128,6 +129,7 @@ class Counter {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(argc, argv, {"applies-overlap", "ships-unsaved", "trims-for-reachable"});
+  const std::string bug =
+      ChosenBug(argc, argv, {"applies-overlap", "ships-unsaved", "skips-zero-sums", "trims-for-reachable"});
   Counter(bug).Run();
 }

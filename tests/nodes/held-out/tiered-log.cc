@@ -5,8 +5,10 @@
 // Wrong on purpose with `--bug NAME`:
 //
 // caches-absence: remembers that a chunk was not found
+// clears-tail: empties the whole tail after an upload, with the messages that came meanwhile
 // keeps-old-base: a poll numbers the tail as it began before the poll fetched its chunks
 // loads-base-from-tail: begins a log at offset 0 when it finds its tail empty after a start
+// saves-before-upload: notes in its file that a chunk has moved before the upload is confirmed
 // skips-missing-chunk: takes a chunk that is not found for an expired one, and goes on with the next
 
 #include <cstddef>
@@ -100,6 +102,9 @@ class Broker {
     if (log.tail.size() < kChunkSize) return;
     const std::string name = ChunkName(key, log.base);
     const std::vector<json> messages(log.tail.begin(), log.tail.begin() + kChunkSize);
+    if (bug_ == "saves-before-upload") {
+      Save(key, {log.base + kChunkSize, {log.tail.begin() + kChunkSize, log.tail.end()}, log.committed});
+    }
     try {
       node_.Rpc("lww-kv", {{"type", "write"}, {"key", name}, {"value", {{"name", name}, {"messages", messages}}}});
     } catch (const RpcError& error) {
@@ -107,6 +112,7 @@ class Broker {
       return;
     }
     log.tail.erase(log.tail.begin(), log.tail.begin() + kChunkSize);
+    if (bug_ == "clears-tail") log.tail.clear();
     log.base += kChunkSize;
     Save(key, log);
   }
@@ -150,7 +156,8 @@ class Broker {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"caches-absence", "keeps-old-base", "loads-base-from-tail", "skips-missing-chunk"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"caches-absence", "clears-tail", "keeps-old-base", "loads-base-from-tail",
+                                     "saves-before-upload", "skips-missing-chunk"});
   Broker(bug).Run();
 }

@@ -1,12 +1,13 @@
 // A bank in one node, with a file for each account. A transfer first notes the old balances in an undo file, and
 // removes that when both accounts are written. A node that finds the file when it starts puts the old balances back.
 //
-// Wrong on purpose with `--bug NAME`; tests/fresh.tsv has the options that show it:
+// Wrong on purpose with `--bug NAME`:
 //
+// drops-undo-first: removes the undo file at the start before it has put the old balances back
 // ignores-full-disk: does not look at the result of a write
 // opens-unreadable: takes an account that it cannot read for a new one
-// undoes-in-memory: rolls a transfer back without writing the accounts
 // undo-has-new-balance: notes the payer's balance after the amount is taken off
+// undoes-in-memory: rolls a transfer back without writing the accounts
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -68,12 +69,13 @@ class Bank {
     const json undo = Load("undo");
     if (!undo.is_null()) {
       std::cerr << "rolling back an unfinished transfer\n";
+      if (bug_ == "drops-undo-first") DropUndo();
       for (const json& entry : undo) {
         const std::size_t account = entry.at(0);
         balances_.at(account) = entry.at(1);
         if (bug_ != "undoes-in-memory") Store(FileOf(account), entry.at(1));
       }
-      DropUndo();
+      if (bug_ != "drops-undo-first") DropUndo();
     }
     std::cerr << "starting\n";
   }
@@ -127,7 +129,8 @@ class Bank {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"ignores-full-disk", "opens-unreadable", "undoes-in-memory", "undo-has-new-balance"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"drops-undo-first", "ignores-full-disk", "opens-unreadable",
+                                     "undo-has-new-balance", "undoes-in-memory"});
   Bank(bug).Run();
 }

@@ -8,6 +8,7 @@
 // keeps-suffix: a backup takes its uncommitted entries along into a new view
 // replays-dropped: does not cut the log when it replays the journal
 // restarts-as-normal: takes the view in its journal for one whose log it has
+// trusts-commit-number: a backup applies its old entries up to the commit number of a new view before it has that log
 
 #include <algorithm>
 #include <cstddef>
@@ -112,6 +113,7 @@ class Replica {
     if (body.at("view") < view_) return;
     if (body.at("view") > view_) Enter(body.at("view"));
     silent_ = 0;
+    if (bug_ == "trusts-commit-number") Commit(body.at("commit"));
     const bool joins = normal_view_ != view_;
     // Entries of an older view may have been replaced, unless they are committed.
     const std::size_t kept = joins && bug_ != "keeps-suffix" ? std::min(committed_, log_.size()) : log_.size();
@@ -209,7 +211,7 @@ class Replica {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug =
-      ChosenBug(argc, argv, {"keeps-reports", "keeps-suffix", "replays-dropped", "restarts-as-normal"});
+  const std::string bug = ChosenBug(
+      argc, argv, {"keeps-reports", "keeps-suffix", "replays-dropped", "restarts-as-normal", "trusts-commit-number"});
   Replica(bug).Run();
 }

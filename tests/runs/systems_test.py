@@ -80,8 +80,9 @@ class Systems(runs.RunsTestCase):
     @runs.wide
     def test_etcd_trusts_a_log_whose_fsync_failed(self):
         found = self.gyre("sweep", "--fixed", "-w", "lin-kv", "--bin", system("etcd", "etcd"), "--node-count", "1", "--latency", "5",
-                          "--rate", "60", "--time-limit", "30", "--seeds", "1-40", *runs.FIRST_FAILURE, "--doublecheck-ratio", "0",
-                          "--faults", os.path.join(SYSTEMS, "etcd-failed-sync.jsonl"), status=1, timeout=800)
+                          "--rate", "60", "--concurrency", "12", "--time-limit", "30", "--seeds", "1-40", *runs.FIRST_FAILURE,
+                          "--doublecheck-ratio", "0", "--faults", os.path.join(SYSTEMS, "etcd-failed-sync.jsonl"),
+                          "--", "--backend-batch-interval", "2s", status=1, timeout=800)
         self.assertRegex(found.out, r"invalid  nonlinearizable: Key \d+ ")  # and not because a server ended when its disk failed
 
     @runs.wide

@@ -102,7 +102,7 @@ void Pipe() {
   int ends[2];
   MUST(pipe(ends));
   std::thread reader([&] {
-    for (char byte = 0; Seen(read(ends[0], &byte, 1)) == 1;) CHECK_EQ(byte, 'x');
+    for (char byte = 0; Seen(read(ends[0], &byte, 1)) == 1;) CHECK(byte == 'x');
   });
   for (int i = 0; i < 10 * kRounds; ++i) {
     CHECK_EQ(Seen(write(ends[1], "xx", 2)), 2);

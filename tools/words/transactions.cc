@@ -43,12 +43,13 @@ void AddProof(Facts& facts, AnomalyWords* words) {
   words->steps += Concat("Then:\n", StepsInWords(facts, kTxnReasons));
 }
 
-// "3 2 times, 5 4 times"
+// "3 twice, 5 (4 times)"
 void AddRepeated(Facts& facts, AnomalyWords* words) {
   std::string names;
   for (size_t i = 0; i < facts.List("repeated").size(); ++i) {
-    names += Concat(i == 0 ? "" : ", ", facts.InWords(facts.Get(Concat("repeated.", i, ".0"))), " ",
-                    facts.Number(Concat("repeated.", i, ".1")), " times");
+    const int64_t count = facts.Number(Concat("repeated.", i, ".1"));
+    names += Concat(i == 0 ? "" : ", ", facts.InWords(facts.Get(Concat("repeated.", i, ".0"))),
+                    count == 2 ? " twice" : Concat(" (", count, " times)"));
   }
   words->what += MarkWrong(names);
 }

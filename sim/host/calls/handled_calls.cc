@@ -134,7 +134,8 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->may_use_epoll = !process.polled_stdin && node.descriptor_timers.empty() && !may_get_busy;
   desk->may_wake = ListWaiters(node, process, desk);
   desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
-  desk->may_search = thread.found_nothing && !process.changed_root;
+  // Before Linux 6.10 a watcher would be told of the handler's look at a file.
+  desk->may_search = thread.found_nothing && !process.changed_root && !node.has_inotify;
   desk->stdin_is_first = !process.descriptors->stdin_moved;
   desk->streams[0] = node.in.inode();
   desk->streams[1] = node.out.inode();

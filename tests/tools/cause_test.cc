@@ -15,7 +15,7 @@ namespace gyre::cause_test {
 namespace {
 
 // Events between "; ", each with its time in ms: "1 send n0 n1 {...}", "5 get 0" and "5 drop 0" of the first message,
-// "6 log n1 text", "7 start n1", "7 death n1", "8 fault {...}". Bodies have ' for ".
+// "6 log n1 text", "7 start n1", "7 death n1", "8 fault {...}", "9 find n1 {...}". Bodies have ' for ".
 Trace TraceOf(std::string script) {
   using Kind = TraceEvent::Kind;
   std::replace(script.begin(), script.end(), '\'', '"');
@@ -40,6 +40,8 @@ Trace TraceOf(std::string script) {
           {is_lost ? Kind::kDrop : Kind::kReceive, time, send.peer, send.node, send.message, is_lost ? "loss" : ""});
     } else if (words[1] == "fault") {
       trace.events.push_back({Kind::kFault, time, 0, 0, 0, words[2]});
+    } else if (words[1] == "find") {
+      trace.events.push_back({Kind::kFinding, time, node, 0, 0, words[3]});
     } else {
       const Kind kind = words[1] == "log" ? Kind::kLog : words[1] == "start" ? Kind::kStart : Kind::kDeath;
       trace.events.push_back({kind, time, node, 0, 0, words.size() > 3 ? words[3] : ""});
@@ -108,6 +110,25 @@ TEST_CASE("facts of a run, in words") {
        "21 send n0 c1 {'type':'ok'}",
        "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
        "for 20 ms."},
+      {"cut-off",  // after it has waited for a message
+       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
+       "21 send n0 n0 {'type':'copy'}; 25 get 1; 25 send n0 c1 {'type':'ok'}",
+       ""},
+      {"cut-off",  // a read, while nothing has happened on the other side
+       "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'read'}; 21 get 0; "
+       "21 send n0 c1 {'type':'ok'}",
+       ""},
+      {"cut-off",
+       "2 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 send c1 n1 {'type':'put'}; 6 get 0; "
+       "6 send n1 c1 {'type':'ok'}; 20 send c1 n0 {'type':'read'}; 21 get 2; 21 send n0 c1 {'type':'ok'}",
+       "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
+       "for 19 ms."},
+      {"bad-disk",
+       "0 start n0; 1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error'}; "
+       "2 find n0 {'what':'disk-error','error':'EIO','call':'fsync','file':'log'}; 5 send c1 n0 {'type':'put'}; "
+       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up",
+       "At 0.002 s n0 got EIO from fsync of log: a fault of its disk. It answered c1 with error at 0.002 s. It started "
+       "again at 0.008 s."},
   };
   for (const auto& row : kRows) {
     CAPTURE(std::string(row.script));

@@ -125,7 +125,7 @@ Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& fail
     const EventId start = LastAtNode(trace, last, TraceEvent::Kind::kStart);
     if (start > first) blame.restart = SightingOf(trace, start, fields);
   }
-  // What a disk's fault has left behind often shows only when the node reads its files again.
+  // The damage of a disk's fault often shows only when the node reads its files again.
   if (blame.event.kind == TraceEvent::Kind::kFinding && !blame.restart.has_value() && !blame.third.has_value()) {
     blame.restart = SightingOf(trace, NextStart(failing, fact.event), fields);
   }

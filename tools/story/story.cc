@@ -113,7 +113,7 @@ void AddMessages(const Evidence& evidence, Story* story) {
     std::vector<uint32_t> messages = evidence.MessagesOf(evidence.DeedAt(operation));
     if (messages.size() > kMostOfOne) messages.resize(kMostOfOne);
     story->messages.insert(story->messages.end(), messages.begin(), messages.end());
-    // What set off an answer may belong to another operation, or to none.
+    // The message that set off an answer may belong to another operation, or to none.
     for (const uint32_t number : messages) {
       const IndexedMessage& m = evidence.index()->messages()[number];
       const bool is_answer = evidence.index()->endpoints()[m.to].role == NodeRole::kClient;

@@ -156,7 +156,7 @@ bool IsOfImage(const NodeState& node, uint64_t device) {
 }
 constexpr int64_t kDirectorySize = 4096;
 
-// What the node is to see of the kernel's `status`; nothing if it is a file of the machine.
+// The kernel's `status` as the node is to see it; nothing if it is a file of the machine.
 std::optional<struct stat> SealedStatus(NodeState& node, const std::string& proc_name, struct stat status) {
   const std::optional<Reported> reported = WhatToReport(node, proc_name, status);
   if (!reported.has_value()) return std::nullopt;

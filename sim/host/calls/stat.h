@@ -1,4 +1,4 @@
-// What others need to know of stat.cc. One thread: the tracer.
+// The answer to an fstat, before it is made. One thread: the tracer.
 #pragma once
 
 #include <sys/stat.h>
@@ -8,8 +8,8 @@
 
 namespace gyre {
 
-// What becomes of an fstat of the regular file that has this status for us, if that changes nothing in the node's
-// state; else kStop. With kAnswer, `answer` is what the node gets.
+// The way that an fstat would take, of the regular file that has this status for us; kStop if it would change the
+// node's state. With kAnswer, `answer` is what the node gets.
 OpenedFile::Fstat ForeseeFstat(NodeState& node, const struct stat& status, struct stat* answer);
 
 }  // namespace gyre

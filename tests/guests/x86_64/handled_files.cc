@@ -71,7 +71,7 @@ void Load(const char* path) {
   CHECK_EQ(Seen(close(fd)), -EBADF);
 }
 
-// What was foreseen at an open is of that file as it was then.
+// An answer that was foreseen at an open holds only for that file, and only until it changes.
 void Change(const char* program) {
   const int own = MUST(open("data", O_RDWR | O_CREAT, 0600));
   const int fd = MUST(open(program, O_RDONLY));

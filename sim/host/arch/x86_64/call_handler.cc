@@ -27,8 +27,8 @@ constexpr size_t kGateBytes = 64;                          // with padding, so t
 constexpr size_t kJumpBytes = 5;
 constexpr size_t kCallAt = CallSite::kBytesBefore;         // in a site's code
 
-// What libraries have before a SYSCALL besides `mov $nr, %eax`. `moved` works at any address, and nothing jumps
-// into it.
+// Instructions that libraries have before a SYSCALL, besides `mov $nr, %eax`. `moved` works at any address, and nothing
+// jumps into it.
 constexpr struct {
   std::string_view before, moved;
 } kLeadIns[] = {

@@ -125,7 +125,7 @@ IN_HANDLER int64_t AsItIs(const SavedCall& call) {
   return Gate(call.nr_or_result, call.args[0], call.args[1], call.args[2], call.args[3], call.args[4], call.args[5]);
 }
 
-// What poll says of the descriptor; POLLNVAL on errors. By ppoll, which the kernel simply repeats if gyre has
+// The events of the descriptor; POLLNVAL on errors. By ppoll, which the kernel simply repeats if gyre has
 // interrupted the thread.
 IN_HANDLER int EventsOf(uint64_t fd, short events) {
   volatile pollfd entry;

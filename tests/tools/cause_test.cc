@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,8 @@ namespace gyre::cause_test {
 namespace {
 
 // Events between "; ", each with its time in ms: "1 send n0 n1 {...}", "5 get 0" and "5 drop 0" of the first message,
-// "6 log n1 text", "7 start n1", "7 death n1", "8 fault {...}", "9 find n1 {...}". Bodies have ' for ".
+// "5 miss 0" if its receiver is down, "6 log n1 text", "7 start n1", "7 death n1", "8 fault {...}",
+// "9 find n1 {...}". Bodies have ' for ".
 Trace TraceOf(std::string script) {
   using Kind = TraceEvent::Kind;
   std::replace(script.begin(), script.end(), '\'', '"');
@@ -32,12 +34,13 @@ Trace TraceOf(std::string script) {
       const uint32_t peer = trace.EndpointOf(words[3].substr(0, 2));
       sends.push_back({Kind::kSend, time, node, peer, sends.size(), words[3].substr(3)});
       trace.events.push_back(sends.back());
-    } else if (words[1] == "get" || words[1] == "drop") {
+    } else if (words[1] == "get" || words[1] == "drop" || words[1] == "miss") {
       const TraceEvent& send = sends.at(std::stoul(words[2]));
-      const bool is_lost = words[1] == "drop";
+      const bool is_lost = words[1] != "get";
+      const char* reason = words[1] == "drop" ? "loss" : "node-down";
       trace.events.push_back({Kind::kDecision, time, 0, 0, send.message, "delay", words[2], (time - send.time).ns()});
       trace.events.push_back(
-          {is_lost ? Kind::kDrop : Kind::kReceive, time, send.peer, send.node, send.message, is_lost ? "loss" : ""});
+          {is_lost ? Kind::kDrop : Kind::kReceive, time, send.peer, send.node, send.message, is_lost ? reason : ""});
     } else if (words[1] == "fault") {
       trace.events.push_back({Kind::kFault, time, 0, 0, 0, words[2]});
     } else if (words[1] == "find") {
@@ -51,10 +54,14 @@ Trace TraceOf(std::string script) {
 }
 
 // The sentence about the first fact of that pattern, after a way through cause.json; empty if there is none.
+// The failure is about the operation of the last event, or else the first operation, and about element 7.
 std::string SentenceOf(const char* script, std::string_view pattern) {
   const Trace trace = TraceOf(script);
   Symptom symptom{{}, trace.size() - 1};
-  if (trace.events.back().root != kNoEvent) symptom.requests = {trace.events.back().root};
+  const EventId root = trace.events.back().root != kNoEvent ? trace.events.back().root : trace[0].root;
+  if (root != kNoEvent) symptom.requests = {root};
+  symptom.element = 7;
+  symptom.refused = root;
   const RunFacts facts(trace, symptom);
   for (const auto& [id, trait] : facts.traits()) {
     if (trait.pattern->name != pattern || trait.facts.empty()) continue;
@@ -91,6 +98,58 @@ TEST_CASE("facts of a run, in words") {
       {"answered-early",
        "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 c1 {'type':'ok'}; 9 get 1",
        "n0 answered c1 with ok at 0.002 s, before copy from n0 had reached n1: that arrived only at 0.009 s."},
+      {"answered-early",  // with a majority
+       "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 n2 {'type':'copy'}; 3 get 2; "
+       "3 send n2 n0 {'type':'ok'}; 4 get 3; 4 send n0 c1 {'type':'ok'}; 9 get 1",
+       ""},
+      {"asked-twice",
+       "1 send n0 n1 {'type':'add'}; 8 send n0 n1 {'type':'add'}; 9 get 1; 9 send n1 n0 {'type':'ok'}; 10 get 2; "
+       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3",
+       "n1 got add from n0 twice, at 0.009 s and at 0.020 s: n0 had no answer yet, and sent it again."},
+      {"asked-twice",
+       "0 start n1; 1 send n0 n1 {'type':'add'}; 2 get 0; 3 death n1; 5 start n1; 8 send n0 n1 {'type':'add'}; 9 get 1",
+       "n1 got add from n0 twice, at 0.002 s and, after its restart at 0.005 s, at 0.009 s: n0 had no answer yet, and "
+       "sent it again."},
+      {"skipped",
+       "1 send n0 n1 {'type':'a','n':1}; 1 drop 0; 2 send n0 n1 {'type':'a','n':2}; 3 get 1; "
+       "8 send n0 n1 {'type':'a','n':1}; 9 get 2",
+       "n1 got a (n 2) from n0 at 0.003 s, before the earlier a (n 1): that was lost at 0.001 s, and came again at "
+       "0.009 s."},
+      {"not-made-up",
+       "1 send c1 n0 {'type':'add'}; 2 get 0; 2 send n0 n1 {'type':'hint','e':7}; 2 drop 1; "
+       "5 send n0 n1 {'type':'hint','e':6}; 5 drop 2; 8 send n0 n1 {'type':'repair','all':[6]}; 9 get 3",
+       "Other lost messages like hint (e 7) are made up for by repair, but not the one that n1 missed at 0.002 s. The "
+       "last repair reached n1 at 0.009 s."},
+      {"unanswered",
+       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
+       "n0 sent copy to n1 at 0.002 s and got no answer: the request was lost. 500 ms later it answered c1 with ok all "
+       "the same."},
+      {"unanswered",  // the second attempt is answered
+       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
+       "300 send n0 n1 {'type':'copy','msg_id':2}; 301 get 2; 301 send n1 n0 {'in_reply_to':2}; 302 get 3; "
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
+       ""},
+      {"unanswered",  // and says so
+       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
+       "502 send n0 c1 {'type':'error','code':0,'in_reply_to':1}",
+       ""},
+      {"asked-another",
+       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'do','msg_id':1}; 3 get 1; "
+       "3 send n1 n0 {'in_reply_to':1}; 3 drop 2; 302 send n0 n2 {'type':'do','msg_id':2}; "
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
+       "n0 sent do to n1 at 0.002 s and got no answer: the answer was lost. 300 ms later it sent the same to n2."},
+      {"refused",
+       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 3 get 1; "
+       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}",
+       "n0 answered put of c1 with error (code 11) at 0.502 s, which says that it had no effect. But it had: n0 sent "
+       "copy to n1 at 0.002 s, and did not wait for the outcome."},
+      {"refused", "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error','code':11}", ""},
+      {"restarted", "0 start n0; 1 send n0 n1 {}; 2000 death n0; 2500 start n0; 2500 log n0 has 0 entries",
+       R"(n0 ended at 2.000 s and started again 500 ms later. It logged "has 0 entries".)"},
+      {"restarted", "0 start n0; 1 death n0; 5 start n0", ""},  // it had nothing to forget
+      {"all-restarted", "0 start n0; 0 start n1; 1 send n1 n0 {}; 5 death n0; 5 death n1; 7 start n1; 9 start n0",
+       "n0 and n1 ended together at 0.005 s and started again, first n1, 2.0 ms later."},
       {"forgets", "0 start n0; 1 log n0 in term 8; 2 death n0; 3 start n0; 4 log n0 in term 2",
        R"(After its restart at 0.003 s, n0 logged "in term 2" at 0.004 s, though at 0.001 s it logged "in term 8".)"},
       {"falls", "1 send n0 n1 {'type':'a','key':1,'v':5}; 2 send n0 n1 {'type':'a','key':2,'v':1}", ""},
@@ -156,7 +215,7 @@ std::string CrossCheckOf(const char* script, std::string_view pattern) {
   std::string text;
   for (const auto& [id, trait] : facts.traits()) {
     if (trait.pattern->name != pattern || trait.facts.empty()) continue;
-    CrossCheck check{{config, trace}, {config, trace}};
+    CrossCheck check{facts, {config, trace}, {config, trace}};
     trait.pattern->cross_check(trait.facts[0], &check);
     for (const auto& [sign, remedies] : {std::pair("+", &check.alike), std::pair("-", &check.shams)}) {
       for (const Remedy& remedy : remedies->all()) {
@@ -192,6 +251,40 @@ TEST_CASE("conduct is suspect only if runs that fail share it and runs that pass
   CHECK(suspects(6, right) == 1);
   CHECK(suspects(6, wrong) == 0);
   CHECK(suspects(0, right) == 0);
+}
+
+TEST_CASE("a node that is paused instead of killed misses the same messages, and no later kill finds it") {
+  const Trace trace = TraceOf("1 fault {'f':'kill','nodes':['n0','n1']}; 1 death n0; 1 death n1; 2 send n2 n0 {}; "
+                              "3 miss 0; 5 start n0; 6 start n1");
+  const auto on = [](const Json::Array& nodes) { return Json::ObjectOf({{"nodes", nodes}}); };
+  RunConfig config;
+  config.faults = {{Milliseconds(1), "kill", "one", on({"n0", "n1"})}, {Milliseconds(4), "kill", "one", on({"n0"})}};
+  Remedies remedies(config, trace);
+  remedies.Paused(1, 0);
+  REQUIRE(remedies.all().size() == 1);
+  const RunConfig paused = remedies.all()[0].AppliedTo(config);
+  CHECK(paused.faults == std::vector<Fault>{{Milliseconds(1), "kill", "one", on({"n1"})},
+                                            {Milliseconds(1), "pause", "one", on({"n0"})},
+                                            {Milliseconds(5), "resume", ""}});
+  REQUIRE(paused.overrides.size() == 1);
+  CHECK(paused.overrides[0].kind == "loss");
+}
+
+TEST_CASE("a census tells the same as the run that it was taken of, and a damaged one nothing") {
+  const Trace trace = TraceOf("1 log n0 leads term 3; 5 log n1 leads term 3");
+  const Symptom symptom{{}, 1};
+  const RunFacts facts(trace, symptom);
+  Json json = ToJson({CensusOf(RunConfig(), RunSummary(), TraceFromJson(ToJson(trace)))});
+  const std::vector<Census> read = CensusesFromJson(ParseJson(json.Dump()).value());
+  REQUIRE(read.size() == 1);
+  const auto hits = [](const std::vector<Tally>& tallies) {
+    std::vector<uint64_t> all(tallies.size());
+    std::transform(tallies.begin(), tallies.end(), all.begin(), [](const Tally& tally) { return tally.hits; });
+    return all;
+  };
+  CHECK(hits(TalliesFor(facts, read[0])) == hits(TalliesFor(facts, facts)));
+  json.Set("runs", Json::Array{Json::ObjectOf({{"seed", "one"}})});
+  CHECK(CensusesFromJson(json).empty());
 }
 
 TEST_CASE("the turning point is a step from passing to failing") {

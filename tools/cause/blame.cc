@@ -8,12 +8,23 @@ namespace gyre {
 namespace {
 
 constexpr size_t kQuotedMembers = 3;
-constexpr size_t kQuotedBytes = 40;  // of one member
+constexpr size_t kQuotedBytes = 56;  // of one member
 constexpr size_t kMostLaneValues = 200;
 constexpr size_t kControlStride = 4;  // neighbouring messages often take part in the same race
 
 const TraceEvent& MessageOf(const Trace& trace, EventId id) {
   return trace[id].send != kNoEvent ? trace[trace[id].send] : trace[id];
+}
+
+// Also of a body that is passed on within another.
+Json WithoutPlumbing(Json body) {
+  if (!body.is_object()) return body;
+  std::erase_if(body.AsObject(), [](const Json::Member& member) {
+    const std::string& name = member.first;
+    return name == "msg_id" || name == "in_reply_to" || name == "text" || name == "create_if_not_exists";
+  });
+  for (auto& [name, value] : body.AsObject()) value = WithoutPlumbing(std::move(value));
+  return body;
 }
 
 // The fields that the fact is about, or else the first short members.
@@ -23,11 +34,11 @@ Json QuotedOf(const TraceEvent& message, const std::vector<std::string>& fields)
     if (std::count(fields.begin(), fields.end(), field.name) > 0) quoted.Set(field.name, field.value);
   }
   const bool is_enough = !quoted.AsObject().empty();
-  const Json body = ParseJson(message.text).value_or(Json());
+  const Json body = WithoutPlumbing(ParseJson(message.text).value_or(Json()));
   if (!body.is_object()) return quoted;
+  if (const Json* key = body.Find("key"); key != nullptr && key->Dump().size() <= kQuotedBytes) quoted.Set("key", *key);
   for (const auto& [name, value] : body.AsObject()) {
-    const bool is_plumbing = name == "type" || name == "msg_id" || name == "in_reply_to" || name == "text";
-    if (is_plumbing || (is_enough && name != "key" && !value.is_bool())) continue;
+    if (name == "type" || (is_enough && !value.is_bool())) continue;
     if (quoted.AsObject().size() < kQuotedMembers && value.Dump().size() <= kQuotedBytes) quoted.Set(name, value);
   }
   return quoted;
@@ -180,14 +191,19 @@ std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, co
 uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls) {
   // Even in a fragile run a trait that no passing run has is worth naming.
   if (suspect.stands_out && suspect.passing.count == 0) return controls;
+  // The last restart before a fragile failure is tried first, and would mostly be blamed.
+  if (suspect.pattern->is_last_first) return suspect.tells_apart ? controls / 4 : controls / 8;
   const bool is_in_failures = 5 * suspect.failing.count >= 4 * suspect.failing.of;
   switch (suspect.pattern->proof) {
     case Pattern::Proof::kDirect:
-      return controls / 2;
+    case Pattern::Proof::kCalm:
+      return controls * 3 / 8;
     case Pattern::Proof::kUsual:
-      if (suspect.is_close && is_in_failures) return controls * 3 / 8;
+    case Pattern::Proof::kRepeated:
+      if (suspect.is_close && is_in_failures) return suspect.stands_out ? controls / 2 : controls * 3 / 8;
       break;
     case Pattern::Proof::kStrict:
+    case Pattern::Proof::kUnusual:
     case Pattern::Proof::kTied:
     case Pattern::Proof::kContrast:
       break;

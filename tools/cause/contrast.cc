@@ -14,6 +14,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
+#include <map>
 
 namespace gyre {
 namespace {
@@ -24,6 +26,7 @@ constexpr double kLeastContrast = 1.8;  // of a trait that stands out
 constexpr uint64_t kLeastFailing = 5;   // runs: any single run has traits that no other has
 constexpr uint64_t kLeastTested = 4;    // passing runs
 constexpr size_t kTriedOfConduct = 2;   // facts of one trait
+constexpr size_t kTriedOfPlain = 4;     // facts of one pattern
 
 constexpr double kOfOperation = 3;
 constexpr double kOfSecondOperation = 2;
@@ -31,7 +34,7 @@ constexpr double kIsWrongAnswer = 2;
 constexpr double kOfSameKey = 0.5;
 constexpr double kOfOtherKey = -1;
 constexpr double kAtWrongNode = 1;
-constexpr double kAtTurningPoint = 1.5;
+constexpr double kAtTurningPoint = 3;
 
 void Count(bool hit, Share* share) {
   share->count += hit ? 1 : 0;
@@ -54,6 +57,8 @@ struct Standing {
   Share failing{1, 1};
   double contrast = 0;
   bool stands_out = false;
+
+  bool tells_apart() const { return contrast >= 1; }
 };
 
 Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::vector<Peer>& peers) {
@@ -66,6 +71,8 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   uint64_t failing_strangers = 0;  // other seeds with the trait
   uint64_t passing_siblings = 0;   // nearest runs without it
   for (const Peer& peer : peers) {
+    // How often mishaps happen depends on the options.
+    if (peer.group == Peer::Group::kVaried && sort == Pattern::Sort::kMishap) continue;
     const Tally& tally = peer.tallies[place];
     Count(tally.hits > 0, peer.fails ? &standing.failing : &standing.passing);
     if (peer.branch > first) continue;
@@ -109,18 +116,34 @@ bool Involves(const RunFacts& failing, EventId id) {
   return id != kNoEvent && failing.symptom().Involves(failing.trace()[id]);
 }
 
+bool Concerns(const RunFacts& failing, EventId id) {
+  if (id == kNoEvent) return false;
+  const TraceEvent& event = failing.trace()[id];
+  const std::vector<uint64_t>& batches = failing.symptom().batches;
+  return Involves(failing, id) ||
+         (event.send != kNoEvent && std::binary_search(batches.begin(), batches.end(), event.message));
+}
+
 bool IsClose(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
   const auto is_close = [&](EventId id) {
-    return Involves(failing, id) || (id != kNoEvent && IsAt(turn, failing.trace(), {id}));
+    return Concerns(failing, id) || (id != kNoEvent && IsAt(turn, failing.trace(), {id}));
   };
   return is_close(fact.event) || is_close(fact.earlier);
+}
+
+// Whether the fact was over while reruns still passed. It is then at most one of several that had to meet, and a change
+// to it mends the run by disturbing the others.
+bool IsTooEarly(const Fact& fact, const Trace& trace, const std::optional<TurningPoint>& turn) {
+  if (!turn.has_value() || turn->fail_before.of < kLeastTested) return false;
+  const auto is_before = [&](EventId id) { return id == kNoEvent || trace[id].time < turn->from; };
+  return is_before(fact.event) && is_before(fact.earlier) && is_before(fact.third);
 }
 
 double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<TurningPoint>& turn) {
   const Trace& trace = failing.trace();
   const Symptom& symptom = failing.symptom();
   const TraceEvent& event = trace[fact.event];
-  const bool own = symptom.Involves(event) || fact.event == trace[symptom.wrong].trigger;
+  const bool own = Concerns(failing, fact.event) || fact.event == trace[symptom.wrong].trigger;
   const bool other = Involves(failing, fact.earlier);
   double ties = own || other ? kOfOperation : 0;
   if (own && other && event.root != trace[fact.earlier].root) ties += kOfSecondOperation;
@@ -132,7 +155,8 @@ double TiesOf(const Fact& fact, const RunFacts& failing, const std::optional<Tur
   }
   const uint32_t node = event.kind == TraceEvent::Kind::kFault ? fact.nodes[0] : event.node;
   if (node == trace[symptom.wrong].node) ties += kAtWrongNode;
-  if (IsAt(turn, trace, fact)) ties += kAtTurningPoint;
+  const bool has_fate = fact.third != kNoEvent && trace[fact.third].send != kNoEvent;  // a delivery or a drop
+  if (IsAt(turn, trace, fact) || (has_fate && IsAt(turn, trace, {fact.third}))) ties += kAtTurningPoint;
   return ties;
 }
 
@@ -141,14 +165,97 @@ void ByScore(std::vector<Suspect>* suspects) {
                    [](const Suspect& a, const Suspect& b) { return a.score > b.score; });
 }
 
+// Whether the runs for comparison leave a trait in question.
+bool IsSuspect(const Pattern& pattern, const Standing& standing) {
+  if (pattern.sort != Pattern::Sort::kMishap) return standing.stands_out;
+  const Share& passing = standing.passing;
+  switch (pattern.proof) {
+    case Pattern::Proof::kDirect:
+      return true;
+    case Pattern::Proof::kContrast:
+      return standing.stands_out;
+    case Pattern::Proof::kTied:
+      if (!standing.tells_apart() && passing.of + standing.failing.of > 1) return false;
+      break;
+    case Pattern::Proof::kUnusual:
+      if (5 * passing.count > 2 * passing.of) return false;
+      break;
+    case Pattern::Proof::kRepeated:
+      if (passing.of >= 2 * kLeastTested && passing.count == passing.of) return false;
+      break;
+    case Pattern::Proof::kUsual:
+    case Pattern::Proof::kStrict:
+    case Pattern::Proof::kCalm:
+      break;
+  }
+  // A mishap that many failing runs do without is not what the program fails to handle.
+  return standing.failing.of < kLeastFailing || 3 * standing.failing.count >= 2 * standing.failing.of;
+}
+
+// The facts of one trait that are worth an experiment.
+std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, const RunFacts& failing,
+                                const std::optional<TurningPoint>& turn) {
+  const Trace& trace = failing.trace();
+  const Pattern& pattern = *trait.pattern;
+  const bool is_mishap = pattern.sort == Pattern::Sort::kMishap;
+  const bool is_routine = pattern.proof == Pattern::Proof::kStrict || pattern.proof == Pattern::Proof::kUnusual;
+  const double base = pattern.weight + (is_mishap ? 0.6 : 1.5) * std::max(standing.contrast, -2.0);
+  std::vector<Suspect> own;
+  for (const Fact& fact : trait.facts) {
+    const bool is_close = IsClose(fact, failing, turn);
+    if (is_routine && !Involves(failing, fact.event) && !(standing.tells_apart() && is_close)) continue;
+    const bool is_of_message = trace[fact.event].send != kNoEvent || trace[fact.event].is_output();
+    if (is_of_message && !is_close && IsTooEarly(fact, trace, turn) && standing.passing.count > 0) continue;
+    const double ties = TiesOf(fact, failing, turn) * (is_mishap ? 1 : 0.5);
+    own.push_back({&pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out,
+                   standing.tells_apart(), is_close});
+  }
+  // Among equals the last mishap has the best claim, as the run was right until then; and the first misconduct, as the
+  // later ones follow from it.
+  if (is_mishap) {
+    std::stable_sort(own.begin(), own.end(),
+                     [](const Suspect& a, const Suspect& b) { return a.fact.event > b.fact.event; });
+  }
+  ByScore(&own);
+  if (!is_mishap && own.size() > kTriedOfConduct) own.resize(kTriedOfConduct);
+  for (size_t rank = 0; rank < own.size(); ++rank) {
+    // Of those that are tried from the last on, none may be missing.
+    const double lower = own[rank].score - 0.6 * std::log2(static_cast<double>(1 + rank));
+    own[rank].score = pattern.is_last_first ? kLeastScore + 1 : lower;
+  }
+  std::erase_if(own, [](const Suspect& each) { return each.score < kLeastScore; });
+  return own;
+}
+
+// Reorders such suspects among their own places. Of nodes that ended together, each alone comes before all of them.
+void PutLastFirst(const Trace& trace, std::vector<Suspect>* suspects) {
+  std::vector<Suspect> moved;
+  const auto moves = [](const Suspect& suspect) { return suspect.pattern->is_last_first; };
+  std::copy_if(suspects->begin(), suspects->end(), std::back_inserter(moved), moves);
+  std::stable_sort(moved.begin(), moved.end(), [&](const Suspect& a, const Suspect& b) {
+    return std::pair(trace[b.fact.event].time, a.fact.nodes.size()) <
+           std::pair(trace[a.fact.event].time, b.fact.nodes.size());
+  });
+  auto next = moved.begin();
+  for (Suspect& suspect : *suspects) {
+    if (moves(suspect)) suspect = *next++;
+  }
+}
+
 }  // namespace
 
 std::vector<Tally> TalliesFor(const RunFacts& failing, const RunFacts& other) {
+  Census census;
+  for (const auto& [id, trait] : other.traits()) census.tallies[id] = trait.tally;
+  return TalliesFor(failing, census);
+}
+
+std::vector<Tally> TalliesFor(const RunFacts& failing, const Census& other) {
   std::vector<Tally> tallies;
   for (const auto& [id, trait] : failing.traits()) {
-    if (trait.facts.empty()) continue;
-    const auto found = other.traits().find(id);
-    tallies.push_back(found == other.traits().end() ? Tally() : found->second.tally);
+    if (trait.tally.hits == 0) continue;
+    const auto found = other.tallies.find(id);
+    tallies.push_back(found == other.tallies.end() ? Tally() : found->second);
   }
   return tallies;
 }
@@ -181,40 +288,18 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
   std::vector<Suspect> all;
   size_t place = 0;
   for (const auto& [id, trait] : failing.traits()) {
+    if (trait.tally.hits > 0) ++place;
     if (trait.facts.empty()) continue;
-    const bool is_mishap = trait.pattern->sort == Pattern::Sort::kMishap;
-    const Standing standing = StandingOf(trait, place++, OriginOf(failing.trace(), trait.facts[0]), peers);
-    if (!is_mishap && !standing.stands_out) continue;
-    const bool tells_apart = standing.contrast >= 1;
-    if (trait.pattern->proof == Pattern::Proof::kContrast && !standing.stands_out) continue;
-    // A mishap that many failing runs do without is not what the program fails to handle.
-    const bool is_direct = trait.pattern->proof == Pattern::Proof::kDirect;
-    if (!is_direct && standing.failing.of >= kLeastFailing && 3 * standing.failing.count < 2 * standing.failing.of) {
-      continue;
-    }
-    const double base = trait.pattern->weight + (is_mishap ? 0.6 : 1.5) * std::max(standing.contrast, -2.0);
-    std::vector<Suspect> own;
-    for (const Fact& fact : trait.facts) {
-      const bool is_own = Involves(failing, fact.event) && Involves(failing, fact.earlier);
-      if (trait.pattern->proof == Pattern::Proof::kTied && !tells_apart && !is_own) continue;
-      const double ties = TiesOf(fact, failing, turn) * (is_mishap ? 1 : 0.5);
-      own.push_back({trait.pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out,
-                     tells_apart, IsClose(fact, failing, turn)});
-    }
-    // Among equals the last mishap has the best claim, as the run was right until then; and the first misconduct, as
-    // the later ones follow from it.
-    if (is_mishap) {
-      std::stable_sort(own.begin(), own.end(),
-                       [](const Suspect& a, const Suspect& b) { return a.fact.event > b.fact.event; });
-    }
-    ByScore(&own);
-    if (!is_mishap && own.size() > kTriedOfConduct) own.resize(kTriedOfConduct);
-    for (size_t rank = 0; rank < own.size(); ++rank) {
-      own[rank].score -= 0.6 * std::log2(static_cast<double>(1 + rank));
-      if (own[rank].score >= kLeastScore) all.push_back(own[rank]);
-    }
+    const Standing standing = StandingOf(trait, place - 1, OriginOf(failing.trace(), trait.facts[0]), peers);
+    if (!IsSuspect(*trait.pattern, standing)) continue;
+    const std::vector<Suspect> own = SuspectsOf(trait, standing, failing, turn);
+    all.insert(all.end(), own.begin(), own.end());
   }
   ByScore(&all);
+  PutLastFirst(failing.trace(), &all);
+  // Of many experiments with mishaps that nothing singles out, one would pass all checks by chance.
+  std::map<const Pattern*, size_t> plain;
+  std::erase_if(all, [&](const Suspect& each) { return each.is_plain() && ++plain[each.pattern] > kTriedOfPlain; });
   return all;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "tools/cause/cause.h"
+#include "tools/cause/census.h"
 #include "tools/cause/facts.h"
 
 namespace gyre {
@@ -14,6 +15,7 @@ namespace gyre {
 struct Peer {
   enum class Group : uint8_t {
     kOtherSeed,
+    kVaried,   // another seed with other options, as a sweep has drawn them
     kMild,     // another seed, with few faults and a kind network
     kNearest,  // the failing run up to `branch`, and new random numbers from there on
   };
@@ -23,8 +25,9 @@ struct Peer {
   std::vector<Tally> tallies;  // as of TalliesFor
 };
 
-// The tallies of `other` for each trait of which `failing` has facts, in order.
+// The tallies of `other` for each trait that `failing` shows, in order.
 std::vector<Tally> TalliesFor(const RunFacts& failing, const RunFacts& other);
+std::vector<Tally> TalliesFor(const RunFacts& failing, const Census& other);
 
 // The step from passing to failing that fits the nearest runs best, if there is a clear one.
 std::optional<TurningPoint> TurningPointOf(const std::vector<Peer>& peers);
@@ -38,6 +41,9 @@ struct Suspect {
   bool stands_out = false;  // the peers alone make the trait remarkable
   bool tells_apart = false;  // less: they show it clearly more often when they fail
   bool is_close = false;     // it belongs to an operation that shows the failure, or lies at the turning point
+
+  // Whether nothing but an experiment speaks for it.
+  bool is_plain() const { return !is_close && !tells_apart && pattern->proof != Pattern::Proof::kDirect; }
 };
 
 // The facts that score high enough to be named if an experiment agrees, the best first.

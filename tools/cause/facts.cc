@@ -13,6 +13,22 @@ constexpr size_t kFirstFacts = 2;
 constexpr size_t kMostOfConduct = 6;
 constexpr size_t kMostMishaps = 64;
 
+// Whether an object within the JSON has all the fields.
+bool Quotes(const Json& json, const std::vector<NamedValue>& fields) {
+  const auto within = [&](const Json& each) { return Quotes(each, fields); };
+  if (json.is_array()) return std::any_of(json.AsArray().begin(), json.AsArray().end(), within);
+  if (!json.is_object()) return false;
+  const auto has = [&](const NamedValue& field) {
+    const Json* member = json.Find(field.name);
+    return member != nullptr && *member == field.value;
+  };
+  return std::all_of(fields.begin(), fields.end(), has) ||
+         std::any_of(json.AsObject().begin(), json.AsObject().end(),
+                     [&](const Json::Member& member) { return within(member.second); });
+}
+
+}  // namespace
+
 bool HoldsInList(const Json& json, const Json& value) {
   if (json.is_array()) {
     return std::any_of(json.AsArray().begin(), json.AsArray().end(),
@@ -21,8 +37,6 @@ bool HoldsInList(const Json& json, const Json& value) {
   return json.is_object() && std::any_of(json.AsObject().begin(), json.AsObject().end(),
                                          [&](const Json::Member& each) { return HoldsInList(each.second, value); });
 }
-
-}  // namespace
 
 bool Symptom::Involves(const TraceEvent& event) const {
   const bool is_message = event.is_sent() || event.send != kNoEvent;
@@ -36,7 +50,7 @@ RunFacts::RunFacts(const Trace& trace, const Symptom& symptom) : trace_(trace), 
     return event.time > symptom.shown && event.kind != TraceEvent::Kind::kDecision;
   };
   while (horizon_ < trace.size() && !is_past(trace[horizon_])) ++horizon_;
-  for (const auto find : {FindDeliveries, FindFaults, FindNumbers, FindRaces}) find(this);
+  for (const auto find : {FindAnswers, FindDeliveries, FindFaults, FindNumbers, FindRaces}) find(this);
 }
 
 Trait& RunFacts::TraitOf(const Pattern& pattern, std::initializer_list<uint64_t> parts) {
@@ -72,6 +86,21 @@ std::vector<uint64_t> CarriersOf(const Trace& trace, const Json& value, EventId 
   }
   std::sort(carriers.begin(), carriers.end());
   return carriers;
+}
+
+std::vector<uint64_t> BatchesOf(const Trace& trace, const std::vector<EventId>& requests) {
+  std::vector<uint64_t> batches;
+  for (const EventId request : requests) {
+    const Utterance& asked = trace[request].said;
+    if (asked.fields.empty() || asked.type == "read") continue;
+    for (EventId id = request; id < std::min(trace[request].answer, trace.size()); ++id) {
+      const TraceEvent& event = trace[id];
+      if (event.kind != TraceEvent::Kind::kSend || !trace.IsBetweenNodes(event)) continue;
+      if (Quotes(ParseJson(event.text).value_or(Json()), asked.fields)) batches.push_back(event.message);
+    }
+  }
+  std::sort(batches.begin(), batches.end());
+  return batches;
 }
 
 EventId OvertakerOf(const Trace& trace, EventId delivery) {

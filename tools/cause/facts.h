@@ -15,6 +15,14 @@
 namespace gyre {
 
 struct Fact;
+class RunFacts;
+
+// Experiments that tell whether a remedy has mended the run by undoing the fact, or merely by stirring things up.
+struct CrossCheck {
+  const RunFacts& facts;
+  Remedies alike;  // undo the fact in another way: one of them must mend the run, too
+  Remedies shams;  // change as much and leave the fact: none of them may
+};
 
 // A sort of facts. tools/story/cause_words.cc has a sentence for each.
 struct Pattern {
@@ -28,8 +36,11 @@ struct Pattern {
   enum class Proof : uint8_t {
     kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
     kUsual,
+    kRepeated,  // the same, and that some passing runs are free of it: else the program is used to it
     kStrict,    // no less for being close to the failure: right programs show it all the time
-    kTied,      // also to tell failing runs from passing ones, or to concern the failure's own operations alone
+    kUnusual,   // the same, and that most passing runs are free of it: else the program makes up for it
+    kTied,      // also to tell failing runs from passing ones, if there are runs to compare with
+    kCalm,      // that runs without bad luck fail, too: its remedy changes too much to tell a race from a mishap
     kContrast,  // also to stand out, as conduct does: its remedy mends almost any race
   };
   const char* name;  // a stable word
@@ -38,6 +49,7 @@ struct Pattern {
   void (*remedy)(const Fact& fact, Remedies* remedies);
   void (*cross_check)(const Fact& fact, CrossCheck* check) = nullptr;
   Proof proof = Proof::kUsual;
+  bool is_last_first = false;  // an earlier one changes all that follows, so the last one that is needed is to blame
 };
 
 // The meaning of the events is the pattern's.
@@ -69,6 +81,9 @@ struct Symptom {
   EventId wrong = kNoEvent;       // the answer or the finding that shows it
   Instant shown = Instant::Max();
   std::vector<uint64_t> carriers = {};  // ids of the messages that hold the element that it is about, ascending
+  Json element = {};                    // that one, or null
+  std::vector<uint64_t> batches = {};   // ids of the messages that quote one of the requests, ascending
+  EventId refused = kNoEvent;  // a request that got a definite error, and that explains the failure if it took effect
 
   bool Involves(const TraceEvent& event) const;
 };
@@ -97,13 +112,22 @@ class RunFacts {
 };
 
 // Each family of patterns has a file.
+void FindAnswers(RunFacts* facts);
 void FindDeliveries(RunFacts* facts);
 void FindFaults(RunFacts* facts);
 void FindNumbers(RunFacts* facts);
 void FindRaces(RunFacts* facts);
+// The races of the operations that were open in that time, beside those of the failure's own.
+void FindRacesWithin(Instant from, Instant to, RunFacts* facts);
+
+// Whether the value is an element of a list anywhere in the JSON.
+bool HoldsInList(const Json& json, const Json& value);
 
 // The ids of the messages between nodes that hold the value in a list, from the event `from` on; ascending.
 std::vector<uint64_t> CarriersOf(const Trace& trace, const Json& value, EventId from);
+// The ids of the messages between nodes that quote one of these requests while it is open, ascending. A node that
+// collects requests sends them by a timer, so no link leads from them to the message.
+std::vector<uint64_t> BatchesOf(const Trace& trace, const std::vector<EventId>& requests);
 // The first delivery at the same node that overtook this one on its link, or kNoEvent.
 EventId OvertakerOf(const Trace& trace, EventId delivery);
 // The last event of that kind at the node of `event` and before it, or kNoEvent.

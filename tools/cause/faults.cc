@@ -10,6 +10,7 @@ namespace gyre {
 namespace {
 
 constexpr Duration kSoon = Milliseconds(250);
+constexpr Duration kStarting = Milliseconds(5);  // real servers take longer, and begin with their banner
 static_assert(kSoon < kPostponed);
 
 // Spares the node, or else all: the others that a fault strikes may fail in the same way.
@@ -29,8 +30,18 @@ void PostponeDeath(const Fact& fact, Remedies* remedies) {
   if (remedies->all().size() == before) SpareDeath(fact, remedies);
 }
 
-// A node that is merely away for as long forgets nothing.
-void CheckDeath(const Fact& fact, CrossCheck* check) { check->alike.Paused(fact.event); }
+// A node that is merely away for as long forgets nothing. Later restarts may do the same harm, so they go too.
+void PauseInstead(const Fact& fact, Remedies* remedies) {
+  remedies->Paused(fact.event, remedies->trace()[fact.event].node);
+}
+void PauseAll(const Fact& fact, Remedies* remedies) { remedies->Paused(fact.event, std::nullopt); }
+
+void CheckDeath(const Fact& fact, CrossCheck* check) {
+  SpareDeath(fact, &check->alike);
+  check->alike.NoMoreDeaths(fact.event);
+  // If another of the nodes that ended with it will do as well, nothing singles this one out.
+  for (const uint32_t other : fact.nodes) check->shams.Paused(fact.event, other);
+}
 
 void MendDisk(const Fact& fact, Remedies* remedies) {
   const uint32_t node = remedies->trace()[fact.event].node;
@@ -49,11 +60,16 @@ void KeepWrites(const Fact& fact, Remedies* remedies) {
 void LiftThird(const Fact& fact, Remedies* remedies) { remedies->Without(fact.third); }
 void SpareThird(const Fact& fact, Remedies* remedies) { remedies->Spares(fact.third, fact.nodes[0]); }
 
-// event: a death; earlier: a message that the node had just sent.
+// event: a death; earlier: an answer that the node had just given.
 constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, PostponeDeath,
-                             [](const Fact& fact, CrossCheck* check) { SpareDeath(fact, &check->alike); }};
-// event: a death; earlier: the start before it; third: the start after it; nodes: the others that ended with it.
-constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, SpareDeath, CheckDeath, Pattern::Proof::kDirect};
+                             [](const Fact& fact, CrossCheck* check) { PauseInstead(fact, &check->alike); }};
+// event: a death; earlier: the start shortly before it; third: the start after it, or its first line; nodes: the others
+// that ended with it.
+constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, PauseInstead, CheckDeath, Pattern::Proof::kDirect,
+                             true};
+// The same, of all of them.
+constexpr Pattern kAllRestarted{"all-restarted", Pattern::Sort::kMishap, 4, PauseAll, nullptr, Pattern::Proof::kTied,
+                                true};
 // event: the finding that says between which calls a node was ended.
 constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
 // event: the finding that says what a power failure took; earlier: an answer that the node had given.
@@ -67,8 +83,9 @@ constexpr Pattern kClockAhead{"clock-ahead", Pattern::Sort::kMishap, 6, SpareThi
 constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird, nullptr,
                                 Pattern::Proof::kDirect};
 constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareThird};
-// event: a node's message soon after a pause; third: the pause; amount: its length in ns.
-constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird};
+// event: a node's message for one of the failure's operations, soon after a pause;
+// third: the pause; amount: its length in ns.
+constexpr Pattern kWokeUp{"woke-up", Pattern::Sort::kMishap, 4, SpareThird, nullptr, Pattern::Proof::kTied};
 // event: an answer that a node gave a client by itself; third: a partition; nodes: those out of the node's reach, at
 // least half of all.
 constexpr Pattern kCutOff{"cut-off", Pattern::Sort::kMishap, 4, LiftThird};
@@ -93,14 +110,20 @@ class FaultFinder {
     if (event.kind == TraceEvent::Kind::kFault) return Strike(id);
     if (event.node >= lives_.size()) return;
     Life& life = lives_[event.node];
+    life.has_worked = life.has_worked || (event.is_sent() && event.time > trace_.main_start);
     if (event.kind == TraceEvent::Kind::kSend) Send(id, &life);
     if (event.kind == TraceEvent::Kind::kLog) Log(id, &life);
     if (event.kind == TraceEvent::Kind::kFinding) Find(id, &life);
     if (event.kind == TraceEvent::Kind::kDeath) Die(id, &life);
     if (event.kind != TraceEvent::Kind::kStart) return;
-    if (life.death != kNoEvent) {
+    if (life.death != kNoEvent && life.has_worked) {
       const bool is_brief = event.time - trace_[life.start].time < Seconds(1);
-      facts_->Note(kRestarted, {uint64_t{is_brief}}, {life.death, life.start, id, {}, EndedWith(event.node)});
+      Fact fact{life.death, is_brief ? life.start : kNoEvent, FirstWords(id), {}, EndedWith(event.node)};
+      facts_->Note(kRestarted, {uint64_t{is_brief}}, fact);
+      if (!fact.nodes.empty() && std::exchange(last_group_, trace_[life.death].time) != trace_[life.death].time) {
+        fact.nodes.insert(std::upper_bound(fact.nodes.begin(), fact.nodes.end(), event.node), event.node);
+        facts_->Note(kAllRestarted, {}, {life.death, kNoEvent, fact.third, {}, fact.nodes});
+      }
     }
     life.start = id;
   }
@@ -113,6 +136,7 @@ class FaultFinder {
   struct Life {
     EventId start = kNoEvent;
     EventId death = kNoEvent;
+    bool has_worked = false;     // in the main phase; until then it has nothing to forget
     EventId promise = kNoEvent;  // the last answer for one of the failure's operations
     EventId answer = kNoEvent;   // the last one to a client
     EventId served = kNoEvent;   // the last of these that was no error
@@ -121,7 +145,6 @@ class FaultFinder {
     int64_t ahead = 0;  // ns, of its clock
     EventId pause = kNoEvent;
     Instant resumed = Instant::Max();
-    bool has_spoken = false;  // since then
     std::vector<uint32_t> out_of_reach;
     Fact replaced;  // without its event; nothing once the node has logged a role
   };
@@ -148,8 +171,8 @@ class FaultFinder {
     const TraceEvent& event = trace_[id];
     const bool involved = facts_->symptom().Involves(event);
     if (involved && event.request != kNoEvent) life->promise = id;
-    if (event.time >= life->resumed && event.time - life->resumed <= kSoon &&
-        (!std::exchange(life->has_spoken, true) || involved)) {
+    const bool may_matter = involved || facts_->symptom().wrong == kNoEvent;
+    if (may_matter && event.time >= life->resumed && event.time - life->resumed <= kSoon) {
       const Duration length = life->resumed - trace_[life->pause].time;
       facts_->Note(kWokeUp, {}, {.event = id, .third = life->pause, .nodes = {event.node}, .amount = length.ns()});
     }
@@ -158,7 +181,7 @@ class FaultFinder {
     if (event.said.type == "error") return;
     life->served = id;
     for (Fact& fault : life->disk_faults) fault.earlier = std::min(fault.earlier, id);
-    if (involved || facts_->symptom().wrong == kNoEvent) FindReplaced(id);
+    if (may_matter) FindReplaced(id);
     FindCutOff(id, *life);
   }
 
@@ -174,8 +197,8 @@ class FaultFinder {
     const bool is_read = trace_[event.root].said.type == "read";
     if (is_read && std::none_of(life.out_of_reach.begin(), life.out_of_reach.end(), has_moved_on)) return;
     Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
-    if (!facts_->symptom().Involves(event) && is_read) {
-      ++trait.tally.hits;  // another read changes nothing, so it is no suspect
+    if (!facts_->symptom().Involves(event)) {
+      ++trait.tally.hits;  // no suspect: lifting the partition would not show that this answer matters
     } else {
       facts_->Note(trait, {.event = id, .third = partition_, .nodes = life.out_of_reach});
     }
@@ -189,12 +212,20 @@ class FaultFinder {
     for (EventId before = id; before-- > 0 && trace_[before].time + kSoon >= trace_[id].time;) {
       const TraceEvent& sent = trace_[before];
       if (sent.kind != TraceEvent::Kind::kSend || sent.node != trace_[id].node || sent.root == kNoEvent) continue;
-      if (sent.said.type == "error") continue;
-      if (std::exchange(is_last, false) || facts_->symptom().Involves(sent)) {
-        facts_->Note(kDiedAfter, {}, {id, before});
-      }
-      if (facts_->symptom().Involves(sent)) return;
+      const bool is_own = facts_->symptom().Involves(sent);
+      if (sent.said.type == "error" || sent.request == kNoEvent) continue;
+      if (!is_own && trace_[sent.root].said.type == "read") continue;
+      if (std::exchange(is_last, false) || is_own) facts_->Note(kDiedAfter, {}, {id, before});
+      if (is_own) return;
     }
+  }
+
+  // The line that a node logged as it started, or else the start.
+  EventId FirstWords(EventId start) const {
+    for (EventId id = start; id < trace_.size() && trace_[id].time - trace_[start].time < kStarting; ++id) {
+      if (trace_[id].kind == TraceEvent::Kind::kLog && trace_[id].node == trace_[start].node) return id;
+    }
+    return start;
   }
 
   std::vector<uint32_t> EndedWith(uint32_t node) const {
@@ -241,7 +272,6 @@ class FaultFinder {
       if (f != "pause" || !Lists(fault.Find("nodes"), trace_.names[node])) continue;
       life.pause = id;
       life.resumed = Instant::Max();
-      life.has_spoken = false;
     }
   }
 
@@ -275,6 +305,7 @@ class FaultFinder {
   const Trace& trace_;
   std::vector<Life> lives_;  // of the nodes under test, which are the first endpoints
   EventId partition_ = kNoEvent;
+  Instant last_group_ = Instant::Max();  // when the nodes of the last kAllRestarted ended
 };
 
 }  // namespace

@@ -38,11 +38,9 @@ void Prevent(const Fact& fact, Remedies* remedies) {
 constexpr Pattern kFalls{"falls", Pattern::Sort::kConduct, 3.5, Prevent};     // below the same number of the same node
 constexpr Pattern kForgets{"forgets", Pattern::Sort::kConduct, 6, Prevent};   // the same, after a restart
 constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};    // below another one of the same node
-constexpr Pattern kBelowOthers{"below-others", Pattern::Sort::kLag, 2, Prevent};
 constexpr Pattern kOldTrigger{"old-trigger", Pattern::Sort::kLag, 5.5, Prevent};  // earlier: the delivery it follows
 constexpr Pattern kTwoNodes{"two-nodes", Pattern::Sort::kRepeat, 3, Prevent};
 constexpr Pattern kTwoReceivers{"two-receivers", Pattern::Sort::kRepeat, 4, Prevent};
-constexpr Pattern kTwoValues{"two-values", Pattern::Sort::kRepeat, 1.5, Prevent};
 // event: an answer to a client; third: the node's own highest number, which is below that of `earlier`.
 constexpr Pattern kOutdated{"outdated", Pattern::Sort::kLag, 3, Prevent};
 
@@ -69,12 +67,13 @@ class NumberFinder {
       if (!field.value.is_bool() && !IsPayload(field, event)) own.push_back(&field);
     }
     for (const NamedValue* field : own) {
-      if (!field->value.is_int()) continue;
+      // The length of a list says how much there is to send, not what the node has.
+      if (!field->value.is_int() || field->name[0] == '#') continue;
       if (field->value.AsInt() < kLeastRandom) {
         CheckOrder(id, *field);
         CheckTrigger(id, *field);
       }
-      if (field->name[0] != '#') CheckOnce(id, *field, own);
+      CheckOnce(id, *field);
     }
     for (const NamedValue* field : own) {
       if (field->value.is_int() && field->value.AsInt() < kLeastRandom) Raise(id, *field);
@@ -144,42 +143,38 @@ class NumberFinder {
     const bool is_echo = asked != nullptr && asked->value == field.value;
     const uint64_t occasion = OccasionOf(event);
     // Logs of real servers are full of ports and sizes that are equal by accident.
-    const bool is_rare = outputs_[occasion] <= kRareOutputs && !has_packets_ && field.name[0] != '#' &&
+    const bool is_rare = outputs_[occasion] <= kRareOutputs && !has_packets_ &&
                          event.trigger != kNoEvent && event.request == kNoEvent;
-    for (const uint32_t whose : {event.node, kAnyNode}) {
-      // Any node is behind the others while news travels. That matters when it takes a rare step, as a new leader does.
-      if (whose == kAnyNode && !is_rare) return;
-      const Peaks& peaks = PeaksOf(ScopeOf(event), whose);
-      for (size_t i = 0; i < peaks.size(); ++i) {
-        const NamedValue& other = *series_[i].field;
-        const bool is_namesake = other.id == field.id;
-        if (peaks[i].value < (is_namesake ? 1 : kLeastOfOtherName)) continue;
-        if (!is_namesake && (!is_rare || other.name[0] == '#')) continue;
-        const bool is_same = whose != kAnyNode && is_namesake && trace_[peaks[i].event].shape == event.shape;
-        const bool is_forgotten = peaks[i].event < starts_[event.node];
-        const Pattern& pattern = !is_same       ? (whose == kAnyNode ? kBelowOthers : kBelowOwn)
-                                 : is_forgotten ? kForgets
-                                                : kFalls;
-        // A number that falls anyway is not forgotten.
-        if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
-        // Runs without a restart show that the number does not fall, too.
-        if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
-        if (is_echo && !is_forgotten) continue;  // the number is the asker's
-        Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
-        if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
-        // Operations that run side by side each have their numbers, and so has a message that is sent again.
-        if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
-          ++trait.tally.hits;
-        } else {
-          facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});
-        }
+    const Peaks& peaks = PeaksOf(ScopeOf(event), event.node);
+    for (size_t i = 0; i < peaks.size(); ++i) {
+      const NamedValue& other = *series_[i].field;
+      const bool is_namesake = other.id == field.id;
+      if (peaks[i].value < (is_namesake ? 1 : kLeastOfOtherName)) continue;
+      if (!is_namesake && (!is_rare || other.name[0] == '#')) continue;
+      const bool is_same = is_namesake && trace_[peaks[i].event].shape == event.shape;
+      const bool is_forgotten = peaks[i].event < starts_[event.node];
+      const Pattern& pattern = !is_same ? kBelowOwn : is_forgotten ? kForgets : kFalls;
+      // A number that falls anyway is not forgotten.
+      if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
+      // Runs without a restart show that the number does not fall, too.
+      if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
+      // Answers to different nodes count different things.
+      if (is_same && event.request != kNoEvent && trace_[peaks[i].event].peer != event.peer) continue;
+      if (is_echo && !is_forgotten) continue;  // the number is the asker's
+      Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
+      if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
+      // Operations that run side by side each have their numbers, and so has a message that is sent again.
+      if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
+        ++trait.tally.hits;
+      } else {
+        facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});
       }
     }
   }
 
   void CheckTrigger(EventId id, const NamedValue& field) {
     const TraceEvent& event = trace_[id];
-    if (event.trigger == kNoEvent || field.name[0] == '#') return;
+    if (event.trigger == kNoEvent) return;
     const TraceEvent& read = trace_[trace_[event.trigger].send];
     const NamedValue* told = read.said.Find(field.name);
     if (told == nullptr || !told->value.is_int()) return;
@@ -189,23 +184,19 @@ class NumberFinder {
     }
   }
 
-  void CheckOnce(EventId id, const NamedValue& field, const std::vector<const NamedValue*>& own) {
+  void CheckOnce(EventId id, const NamedValue& field) {
     const TraceEvent& event = trace_[id];
     const uint64_t said = Key("said").Add(event.shape + field.id).Add(field.value.Hash() + ScopeOf(event)).hash();
     const auto [of_node, is_new] = firsts_.try_emplace({said, event.node}, id);
     const EventId mine = of_node->second;
     const EventId first = firsts_.try_emplace({said, kAnyNode}, id).first->second;
-    const auto test = [&](const Pattern& pattern, const NamedValue& other, EventId earlier, bool differs) {
-      Trait& trait = Cached(pattern, event.shape, field.id, other.id);
+    const auto test = [&](const Pattern& pattern, EventId earlier, bool differs) {
+      Trait& trait = Cached(pattern, event.shape, field.id, field.id);
       ++trait.tally.tests;
-      if (differs) facts_->Note(trait, {.event = id, .earlier = earlier, .fields = {field.name, other.name}});
+      if (differs) facts_->Note(trait, {.event = id, .earlier = earlier, .fields = {field.name}});
     };
-    if (is_new) test(kTwoNodes, field, first, first != id);
-    if (event.is_sent()) test(kTwoReceivers, field, mine, trace_[mine].peer != event.peer);
-    for (const NamedValue* other : own) {
-      const NamedValue* before = trace_[mine].said.Find(other->name);
-      if (other != &field && before != nullptr) test(kTwoValues, *other, mine, before->value != other->value);
-    }
+    if (is_new) test(kTwoNodes, first, first != id);
+    if (event.is_sent()) test(kTwoReceivers, mine, trace_[mine].peer != event.peer);
   }
 
   void CheckAnswer(EventId id) {

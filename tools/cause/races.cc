@@ -1,24 +1,37 @@
 // Facts about things that happen at once: operations, threads, and services that answer from an old state.
 #include <algorithm>
-#include <map>
 
+#include "absl/functional/function_ref.h"
 #include "tools/cause/facts.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kMostRivals = 8;  // of one operation
+constexpr size_t kMostSteps = 2;   // interleavings of one pair of operations
+constexpr size_t kMostWithin = 6;  // operations at the turning point
 
 void Separate(const Fact& fact, Remedies* remedies) {
-  const EventId one = remedies->trace()[fact.event].root;
-  const EventId other = remedies->trace()[fact.earlier].root;
-  remedies->After(std::max(one, other), std::min(one, other));
+  const auto [first, second] = std::minmax(remedies->trace()[fact.event].root, remedies->trace()[fact.earlier].root);
+  remedies->After(second, first);
+  remedies->After(first, second);
 }
 
-// earlier, third: two deliveries for one operation at one node; event: a delivery for another operation between them.
-constexpr Pattern kInterleaved{"interleaved", Pattern::Sort::kMishap, 2, Separate};
-// event, earlier: the deliveries of two requests at one node, the second before the first is answered.
-constexpr Pattern kOverlap{"overlap", Pattern::Sort::kMishap, 1, Separate};
+// The one message moves, so the experiment is about these very steps.
+void HoldBack(const Fact& fact, Remedies* remedies) { remedies->HeldBack(fact.event, fact.third); }
+
+void CheckRace(const Fact& fact, CrossCheck* check) {
+  Separate(fact, &check->alike);
+  check->shams.NearlyHeldBack(fact.event, fact.third);
+}
+
+// earlier, third: the deliveries of two requests for one operation at one node; event: one for another between them.
+constexpr Pattern kInterleaved{"interleaved", Pattern::Sort::kMishap, 3, HoldBack, CheckRace};
+// The same, of two of the failure's own operations; third is the last step of its operation there. Where each has to
+// see the other, no single message decides.
+constexpr Pattern kConflict{"interleaved", Pattern::Sort::kMishap, 0, Separate, nullptr, Pattern::Proof::kCalm};
+// event, earlier: the deliveries of requests for two operations at one node; third: the answer to the earlier one.
+constexpr Pattern kOverlap{"overlap", Pattern::Sort::kMishap, 2, HoldBack, CheckRace};
 // third: the decision; event, earlier: the deliveries of requests that were open.
 constexpr Pattern kPreempted{"preempted", Pattern::Sort::kMishap, 5, [](const Fact& fact, Remedies* remedies) {
                                remedies->Default("not-preempted", {fact.third});
@@ -31,33 +44,59 @@ constexpr Pattern kOldState{"old-state", Pattern::Sort::kMishap, 5, [](const Fac
                               remedies->Default("newest", {fact.third});
                             }};
 
-// The last place at which a delivery for one operation lies between two for the other.
-std::optional<Fact> Interleaving(const Trace& trace, EventId first, EventId second) {
-  std::optional<Fact> found;
-  std::map<uint32_t, std::pair<EventId, EventId>> last;  // by node: the last delivery, and the other's before it
-  for (EventId id = first; id < std::max(trace[first].answer, trace[second].answer); ++id) {
-    const TraceEvent& event = trace[id];
-    if (event.kind != TraceEvent::Kind::kReceive || (event.root != first && event.root != second)) continue;
-    auto& [latest, before] = last.try_emplace(event.node, id, kNoEvent).first->second;
-    if (trace[latest].root != event.root) {
-      // The node that is asked holds the state; the one that gets the answers only passes them on.
-      const bool is_asked = trace[event.send].request == kNoEvent;
-      if (before != kNoEvent && (is_asked || !found.has_value())) found = Fact{latest, before, id};
-      before = latest;
-    }
-    latest = id;
-  }
-  return found;
-}
+bool IsRead(const TraceEvent& request) { return request.said.type == "read"; }
 
 bool MayConflict(const TraceEvent& one, const TraceEvent& other) {
-  if (one.said.type == "read" && other.said.type == "read") return false;
+  if (IsRead(one) && IsRead(other)) return false;
   const NamedValue* key = one.said.Find("key");
   const NamedValue* other_key = other.said.Find("key");
   return key == nullptr || other_key == nullptr || key->value == other_key->value;
 }
 
-void FindRivals(EventId request, RunFacts* facts) {
+// The deliveries of requests for either operation, without repetitions. Who is asked holds the state; who gets the
+// answers only passes them on.
+std::vector<EventId> StepsOf(const Trace& trace, EventId first, EventId second) {
+  std::vector<EventId> steps;
+  for (EventId id = first; id < std::max(trace[first].answer, trace[second].answer); ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.kind != TraceEvent::Kind::kReceive || (event.root != first && event.root != second)) continue;
+    const TraceEvent& send = trace[event.send];
+    if (send.request == kNoEvent && send.end == id && send.repeats == kNoEvent) steps.push_back(id);
+  }
+  return steps;
+}
+
+// Notes the last places at which a step of one operation meets those of the other at a node.
+void FindRace(EventId first, EventId second, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const std::vector<EventId> steps = StepsOf(trace, first, second);
+  size_t found = 0;
+  for (auto step = steps.rbegin(); step != steps.rend() && found < kMostSteps; ++step) {
+    const TraceEvent& intruder = trace[*step];
+    const auto meets = [&](EventId other) {
+      return trace[other].node == intruder.node && trace[other].root != intruder.root &&
+             MayConflict(trace[trace[other].send], trace[intruder.send]);
+    };
+    const auto before = std::find_if(step, steps.rend(), meets);
+    if (before == steps.rend()) continue;
+    const auto after = std::find_if(step.base(), steps.end(), meets);
+    const EventId answer = trace[trace[*before].send].answer;
+    const bool is_open = answer != kNoEvent && trace[answer].time > intruder.time;
+    if (after != steps.end() && trace[*before].send != trace[*before].root) {
+      facts->Note(kInterleaved, {}, {*step, *before, *after});
+      const bool is_own = facts->symptom().Involves(trace[first]) && facts->symptom().Involves(trace[second]);
+      if (is_own) facts->Note(kConflict, {}, {*step, *before, *std::find_if(steps.rbegin(), step, meets)});
+    } else if (is_open && trace[*before].shape == intruder.shape && trace.IsServer(intruder.node)) {
+      facts->Note(kOverlap, {}, {*step, *before, answer});
+    } else {
+      continue;
+    }
+    ++found;
+  }
+}
+
+// `is_covered`: whether the rivals of another request are sought too.
+void FindRivals(EventId request, absl::FunctionRef<bool(EventId)> is_covered, RunFacts* facts) {
   const Trace& trace = facts->trace();
   if (trace[request].answer == kNoEvent) return;
   size_t rivals = 0;
@@ -66,13 +105,8 @@ void FindRivals(EventId request, RunFacts* facts) {
     if (rival.root != id || id == request || rival.answer == kNoEvent || !MayConflict(rival, trace[request])) continue;
     const auto [first, second] = std::minmax(id, request);
     if (trace[first].answer < trace[second].end || trace[second].answer < trace[first].end) continue;
-    if (facts->symptom().Involves(rival) ? id > request : ++rivals > kMostRivals) continue;
-    if (const std::optional<Fact> fact = Interleaving(trace, first, second)) {
-      facts->Note(kInterleaved, {}, *fact);
-    } else if (trace[first].peer == trace[second].peer) {
-      const auto [earlier, later] = std::minmax(trace[first].end, trace[second].end);
-      facts->Note(kOverlap, {}, {later, earlier});
-    }
+    if (is_covered(id)) continue;
+    if (facts->symptom().Involves(rival) || ++rivals <= kMostRivals) FindRace(first, second, facts);
   }
 }
 
@@ -99,15 +133,36 @@ void FindOldState(EventId decision, RunFacts* facts) {
 
 void FindRaces(RunFacts* facts) {
   const Trace& trace = facts->trace();
-  for (const EventId request : facts->symptom().requests) FindRivals(request, facts);
+  for (const EventId request : facts->symptom().requests) {
+    const auto is_covered = [&](EventId other) { return other > request && facts->symptom().Involves(trace[other]); };
+    FindRivals(request, is_covered, facts);
+  }
   // Operations overlap in every run; those for comparison have no failure whose rivals could be sought.
-  for (const Pattern* pattern : {&kInterleaved, &kOverlap}) ++facts->TraitOf(*pattern, {}).tally.hits;
+  for (const Pattern* pattern : {&kInterleaved, &kConflict, &kOverlap}) ++facts->TraitOf(*pattern, {}).tally.hits;
   for (EventId id = 0; id < facts->horizon(); ++id) {
     const TraceEvent& event = trace[id];
     if (event.kind != TraceEvent::Kind::kDecision) continue;
     if (event.text == "preempt") facts->Note(kPreempted, {}, AmidRequests(id, *facts));
     if (event.text == "thread") facts->Note(kOutOfTurn, {}, AmidRequests(id, *facts));
     if (event.text == "service") FindOldState(id, facts);
+  }
+}
+
+void FindRacesWithin(Instant from, Instant to, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  std::vector<EventId> open;
+  for (EventId id = 0; id < facts->horizon() && trace[id].time <= to; ++id) {
+    const TraceEvent& request = trace[id];
+    if (request.root != id || request.answer == kNoEvent || facts->symptom().Involves(request)) continue;
+    if (trace[request.answer].time >= from) open.push_back(id);
+  }
+  if (open.size() > kMostWithin) return;
+  for (const EventId request : open) {
+    const auto is_covered = [&](EventId other) {
+      const bool is_later = other > request && std::binary_search(open.begin(), open.end(), other);
+      return is_later || facts->symptom().Involves(trace[other]);
+    };
+    FindRivals(request, is_covered, facts);
   }
 }
 

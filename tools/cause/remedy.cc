@@ -24,7 +24,8 @@ RunConfig Remedy::AppliedTo(RunConfig config) const {
 }
 
 bool Remedy::UndoesBadLuck() const {
-  return faults.has_value() || how == "arrives" || how == "in-order" || how == "lost" || how == "once";
+  return faults.has_value() || how == "arrives" || how == "in-order" || how == "in-time" || how == "lost" ||
+         how == "once" || how == "only-this";
 }
 
 std::string Remedy::Identity() const {
@@ -61,6 +62,12 @@ void Remedies::HeldBack(EventId delivery, EventId other) {
   Delay("held-back", delivery, send, Duration(send.value) + (trace_[other].time - trace_[delivery].time) + kJustBefore);
 }
 
+void Remedies::NearlyHeldBack(EventId delivery, EventId other) {
+  const TraceEvent& send = trace_[trace_[delivery].send];
+  const Duration gap = trace_[other].time - trace_[delivery].time - kReaction;
+  if (gap > Duration()) Delay("nearly-held-back", delivery, send, Duration(send.value) + gap);
+}
+
 void Remedies::Belated(EventId drop) {
   if (trace_[drop].text != "loss") return;
   Delay("belated", drop, trace_[trace_[drop].send], config_.network.latency + kPostponed);
@@ -85,6 +92,28 @@ void Remedies::InTime(EventId end) {
   Fault again = config_.faults[*place];
   again.at = at + Nanoseconds(1);
   all_.push_back({"arrives", end, {}, Merged(config_.faults, {{at, "stop-partition", ""}, again})});
+}
+
+void Remedies::Hurried(EventId end) {
+  const size_t before = all_.size();
+  InTime(end);
+  if (end == kNoEvent || all_.size() > before) return;
+  const EventId lag = LastFault(trace_, trace_[end].send, "start-lag");
+  const EventId over = LastFault(trace_, trace_[end].send, "stop-lag");
+  if (over == kNoEvent || over < lag) Without(lag);
+}
+
+void Remedies::JustInTime(EventId end, EventId again) {
+  const TraceEvent& send = trace_[trace_[end].send];
+  const Duration delay = trace_[again].time - send.time - kReaction;
+  const bool is_by_chance = trace_[end].text == "loss" || 2 * send.value >= (trace_[end].time - send.time).ns();
+  if (trace_[end].text != "partition" && is_by_chance && delay > Duration()) Delay("in-time", end, send, delay);
+}
+
+void Remedies::Healed(EventId end) {
+  if (end == kNoEvent) return;
+  const Fault heal{trace_[end].time - trace_.main_start, "stop-partition", ""};
+  all_.push_back({"healed", end, {}, Merged(config_.faults, {heal})});
 }
 
 void Remedies::Once(EventId delivery) {
@@ -128,10 +157,14 @@ void Remedies::Default(const char* how, const std::vector<EventId>& decisions) {
 }
 
 void Remedies::After(EventId request, EventId other) {
+  const TraceEvent& send = trace_[request];
   const EventId answer = trace_[other].answer;
-  if (answer == kNoEvent || trace_[answer].end == kNoEvent) return;
-  const Instant at = trace_[trace_[answer].end].time + kJustBefore;
-  all_.push_back({"one-by-one", request, {{"operation", trace_[request].operation, at.ns(), 0}}});
+  if (answer == kNoEvent || send.end == kNoEvent || answer < send.end) return;
+  Delay("one-by-one", request, send, trace_[answer].time - send.time + kJustBefore);
+}
+
+void Remedies::LeftOut(EventId request) {
+  all_.push_back({"left-out", request, {{"operation", trace_[request].operation, 0, 0}}});
 }
 
 std::optional<size_t> Remedies::PlaceInPlan(EventId fault) const {
@@ -171,24 +204,59 @@ void Remedies::Later(EventId fault) {
   all_.push_back({"later", fault, {}, std::move(faults)});
 }
 
-void Remedies::Paused(EventId death) {
-  const std::optional<size_t> place = PlaceInPlan(FaultOfDeath(trace_, death));
-  const Json* ended = place.has_value() ? config_.faults[*place].details.Find("nodes") : nullptr;
-  if (ended == nullptr) return;
-  const uint32_t node = trace_[death].node;
-  const auto is_start = [&](const TraceEvent& event) {
-    return event.kind == TraceEvent::Kind::kStart && event.node == node;
-  };
-  const auto start = std::find_if(trace_.events.begin() + death, trace_.events.end(), is_start);
-  if (start == trace_.events.end()) return;
-  const auto pause = [&](const Json& nodes, const std::optional<Fault>& rest) {
-    std::vector<Fault> faults = config_.faults;
-    faults[*place] = {faults[*place].at, "pause", "one", Json::ObjectOf({{"nodes", nodes}})};
-    if (rest.has_value()) faults = Merged(std::move(faults), {*rest});
-    all_.push_back({"paused", death, {}, Merged(std::move(faults), {{start->time - trace_.main_start, "resume", ""}})});
-  };
-  pause(Json::Array{trace_.names[node]}, WithoutNode(trace_.names[node], config_.faults[*place]));
-  if (ended->AsArray().size() > 1) pause(*ended, std::nullopt);
+// A fault that found its node dead would find it alive now, so all of them go.
+std::vector<Fault> Remedies::WithoutDeaths(EventId from, std::optional<uint32_t> node) const {
+  std::vector<Fault> faults;
+  for (const Fault& fault : config_.faults) {
+    const bool is_later = trace_.main_start + fault.at >= trace_[from].time;
+    const bool ends = is_later && (fault.f == "kill" || fault.f == "power-off");
+    if (!ends) faults.push_back(fault);
+    if (!ends || !node.has_value()) continue;
+    if (const std::optional<Fault> rest = WithoutNode(trace_.names[*node], fault)) faults.push_back(*rest);
+  }
+  return faults;
+}
+
+// A `resume` ends all pauses, so of nodes that start again one by one the first ends them.
+std::vector<Fault> Remedies::WithPauses(EventId from, std::optional<uint32_t> node) const {
+  std::vector<Fault> faults = WithoutDeaths(from, node);
+  for (EventId id = from; id < trace_.size(); ++id) {
+    const TraceEvent& death = trace_[id];
+    if (death.kind != TraceEvent::Kind::kDeath || death.node != node.value_or(death.node)) continue;
+    const auto start = std::find_if(trace_.events.begin() + id, trace_.events.end(), [&](const TraceEvent& event) {
+      return event.kind == TraceEvent::Kind::kStart && event.node == death.node;
+    });
+    if (start == trace_.events.end()) continue;
+    const Json nodes = Json::ObjectOf({{"nodes", Json::Array{trace_.names[death.node]}}});
+    faults = Merged(std::move(faults), {{death.time - trace_.main_start, "pause", "one", nodes},
+                                        {start->time - trace_.main_start, "resume", ""}});
+  }
+  return faults;
+}
+
+void Remedies::Paused(EventId death, std::optional<uint32_t> node) {
+  const EventId fault = FaultOfDeath(trace_, death);
+  const std::optional<size_t> place = PlaceInPlan(fault);
+  // A fault behind the time limit only strikes a run that waits for its last operations.
+  if (!place.has_value() || config_.faults[*place].at >= config_.time_limit) return;
+  const std::string name = node.has_value() ? trace_.names[*node] : "";
+  Remedy remedy{node.has_value() ? "paused" : "all-paused", fault, {}, WithPauses(fault, node), name};
+  // A paused node would read later what a dead one misses.
+  for (EventId id = fault; id < trace_.size(); ++id) {
+    const TraceEvent& drop = trace_[id];
+    if (drop.kind != TraceEvent::Kind::kDrop || (drop.text != "node-down" && drop.text != "node-restarted")) continue;
+    const TraceEvent& send = trace_[drop.send];
+    if (drop.node != node.value_or(drop.node) || send.kind != TraceEvent::Kind::kSend || send.key.empty()) continue;
+    remedy.overrides.push_back({"loss", send.key, 1, 0});
+  }
+  all_.push_back(std::move(remedy));
+}
+
+void Remedies::NoMoreDeaths(EventId death) {
+  const EventId fault = FaultOfDeath(trace_, death);
+  if (!PlaceInPlan(fault).has_value()) return;
+  std::vector<Fault> faults = WithoutDeaths(fault, std::nullopt);
+  if (faults.size() + 1 < config_.faults.size()) all_.push_back({"no-more", fault, {}, std::move(faults)});
 }
 
 Json DetailsOf(const TraceEvent& event) {

@@ -35,10 +35,18 @@ class Remedies {
   void InOrder(EventId delivery, EventId other);
   // The message of `end` arrives: at once if it was delivered, after the usual time if it was dropped.
   void InTime(EventId end);
+  // The same, or else without the lag that held it up.
+  void Hurried(EventId end);
+  // The answer of `end`, which was lost or late, arrives just before the request `again` would be sent.
+  void JustInTime(EventId end, EventId again);
+  // The partition ends as the message of `end` arrives.
+  void Healed(EventId end);
   // The same message arrives just after that of `other`, which it follows anyway.
   void RightAfter(EventId delivery, EventId other);
-  // The message of `delivery` is held back until that of `other` has arrived.
+  // The message of `delivery` is held back until the event `other` has happened.
   void HeldBack(EventId delivery, EventId other);
+  // The same, but it stays just ahead of `other`.
+  void NearlyHeldBack(EventId delivery, EventId other);
   // The message of a drop arrives, long after it would have.
   void Belated(EventId drop);
   void Once(EventId delivery);
@@ -49,14 +57,19 @@ class Remedies {
   void OnlyThis(EventId delivery);
   // The decisions take their defaults: no preemption, the newest state, nothing lost from a disk.
   void Default(const char* how, const std::vector<EventId>& decisions);
-  // The operation of `request` is invoked when that of `other` is over.
+  // A client's request reaches its node only when the operation of `other` has been answered. Invoking it later would
+  // hold up all operations after it.
   void After(EventId request, EventId other);
+  // The operation of `request` is not invoked.
+  void LeftOut(EventId request);
   void Without(EventId fault);
   void Spares(EventId fault, uint32_t node);
   // The fault, and all later ones, come kPostponed later.
   void Later(EventId fault);
-  // The nodes that a fault ends together with the one of `death` are only paused: first that one, then all.
-  void Paused(EventId death);
+  // From `death` on, that node or every node is paused where a fault would end it.
+  void Paused(EventId death, std::optional<uint32_t> node);
+  // From `death` on, no fault ends a node.
+  void NoMoreDeaths(EventId death);
 
   const Trace& trace() const { return trace_; }
   const std::vector<Remedy>& all() const { return all_; }
@@ -64,16 +77,13 @@ class Remedies {
  private:
   void Delay(const char* how, EventId about, const TraceEvent& send, Duration delay);
   std::optional<size_t> PlaceInPlan(EventId fault) const;
+  // The run's faults, in which from the fault `from` on none ends that node, or any node.
+  std::vector<Fault> WithoutDeaths(EventId from, std::optional<uint32_t> node) const;
+  std::vector<Fault> WithPauses(EventId from, std::optional<uint32_t> node) const;
 
   const RunConfig& config_;
   const Trace& trace_;
   std::vector<Remedy> all_;
-};
-
-// Experiments that tell whether a remedy has mended the run by undoing the fact, or merely by stirring things up.
-struct CrossCheck {
-  Remedies alike;  // undo the fact in another way: one of them must mend the run, too
-  Remedies shams;  // change as much and leave the fact: none of them may
 };
 
 inline constexpr Duration kPostponed = Milliseconds(300);

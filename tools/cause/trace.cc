@@ -40,7 +40,7 @@ void TraceRecorder::Listen(RunSurroundings* surroundings) {
 }
 
 void TraceRecorder::Add(TraceEvent event) {
-  if (trace_.events.size() == kMostTraceEvents) trace_.is_whole = false;
+  if (trace_.events.size() == most_events_) trace_.is_whole = false;
   if (trace_.is_whole) trace_.events.push_back(std::move(event));
 }
 

@@ -52,7 +52,7 @@ struct Trace {
   std::vector<NodeRole> roles;
   std::vector<TraceEvent> events;  // in the order in which they happened
   Instant main_start;
-  bool is_whole = true;  // false: the run had more than kMostTraceEvents
+  bool is_whole = true;  // false: the run had more events than its recorder takes
 
   const TraceEvent& operator[](EventId id) const { return events[id]; }
   EventId size() const { return static_cast<EventId>(events.size()); }
@@ -70,6 +70,8 @@ inline constexpr size_t kMostTraceEvents = 1'000'000;
 
 class TraceRecorder {
  public:
+  explicit TraceRecorder(size_t most_events = kMostTraceEvents) : most_events_(most_events) {}
+
   // The recorder must outlive the run.
   void Listen(RunSurroundings* surroundings);
   // The events so far, not linked.
@@ -80,6 +82,7 @@ class TraceRecorder {
   void Record(const JournalRecord& record);
   void Log(size_t node, Instant time, std::string_view bytes);
 
+  const size_t most_events_;
   Trace trace_;
   uint64_t message_ = 0;                 // whose fate is being decided
   std::vector<std::string> open_lines_;  // of each node's log

@@ -3,6 +3,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "tools/commands/command.h"
 #include "tools/commands/why_late.h"
 #include "tools/search/bisector.h"
@@ -22,6 +23,13 @@ struct BisectOptions {
   SearchOptions search;
   StoreOptions place;
 };
+
+// What the sweep that made a stored run has counted of its other runs.
+std::vector<Census> SweptBeside(const std::string& directory) {
+  if (directory.empty()) return {};
+  const std::string text = ReadFile(Concat(directory, "/", kCensusFile)).value_or("");
+  return CensusesFromJson(ParseJson(text).value_or(Json()));
+}
 
 class BisectRun {
  public:
@@ -47,7 +55,8 @@ class BisectRun {
     Bisector bisector(config, &trials);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
-    const absl::Status status = bisector.FindCause(same_rules ? &recorded->record.result : nullptr);
+    const absl::Status status =
+        bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
     progress_.Clear();
     if (absl::IsAborted(status)) {
       console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",

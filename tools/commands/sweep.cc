@@ -17,6 +17,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "sim/rules.h"
+#include "tools/cause/census.h"
 #include "tools/commands/command.h"
 #include "tools/commands/named_tests.h"
 #include "tools/run/cores.h"
@@ -200,13 +201,21 @@ class Sweep {
     if (place.second.has_value()) options.second_directory = place.second->path();
     options.doublecheck = RunsTwice(options_, seed);
     options.write_valid = false;
+    const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
+    TraceRecorder recorder(kMostCountedEvents);
+    if (is_counted) recorder.Listen(&options.surroundings);
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
     const absl::StatusOr<Json> against = RunOld(seed, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
+    std::vector<Census> counted;
+    if (Trace trace = recorder.Take(); is_counted && trace.is_whole) {
+      counted.push_back(CensusOf(config, run->record.result, std::move(trace)));
+    }
     const bool has_passed = run->result.valid == Validity::kValid;
     return Json::ObjectOf({{"status", static_cast<int>(run->status)},
                            {"against", *against},
+                           {"counted", ToJson(counted)},
                            {"hint", has_passed ? "" : HintFor(config, run->result, options.surroundings.directory)},
                            {"result", ToJsonWithCoverage(run->record.result)},
                            {"difference", run->comparison.text},
@@ -274,6 +283,7 @@ class Sweep {
     outcome->summary = *std::move(summary);
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
+    for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
     if (hint_.empty()) hint_ = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
@@ -298,6 +308,7 @@ class Sweep {
     const absl::StatusOr<std::string> path = entry.Commit(outcome->seed);
     if (!path.ok()) return StopStoring(path.status());
     outcome->summary.store = *path;
+    stored_.push_back(*path);
     if (!first_stored_.has_value() || outcome->seed < first_stored_->first) first_stored_ = {outcome->seed, *path};
     outcome->replay = HowToReplay(runs_.At(outcome->seed), outcome->summary);
   }
@@ -382,8 +393,16 @@ class Sweep {
     console_.Print(Concat("\nWhat happened in seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
   }
 
+  // `gyre bisect` makes these runs itself where the file is missing, so a full disk needs no word here.
+  void ShareCounts() const {
+    if (counted_.size() < 2) return;
+    const std::string text = ToJson(counted_).Dump();
+    for (const std::string& run : stored_) WriteFileAtomically(Concat(run, "/", kCensusFile), text).IgnoreError();
+  }
+
   ExitStatus End(const absl::Status& failure) {
     pool_.KillAll();
+    ShareCounts();
     places_.clear();
     progress_.Clear();
     ExitStatus status = report_.status();
@@ -433,6 +452,8 @@ class Sweep {
   std::set<uint64_t> known_;  // seeds that had ended before
   SweepReport report_;
   std::optional<std::pair<uint64_t, std::string>> first_stored_;  // failure: its seed, its directory
+  std::vector<std::string> stored_;  // the directories of all failures
+  std::vector<Census> counted_;      // of the first seeds
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one

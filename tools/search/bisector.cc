@@ -113,7 +113,7 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
 Bisector::Bisector(RunConfig config, Trials* trials)
     : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials) {}
 
-absl::Status Bisector::FindCause(const RunSummary* recorded) {
+absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<Census>& swept) {
   absl::StatusOr<Trial> trial = trials_->Once(config_);
   if (!trial.ok()) return trial.status();
   trial_ = *std::move(trial);
@@ -127,6 +127,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   digest_ = trial_.summary.digest;
   headline_ = HeadlineIn(trial_);
   FindWitnesses();
+  const std::string options = OptionsOf(config_);
   trials_->BeginPhase(0.25);
   const Instant given = trial_.first.shown;
   const bool is_late = given >= trial_.main_start + time_limit_;
@@ -139,7 +140,9 @@ absl::Status Bisector::FindCause(const RunSummary* recorded) {
   }
   trials_->BeginPhase(1);
   Inquiry inquiry(config_, trial_, time_limit_, trials_);
-  cause_ = inquiry.Find();
+  // The counts of a program that has changed since say nothing.
+  const bool is_unchanged = recorded != nullptr && recorded->digest == digest_;
+  cause_ = inquiry.Find(is_unchanged ? swept : std::vector<Census>(), options);
   trials_->BeginPhase(1);
   // Faults end at the cut, so from there on the short run is not the given one.
   const bool is_behind_cut = config_.time_limit < time_limit_ && cause_.blame.has_value() &&

@@ -26,6 +26,7 @@ constexpr int64_t kWorkOfStart = 600;
 constexpr int64_t kFewestRuns = 22;
 constexpr int64_t kMostMinutes = 60;
 constexpr size_t kMostRefuted = 4;  // experiments that pass and prove nothing
+constexpr size_t kMostFlukes = 2;   // suspects whose remedy mends the run to no purpose
 constexpr size_t kCalmRuns = 4;
 constexpr Duration kLeastOfOtherSeed = Seconds(3);  // another seed rarely fails as early as this one
 constexpr Duration kMildLatency = Milliseconds(2);
@@ -88,9 +89,29 @@ bool AnswersAsWell(const Trace& passing, const RunFacts& failing) {
   });
 }
 
+// The suspects so far whose remedies mended the run, and which were refuted all the same.
+class Flukes {
+ public:
+  // Counts one more whose remedy mends the run. False if that means nothing after those before it.
+  bool Admit(const Suspect& suspect, const Trace& trace) {
+    // Where so many changes mend the run by chance, the next one may well pass all checks by chance.
+    const bool is_noise = count_++ >= kMostFlukes && suspect.is_plain();
+    if (!suspect.pattern->is_last_first) return !is_noise;
+    // The remedy of an earlier restart includes that of a later one, and only repeats its effect.
+    const Instant time = trace[suspect.fact.event].time;
+    if (time < last_restart_) return false;
+    last_restart_ = time;
+    return !is_noise;
+  }
+
+ private:
+  size_t count_ = 0;
+  Instant last_restart_;
+};
+
 }  // namespace
 
-Cause Inquiry::Find() {
+Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options) {
   Cause cause;
   cause.anomaly = trial_.summary.anomaly;
   cause.subject = trial_.first.subject;
@@ -98,18 +119,23 @@ Cause Inquiry::Find() {
   if (!trace.has_value()) return cause;
   const Symptom symptom = SymptomIn(*trace);
   if (symptom.wrong == kNoEvent) return cause;
-  const RunFacts facts(*trace, symptom);
+  RunFacts facts(*trace, symptom);
   trials_->BeginPhase(0.4);
   // Little is left to chance while the system recovers.
   const Instant calm = trace->main_start + config_.time_limit + Seconds(1);
   runs_left_ = RunsAllowed(*trace, trials_->minutes());
   const int64_t rounds = std::clamp(runs_left_ / 2 / kRunsARound, kFewestRounds, kMostRounds);
+  auto known = static_cast<int64_t>(Adopt(facts, swept, options));
   // A handful of runs shows no contrast, and the experiments need the time more.
   if (trials_->runs_left() >= kLeastToCompare) {
-    Compare(facts, FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds));
+    std::vector<Peer> wanted =
+        FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds);
+    std::erase_if(wanted, [&](const Peer& peer) { return peer.group == Peer::Group::kOtherSeed && known-- > 0; });
+    Compare(facts, std::move(wanted));
   }
   if (const std::optional<TurningPoint> turn = TurningPointOf(peers_)) Compare(facts, PeersWithin(*turn, rounds));
   cause.turning_point = TurningPointOf(peers_);
+  if (cause.turning_point.has_value()) FindRacesWithin(cause.turning_point->from, cause.turning_point->to, &facts);
   trials_->BeginPhase(0.8);
   const bool has_time = trials_->runs_left() >= kLeastToCompare;
   if (has_time) cause.calm = RunCalmly();
@@ -166,6 +192,9 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
   symptom.shown = trial_.first.shown;
   const std::vector<int64_t>& positions = trial_.first.operations;
   for (const NamedDecision& named : trial_.decisions) {
+    if (named.position >= 0 && named.position == trial_.first.refused) {
+      symptom.refused = trace.RequestOf(named.decision.key);
+    }
     if (std::count(positions.begin(), positions.end(), named.position) == 0) continue;
     const EventId request = trace.RequestOf(named.decision.key);
     if (request != kNoEvent) symptom.requests.push_back(request);
@@ -179,8 +208,10 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
   if (positions.empty() && symptom.wrong != kNoEvent && trace[symptom.wrong].root != kNoEvent) {
     symptom.requests.push_back(trace[symptom.wrong].root);
   }
+  symptom.batches = BatchesOf(trace, symptom.requests);
   if (const Json* element = trial_.first.object.Find("element"); element != nullptr && !symptom.requests.empty()) {
     symptom.carriers = CarriersOf(trace, *element, symptom.requests.front());
+    symptom.element = *element;
   }
   return symptom;
 }
@@ -194,6 +225,21 @@ RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
   config.overrides.clear();  // they are about the messages and operations of another seed
   if (peer.group == Peer::Group::kMild) MakeMild(number, &config);
   return config;
+}
+
+// Returns how many of them are other seeds like those that the inquiry would make.
+size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, const std::string& options) {
+  size_t alike = 0;
+  for (const Census& census : swept) {
+    const bool fails = census.anomaly == trial_.summary.anomaly && census.site == trial_.summary.site;
+    if (census.seed == config_.seed || fails == census.passes) continue;
+    // A run that is cut short has had less time for its mishaps.
+    const bool is_alike = census.options == options && 2 * config_.time_limit.ns() >= whole_.ns();
+    peers_.push_back({is_alike ? Peer::Group::kOtherSeed : Peer::Group::kVaried, Instant(), fails,
+                      TalliesFor(facts, census)});
+    alike += is_alike ? 1 : 0;
+  }
+  return alike;
 }
 
 void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
@@ -237,6 +283,7 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
   std::vector<const Suspect*> of;  // of each experiment
   for (const Suspect& suspect : suspects) {
     if (experiments.size() >= kMostExperiments) break;
+    if (suspect.pattern->proof == Pattern::Proof::kCalm && calm.count == 0) continue;
     Remedies remedies(config_, facts.trace());
     suspect.pattern->remedy(suspect.fact, &remedies);
     for (const Remedy& remedy : remedies.all()) {
@@ -248,6 +295,7 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
     }
   }
   size_t next = 0;
+  Flukes flukes;
   for (size_t refuted = 0; refuted < kMostRefuted && runs_left_ > 0;) {
     const std::optional<size_t> found =
         FirstToMend(absl::MakeConstSpan(experiments).subspan(next, static_cast<size_t>(runs_left_)));
@@ -255,7 +303,7 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
     next += *found;
     const Suspect* const suspect = of[next];
     trials_->BeginPhase(1);
-    if (!StandsCrossCheck(facts, *suspect)) {
+    if (!flukes.Admit(*suspect, facts.trace()) || !StandsCrossCheck(facts, *suspect)) {
       while (next < of.size() && of[next] == suspect) ++next;
       continue;
     }
@@ -268,8 +316,10 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
 
 bool Inquiry::StandsCrossCheck(const RunFacts& facts, const Suspect& suspect) {
   if (suspect.pattern->cross_check == nullptr) return true;
-  CrossCheck check{{config_, facts.trace()}, {config_, facts.trace()}};
+  CrossCheck check{facts, {config_, facts.trace()}, {config_, facts.trace()}};
   suspect.pattern->cross_check(suspect.fact, &check);
+  // A trait that no passing run has needs no second proof.
+  if (suspect.stands_out && suspect.passing.count == 0) return true;
   if (!check.alike.all().empty() && !FirstToMend(check.alike.all()).has_value()) return false;
   return !FirstToMend(check.shams.all()).has_value();
 }
@@ -280,8 +330,8 @@ std::optional<Blame> Inquiry::Confirm(const RunFacts& facts, const Suspect& susp
   --runs_left_;
   const std::optional<Trace> passing = TraceOf(mended, &summary);
   if (!passing.has_value()) return std::nullopt;
-  const bool lifts_fault = facts.trace()[remedy.about].kind == TraceEvent::Kind::kFault;
-  if (!suspect.stands_out && !lifts_fault && !AnswersAsWell(*passing, facts)) return std::nullopt;
+  const bool changes_answers = facts.trace()[remedy.about].kind == TraceEvent::Kind::kFault || remedy.how == "left-out";
+  if (!suspect.stands_out && !changes_answers && !AnswersAsWell(*passing, facts)) return std::nullopt;
   Blame blame = BlameOf(suspect, remedy, facts, *passing);
   blame.others_remain = !Passes(summary);
   const std::vector<Remedy> controls = ControlsFor(suspect, remedy, facts, config_, kControls);

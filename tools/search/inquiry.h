@@ -19,7 +19,8 @@ class Inquiry {
       : config_(config), trial_(trial), whole_(whole), trials_(trials) {}
 
   // As much as is known when the search ends, or its time does.
-  Cause Find();
+  // `swept`: runs that a sweep has counted. `options`: of the given run, as a census has them.
+  Cause Find(const std::vector<Census>& swept, const std::string& options);
   // The run with the remedy. REQUIRES: the cause has a blame.
   const RunConfig& passing() const { return *passing_; }
 
@@ -27,6 +28,7 @@ class Inquiry {
   std::optional<Trace> TraceOf(const RunConfig& config, RunSummary* summary = nullptr) const;
   Symptom SymptomIn(const Trace& trace) const;
   RunConfig ConfigOf(const Peer& peer, uint64_t number) const;
+  size_t Adopt(const RunFacts& facts, const std::vector<Census>& swept, const std::string& options);
   void Compare(const RunFacts& facts, std::vector<Peer> wanted);
   std::optional<Blame> Experiment(const RunFacts& facts, const Share& calm);
   bool StandsCrossCheck(const RunFacts& facts, const Suspect& suspect);

@@ -6,6 +6,7 @@
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "tools/run/run_options.h"
+#include "tools/search/refusals.h"
 #include "tools/story/story.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/interrupt.h"
@@ -108,19 +109,20 @@ Json ObjectOf(const Anomaly& anomaly) {
   return Json::ObjectOf({{"kind", anomaly.kind}});
 }
 
-// [subject, shown, object, headline, operations...]
+// [subject, shown, object, headline, refused, operations...]
 Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunSummary& summary) {
   if (!result.anomalies.empty()) {
     const Evidence evidence(config, result.simulation.history, nullptr, "");
     const Story story = TellAnomaly(Earliest(result.anomalies), "", evidence);
     Json::Array json{story.subject, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns(),
-                     ObjectOf(Earliest(result.anomalies)), story.headline.text};
+                     ObjectOf(Earliest(result.anomalies)), story.headline.text,
+                     RefusedThatExplains(config, result.simulation.history, Earliest(result.anomalies))};
     for (const uint32_t position : story.operations) json.emplace_back(uint64_t{position});
     return json;
   }
   for (const RunFinding& finding : result.simulation.findings) {
     if (!finding.invalidates || finding.kind != summary.anomaly) continue;
-    return Json::Array{finding.node, finding.time.ns(), nullptr, ""};
+    return Json::Array{finding.node, finding.time.ns(), nullptr, "", -1};
   }
   return {};
 }
@@ -179,8 +181,8 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   for (const Json& each : json->Find("earliest_witness")->AsArray()) trial.earliest_witness.push_back(each.AsInt());
   if (const Json* first = json->Find("first"); first->is_array()) {
     const Json::Array& parts = first->AsArray();
-    trial.first = {parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[2], parts[3].AsString()};
-    for (size_t i = 4; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
+    trial.first = {parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[2], parts[3].AsString(), parts[4].AsInt()};
+    for (size_t i = 5; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
   }
   trial.objects = json->Find("objects")->AsArray();
   if (report != nullptr) *report = json->Take("report");

@@ -38,6 +38,7 @@ struct FirstFailure {
   Instant shown = Instant::Max();
   Json object;           // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
   std::string headline;  // empty for a finding
+  int64_t refused = -1;  // the invocation of an operation that failed, and that explains all if it took effect
 };
 
 struct Trial {

@@ -82,7 +82,11 @@ absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunO
   surroundings.keep_files = false;
   surroundings.keep_calls = kMostComparedCalls;
   surroundings.console = nullptr;
+  // Listeners hear the first run alone.
   surroundings.logged = nullptr;
+  surroundings.recorded = nullptr;
+  surroundings.sent = nullptr;
+  surroundings.decided = nullptr;
   const Disguise disguise;
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return result.status();

@@ -23,18 +23,23 @@ using CauseSentence = std::pair<std::string_view, std::string_view>;
 // Blanks name a sighting of the blame by a letter (event, b: earlier, c: third, trigger, restart, x: changed) and one
 // of its aspects (AspectOf). A part in brackets is left out if one of its blanks has no value.
 constexpr CauseSentence kCauseSentences[] = {
+    {"all-restarted", "{nodes} ended together at {e.time} and started again, first {c.node}, {c.gap} later.[ It "
+                      "{c.did}.]"},
     {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
-    {"asked-again", "{e} twice, at {b.time} and at {e.time}: {e.peer} sent it again, as the answer {c.fate}."},
+    {"asked-again", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} sent it again, "
+                    "as the answer {c.fate}."},
+    {"asked-another", "{b} at {b.time} and got no answer[: {c.whose} {c.fate}]. {b.gap} later it sent the same to "
+                      "{e.peer}."},
+    {"asked-twice", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} had no answer "
+                    "yet, and sent it again."},
     {"bad-disk", "At {e.time} {e}.[ It started again at {r.first}.][ It {b.did} at {b.time}.][ It started again at "
                  "{r.last}.][ In a power failure at {c.time}, {c}.]"},
-    {"below-others", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} {b}."},
     {"below-own", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} it {b.did}."},
     {"clock-ahead", "The clock of {nodes} jumped ahead by {length} at {e.time}."},
     {"clock-back", "The clock of {nodes} went back by {length} at {e.time}."},
     {"clock-drifts", "The clock of {nodes} drifted by {amount} ppm from {e.time} on."},
     {"clock-strobes", "The clock of {nodes} jumped back and forth by {length} from {e.time} on."},
     {"crash-point", "A fault struck between two changes of files: {e}."},
-    {"crossed", "{e}, sent at {e.sent}, after {b.what} from {b.peer}, sent at {b.sent}."},
     {"cut-off", "{e} at {e.time}[ {t.alone}], when a partition had cut it off from {nodes} for {c.gap}."},
     {"died-after", "{e} at {e.time}, {b.gap} after it {b.did}."},
     {"falls", "{e} at {e.time}[, upon {t.news}], though at {b.time} it {b.did}."},
@@ -45,38 +50,53 @@ constexpr CauseSentence kCauseSentences[] = {
     {"lost-answer", "{b}, but its answer {e.what} {e.fate} at {e.time}."},
     {"lost-for-good", "{e.peer} sent {e.what} to {e.node} at {e.sent}. It {e.fate}, and was never sent again."},
     {"lost-writes", "In a power failure at {e.time}, {e}.[ {b.gap} earlier it {b.did}.]"},
+    {"not-made-up", "Other lost messages like {e.what} are made up for by {b.name}, but not the one that {e.node} "
+                    "missed at {e.time}. The last {b.name} reached {e.node} at {b.time}."},
     {"old-news", "{b} at {b.time} upon {e.what} that {e.peer} had sent {e.delay} earlier, before the request."},
     {"old-state", "{e.node} answered {b.what} of {e.peer} from an old state at {e.time}: {e.what}."},
     {"old-trigger", "{e} at {e.time} upon an outdated {b.what} from {b.peer}, sent at {b.sent}."},
     {"out-of-turn", "A thread ran ahead of one that had waited longer, at {c.time}[, while {e.node} worked on {e.what} "
                     "of {e.peer}][ and on {b.what} of {b.peer}]."},
     {"outdated", "{e} at {e.time}[ {t.alone}], though it was out of date: it {c.did}, but at {b.time} {b}."},
-    {"overlap", "{e} at {e.time}, {b.gap} after {b} and before that was answered."},
+    {"overlap", "{e.node} got {e.what} for {e.client} at {e.time}, while it was still working on {b.what} for "
+                "{b.client}, which had come {b.gap} earlier."},
     {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}[, and {c.did}]."},
     {"preempted", "A thread was preempted after {amount} instructions at {c.time}[, while {e.node} worked on {e.what} "
                   "of {e.peer}][ and on {b.what} of {b.peer}]."},
+    {"refused", "{e.node} answered {b.what} of {b.node} with {e.what} at {e.time}, which says that it had no effect. "
+                "But it had[: {c} at {c.time}, and did not wait for the outcome]."},
     {"replaced", "{e} at {e.time}, though {b.node} had taken over at {b.time}, while a partition cut {e.node} off."},
-    {"restarted", "{e} at {e.time}[ along with {nodes}], {b.gap} after its start, and started again {c.gap} later."},
+    {"restarted", "{e} at {e.time}[ along with {nodes}][, {b.gap} after its start,] and started again {c.gap} "
+                  "later.[ It {c.did}.]"},
+    {"skipped", "{e.node} got {b.what} from {b.peer} at {b.time}, before the earlier {e.what}: that {c.fate} at "
+                "{c.time}, and came again at {e.time}."},
     {"twice", "{e} twice, at {b.time} and at {e.time}: the network had duplicated it."},
     {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}[, upon {t.news}]."},
     {"two-receivers", "{b} at {b.time}, and[, after its restart at {r.time},] also to {e.peer} at {e.time}."},
-    {"two-values", "{b} at {b.time}, and[, after its restart at {r.time},] for the same {number} it {e.did} at "
-                   "{e.time}."},
+    {"unanswered", "{b} at {b.time}[, {times} in all,] and got no answer[: {c.whose} {c.fate}]. {b.gap} later "
+                   "it {e.did} all the same."},
     {"woke-up", "{e.node} stood still for {length} from {c.time} on, and then {e.did}."},
 };
 
 constexpr CauseSentence kRemedySentences[] = {
+    {"all-paused", "If they are paused instead, from the {x.fault} at {x.time} on, and so keep their memory"},
     {"arrives", "If {x.type} reaches {x.node}"},
     {"at-once", "If {x.type} reaches {x.node} at once"},
+    {"healed", "If the partition ends at {x.time}"},
+    {"held-back", "If {x.type} reaches {x.node} only after that"},
     {"in-order", "If {x.node} gets {x.type} in the order of sending"},
+    {"in-time", "If {x.type} reaches {x.node} in time"},
     {"in-turn", "If the threads run in turn"},
     {"later", "If the {x.fault} comes {postponed} later"},
+    {"left-out", "Without that {x.name} of {x.node}"},
     {"lost", "If {x.node} does not get {x.what} from {x.peer} at {x.time}"},
     {"newest", "With an answer from the newest state"},
     {"not-preempted", "Without this preemption"},
     {"nothing-lost", "If the power failure takes nothing"},
     {"once", "If {x.type} arrives only once"},
-    {"one-by-one", "If {x.node} waits for the other operation to end"},
+    {"one-by-one", "If the request of {x.node} arrives only when the other operation is over"},
+    {"only-this", "If only the first {x.name} arrives"},
+    {"paused", "If {spared} is paused instead, from the {x.fault} at {x.time} on, and so keeps its memory"},
     {"spares", "If the {x.fault} at {x.time} spares {spared}"},
     {"without", "Without the {x.fault} at {x.time}"},
 };
@@ -116,6 +136,12 @@ std::string FaultOf(const Sighting& seen) {
   if (act == nullptr) return "fault";
   const std::string name = NemesisOf(*act).name;
   return name == "power" ? "power failure" : name == "clock" || name == "disk" ? Concat(name, " fault") : name;
+}
+
+// "n0, n1 and n2"
+std::string ListOf(const std::vector<std::string>& names) {
+  if (names.size() < 2) return absl::StrJoin(names, "");
+  return Concat(absl::StrJoin(names.begin(), names.end() - 1, ", "), " and ", names.back());
 }
 
 enum class Tense : uint8_t { kPast, kPresent };
@@ -186,9 +212,10 @@ class BlameWriter {
   std::string ValueOf(std::string_view blank) {
     if (blank == "amount") return Concat(blame_.amount);
     if (blank == "length") return LengthInWords(Duration(blame_.amount));
-    if (blank == "nodes") return absl::StrJoin(blame_.nodes, blame_.nodes.size() == 2 ? " and " : ", ");
+    if (blank == "nodes") return ListOf(blame_.nodes);
     if (blank == "number") return blame_.number;
     if (blank == "postponed") return LengthInWords(kPostponed);
+    if (blank == "times") return blame_.amount > 1 ? Concat(blame_.amount, " times") : "";
     if (blank == "spared") return blame_.spared;
     const std::optional<Sighting> sightings[] = {blame_.event,   blame_.earlier, blame_.third,
                                                  blame_.trigger, blame_.restart, blame_.changed};
@@ -213,6 +240,7 @@ class BlameWriter {
       return seen.sent == blame_.event.sent ? "right after it" : Concat("at ", Tell(seen.sent));
     }
     if (aspect == "news") return is_request || seen.is_packet ? "" : Concat(WhatOf(seen), " from ", seen.peer);
+    if (aspect == "name") return seen.text.empty() ? "message" : seen.text;
     if (aspect == "node") return seen.node;
     if (aspect == "peer") return seen.peer;
     if (aspect == "sent") return Tell(seen.sent);
@@ -221,6 +249,7 @@ class BlameWriter {
       return Concat("that ", seen.is_packet ? "packet" : seen.text.empty() ? "message" : seen.text);
     }
     if (aspect == "what") return WhatOf(seen);
+    if (aspect == "whose") return seen.node == blame_.event.node ? "the answer" : "the request";
     if (seen.dropped.empty()) return Concat("arrived only at ", Tell(seen.time));
     return seen.dropped == "partition" ? "was lost in a partition" : "was lost";
   }

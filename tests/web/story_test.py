@@ -140,6 +140,7 @@ class Story(unittest.TestCase):
             subprocess.run([GYRE, command, os.path.join(self.store, run), "--store", self.store], capture_output=True, check=False)
         self.open(run)
         self.assertRegex(browser.text("#cause .answer"), r"^Why: n0 got read_ok \(value 2\) from lin-kv, .* after write_ok")
+        self.assertFalse(browser.js("return document.querySelector('#excerpt').open;"))
         least, text = browser.js(CONTRASTS, "#story")[0]
         self.assertGreaterEqual(least, 4.5, text)
         arrow = "const line = document.querySelector('.blamed line'); return [line.x1.baseVal.value, line.x2.baseVal.value];"
@@ -153,6 +154,21 @@ class Story(unittest.TestCase):
         self.assertEqual(browser.js(arrow), [sent, arrived])
         browser.wait("document.querySelector('#smaller a')")
         self.assertIn(os.readlink(os.path.join(self.store, "latest")), browser.js("return document.querySelector('#smaller a').href;"))
+
+    def test_the_excerpt_of_the_journal(self):
+        browser = self.browser
+        self.open(self.stale)
+        self.assertRegex(browser.text("#excerpt summary"), r"^From the journal: 140 of \d{4,} messages")
+        rows = browser.js("return [...document.querySelectorAll('#excerpt tr')].map((tr) => [...tr.cells].map((td) => td.textContent));")
+        times = [float(time.removesuffix(" s")) for time, _, _ in rows]
+        self.assertEqual(times, sorted(times))
+        self.assertIn("fault begins", [who for _, who, _ in rows])
+        # The election is rare, and the picture has only the operations that show the failure.
+        self.assertTrue(any("request_vote" in what for _, _, what in rows))
+        self.assertEqual(browser.js("return document.querySelectorAll('#excerpt .heading').length;"),
+                         browser.js("return document.querySelectorAll('.moments li').length;"))
+        self.open(self.evil)
+        self.assertEqual(browser.js("return document.querySelectorAll('#excerpt script, #excerpt img').length;"), 0)
 
     def test_the_picture(self):
         browser = self.browser

@@ -20,6 +20,7 @@ namespace {
 constexpr size_t kMostMessages = 60;
 constexpr size_t kMostOfOne = 16;  // messages of one operation
 constexpr size_t kMostLines = 16;
+constexpr size_t kMostObjects = 4;  // keys, and as many elements
 constexpr size_t kMostCauses = 6;
 constexpr size_t kLogColumns = 120;
 constexpr Duration kBefore = Seconds(2);  // that a story looks back from its first operation
@@ -79,8 +80,11 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
            std::tuple(!log[b].is_known, log[b].alike, log[a].time);
   });
   if (near.size() > kMostLines) near.resize(kMostLines);
-  if (!near.empty() && IsRare(log[near.front()], evidence) && !is_finding) {
-    const LogLine& rarest = log[near.front()];
+  // What a node logs as it first starts is rare, too, and in every run.
+  const Instant begun = evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
+  const auto first = std::find_if(near.begin(), near.end(), [&](uint32_t i) { return log[i].time >= begun; });
+  if (first != near.end() && IsRare(log[*first], evidence) && !is_finding) {
+    const LogLine& rarest = log[*first];
     const std::string text = AsText(rarest);
     const std::string does = rarest.is_known ? Concat(MeaningOfLogLine(text), ".")
                                              : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
@@ -172,6 +176,22 @@ std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
   return last == nullptr ? "" : Concat("The last line that it logged: ", EscapeForTerminal(AsText(*last)));
 }
 
+void AddObjects(const Json& witness, Story* story) {
+  if (witness.is_array()) {
+    for (const Json& each : witness.AsArray()) AddObjects(each, story);
+  }
+  if (!witness.is_object()) return;
+  for (const auto& [name, value] : witness.AsObject()) {
+    const bool is_element = name == "element" || name == "id";
+    Json::Array* objects = name == "key" ? &story->keys : is_element ? &story->elements : nullptr;
+    if (objects == nullptr) {
+      AddObjects(value, story);
+    } else if (objects->size() < kMostObjects && std::count(objects->begin(), objects->end(), value) == 0) {
+      objects->push_back(value);
+    }
+  }
+}
+
 bool TellWell(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   return TellOldValue(anomaly, evidence, story) || TellTransaction(anomaly, evidence, story) ||
          TellElement(anomaly, evidence, story) || TellCycle(anomaly, evidence, story) ||
@@ -189,6 +209,7 @@ Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidenc
   Story story;
   story.kind = anomaly.kind;
   story.reason = text;
+  AddObjects(anomaly.witness, &story);
   if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story)) {
     TellPlainly(anomaly, evidence, &story);
   }

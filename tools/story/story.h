@@ -36,6 +36,8 @@ struct Sight {
 struct Story {
   std::string kind;      // of the anomaly or the finding
   std::string subject;   // "key 1": what tells it from others of its kind; may be empty
+  Json::Array keys;      // that the checker names,
+  Json::Array elements;  // and elements or ids
   MarkedText headline;   // "Key 1 had become 4. 345 ms later, a read at n3 returned 1."
   std::vector<PossibleValues> values;  // of the key that the story is about
   std::string printed;   // the end of what the command printed that failed, in lines; else empty

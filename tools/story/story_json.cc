@@ -8,6 +8,7 @@
 #include "sim/history/packet_text.h"
 #include "tools/run/run_options.h"
 #include "tools/story/cause_words.h"
+#include "tools/story/excerpt.h"
 #include "tools/story/phrases.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
@@ -20,6 +21,7 @@ namespace {
 constexpr size_t kMostBody = 400;  // bytes given of one body
 constexpr size_t kMostCommon = 40;  // lines
 constexpr size_t kMostRare = 16;    // packets between two moments
+constexpr size_t kMostExcerpts = 3;  // stories that get one: each reads thousands of bodies
 constexpr size_t kPacketColumns = 100;
 constexpr size_t kParts = 240;  // of a run in its strip
 
@@ -233,6 +235,37 @@ Json WholeRun(const Evidence& evidence) {
   return Json::ObjectOf({{"end", end}, {"ends", std::move(ends)}, {"faults", std::move(faults)}});
 }
 
+Json ExcerptIn(const Story& story, const Evidence& evidence) {
+  const Excerpt excerpt = ExcerptOf(story, evidence);
+  if (excerpt.messages.empty()) return {};
+  const JournalIndex& index = *evidence.index();
+  Json::Array messages;
+  for (const auto& [number, repeats] : excerpt.messages) {
+    messages.push_back(MessagesOf(index, {number}, INT64_MAX).AsArray()[0]);
+    messages.back().Set("repeats", repeats);
+  }
+  Json::Array events;
+  const auto add = [&](Instant time, const std::string& node, const std::string& text) {
+    events.push_back(Json::ObjectOf({{"time", time.ns()}, {"node", node}, {"text", text}}));
+  };
+  for (const FaultSpan& fault : evidence.faults()) {
+    if (fault.to < excerpt.from || fault.from > excerpt.to) continue;
+    add(fault.from, "fault begins", fault.text);
+    if (fault.to <= excerpt.to) add(fault.to, "fault ends", fault.text);
+  }
+  for (const uint32_t place : excerpt.events) {
+    const IndexedEvent& event = index.events()[place];
+    add(Instant(event.time), event.node < index.endpoints().size() ? index.endpoints()[event.node].name : "",
+        event.kind == JournalRecord::Kind::kStart ? "starts" : event.text);
+  }
+  Json::Array lines;
+  for (const uint32_t place : excerpt.lines) lines.push_back(LineOf(evidence.log()[place], false, evidence));
+  return Json::ObjectOf({{"of", uint64_t{index.messages().size()}},
+                         {"messages", std::move(messages)},
+                         {"events", std::move(events)},
+                         {"lines", std::move(lines)}});
+}
+
 Json ValueLanesOf(const std::vector<ValueLane>& lanes) {
   Json::Object all;
   for (const ValueLane& lane : lanes) {
@@ -289,7 +322,10 @@ Json ToJson(const Story& story, const Evidence& evidence) {
 Json ToJson(const std::vector<Story>& stories, const Evidence& evidence, const std::string& directory) {
   const RunConfig& config = evidence.config();
   Json::Array told;
-  for (const Story& story : stories) told.push_back(ToJson(story, evidence));
+  for (const Story& story : stories) {
+    told.push_back(ToJson(story, evidence));
+    if (told.size() <= kMostExcerpts) told.back().Set("excerpt", ExcerptIn(story, evidence));
+  }
   Json::Array commands = {""};
   if (HasShellCommand(config)) commands.emplace_back(ShellCommand(config));
   Json json = Json::ObjectOf({{"workload", config.workload},

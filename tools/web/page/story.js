@@ -6,6 +6,7 @@ import {causeElements, passingStory} from "./cause.js";
 import {el, replace, visible} from "./dom.js";
 import {Picture} from "./picture.js";
 import {eventsOf, aboutFault, aboutLine, aboutMessage, aboutOperation, secondsText} from "./story_events.js";
+import {excerptElement} from "./story_excerpt.js";
 import {StoryLog} from "./story_log.js";
 import {Strip} from "./strip.js";
 
@@ -27,10 +28,11 @@ export class StoryView {
     this.moments = el("ol", {class: "moments"});
     this.stage = el("div", {class: "stage"});
     this.bubble = el("div", {class: "bubble", role: "status", hidden: true});
+    this.excerpt = el("div", {});
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
     this.element = el("section", {id: "story"}, this.tabs, this.headline, this.cause, this.printed, this.why, this.moments, this.stage,
-      el("details", {id: "checker"}, el("summary", {}, "The checker’s own words"), this.checker));
+      this.excerpt, el("details", {id: "checker"}, el("summary", {}, "The checker’s own words"), this.checker));
     replace(place, this.element);
     this.read();
     this.show();
@@ -72,6 +74,7 @@ export class StoryView {
     replace(this.cause, causeElements(story.cause));
     replace(this.why, story.cause?.remedy ? "" : visible(story.why));  // one answer
     replace(this.checker, visible(story.reason));
+    replace(this.excerpt, excerptElement(story, this.links));
     this.moments.hidden = story.moments.length < 2;  // the headline says it
     replace(this.moments, story.moments.map((moment, i) => el("li", {}, el("button", {"data-time": moment.time, onclick: () => this.look(moment.time)},
       el("span", {class: `badge ${moment.kind}`}, i + 1), el("time", {}, secondsText(moment.time)), visible(moment.text)))));

@@ -12,6 +12,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"

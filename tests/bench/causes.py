@@ -58,7 +58,7 @@ def answer_of(bisect: list[str]) -> list[str]:
     with subprocess.Popen(bisect, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
         lines = [process.stdout.readline().strip() for _ in range(4)]  # the failure and an empty line come first
-        if lines[2].startswith("When: "):
+        if not lines[2].startswith("Why: "):
             process.send_signal(signal.SIGINT)
         process.stdout.read()
     if process.returncode not in (0, 2, 128 + signal.SIGINT):

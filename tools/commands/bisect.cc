@@ -109,9 +109,13 @@ class BisectRun {
 
   void PrintCause(const Cause& cause) const {
     const CauseWords words = InWords(cause);
-    if (words.label.empty()) return;
-    console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
-                          std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
+    if (!words.label.empty()) {
+      console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
+                            std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
+    } else if (!Interrupted()) {
+      console_.Print("No cause can be named.\n");
+      console_.Print("The search goes on for a decision that mends the run; Ctrl-C ends it.\n\n");
+    }
     std::fflush(console_.out);
   }
 

@@ -16,7 +16,7 @@ const TraceEvent& MessageOf(const Trace& trace, EventId id) {
   return trace[id].send != kNoEvent ? trace[trace[id].send] : trace[id];
 }
 
-// Also of a body that is passed on within another.
+// The body without members that tell a reader nothing, also in a body that is passed on within it.
 Json WithoutPlumbing(Json body) {
   if (!body.is_object()) return body;
   std::erase_if(body.AsObject(), [](const Json::Member& member) {

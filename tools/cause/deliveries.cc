@@ -21,7 +21,6 @@ void CheckOrder(const Fact& fact, CrossCheck* check) {
 }
 void DeliverInTime(const Fact& fact, Remedies* remedies) { remedies->InTime(fact.event); }
 
-
 // An answer at once would move all later operations of its client, so it comes as late as it may.
 void AskOnce(const Fact& fact, Remedies* remedies) {
   const size_t before = remedies->all().size();
@@ -125,7 +124,8 @@ void FindSkipped(EventId id, const std::vector<EventId>& taken, RunFacts* facts)
   if (ahead != kNoEvent) facts->Note(kSkipped, {late.shape}, {id, ahead, trace[first].end});
 }
 
-void FindRepeatedRequest(EventId id, RunFacts* facts) {
+// `start`: the last one of the node, or 0.
+void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const EventId send = trace[id].send;
   // Two reads of a key are two questions.
@@ -138,7 +138,7 @@ void FindRepeatedRequest(EventId id, RunFacts* facts) {
   if (before == kNoEvent) return;
   const TraceEvent& first = trace[before];
   const bool is_unanswered = first.answer == kNoEvent || trace[first.answer].end == kNoEvent;
-  const bool has_died = is_unanswered && LastAtNode(trace, id, TraceEvent::Kind::kStart) > first.end;
+  const bool has_died = is_unanswered && start > first.end;
   if (has_died || (first.end > send && !is_unanswered)) {
     return facts->Note(kAskedTwice, {first.shape}, {std::max(id, first.end), std::min(id, first.end)});
   }
@@ -210,9 +210,9 @@ void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts)
   if (send.root == kNoEvent || send.request != kNoEvent || trace[send.root].said.type == "read") return;
   const EventId answer = trace[send.root].answer;
   if (answer >= send.end || trace[answer].said.type == "error") return;
-  if (facts->symptom().wrong != kNoEvent && !facts->symptom().Involves(send)) return;
-  // The news matters where the wrong answer came from.
   const EventId wrong = facts->symptom().wrong;
+  if (wrong != kNoEvent && !facts->symptom().Involves(send)) return;
+  // The news matters where the wrong answer came from.
   if (wrong != kNoEvent && trace.IsServer(send.peer) && send.peer != trace[wrong].node) return;
   if (!facts->symptom().carriers.empty()) return;  // an element may be passed on after the answer
   // A node that asks again has waited.
@@ -240,8 +240,10 @@ void FindDeliveries(RunFacts* facts) {
     if (event.repeats != kNoEvent) is_repeated[event.repeats] = true;
   }
   std::vector<std::vector<EventId>> taken(trace.names.size());
+  std::vector<EventId> starts(trace.names.size());
   for (EventId id = 0; id < facts->horizon(); ++id) {
     const TraceEvent& event = trace[id];
+    if (event.kind == TraceEvent::Kind::kStart) starts[event.node] = id;
     if (event.kind == TraceEvent::Kind::kSend && trace.IsClient(event.peer)) FindOldNews(id, late, facts);
     if (event.kind == TraceEvent::Kind::kSend && trace.IsBetweenNodes(event) && event.end != kNoEvent) {
       FindOfMessage(id, is_repeated[id], late, facts);
@@ -258,7 +260,7 @@ void FindDeliveries(RunFacts* facts) {
     }
     FindOvertakers(id, taken[event.node], facts);
     FindSkipped(id, taken[event.node], facts);
-    FindRepeatedRequest(id, facts);
+    FindRepeatedRequest(id, starts[event.node], facts);
     taken[event.node].push_back(id);
   }
 }

@@ -36,9 +36,9 @@ struct Pattern {
   enum class Proof : uint8_t {
     kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
     kUsual,
-    kRepeated,  // the same, and that some passing runs are free of it: else the program is used to it
+    kRepeated,  // the same, and some passing runs must be free of it: else the program is used to it
     kStrict,    // no less for being close to the failure: right programs show it all the time
-    kUnusual,   // the same, and that most passing runs are free of it: else the program makes up for it
+    kUnusual,   // the same, and most passing runs must be free of it: else the program makes up for it
     kTied,      // also to tell failing runs from passing ones, if there are runs to compare with
     kCalm,      // that runs without bad luck fail, too: its remedy changes too much to tell a race from a mishap
     kContrast,  // also to stand out, as conduct does: its remedy mends almost any race

@@ -78,7 +78,7 @@ class Replica {
 
   json Begin(const json& key, const json& value) {
     const int version = entries_.contains(key) ? entries_.at(key).write.at("version").get<int>() + 1 : 1;
-    const json write = {{"key", key}, {"value", value}, {"version", version}, {"writer", node_.id()}};
+    json write = {{"key", key}, {"value", value}, {"version", version}, {"writer", node_.id()}};
     AppendToJournal(write);
     entries_[key] = {write, false};
     return write;

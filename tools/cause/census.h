@@ -23,7 +23,7 @@ struct Census {
 
 // Runs of a sweep that are counted. More would slow it down and tell little more.
 inline constexpr uint64_t kCountedRuns = 8;
-// Of a longer run no census is taken.
+// Events of a run; a longer one gets no census.
 inline constexpr size_t kMostCountedEvents = 100'000;
 // The file in the directory of a failing run.
 inline constexpr char kCensusFile[] = "peers.json";

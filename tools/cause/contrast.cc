@@ -219,7 +219,7 @@ std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, co
   ByScore(&own);
   if (!is_mishap && own.size() > kTriedOfConduct) own.resize(kTriedOfConduct);
   for (size_t rank = 0; rank < own.size(); ++rank) {
-    // Of those that are tried from the last on, none may be missing.
+    // Restarts are tried from the last one back, so none may drop out by its score.
     const double lower = own[rank].score - 0.6 * std::log2(static_cast<double>(1 + rank));
     own[rank].score = pattern.is_last_first ? kLeastScore + 1 : lower;
   }
@@ -227,7 +227,7 @@ std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, co
   return own;
 }
 
-// Reorders such suspects among their own places. Of nodes that ended together, each alone comes before all of them.
+// Sorts the restarts among their own places, the last first. A single node comes before the group that it ended with.
 void PutLastFirst(const Trace& trace, std::vector<Suspect>* suspects) {
   std::vector<Suspect> moved;
   const auto moves = [](const Suspect& suspect) { return suspect.pattern->is_last_first; };
@@ -297,7 +297,7 @@ std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& 
   }
   ByScore(&all);
   PutLastFirst(failing.trace(), &all);
-  // Of many experiments with mishaps that nothing singles out, one would pass all checks by chance.
+  // Plain suspects are capped: among many, one would pass all checks by chance.
   std::map<const Pattern*, size_t> plain;
   std::erase_if(all, [&](const Suspect& each) { return each.is_plain() && ++plain[each.pattern] > kTriedOfPlain; });
   return all;

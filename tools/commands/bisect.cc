@@ -24,7 +24,7 @@ struct BisectOptions {
   StoreOptions place;
 };
 
-// What the sweep that made a stored run has counted of its other runs.
+// Reads the censuses that a sweep has left in the directory of a stored run.
 std::vector<Census> SweptBeside(const std::string& directory) {
   if (directory.empty()) return {};
   const std::string text = ReadFile(Concat(directory, "/", kCensusFile)).value_or("");

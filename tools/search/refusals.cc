@@ -14,7 +14,7 @@ namespace {
 constexpr size_t kMostRefusals = 16;      // the last ones; each costs a check
 constexpr size_t kMostEntries = 100'000;  // of a history that is checked so often
 
-// Of a register: [key, value].
+// Operations on a register have the value [key, value].
 bool IsOfOtherKey(const Op& op, const Anomaly& anomaly) {
   const Json* key = anomaly.witness.Find("key");
   if (key == nullptr || !op.value.is_array() || op.value.AsArray().empty()) return false;

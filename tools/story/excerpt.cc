@@ -194,7 +194,7 @@ class Excerpter {
     return chosen;
   }
 
-  // Its equal answers to different questions are different news.
+  // A service gives equal answers to different questions, so these are not folded.
   bool IsOfService(uint32_t number) const {
     return index_.endpoints()[messages_[number].from].role == NodeRole::kService;
   }
@@ -210,7 +210,7 @@ class Excerpter {
     return places;
   }
 
-  // Of those that `time_of` gives a time within the excerpt, the nearest to a moment.
+  // Picks the `most` entries within the excerpt that are nearest to a moment.
   template <typename TimeOf>
   std::vector<uint32_t> Nearest(size_t count, size_t most, TimeOf time_of) const {
     std::vector<std::pair<uint32_t, int64_t>> within;  // with their distances

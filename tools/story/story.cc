@@ -80,7 +80,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
            std::tuple(!log[b].is_known, log[b].alike, log[a].time);
   });
   if (near.size() > kMostLines) near.resize(kMostLines);
-  // What a node logs as it first starts is rare, too, and in every run. Real servers tell their roles then.
+  // Start-up lines are rare but explain nothing, except those of real servers, which tell their roles.
   const bool has_packets = evidence.index() != nullptr && evidence.index()->has_packets();
   const Instant begun = has_packets || evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
   const auto first = std::find_if(near.begin(), near.end(), [&](uint32_t i) { return log[i].time >= begun; });

@@ -6,6 +6,8 @@ import os
 import re
 import shutil
 import subprocess
+import threading
+import time
 import unittest
 
 import runs
@@ -72,6 +74,30 @@ class Missed(WithNode):
             logs.append(self.read("store/latest/node-logs/n1.log"))
         self.assertRegex(logs[0], r"^(.* whole\n){2,}$")
         self.assertEqual(*logs)
+
+    def test_reads_outside_the_node_leave_no_trace(self) -> None:
+        """They move a file's time of access, and the first one after a checkout is gyre's own."""
+        self.node("import subprocess\n"
+                  "print(os.stat(__file__).st_atime_ns, file=sys.stderr)\n"
+                  "subprocess.run(['stat', '--format=%X', __file__], stdout=sys.stderr)\n"
+                  "os.utime(__file__, (7, 8))\n"
+                  "print(os.stat(__file__).st_atime, file=sys.stderr)")
+        node, saved = self.path("app/node"), 10**18
+        ended = threading.Event()
+
+        def read_on() -> None:
+            while not ended.wait(0.001):
+                os.utime(node, ns=(time.time_ns(), saved))
+
+        os.utime(node, ns=(saved + 10**15, saved))
+        quiet = self.gyre(*TEST, status=0).digest(), self.read("store/latest/node-logs/n1.log")
+        self.assertRegex(quiet[1], rf"^{saved}\n{saved // 10**9}\n7.0\n$")
+        reader = threading.Thread(target=read_on)
+        reader.start()
+        self.addCleanup(reader.join)
+        self.addCleanup(ended.set)
+        self.assertEqual(self.gyre(*TEST, status=0).digest(), quiet[0])
+        self.assertEqual(self.read("store/latest/node-logs/n1.log"), quiet[1])
 
     def test_files_that_cannot_be_given(self) -> None:
         self.node()

@@ -163,13 +163,12 @@ std::optional<struct stat> SealedStatus(NodeState& node, const std::string& proc
   // A C library then writes each line at once, and none is lost when the program is killed.
   if (node.assertions.Is(status)) status.st_blksize = 1;
   const bool is_stdin = S_ISFIFO(status.st_mode) && status.st_ino == node.in.inode();
+  if (IsForeignAccess(node, status.st_dev, FromTimespec(status.st_atim))) status.st_atim = status.st_mtim;
   for (timespec* time : {&status.st_atim, &status.st_mtim, &status.st_ctim}) {
     *time = ToTimespec(ReportedTime(node, status.st_dev, FromTimespec(*time), reported->changed));
   }
   if (IsOfImage(node, status.st_dev)) {
-    for (timespec* time : {&status.st_atim, &status.st_ctim}) {
-      if (FromTimespec(*time) < node.real_start) *time = status.st_mtim;
-    }
+    if (FromTimespec(status.st_ctim) < node.real_start) status.st_ctim = status.st_mtim;
     if (S_ISDIR(status.st_mode)) {
       status.st_nlink = 1;
       status.st_size = kDirectorySize;
@@ -243,10 +242,13 @@ void SealStatx(Call& call, const std::string& proc_name, uint64_t address) {
     time->tv_sec = shown.tv_sec;
     time->tv_nsec = static_cast<uint32_t>(shown.tv_nsec);
   };
+  if (IsForeignAccess(node, plain.st_dev, status.stx_atime.tv_sec * kSecond + status.stx_atime.tv_nsec)) {
+    status.stx_atime = status.stx_mtime;
+  }
   for (statx_timestamp* time : {&status.stx_atime, &status.stx_mtime, &status.stx_ctime}) seal(time, reported->changed);
   if ((status.stx_mask & STATX_BTIME) != 0) seal(&status.stx_btime, reported->born);
   if (IsOfImage(node, plain.st_dev)) {
-    for (statx_timestamp* time : {&status.stx_atime, &status.stx_ctime, &status.stx_btime}) {
+    for (statx_timestamp* time : {&status.stx_ctime, &status.stx_btime}) {
       if (time->tv_sec * kSecond + time->tv_nsec < node.real_start) *time = status.stx_mtime;
     }
     if (S_ISDIR(status.stx_mode)) {
@@ -260,6 +262,8 @@ void SealStatx(Call& call, const std::string& proc_name, uint64_t address) {
 
 // The kernel answers, and what is of its own choosing is replaced in the answer.
 Outcome PassAndSeal(Call& call, std::string proc_name) {
+  // The time of the last change stands in for other times, and Linux 6.13 and later report it only if asked.
+  if (call.nr == SYS_statx && (call.args[3] & STATX_MTIME) == 0) call.ReplaceArgument(3, call.args[3] | STATX_MTIME);
   return PassThen(call, [proc_name = std::move(proc_name)](Call& call) {
     if (call.result() != 0) return;
     const uint64_t address = StatCallOf(call).result;
@@ -469,7 +473,8 @@ void NoteGivenTimes(Call& call, TimeForm form, uint64_t address) {
   for (size_t i = 0; i < 2; ++i) {
     const int64_t fraction = is_short ? 0 : words[2 * i + 1] % kSecond * (form == TimeForm::kMicroseconds ? 1000 : 1);
     const int64_t seconds = words[is_short ? i : 2 * i];
-    if (seconds > 0 && seconds < kNever / kSecond - 1000) NoteVirtualTime(call.node, seconds * kSecond + fraction);
+    constexpr int64_t kMostSeconds = kNever / kSecond - 1000;
+    if (seconds > -kMostSeconds && seconds < kMostSeconds) NoteVirtualTime(call.node, seconds * kSecond + fraction);
   }
 }
 

@@ -36,7 +36,8 @@ int64_t FileClock() {
   return FromTimespec(now);
 }
 
-const int64_t kOurStart = FileClock();
+// Not by the clock for files: since Linux 6.13 a file's time may be ahead of that by more than a tick.
+const int64_t kOurStart = WallTime();
 
 bool IsStream(const struct stat& status) {
   return (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) && major(status.st_dev) == 0;
@@ -72,6 +73,11 @@ bool HasOwnNumbers(const NodeState& node, uint64_t device) {
   return node.private_devices.count(device) != 0 || node.unnamed_devices.count(device) != 0;
 }
 
+// Whether the device may show files of the machine or of an image, below those that the node has written.
+bool IsLayered(const NodeState& node, uint64_t device) {
+  return device != node.volume_device && node.private_devices.count(device) != 0;
+}
+
 }  // namespace
 
 int64_t EarliestFileTime() {
@@ -98,6 +104,7 @@ void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths) 
 KeptFiles KeepFileNumbers(NodeState& node) {
   KeptFiles kept;
   kept.real_start = node.real_start;
+  kept.virtual_times = std::move(node.virtual_times);
   kept.numbers = node.file_numbers;
   kept.files = std::move(node.files);
   kept.reserved = std::move(node.reserved);
@@ -107,6 +114,7 @@ KeptFiles KeepFileNumbers(NodeState& node) {
 
 void GoOnWith(NodeState& node, KeptFiles& kept) {
   node.real_start = kept.real_start;
+  node.virtual_times = kept.virtual_times;
   node.file_numbers = kept.numbers;
   node.files = kept.files;
   node.reserved = std::exchange(kept.reserved, {});
@@ -148,7 +156,11 @@ bool IsReal(const NodeState& node, int64_t time) {
 
 void NoteVirtualTime(NodeState& node, int64_t time) {
   constexpr int64_t kLongestRun = int64_t{30} * 24 * 3600 * kSecond;  // of real time
-  if (time >= node.real_start && time - node.real_start < kLongestRun) node.virtual_times.insert(time);
+  if (time < node.real_start + kLongestRun) node.virtual_times.insert(time);
+}
+
+bool IsForeignAccess(const NodeState& node, uint64_t device, int64_t time) {
+  return IsLayered(node, device) && time <= WallTime() && !node.virtual_times.contains(time);
 }
 
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead) {
@@ -159,7 +171,8 @@ int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_
 bool StampTimes(NodeState& node, int file, const struct stat& status) {
   if (node.private_devices.count(status.st_dev) == 0) return false;
   PrivateFile& known = FileOf(node, status);
-  const bool read = IsReal(node, FromTimespec(status.st_atim));
+  // Stamping copies a file up, which a read by anyone on the machine must not cause.
+  const bool read = !IsLayered(node, status.st_dev) && IsReal(node, FromTimespec(status.st_atim));
   const bool changed = IsReal(node, FromTimespec(status.st_mtim));
   const int64_t when = known.written != kNever ? known.written : node.clock.Value(CLOCK_REALTIME);
   known.written = kNever;

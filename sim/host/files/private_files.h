@@ -21,6 +21,7 @@ void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths);
 // numbers is new then.
 struct KeptFiles {
   int64_t real_start = 0;
+  absl::flat_hash_set<int64_t> virtual_times;
   uint64_t numbers = 0;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;
   std::vector<ReservedRange> reserved;
@@ -41,6 +42,9 @@ uint64_t DeviceOf(NodeState& node, uint64_t device);
 bool IsReal(const NodeState& node, int64_t time);
 // A file is about to get this time of the node's clock. It is not real, though the machine's clock may come to it.
 void NoteVirtualTime(NodeState& node, int64_t time);
+// Whether a file's time of access may be that of a read outside the node, by gyre itself or anyone else. The node then
+// sees the time of the file's last change instead.
+bool IsForeignAccess(const NodeState& node, uint64_t device, int64_t time);
 // A time of a file, whose numbers are the node's own, as it may be reported. Files without a path may be as old as the
 // machine.
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead);

@@ -264,7 +264,7 @@ struct NodeState {
   uint64_t volume_blocks = 0;
   std::vector<ReservedRange> reserved;  // on the volume, and not yet allocated
   int64_t real_start = 0;        // when it was started by the machine's clock, since 1970
-  absl::flat_hash_set<int64_t> virtual_times;  // of files, that the machine's clock may come to; looked up only
+  absl::flat_hash_set<int64_t> virtual_times;  // that files were given, unless far in the future; looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;  // by device and inode; looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PlainCode> plain_code;  // likewise
   uint64_t file_numbers = 0;     // given so far

@@ -6,6 +6,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <cerrno>
+
 #include "sim/host/tracee/injected_call.h"
 
 namespace gyre {
@@ -22,7 +24,45 @@ bool TryFault() {
   return child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 1;
 }
 
+thread_local volatile sig_atomic_t tracer_faults = 0;
+struct sigaction usual_fault_action;
+
+// Any other fault comes again, and then meets the action that it would have met without us.
+void OnTracerFault(int) {
+  const int error = errno;
+  int mode = PR_TSC_ENABLE;
+  prctl(PR_GET_TSC, &mode, 0, 0, 0);
+  if (mode == PR_TSC_SIGSEGV) {
+    prctl(PR_SET_TSC, PR_TSC_ENABLE, 0, 0, 0);
+    tracer_faults = 0;
+  } else {
+    sigaction(SIGSEGV, &usual_fault_action, nullptr);
+  }
+  errno = error;
+}
+
+// False if a fault would end the tracer.
+bool CatchesFaults() {
+  static const bool has_action = [] {
+    struct sigaction action {};
+    action.sa_handler = OnTracerFault;
+    action.sa_flags = SA_ONSTACK;
+    return sigaction(SIGSEGV, &action, &usual_fault_action) == 0;
+  }();
+  static thread_local const bool is_unblocked = [] {
+    sigset_t blocked;
+    return pthread_sigmask(SIG_BLOCK, nullptr, &blocked) == 0 && sigismember(&blocked, SIGSEGV) == 0;
+  }();
+  return has_action && is_unblocked;
+}
+
 }  // namespace
+
+void SharedCounterFaults::Set(bool faults) {
+  if (faults == (tracer_faults != 0) || !CatchesFaults()) return;
+  tracer_faults = faults ? 1 : 0;
+  prctl(PR_SET_TSC, faults ? PR_TSC_SIGSEGV : PR_TSC_ENABLE, 0, 0, 0);
+}
 
 bool CounterCanFault() {
   static const bool can = TryFault();

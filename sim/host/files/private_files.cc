@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <time.h>
@@ -23,9 +24,10 @@ constexpr uint64_t kFirstMinor = 32;
 // Pipes and sockets have one numbering, whatever their devices.
 constexpr uint64_t kNoDevice = 0;
 
+// Not by the vDSO, whose read of the counter may fault (code/counter_fault.h).
 int64_t WallTime() {
   timespec now;
-  clock_gettime(CLOCK_REALTIME, &now);
+  syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
   return FromTimespec(now);
 }
 

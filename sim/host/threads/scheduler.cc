@@ -52,6 +52,7 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/bytecode_counter.h"
+#include "sim/host/code/counter_fault.h"
 #include "sim/host/code/image.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/network/packet_barrier.h"
@@ -164,6 +165,7 @@ class Runner {
   NodeState& node_;
   Watchdog& watchdog_;
   Patience patience_;
+  SharedCounterFaults counter_faults_;
   const int64_t start_;
   uint64_t calls_of_turn_ = 0;
   bool only_closes_ = false;  // the running thread has stopped for our copies of descriptors alone
@@ -333,6 +335,7 @@ bool Runner::Continue(Thread& thread) {
     TranslatePids(call);
   }
   DropCopiesBeforeRun(thread, signal);
+  counter_faults_.Follow(thread);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
   const auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
   if (request == PTRACE_CONT) OpenDesk(node_, thread, kCallsATurn - std::min(calls_of_turn_, kCallsATurn));

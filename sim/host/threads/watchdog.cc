@@ -30,6 +30,13 @@ int64_t ComputedByUs() {
   return time.tv_sec * 1'000'000'000 + time.tv_nsec;
 }
 
+// Wall time to a few ms. It takes no read of the counter, which may fault (code/counter_fault.h).
+int64_t RoughlyNow() {
+  timespec time;
+  clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
+  return time.tv_sec * 1'000'000'000 + time.tv_nsec;
+}
+
 }  // namespace
 
 Watchdog::Watchdog() : tracer_(pthread_self()) {
@@ -70,9 +77,9 @@ void Watchdog::TakeSignal() {
   syscall(SYS_getppid);  // The kernel delivers a pending signal at the end of a call at the latest.
 }
 
-Patience::Patience(int64_t limit) : limit_(limit), start_(WallNow()) {}
+Patience::Patience(int64_t limit) : limit_(limit), start_(RoughlyNow()) {}
 
-bool Patience::IsTried() const { return WallNow() - start_ > kNoticed; }
+bool Patience::IsTried() const { return RoughlyNow() - start_ > kNoticed; }
 
 bool Patience::IsOver(pid_t process, pid_t thread) {
   if (process_ == 0) traced_before_ = ComputedByUs();
@@ -80,7 +87,7 @@ bool Patience::IsOver(pid_t process, pid_t thread) {
     process_ = process;
     computed_before_ = ComputedBy(process);
   }
-  const int64_t taken = WallNow() - start_;
+  const int64_t taken = RoughlyNow() - start_;
   if (taken <= limit_) return false;
   const int64_t computed = std::max(ComputedBy(process) - computed_before_, ComputedByUs() - traced_before_);
   return taken > kPatience * limit_ || computed > limit_ / 2 ||

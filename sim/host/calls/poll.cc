@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/readiness.h"
 #include "sim/host/clock/virtual_clock.h"
@@ -54,21 +55,32 @@ std::optional<uint64_t> MaskOf(const Call& call) {
   return address != 0 && ReadValue(call.pid(), address, &mask) ? std::optional(mask) : std::nullopt;
 }
 
-// The wanted descriptors of a poll.
-std::vector<pollfd> PollEntries(const Call& call) {
+// The wanted descriptors of a poll; nothing if they cannot be read.
+std::optional<std::vector<pollfd>> PollEntries(const Call& call) {
   std::vector<pollfd> entries(std::min<uint64_t>(call.args[1], kMostDescriptors));
-  if (!ReadMemory(call.pid(), call.args[0], entries.data(), entries.size() * sizeof(pollfd))) entries.clear();
+  if (!ReadMemory(call.pid(), call.args[0], entries.data(), entries.size() * sizeof(pollfd))) return std::nullopt;
   return entries;
 }
 
-std::vector<pollfd> SelectEntries(const Call& call) {
-  const size_t count = std::min<uint64_t>(call.args[0], FD_SETSIZE * 64);
+// How many bits of each set select looks at. Some programs pass their limit of descriptors with sets of the usual size,
+// which works since the kernel stops at the end of their table.
+size_t SelectCount(const Call& call) {
+  const auto asked = static_cast<uint32_t>(call.args[0]);
+  if (asked <= FD_SETSIZE) return asked;
+  uint32_t table = 0;
+  const bool is_known = absl::SimpleAtoi(StatusField(call.pid(), call.thread.tid, "FDSize"), &table);
+  return is_known ? std::min(asked, table) : FD_SETSIZE;
+}
+
+std::optional<std::vector<pollfd>> SelectEntries(const Call& call) {
+  const size_t count = SelectCount(call);
   const short events[3] = {POLLIN, POLLOUT, POLLPRI};
   std::vector<pollfd> entries;
   for (size_t kind = 0; kind < 3; ++kind) {
     const uint64_t set = call.args[1 + kind];
     std::vector<uint8_t> bits((count + 63) / 64 * 8);
-    if (set == 0 || !ReadMemory(call.pid(), set, bits.data(), (count + 7) / 8)) continue;
+    if (set == 0) continue;
+    if (!ReadMemory(call.pid(), set, bits.data(), (count + 7) / 8)) return std::nullopt;
     for (size_t fd = 0; fd < count; ++fd) {
       if ((bits[fd / 8] >> (fd % 8)) & 1) entries.push_back({static_cast<int>(fd), events[kind], 0});
     }
@@ -83,7 +95,9 @@ class PollWait : public Wait {
   bool Ready(Call& call) override {
     if (!AnyReady(call, entries_)) return false;
     // The kernel will read them anew, and must not block then.
-    entries_ = Entries(call);
+    std::optional<std::vector<pollfd>> entries = Entries(call);
+    if (!entries.has_value()) return true;
+    entries_ = std::move(*entries);
     return AnyReady(call, entries_);
   }
   // No descriptor is ready.
@@ -99,7 +113,7 @@ class PollWait : public Wait {
   }
 
  private:
-  virtual std::vector<pollfd> Entries(const Call& call) { return PollEntries(call); }
+  virtual std::optional<std::vector<pollfd>> Entries(const Call& call) { return PollEntries(call); }
   virtual void ClearResults(const Call& call) {
     const short none = 0;
     for (uint64_t i = 0; i < std::min<uint64_t>(call.args[1], kMostDescriptors); ++i) {
@@ -115,9 +129,9 @@ class SelectWait : public PollWait {
   using PollWait::PollWait;
 
  private:
-  std::vector<pollfd> Entries(const Call& call) override { return SelectEntries(call); }
+  std::optional<std::vector<pollfd>> Entries(const Call& call) override { return SelectEntries(call); }
   void ClearResults(const Call& call) override {
-    const std::vector<uint8_t> zeros((std::min<uint64_t>(call.args[0], kMostDescriptors) + 7) / 8);
+    const std::vector<uint8_t> zeros((SelectCount(call) + 7) / 8);
     for (const uint64_t set : {call.args[1], call.args[2], call.args[3]}) {
       if (set != 0) WriteMemory(call.pid(), set, zeros.data(), zeros.size());
     }
@@ -185,9 +199,10 @@ Outcome OnPoll(Call& call) {
     return Return(-EFAULT);
   }
   if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
-  std::vector<pollfd> entries = PollEntries(call);
-  const bool ready = AnyReady(call, entries);
-  return PassOrHold(call, std::make_unique<PollWait>(std::move(entries)), ready, timeout);
+  std::optional<std::vector<pollfd>> entries = PollEntries(call);
+  if (!entries.has_value()) return Return(-EFAULT);
+  const bool ready = AnyReady(call, *entries);
+  return PassOrHold(call, std::make_unique<PollWait>(std::move(*entries)), ready, timeout);
 }
 
 Outcome OnSelect(Call& call) {
@@ -202,9 +217,10 @@ Outcome OnSelect(Call& call) {
     return Return(-EFAULT);
   }
   if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
-  std::vector<pollfd> entries = SelectEntries(call);
-  const bool ready = AnyReady(call, entries);
-  return PassOrHold(call, std::make_unique<SelectWait>(std::move(entries)), ready, timeout);
+  std::optional<std::vector<pollfd>> entries = SelectEntries(call);
+  if (!entries.has_value()) return Return(-EFAULT);
+  const bool ready = AnyReady(call, *entries);
+  return PassOrHold(call, std::make_unique<SelectWait>(std::move(*entries)), ready, timeout);
 }
 
 Outcome OnEpollWait(Call& call) {

@@ -79,6 +79,9 @@ guest_names = [
   'getrandom',
   'getrusage',
   'gettimeofday',
+  'handled_calls',
+  'handled_files',
+  'handled_loops',
   'ids',
   'ids_owners',
   'ids_sockets',
@@ -270,7 +273,7 @@ guest_names = [
 ]
 
 # Those about one architecture's instructions are in its folder, as are the headers in which others ask for some.
-guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'handled_calls', 'handled_files', 'rdrand', 'rdtsc', 'select', 'time']}[host_arch]
+guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'select', 'time']}[host_arch]
 guest_names += guest_arch_names
 
 # What most of them include is compiled once for all, as in the top folder.

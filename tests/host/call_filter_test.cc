@@ -123,7 +123,6 @@ TEST_CASE("the program of a moved stdout or stderr only adds writes to it") {
 }
 
 TEST_CASE("the handler's calls pass at its gate, and no others, and nowhere else") {
-  if (GateAddress() == 0) return;
   const uint64_t args[6] = {3};
   const std::vector<sock_filter> program = MakeFilter({});
   const auto decision = [&](uint32_t nr, uint64_t place) {
@@ -132,8 +131,9 @@ TEST_CASE("the handler's calls pass at its gate, and no others, and nowhere else
     size_t steps = 0;
     return Decision(program, data, &steps);
   };
-  const std::set<uint32_t> passing = {SYS_close,   SYS_epoll_pwait, SYS_fstat, SYS_mmap,   SYS_newfstatat,
-                                      SYS_openat2, SYS_ppoll,       SYS_read,  SYS_sendto, SYS_write};
+  const std::set<uint32_t> passing = {SYS_close, SYS_epoll_pwait, SYS_fstat, SYS_futex, SYS_getdents64, SYS_mmap,
+                                      SYS_newfstatat, SYS_openat2, SYS_ppoll, SYS_read, SYS_readv, SYS_sendto,
+                                      SYS_timerfd_settime, SYS_write};
   for (uint32_t nr = 0; nr < kCallLimit; ++nr) {
     CHECK(decision(nr, GateAddress()) == (passing.count(nr) != 0 ? SECCOMP_RET_ALLOW : decision(nr, 0)));
     for (int bit = 0; bit < 64; ++bit) CHECK(decision(nr, GateAddress() ^ uint64_t{1} << bit) == decision(nr, 0));

@@ -56,7 +56,7 @@ endforeach
 # Those that use descriptors, once more where gyre cannot take them by pidfd_getfd.
 foreach i : range(guest_names.length())
   if guest_names[i] in ['closed_meanwhile', 'datagram_whole', 'epoll_edge', 'epoll_pwait2', 'epoll_shared', 'eventfd', 'fcntl_lock',
-      'fifo_open', 'flock', 'handled_calls', 'handled_files', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
+      'fifo_open', 'flock', 'handled_calls', 'handled_files', 'handled_loops', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
       'poll', 'poll_events', 'ppoll', 'pselect6', 'select_remaining', 'sigio', 'signalfd', 'signalfd_edge', 'socket_names', 'socket_options',
       'socketpair_message', 'socketpair_send_timeout', 'spin_poll_peer', 'splice', 'stat_fields', 'stdin_dup',
       'stdin_epoll_edge', 'stdin_fionread', 'stdin_nonblock', 'stdin_select', 'stdin_thread', 'stdout_dup',

@@ -11,11 +11,13 @@
 namespace gyre {
 
 // In each program: the clock page, far from where the kernel puts anything when addresses are not randomized. Its first
-// word is L. Behind ClockPage comes the desk, and the rest of 4096 bytes is the handler's stack.
+// word is L. Behind ClockPage comes the desk, and the last of 4096 bytes are the handler's stack.
 inline constexpr uint64_t kClockPageAddress = 0x600000000000;
 inline constexpr size_t kClockLimitOffset = 16;  // of ClockPage::limit
 inline constexpr size_t kDeskOffset = 128;
-inline constexpr size_t kHandlerStackBytes = 1024;
+inline constexpr size_t kHandlerStackBytes = 1024;  // 256 for its entry; ../meson.build limits the rest
+// Below the stack: two registers, at this offset plus the call's number, which is less than 256 (arm64/detour.cc).
+inline constexpr size_t kSpillOffset = 4096 - kHandlerStackBytes - 256 - 16;
 // The handler's code, which begins with the gate: the one instruction whose calls do not stop.
 inline constexpr uint64_t kHandlerAddress = kClockPageAddress + 0x10000;
 
@@ -23,20 +25,29 @@ inline constexpr uint64_t kHandlerAddress = kClockPageAddress + 0x10000;
 struct HandledCall {
   enum class Kind : uint8_t {
     kMade,       // as Pass()
+    kMadeToExit, // as PassToExit(), with nothing to do there
     kAnswered,   // as Return(0)
+    kTimerSet,   // the same, and the timerfd `number` expires in `value` ns; 0: never
+    kTimerSetAt, // the same, at the time `value`
     kEmptyPoll,  // as YieldAndPass(), with one of the turn's free polls
-    kWake,       // as Return(woken)
+    kWake,       // as Return(number), of the futex at `value`
     kClosed,     // no call of the run
   };
   uint16_t nr;
   Kind kind;
   bool may_ready;    // it may have made a descriptor ready
-  int32_t woken;
+  int32_t number;
   int64_t now;       // L after it
-  uint64_t address;  // of the futex
+  uint64_t value;
 };
 
-// The regular file that the thread has just opened, and what gyre would do about the calls that usually follow.
+// What the handler has read for a futex wait that it then declined, so that gyre need not read the program's memory.
+struct SeenFutexWait {
+  bool has_value;    // the futex has the value that the call names
+  timespec timeout;  // if the call has one; the kernel has found it valid
+};
+
+// The file or directory that the thread has just opened, and what gyre would do about the calls that usually follow.
 struct OpenedFile {
   enum class Fstat : uint32_t { kStop, kPass, kAnswer };
   Fstat fstat;
@@ -69,18 +80,22 @@ struct CallDesk {
   bool starts;             // a digested call changes what the next read of a clock costs
   bool may_use_sockets;
   bool may_name_sockets;   // a send may have to give its socket a name first
-  bool may_use_epoll;
+  bool may_poll;
   bool may_wake;
   bool may_read_files;
-  bool may_search;         // the last open found nothing, so it pays to try the next one
+  bool may_search;         // an open has lately found nothing, so it pays to try the next one
+  bool may_list;
   bool stdin_is_first;     // descriptor 0 is the node's stdin
   uint64_t streams[3];     // inodes of the node's stdin, stdout and stderr
   uint64_t kept;           // descriptors that gyre has copies of: bit n for n
+  uint64_t timers;         // of them, the timerfds that can be set without a change to the real one
   int64_t tick;            // what a poll with a result adds to L,
   int64_t empty_poll_cost; // and one without
   int64_t look_at;         // L stays below it
   int64_t turn_end;        // no call is answered from then on
   OpenedFile opened;
+  SeenFutexWait futex_wait;
+  struct stat status;      // for the handler's own use: its stack is small
 
   uint32_t waiter_count;
   uint64_t waiters[kMostWaiters];  // futexes of the process, once for each thread that waits there
@@ -89,6 +104,6 @@ struct CallDesk {
   HandledCall calls[kMostCalls];
 };
 
-static_assert(kDeskOffset + sizeof(CallDesk) + kHandlerStackBytes <= 4096);
+static_assert(kDeskOffset + sizeof(CallDesk) <= kSpillOffset);
 
 }  // namespace gyre

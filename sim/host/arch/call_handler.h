@@ -15,9 +15,11 @@ struct CodePatch {
   std::string bytes;
 };
 
-// The code for kHandlerAddress; empty where the architecture has no handler.
+// The code for kHandlerAddress, the gate with which it begins, and the address that detours lead to.
 std::string HandlerCode();
-// Where a call that is made at the gate says it comes from: seccomp(2), instruction_pointer. 0: there is no gate.
+std::string GateCode();
+uint64_t HandlerEntry();
+// Where a call that is made at the gate says it comes from: seccomp(2), instruction_pointer.
 uint64_t GateAddress();
 // Whether the handler makes calls of this number at the gate.
 bool PassesGate(uint64_t nr);

@@ -137,8 +137,9 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;
   }
-  call.thread.found_nothing = !valid;
-  if (valid && S_ISREG(status.st_mode)) call.thread.opened = status;
+  constexpr uint8_t kOpensOfSearch = 4;
+  call.thread.searches = valid ? std::max<uint8_t>(call.thread.searches, 1) - 1 : kOpensOfSearch;
+  if (valid && (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode))) call.thread.opened = status;
   const bool may_make = (opening.flags & (O_CREAT | O_TRUNC)) != 0 || (opening.flags & O_TMPFILE) == O_TMPFILE;
   return may_make && call.node.private_files ? PassThen(call, StampMade) : Pass();
 }

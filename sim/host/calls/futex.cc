@@ -207,12 +207,15 @@ Outcome OnFutex(Call& call) {
   const FutexKey key = KeyOf(call.thread, call.args[0], is_private);
   const auto second_key = [&] { return KeyOf(call.thread, call.args[4], is_private); };
 
+  const std::optional<SeenWait>& seen = call.node.seen_wait;
+  const bool is_seen = seen.has_value() && seen->stop == call.node.stops && seen->turn == call.node.turns;
+
   Deadline deadline;
   const bool waits = command == FUTEX_WAIT || command == FUTEX_WAIT_BITSET || command == FUTEX_LOCK_PI ||
                      command == FUTEX_LOCK_PI2 || command == FUTEX_WAIT_REQUEUE_PI;
   if (waits && call.args[3] != 0) {
-    timespec time;
-    if (!ReadValue(call.pid(), call.args[3], &time)) return Return(-EFAULT);
+    timespec time = is_seen ? seen->timeout : timespec{};
+    if (!is_seen && !ReadValue(call.pid(), call.args[3], &time)) return Return(-EFAULT);
     if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= kSecond) return Return(-EINVAL);
     // LOCK_PI is absolute on CLOCK_REALTIME whatever the flag says; WAIT is relative.
     const int clock = command == FUTEX_LOCK_PI ? CLOCK_REALTIME : realtime;
@@ -222,11 +225,11 @@ Outcome OnFutex(Call& call) {
   switch (command) {
     case FUTEX_WAIT:
     case FUTEX_WAIT_BITSET: {
-      int word;
+      int word = value;
       const uint32_t bitset =
           command == FUTEX_WAIT ? FUTEX_BITSET_MATCH_ANY : static_cast<uint32_t>(call.args[5]);
       if (bitset == 0) return Return(-EINVAL);
-      if (!ReadValue(call.pid(), call.args[0], &word)) return Return(-EFAULT);
+      if (!is_seen && !ReadValue(call.pid(), call.args[0], &word)) return Return(-EFAULT);
       return word != value ? Return(-EAGAIN) : WaitOn(call, {key}, bitset, deadline);
     }
     case FUTEX_WAKE:

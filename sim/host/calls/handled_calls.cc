@@ -1,6 +1,6 @@
-// Most stops change nothing in who runs: a read or write that does not block, an epoll without a time-out, a futex
-// wake, the loader's calls about a library. Such a stop costs ten times the call. So these calls are led through a
-// handler of ours inside the program (arch/x86_64/handler_code.cc), whose own calls the filter lets pass.
+// Most stops change nothing in who runs: a read, write or poll that does not block, a futex wake, the setting of a
+// timer, the loader's calls about a library. Such a stop costs ten times the call. So these calls are led through a
+// handler of ours inside the program (arch/handler_code.cc), whose own calls the filter lets pass.
 //
 // The run must be the same with and without it. Before a thread runs, the desk (arch/call_desk.h) is told up to where
 // no decision of the scheduler's can fall: how many calls, how many empty polls, until which instant. The handler keeps
@@ -21,10 +21,10 @@
 #include <utility>
 
 #include "sim/host/arch/call_desk.h"
-#include "sim/host/arch/call_handler.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/futex.h"
 #include "sim/host/calls/stat.h"
+#include "sim/host/calls/timer.h"
 #include "sim/host/code/handler_planting.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/network/node_network.h"
@@ -56,10 +56,16 @@ bool MayBeHandled(const Call& call) {
     case SYS_fstat:
     case SYS_write: return fd > 2;
     case SYS_newfstatat: return fd > 2 && call.args[3] == AT_EMPTY_PATH;
-    case SYS_epoll_pwait: return static_cast<int>(call.args[3]) == 0;
-    case SYS_futex: return static_cast<int>(call.args[1]) == FUTEX_WAKE_PRIVATE;
+    case SYS_epoll_pwait:
+    case SYS_epoll_wait:
+    case SYS_poll:
+    case SYS_ppoll: return !call.thread.process->polled_stdin;
+    case SYS_futex: return (call.args[1] & FUTEX_PRIVATE_FLAG) != 0;
+    case SYS_getdents64:
+    case SYS_readv:
+    case SYS_timerfd_settime: return true;
     case SYS_mmap: return call.args[2] == (PROT_READ | PROT_EXEC);
-    case SYS_openat: return call.thread.found_nothing;
+    case SYS_openat: return call.thread.searches > 0;
     default: return false;
   }
 }
@@ -95,14 +101,28 @@ bool ListWaiters(const NodeState& node, const Process& process, CallDesk* desk) 
   return true;
 }
 
+bool IsPoll(int nr) { return nr == SYS_epoll_pwait || nr == SYS_epoll_wait || nr == SYS_poll || nr == SYS_ppoll; }
+
+void TakeTimer(NodeState& node, Thread& thread, const HandledCall& call) {
+  const int64_t now = std::exchange(node.clock.page->now, call.now);
+  SetTimerfd(node, *thread.process, call.number, static_cast<int64_t>(call.value),
+             call.kind == HandledCall::Kind::kTimerSetAt);
+  node.clock.page->now = now;
+}
+
 Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
   if (call.may_ready) node.probe_needed = true;
+  if (call.kind == HandledCall::Kind::kMadeToExit) return PassToExit();
   if (call.kind == HandledCall::Kind::kAnswered) return Return(0);
-  if (call.kind == HandledCall::Kind::kWake) {
-    const FutexKey key{0, thread.process->address_space, call.address};
-    return Return(WakeFutex(node, key, call.woken, UINT32_MAX));
+  if (call.kind == HandledCall::Kind::kTimerSet || call.kind == HandledCall::Kind::kTimerSetAt) {
+    TakeTimer(node, thread, call);
+    return Return(0);
   }
-  if (call.nr == SYS_epoll_pwait) ++thread.busy_polls;
+  if (call.kind == HandledCall::Kind::kWake) {
+    const FutexKey key{0, thread.process->address_space, call.value};
+    return Return(WakeFutex(node, key, call.number, UINT32_MAX));
+  }
+  if (IsPoll(call.nr)) ++thread.busy_polls;
   if (call.kind != HandledCall::Kind::kEmptyPoll) return Pass();
   node.clock.CountEmptyPoll();
   if (thread.free_polls > 0) --thread.free_polls;
@@ -114,7 +134,7 @@ Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
 void ConsiderDetour(Call& call) {
   const Process& process = *call.thread.process;
   // Where threads are preempted after so many instructions, those of a detour would count.
-  if (GateAddress() == 0 || call.node.config->choose != nullptr || process.clock_page == nullptr) return;
+  if (call.node.config->choose != nullptr || process.clock_page == nullptr) return;
   if (!process.has_own_filter && MayBeHandled(call)) CountNeedlessStop(call);
 }
 
@@ -131,16 +151,18 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->may_use_sockets = node.network == nullptr || node.network->lost.empty();
   desk->may_name_sockets = node.names_at_send;
   const bool may_get_busy = thread.busy_polls + CallDesk::kMostCalls >= VirtualClock::kPollsUntilBusy;
-  desk->may_use_epoll = !process.polled_stdin && node.descriptor_timers.empty() && !may_get_busy;
+  desk->may_poll = !process.polled_stdin && !HasTimerfdsToShow(node) && !may_get_busy;
   desk->may_wake = ListWaiters(node, process, desk);
   desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
   // Before Linux 6.10 a watcher would be told of the handler's look at a file.
-  desk->may_search = thread.found_nothing && !process.changed_root && !node.has_inotify;
+  desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify;
+  desk->may_list = node.private_files && !node.has_inotify;
   desk->stdin_is_first = !process.descriptors->stdin_moved;
   desk->streams[0] = node.in.inode();
   desk->streams[1] = node.out.inode();
   desk->streams[2] = node.err.inode();
   desk->kept = process.descriptors->copies.first_kept();
+  desk->timers = RestingTimerfds(node, process);
   ShowOpened(node, opened, &desk->opened);
   desk->tick = kTick;
   desk->empty_poll_cost = node.clock.EmptyPollCost();
@@ -152,7 +174,11 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
 
 uint64_t CloseDesk(NodeState& node, Thread& thread) {
   CallDesk* desk = DeskOf(*thread.process);
+  node.seen_wait.reset();
   if (desk == nullptr || desk->state == CallDesk::State::kClosed) return 0;
+  if (std::exchange(desk->futex_wait.has_value, false)) {
+    node.seen_wait = {.stop = node.stops + 1, .turn = node.turns, .timeout = desk->futex_wait.timeout};
+  }
   if (desk->state == CallDesk::State::kOpen) desk->state = CallDesk::State::kClosed;
   const uint32_t count = std::min(std::exchange(desk->call_count, 0), CallDesk::kMostCalls);
   uint64_t digested = 0;
@@ -161,7 +187,7 @@ uint64_t CloseDesk(NodeState& node, Thread& thread) {
     if (call.kind == HandledCall::Kind::kClosed) continue;
     const Outcome outcome = TakeCall(node, thread, call);
     ++node.call_count;
-    if (call.nr == SYS_read) continue;
+    if (call.nr == SYS_read || call.nr == SYS_readv) continue;
     DigestCall(node, thread, call.nr, outcome, call.now);
     ++digested;
   }

@@ -134,9 +134,7 @@ int64_t TakeEdgeSignals(Call& call) {
 }
 
 void AskForHeld(NodeState& node) {
-  const auto& timers = node.descriptor_timers;
-  const bool is_to_show = std::any_of(timers.begin(), timers.end(), [](const auto& timer) { return timer.unshown; });
-  if (node.getfd_denied || node.reaches_outside || is_to_show) return;
+  if (node.getfd_denied || node.reaches_outside || HasTimerfdsToShow(node)) return;
   static thread_local std::vector<pollfd> entries;
   static thread_local std::vector<Question> questions;
   questions.clear();

@@ -340,7 +340,7 @@ bool ReadTimerfd(Call& call, Outcome* outcome) {
     *outcome = Return(-ECANCELED);
     return true;
   }
-  *outcome = Return(WriteToBuffers(call, buffers, &count, sizeof count) ? sizeof count : -EFAULT);
+  *outcome = Return(WriteToBuffers(call, buffers, &count, sizeof count) ? int64_t{sizeof count} : -EFAULT);
   return true;
 }
 
@@ -413,6 +413,32 @@ void ShowTimerfds(NodeState& node, Thread& thread) {
     timer.fd = fd;
     SetReal(thread, timer, true);
     ++node.changes;
+  }
+}
+
+bool HasTimerfdsToShow(const NodeState& node) {
+  const auto& timers = node.descriptor_timers;
+  return std::any_of(timers.begin(), timers.end(), [](const DescriptorTimer& timer) { return timer.unshown; });
+}
+
+// A descriptor whose copy is kept cannot be closed without a stop.
+uint64_t RestingTimerfds(const NodeState& node, const Process& process) {
+  uint64_t resting = 0;
+  for (const DescriptorTimer& timer : node.descriptor_timers) {
+    if (timer.process != &process || timer.fd >= 64 || !timer.at_rest || timer.unshown || timer.cancelled) continue;
+    const std::shared_ptr<DescriptorCopy> copy = KeptCopy(process, timer.fd);
+    if (copy != nullptr && copy->timer_number == timer.number) resting |= uint64_t{1} << timer.fd;
+  }
+  return resting;
+}
+
+void SetTimerfd(NodeState& node, const Process& process, int fd, int64_t ns, bool absolute) {
+  const std::shared_ptr<DescriptorCopy> copy = KeptCopy(process, fd);
+  for (DescriptorTimer& timer : node.descriptor_timers) {
+    if (copy == nullptr || copy->timer_number != timer.number) continue;
+    ArmTimer(node, {{}, ToTimespec(ns)}, absolute, &timer);
+    timer.expirations = 0;
+    timer.cancels = false;
   }
 }
 

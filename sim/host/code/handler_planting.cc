@@ -32,13 +32,21 @@ bool MapCode(Thread& thread, uint64_t address, size_t size) {
 
 // The kernel maps libraries downwards from the last mapping before the stack, and leaves 128 MiB or more above it.
 std::vector<Detours::Island> IslandsOf(pid_t pid) {
-  const std::vector<Mapping> mappings = ReadMappings(pid);
+  std::vector<Mapping> mappings = ReadMappings(pid);
+  std::erase_if(mappings, [](const Mapping& mapping) { return mapping.start == kClockPageAddress; });
   std::vector<Detours::Island> islands;
   for (size_t i = 1; i < mappings.size(); ++i) {
     if (mappings[i].path == "[stack]") islands.push_back({mappings[i - 1].end});
   }
   if (!mappings.empty() && mappings[0].start >= 2 * kBelowProgram) {
     islands.push_back({mappings[0].start - kBelowProgram});
+    return islands;
+  }
+  // Go's programs for arm64 begin at the lowest address, and leave room between their segments.
+  for (size_t i = 1; i < mappings.size() && mappings[i].inode == mappings[0].inode; ++i) {
+    if (mappings[i - 1].end == mappings[i].start) continue;
+    islands.push_back({mappings[i - 1].end});
+    break;
   }
   return islands;
 }

@@ -24,7 +24,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
-#include "sim/host/arch/call_handler.h"
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/network/tap.h"
@@ -189,7 +188,7 @@ int ProbePipeCapacity() {
   return ErrorOf(fcntl(fds[1], F_SETPIPE_SZ, 1 << 20));
 }
 
-int ProbeHandler() { return GateAddress() != 0 && !KernelDefersPackets() ? 0 : EOPNOTSUPP; }
+int ProbeHandler() { return KernelDefersPackets() ? EOPNOTSUPP : 0; }
 
 struct Row {
   const char* name;

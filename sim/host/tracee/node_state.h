@@ -73,6 +73,14 @@ struct FutexKey {
   auto operator<=>(const FutexKey&) const = default;
 };
 
+// A futex wait whose futex the handler has found to have the value that it names (calls/handled_calls.h). That holds in
+// one stop of the node, and only until the turn ends.
+struct SeenWait {
+  uint64_t stop = 0;
+  uint64_t turn = 0;
+  timespec timeout{};
+};
+
 enum class ThreadState : uint8_t { kRunnable, kHeld, kDead };
 
 // What is done when the kernel has made a call, before the thread sees its result.
@@ -159,8 +167,8 @@ struct Thread {
   bool counter_faults = false;    // reading the counter is a fault in it (counter_fault.h)
   uint64_t processors = 1;        // that it may run on: bit n for processor n (processors.h)
   uint64_t edge_signals = 0;      // that an edge-triggered epoll has reported, still pending: bit n-1 for signal n
-  std::optional<struct stat> opened;  // the regular file that it is opening, until the handler has been told
-  bool found_nothing = false;     // at its last open
+  std::optional<struct stat> opened;  // the file that it is opening, until the handler has been told
+  uint8_t searches = 0;           // for so many more opens it counts as searching, since one found nothing
   ExitFutexes exit_futexes;
   Leaving leaving = Leaving::kNot;
   uint32_t free_polls = 0;        // without result, that it may still make in this turn (calls/go_runtime.h)
@@ -285,6 +293,7 @@ struct NodeState {
   Process* main = nullptr;
   std::vector<std::unique_ptr<Process>> processes;
   std::vector<FutexWait*> futex_queue;         // of held threads, in order of arrival
+  std::optional<SeenWait> seen_wait;
   std::vector<std::unique_ptr<Thread>> threads;
   absl::flat_hash_map<pid_t, Thread*> by_tid;  // alive ones; looked up only
   std::deque<Thread*> run_queue;

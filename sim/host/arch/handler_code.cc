@@ -1,6 +1,6 @@
 // The handler: code that is copied into programs, and runs there. It asks the kernel what gyre would ask at a stop,
-// and does what gyre would do then (calls/io.cc, poll.cc, futex.cc, files.cc, stat.cc, memory.cc, closing.cc). In
-// doubt it declines, before it has changed anything, and the call goes its usual way.
+// and does what gyre would do then (calls/io.cc, poll.cc, futex.cc, timer.cc, files.cc, stat.cc, memory.cc,
+// closing.cc). In doubt it declines, before it has changed anything, and the call goes its usual way.
 //
 // All of it is one section that refers to nothing outside itself, and uses no vector registers. It touches the
 // program's memory only where the kernel has just done so, none of its calls can wait, and none raises a signal.
@@ -11,85 +11,37 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
+#include <sys/timerfd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <climits>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 
 #include "sim/host/arch/call_desk.h"
+#include "sim/host/arch/call_handler.h"
+#include "sim/host/arch/call_numbers.h"
 
-// The entry, with a call in the registers and the address of its SYSCALL in rcx. It goes on there if the call is
-// declined, else behind it with the result in rax. Only rcx and r11 change.
-//
-// Calls of other numbers leave before they look at the desk: they may never stop, and a loop around one must take the
-// same steps whether the desk is open or not (threads/endless_loop.cc).
-__asm__(R"(
-    .pushsection gyre_handler, "ax", @progbits
-    .globl gyre_handler_entry
-gyre_handler_entry:
-    mov %rax, %r11
-    lahf
-    seto %al
-    movabs %rax, 0x600000000088     # saved_flags
-    mov %r11, %rax
-    .irp nr, 0, 1, 3, 5, 9, 202, 257, 262, 281
-    cmp $\nr, %rax
-    je 1f
-    .endr
-    jmp 2f
-1:  movabs $0x600000000080, %r11    # the desk
-    cmpl $1, (%r11)                 # open?
-    jne 2f
-    movl $2, (%r11)                 # inside
-    mov %rsp, 0xf78(%r11)           # the last word of the page: the thread's stack may have no room
-    lea 0xf78(%r11), %rsp
-    push %rcx
-    push %r9
-    push %r8
-    push %r10
-    push %rdx
-    push %rsi
-    push %rdi
-    push %rax
-    mov %rsp, %rdi
-    push %r11
-    call gyre_handle_call
-    pop %r11
-    test %al, %al
-    pop %rax
-    pop %rdi
-    pop %rsi
-    pop %rdx
-    pop %r10
-    pop %r8
-    pop %r9
-    pop %rcx
-    pop %rsp
-    movl $1, (%r11)                 # open again
-    jz 2f
-    add $2, %rcx
-2:  mov %rax, %r11
-    movabs 0x600000000088, %rax
-    add $127, %al                   # sets the overflow flag as it was
-    sahf
-    mov %r11, %rax
-    mov $0, %r11d
-    jmp *%rcx
-    .popsection
-)");
+// The calls that the entry hands to gyre_handle_call, besides older forms of them that an architecture has. Each stops
+// if it is declined. Calls of other numbers leave before they look at the desk: they may never stop, and a loop around
+// one must take the same steps whether the desk is open or not (threads/endless_loop.cc).
+#define HANDLED_CALLS                                                                                              \
+  SYS_futex, SYS_read, SYS_write, SYS_epoll_pwait, SYS_close, SYS_fstat, SYS_getdents64, SYS_mmap, SYS_newfstatat, \
+      SYS_openat, SYS_ppoll, SYS_readv, SYS_timerfd_settime
+#define AS_TEXT(...) #__VA_ARGS__
+#define EXPANDED_AS_TEXT(...) AS_TEXT(__VA_ARGS__)
+#define IN_HANDLER [[gnu::always_inline]] inline
+
+#if defined(__aarch64__)
+#include "sim/host/arch/arm64/handler_entry.h"
+#else
+#include "sim/host/arch/x86_64/handler_entry.h"
+#endif
 
 namespace gyre {
 namespace {
-
-static_assert(kClockPageAddress + kDeskOffset == 0x600000000080 && kDeskOffset + 0xf78 == 4096 - 8);
-static_assert(offsetof(CallDesk, saved_flags) == 8);
-static_assert(static_cast<int>(CallDesk::State::kOpen) == 1 && static_cast<int>(CallDesk::State::kInside) == 2);
-static_assert(SYS_read == 0 && SYS_write == 1 && SYS_close == 3 && SYS_fstat == 5 && SYS_mmap == 9 &&
-              SYS_futex == 202 && SYS_openat == 257 && SYS_newfstatat == 262 && SYS_epoll_pwait == 281);
-
-#define IN_HANDLER [[gnu::always_inline]] inline
 
 using Kind = HandledCall::Kind;
 
@@ -106,43 +58,37 @@ IN_HANDLER volatile T& At(uint64_t address) {
 IN_HANDLER uint64_t AddressOf(const volatile void* object) { return reinterpret_cast<uint64_t>(object); }
 
 IN_HANDLER volatile CallDesk& Desk() { return At<CallDesk>(kClockPageAddress + kDeskOffset); }
+IN_HANDLER volatile struct stat& Status() { return Desk().status; }
 IN_HANDLER volatile int64_t& Now() { return At<int64_t>(kClockPageAddress); }
-
-// A call at the gate.
-IN_HANDLER int64_t Gate(int64_t nr, uint64_t first, uint64_t second = 0, uint64_t third = 0, uint64_t fourth = 0,
-                        uint64_t fifth = 0, uint64_t sixth = 0) {
-  register uint64_t r10 __asm__("r10") = fourth;
-  register uint64_t r8 __asm__("r8") = fifth;
-  register uint64_t r9 __asm__("r9") = sixth;
-  __asm__ volatile("movabs %[gate], %%r11; call *%%r11"
-                   : "+a"(nr)
-                   : "D"(first), "S"(second), "d"(third), "r"(r10), "r"(r8), "r"(r9), [gate] "i"(kHandlerAddress)
-                   : "rcx", "r11", "cc", "memory");
-  return nr;
-}
 
 IN_HANDLER int64_t AsItIs(const SavedCall& call) {
   return Gate(call.nr_or_result, call.args[0], call.args[1], call.args[2], call.args[3], call.args[4], call.args[5]);
 }
 
-// The events of the descriptor; POLLNVAL on errors. By ppoll, which the kernel simply repeats if gyre has
-// interrupted the thread.
+// By ppoll, which the kernel simply repeats if gyre has interrupted the thread.
+IN_HANDLER int64_t PollAtOnce(uint64_t entries, uint64_t count) {
+  volatile timespec at_once;
+  at_once.tv_sec = 0;
+  at_once.tv_nsec = 0;
+  return Gate(SYS_ppoll, entries, count, AddressOf(&at_once));
+}
+
+// The events of the descriptor; POLLNVAL on errors.
 IN_HANDLER int EventsOf(uint64_t fd, short events) {
   volatile pollfd entry;
   entry.fd = static_cast<int>(fd);
   entry.events = events;
   entry.revents = 0;
-  volatile timespec at_once;
-  at_once.tv_sec = 0;
-  at_once.tv_nsec = 0;
-  if (static_cast<int>(fd) < 0 || Gate(SYS_ppoll, AddressOf(&entry), 1, AddressOf(&at_once)) < 0) return POLLNVAL;
-  return entry.revents;
+  return static_cast<int>(fd) < 0 || PollAtOnce(AddressOf(&entry), 1) < 0 ? POLLNVAL : entry.revents;
 }
 
 IN_HANDLER bool IsNonBlocking(uint64_t fd) {
   const int64_t flags = Gate(SYS_fcntl, fd, F_GETFL);
   return flags >= 0 && (flags & O_NONBLOCK) != 0;
 }
+
+// Leaves the descriptor's status in Status().
+IN_HANDLER bool LookAt(uint64_t fd) { return Gate(SYS_fstat, fd, AddressOf(&Status())) == 0; }
 
 // Notes the call for gyre, and gives it its result.
 IN_HANDLER bool Done(SavedCall& call, int64_t result, Kind kind, bool may_ready = false) {
@@ -151,12 +97,12 @@ IN_HANDLER bool Done(SavedCall& call, int64_t result, Kind kind, bool may_ready 
   note.nr = static_cast<uint16_t>(call.nr_or_result);
   note.kind = kind;
   note.may_ready = may_ready;
-  note.woken = static_cast<int32_t>(result);
+  note.number = static_cast<int32_t>(result);
   note.now = Now();
-  note.address = call.args[0];
+  note.value = call.args[0];
   Desk().call_count = count + 1;
   if (may_ready || (kind == Kind::kWake && result > 0)) Desk().others_wait = true;
-  if (call.nr_or_result != SYS_read && call.nr_or_result != SYS_close) {
+  if (call.nr_or_result != SYS_read && call.nr_or_result != SYS_readv && call.nr_or_result != SYS_close) {
     if (Desk().digested_left > 0) Desk().digested_left = Desk().digested_left - 1;
     // The next read of a clock stops, and gyre knows its price.
     if (Desk().starts) At<int64_t>(kClockPageAddress + kClockLimitOffset) = INT64_MIN;
@@ -175,28 +121,33 @@ IN_HANDLER bool DoneInVain(SavedCall& call, int64_t result, bool may_ready = fal
   return Done(call, result, Kind::kEmptyPoll, may_ready);
 }
 
-// Whether the call moves some bytes, and they are not those of the node's stdin, stdout or stderr. Fills `status`.
-IN_HANDLER bool IsPlainTransfer(const SavedCall& call, volatile struct stat* status) {
-  if (call.args[2] - 1 >= INT32_MAX || Gate(SYS_fstat, call.args[0], AddressOf(status)) != 0) return false;
-  const uint64_t inode = status->st_ino;
-  return !S_ISFIFO(status->st_mode) ||
+// Whether the call moves some bytes, and they are not those of the node's stdin, stdout or stderr. Fills Status().
+IN_HANDLER bool IsPlainTransfer(const SavedCall& call) {
+  if (call.args[2] - 1 >= INT32_MAX || !LookAt(call.args[0])) return false;
+  const uint64_t inode = Status().st_ino;
+  return !S_ISFIFO(Status().st_mode) ||
          (inode != Desk().streams[0] && inode != Desk().streams[1] && inode != Desk().streams[2]);
+}
+
+// The kernel's own regular files whose reads wait, such as /proc/kmsg, have no size.
+IN_HANDLER bool ReadFile(SavedCall& call) {
+  return Status().st_size > 0 && Desk().may_read_files && Done(call, AsItIs(call), Kind::kMade);
 }
 
 IN_HANDLER bool Read(SavedCall& call) {
   const uint64_t fd = call.args[0];
-  volatile struct stat status;
-  if ((static_cast<int>(fd) == 0 && Desk().stdin_is_first) || !IsPlainTransfer(call, &status)) return false;
-  // The kernel's own regular files whose reads wait, such as /proc/kmsg, have no size.
-  if (S_ISREG(status.st_mode)) {
-    return status.st_size > 0 && Desk().may_read_files && Done(call, AsItIs(call), Kind::kMade);
-  }
-  const bool is_pipe = S_ISFIFO(status.st_mode);
-  if (!is_pipe && !(S_ISSOCK(status.st_mode) && Desk().may_use_sockets && IsNonBlocking(fd))) return false;
+  if ((static_cast<int>(fd) == 0 && Desk().stdin_is_first) || !IsPlainTransfer(call)) return false;
+  if (S_ISREG(Status().st_mode)) return ReadFile(call);
+  const bool is_pipe = S_ISFIFO(Status().st_mode);
+  if (!is_pipe && !(S_ISSOCK(Status().st_mode) && Desk().may_use_sockets && IsNonBlocking(fd))) return false;
   const int events = EventsOf(fd, POLLIN);
   if ((events & POLLNVAL) != 0) return false;
   if (events != 0) return Done(call, AsItIs(call), Kind::kMade, is_pipe);
   return MayPollInVain() && (!is_pipe || IsNonBlocking(fd)) && DoneInVain(call, AsItIs(call), is_pipe);
+}
+
+IN_HANDLER bool ReadVector(SavedCall& call) {
+  return static_cast<int>(call.args[0]) != 0 && LookAt(call.args[0]) && S_ISREG(Status().st_mode) && ReadFile(call);
 }
 
 // Such a socket has a name.
@@ -209,34 +160,89 @@ IN_HANDLER bool HasInternetPeer(uint64_t fd) {
 
 IN_HANDLER bool Write(SavedCall& call) {
   const uint64_t fd = call.args[0];
-  volatile struct stat status;
-  if (static_cast<int>(fd) <= 2 || !Desk().may_use_sockets || !IsPlainTransfer(call, &status)) return false;
+  if (static_cast<int>(fd) <= 2 || !Desk().may_use_sockets || !IsPlainTransfer(call)) return false;
   // A pipe with room takes so much at once. One without a reader shows an error.
-  if (S_ISFIFO(status.st_mode)) {
+  if (S_ISFIFO(Status().st_mode)) {
     return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT && Done(call, AsItIs(call), Kind::kMade, true);
   }
-  if (!S_ISSOCK(status.st_mode) || !IsNonBlocking(fd)) return false;
+  if (!S_ISSOCK(Status().st_mode) || !IsNonBlocking(fd)) return false;
   if ((Desk().may_name_sockets && !HasInternetPeer(fd)) || (EventsOf(fd, POLLOUT) & POLLNVAL) != 0) return false;
   const int64_t result = Gate(SYS_sendto, fd, call.args[1], call.args[2], MSG_DONTWAIT | MSG_NOSIGNAL);
   // A broken connection stays so, and the usual way raises SIGPIPE.
   return result != -EPIPE && Done(call, result, Kind::kMade, true);
 }
 
+// A poll that has found something: it costs time only if it would not have waited.
+IN_HANDLER bool DoneReady(SavedCall& call, int64_t result, bool would_wait) {
+  if (!would_wait) Now() = Now() + Desk().tick;
+  return Done(call, result, Kind::kMade);
+}
+
+IN_HANDLER bool MayPoll() { return Desk().may_poll && Now() + Desk().tick < Desk().look_at; }
+
 IN_HANDLER bool EpollWait(SavedCall& call) {
-  if (!Desk().may_use_epoll || static_cast<int>(call.args[2]) <= 0 || call.args[4] != 0) return false;
-  if (static_cast<int>(call.args[3]) != 0 || Now() + Desk().tick >= Desk().look_at) return false;
+  const bool has_mask = call.nr_or_result == SYS_epoll_pwait && call.args[4] != 0;
+  if (!MayPoll() || static_cast<int>(call.args[2]) <= 0 || has_mask) return false;
+  const bool would_wait = static_cast<int>(call.args[3]) != 0;
   const int events = EventsOf(call.args[0], POLLIN);
-  if ((events & POLLNVAL) != 0) return false;
-  if (events == 0) return MayPollInVain() && DoneInVain(call, AsItIs(call));
-  Now() = Now() + Desk().tick;
-  return Done(call, AsItIs(call), Kind::kMade);
+  if ((events & POLLNVAL) != 0 || (events == 0 && (would_wait || !MayPollInVain()))) return false;
+  const int64_t result = Gate(SYS_epoll_pwait, call.args[0], call.args[1], call.args[2]);
+  return events == 0 ? DoneInVain(call, result) : DoneReady(call, result, would_wait);
+}
+
+// A poll of a few descriptors, of which one is ready and none is the node's stdin. The usual way writes all results
+// again, so it does no harm to decline after the call.
+IN_HANDLER bool Poll(SavedCall& call) {
+  constexpr uint64_t kMostEntries = 4;
+  const bool is_plain = call.nr_or_result == SYS_poll;
+  if (!MayPoll() || call.args[1] > kMostEntries) return false;
+  if (!is_plain && (call.args[2] != 0 || call.args[3] != 0)) return false;  // ppoll with a time-out or a mask
+  const int64_t ready = PollAtOnce(call.args[0], call.args[1]);
+  if (ready <= 0) return false;
+  for (uint64_t i = 0; i < call.args[1]; ++i) {
+    const int fd = At<pollfd>(call.args[0] + i * sizeof(pollfd)).fd;
+    if (fd < 0) continue;
+    if (fd == 0 || !LookAt(static_cast<uint64_t>(fd))) return false;
+    if (S_ISFIFO(Status().st_mode) && Status().st_ino == Desk().streams[0]) return false;
+  }
+  return DoneReady(call, ready, !is_plain || static_cast<int>(call.args[2]) != 0);
+}
+
+// A timer that expires once. Gyre sets it at the next stop, before it looks at any deadline.
+IN_HANDLER bool SetTimer(SavedCall& call) {
+  const auto fd = static_cast<uint32_t>(call.args[0]);
+  const uint64_t flags = call.args[1];
+  if (fd >= 64 || (Desk().timers >> fd & 1) == 0 || (flags & ~uint64_t{TFD_TIMER_ABSTIME}) != 0) return false;
+  if (call.args[3] != 0 || Now() >= Desk().turn_end) return false;
+  // The kernel looks for the descriptor only after it has found the times readable and valid.
+  if (Gate(SYS_timerfd_settime, UINT64_MAX, 0, call.args[2]) != -EBADF) return false;
+  const volatile itimerspec& times = At<itimerspec>(call.args[2]);
+  const bool repeats = times.it_interval.tv_sec != 0 || times.it_interval.tv_nsec != 0;
+  if (repeats || times.it_value.tv_sec > UINT32_MAX) return false;
+  volatile HandledCall& note = Desk().calls[Desk().call_count];
+  Done(call, 0, flags == 0 ? Kind::kTimerSet : Kind::kTimerSetAt);
+  note.number = static_cast<int32_t>(fd);
+  note.value = static_cast<uint64_t>(times.it_value.tv_sec * 1'000'000'000 + times.it_value.tv_nsec);
+  return true;
+}
+
+// A wait always stops. Neither of the calls here can block: one only compares, and the other names a wrong value.
+IN_HANDLER void LookAtWait(const SavedCall& call) {
+  const int command = static_cast<int>(call.args[1]) & ~FUTEX_CLOCK_REALTIME;
+  if (command != FUTEX_WAIT_PRIVATE && command != FUTEX_WAIT_BITSET_PRIVATE) return;
+  const uint64_t word = call.args[0], value = call.args[2], timeout = call.args[3];
+  if (Gate(SYS_futex, word, FUTEX_CMP_REQUEUE_PRIVATE, 0, 0, word, value) != 0) return;
+  if (timeout != 0) {
+    if (Gate(SYS_futex, word, FUTEX_WAIT_PRIVATE, ~value, timeout) != -EAGAIN) return;
+    Desk().futex_wait.timeout.tv_sec = At<timespec>(timeout).tv_sec;
+    Desk().futex_wait.timeout.tv_nsec = At<timespec>(timeout).tv_nsec;
+  }
+  Desk().futex_wait.has_value = true;
 }
 
 // Only counts: who is woken is gyre's to say at the next stop, before any of them could have run.
 IN_HANDLER bool Wake(SavedCall& call) {
-  if (!Desk().may_wake || static_cast<int>(call.args[1]) != FUTEX_WAKE_PRIVATE || Now() >= Desk().turn_end) {
-    return false;
-  }
+  if (!Desk().may_wake || Now() >= Desk().turn_end) return false;
   int64_t woken = 0;
   uint32_t left = 0;
   for (uint32_t i = 0; i < Desk().waiter_count; ++i) {
@@ -304,29 +310,48 @@ IN_HANDLER bool Fstat(SavedCall& call) {
   return Done(call, 0, Kind::kAnswered);
 }
 
+// The call that finds a listing at its end. Without room for an entry it fails if there is one, and leaves it there.
+IN_HANDLER bool EndListing(SavedCall& call) {
+  if (!Desk().may_list || Gate(SYS_getdents64, call.args[0], call.args[1], 0) != 0) return false;
+  return Done(call, 0, Kind::kMadeToExit);
+}
+
 IN_HANDLER bool MapCode(SavedCall& call) {
   const volatile OpenedFile& opened = Desk().opened;
   if (call.args[2] != (PROT_READ | PROT_EXEC) || (call.args[3] & (MAP_TYPE | MAP_ANONYMOUS)) != MAP_PRIVATE) {
     return false;
   }
   if (opened.code_length == 0 || call.args[1] != opened.code_length || call.args[5] != opened.code_offset) return false;
-  volatile struct stat status;
-  return Gate(SYS_fstat, call.args[4], AddressOf(&status)) == 0 && IsOpened(status) &&
-         Done(call, AsItIs(call), Kind::kMade);
+  return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, AsItIs(call), Kind::kMade);
 }
 
 }  // namespace
+
+bool PassesGate(uint64_t nr) {
+  constexpr uint64_t kCalls[] = {SYS_close, SYS_epoll_pwait, SYS_fstat, SYS_futex, SYS_getdents64, SYS_mmap,
+                                 SYS_newfstatat, SYS_openat2, SYS_ppoll, SYS_read, SYS_readv, SYS_sendto,
+                                 SYS_timerfd_settime, SYS_write};
+  return std::find(std::begin(kCalls), std::end(kCalls), nr) != std::end(kCalls);
+}
 
 // True if the call is done.
 extern "C" [[gnu::used, gnu::section("gyre_handler"), gnu::visibility("hidden")]] bool gyre_handle_call(void* saved) {
   SavedCall& call = *static_cast<SavedCall*>(saved);
   const int64_t nr = call.nr_or_result;
+  if (nr == SYS_futex && static_cast<int>(call.args[1]) != FUTEX_WAKE_PRIVATE) {
+    LookAtWait(call);
+    return false;
+  }
   if (Desk().call_count >= CallDesk::kMostCalls || Now() >= Desk().look_at) return false;
   if (nr == SYS_read) return Read(call);
+  if (nr == SYS_readv) return ReadVector(call);
   if (nr == SYS_close) return Close(call);
   if (Desk().digested_left == 0 && Desk().others_wait) return false;
   if (nr == SYS_write) return Write(call);
-  if (nr == SYS_epoll_pwait) return EpollWait(call);
+  if (nr == SYS_epoll_pwait || nr == SYS_epoll_wait) return EpollWait(call);
+  if (nr == SYS_ppoll || nr == SYS_poll) return Poll(call);
+  if (nr == SYS_timerfd_settime) return SetTimer(call);
+  if (nr == SYS_getdents64) return EndListing(call);
   if (nr == SYS_futex) return Wake(call);
   if (nr == SYS_openat) return OpenInVain(call);
   if (nr == SYS_mmap) return MapCode(call);

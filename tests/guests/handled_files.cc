@@ -15,27 +15,9 @@
 #include <string>
 #include <thread>
 
+#include "call_sites.h"
 #include "guest.h"
 #include "proc.h"
-
-// Wakes a futex with the carry and overflow flags set, and returns how many of them still are.
-extern "C" int FlagsAcrossWake(int* word);
-__asm__(R"(
-    .text
-    .fill 48, 1, 0x90
-FlagsAcrossWake:
-    mov $129, %esi
-    mov $1, %edx
-    mov $0x80, %al
-    add %al, %al
-    mov $202, %eax
-    syscall
-    setc %al
-    seto %dl
-    add %dl, %al
-    movzbl %al, %eax
-    ret
-)");
 
 namespace {
 

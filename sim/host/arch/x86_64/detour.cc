@@ -3,7 +3,6 @@
 #include "sim/host/arch/call_handler.h"
 
 #include <Zydis/Zydis.h>
-#include <sys/syscall.h>
 
 #include <algorithm>
 #include <cstring>
@@ -11,19 +10,12 @@
 
 #include "sim/host/arch/call_desk.h"
 
-// The section of handler_code.cc, whose bounds the linker gives these names; and where it is entered.
-extern "C" const char gyre_handler_begin[] __asm__("__start_gyre_handler");
-extern "C" const char gyre_handler_end[] __asm__("__stop_gyre_handler");
-extern "C" const char gyre_handler_entry[];
-
 namespace gyre {
 namespace {
 
 using std::string_view_literals::operator""sv;  // NOLINT(misc-unused-using-decls): it is used, for bytes with NUL
 
 constexpr std::string_view kCall = "\x0f\x05"sv;           // syscall
-constexpr std::string_view kGate = "\x0f\x05\xc3"sv;       // syscall; ret
-constexpr size_t kGateBytes = 64;                          // with padding, so that the code keeps its alignment
 constexpr size_t kJumpBytes = 5;
 constexpr size_t kCallAt = CallSite::kBytesBefore;         // in a site's code
 
@@ -108,19 +100,9 @@ std::optional<size_t> PaddingIn(std::string_view code) {
 
 }  // namespace
 
-std::string HandlerCode() {
-  std::string code(kGate);
-  code.resize(kGateBytes, '\xcc');
-  return code.append(gyre_handler_begin, gyre_handler_end);
-}
+std::string GateCode() { return std::string(kCall) + "\xc3"; }  // ret
 
 uint64_t GateAddress() { return kHandlerAddress + kCall.size(); }
-
-bool PassesGate(uint64_t nr) {
-  constexpr uint64_t kCalls[] = {SYS_close,   SYS_epoll_pwait, SYS_fstat, SYS_mmap,   SYS_newfstatat,
-                                 SYS_openat2, SYS_ppoll,       SYS_read,  SYS_sendto, SYS_write};
-  return std::find(std::begin(kCalls), std::end(kCalls), nr) != std::end(kCalls);
-}
 
 std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
   constexpr uint64_t kReach = INT32_MAX - 4096;
@@ -133,7 +115,7 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
   std::string detour = std::string(moved).append("\x48\x8d\x0d");  // lea rcx, [the SYSCALL]
   Append(Distance(island + detour.size() + sizeof(int32_t), site.address), &detour);
   detour.append("\x49\xbb");  // mov r11, entry
-  Append(kHandlerAddress + kGateBytes + static_cast<uint64_t>(gyre_handler_entry - gyre_handler_begin), &detour);
+  Append(HandlerEntry(), &detour);
   detour.append("\x41\xff\xe3");  // jmp r11
 
   const uint64_t from = site.address - moved.size();

@@ -13,31 +13,9 @@
 #include <thread>
 #include <vector>
 
+#include "call_sites.h"
 #include "go_note.h"
 #include "guest.h"
-
-// The middle of it is that of Go's Syscall6. The result is a negative errno on errors.
-extern "C" long GoCall(long nr, long first, const void* second, long third, long fourth);
-__asm__(R"(
-    .text
-GoCall:
-    push %rbx
-    mov %rdi, %rax
-    mov %rsi, %rbx
-    mov %rcx, %rdi
-    mov %rdx, %rcx
-    mov %r8, %rsi
-    xor %r8d, %r8d
-    xor %r9d, %r9d
-    mov %rsi, %r10
-    mov %rdi, %rdx
-    mov %rcx, %rsi
-    mov %rbx, %rdi
-    syscall
-    cmp $-4095, %rax
-    pop %rbx
-    ret
-)");
 
 namespace {
 

@@ -107,13 +107,15 @@ class ProcessHost : public Host {
     std::set<std::string> paths;
     for (const auto& [index, observed] : observed_) paths.insert(observed.opened.begin(), observed.opened.end());
     std::vector<std::pair<std::string, std::string>> manifest;
+    std::map<std::pair<dev_t, ino_t>, absl::StatusOr<Digest>> digests;  // most files are opened by two names
     for (const std::string& path : paths) {
       if (absl::StartsWith(path, "/proc/") || absl::StartsWith(path, "/sys/") || absl::StartsWith(path, "/dev/"))
         continue;
       struct stat status;
       if (IsIndex(path) || stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
-      const absl::StatusOr<Digest> digest = DigestOfFile(path);
-      if (digest.ok()) manifest.emplace_back(path, digest->Hex());
+      const auto [digest, is_new] = digests.try_emplace({status.st_dev, status.st_ino});
+      if (is_new) digest->second = DigestOfFile(path);
+      if (digest->second.ok()) manifest.emplace_back(path, digest->second->Hex());
     }
     return manifest;
   }

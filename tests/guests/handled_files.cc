@@ -79,6 +79,18 @@ void Search() {
   MUST(close(uptime));
 }
 
+// As an interpreter looks for its modules. Paths that lead elsewhere, and indexes, have the node's own numbers.
+void Stat() {
+  for (const char* path : {"/usr/bin", "/usr/none", "/usr/bin/env/none", "data", "/etc/ld.so.cache",
+                           "/usr/lib/x86_64-linux-gnu/gconv/gconv-modules.cache"}) {
+    struct stat status {};
+    Seen(stat(path, &status));
+    Seen(static_cast<long>(status.st_ino));
+    Seen(ToNs(status.st_mtim));
+  }
+  CHECK_EQ(Seen(syscall(SYS_newfstatat, AT_FDCWD, nullptr, buffer, 0)), -EFAULT);
+}
+
 // The reader waits, and must be found ready after writes that did not stop.
 void Pipe() {
   int ends[2];
@@ -139,6 +151,7 @@ int main(int, char** argv) {
     Load("/bin/sh");
     if (round % 10 == 0) Change(argv[0]);
     if (round % 10 == 0 && !Native()) Search();
+    if (round % 10 == 0) Stat();
     int word = 0;
     CHECK_EQ(FlagsAcrossWake(&word), 2);
     if (round == kRounds / 2) LeaveStartUp();

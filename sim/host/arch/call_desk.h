@@ -85,6 +85,7 @@ struct CallDesk {
   bool may_read_files;
   bool may_search;         // an open has lately found nothing, so it pays to try the next one
   bool may_list;
+  bool has_machines_usr;   // the status of what is below /usr is reported as the kernel has it
   bool stdin_is_first;     // descriptor 0 is the node's stdin
   uint64_t streams[3];     // inodes of the node's stdin, stdout and stderr
   uint64_t kept;           // descriptors that gyre has copies of: bit n for n

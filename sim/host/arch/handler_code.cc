@@ -293,7 +293,21 @@ IN_HANDLER bool IsOpened(const volatile struct stat& status) {
          status.st_ctim.tv_sec == opened.changed.tv_sec && status.st_ctim.tv_nsec == opened.changed.tv_nsec;
 }
 
-// The usual way writes the whole result again, so it does no harm to decline after the call.
+// The stat of a path below /usr, where interpreters look for their modules. An index there is replaced by a copy, and
+// all have names that end in ".cache" (files/mount_plan.cc). The usual way writes the whole result again, so it does no
+// harm to decline after the call.
+IN_HANDLER bool StatInUsr(SavedCall& call) {
+  if (!Desk().has_machines_usr) return false;
+  const int64_t result = AsItIs(call);
+  if (result != 0 && result != -ENOENT) return false;
+  const volatile char* path = &At<char>(call.args[1]);
+  if (path[0] != '/' || path[1] != 'u' || path[2] != 's' || path[3] != 'r' || path[4] != '/') return false;
+  while (path[0] != '\0') ++path;
+  const bool may_be_index = path[-1] == 'e' && path[-2] == 'h' && path[-3] == 'c';
+  return !may_be_index && Done(call, result, Kind::kMade);
+}
+
+// Declines after the call, too.
 IN_HANDLER bool Fstat(SavedCall& call) {
   const OpenedFile::Fstat way = Desk().opened.fstat;
   const bool has_path = call.nr_or_result == SYS_newfstatat;
@@ -355,7 +369,7 @@ extern "C" [[gnu::used, gnu::section("gyre_handler"), gnu::visibility("hidden")]
   if (nr == SYS_futex) return Wake(call);
   if (nr == SYS_openat) return OpenInVain(call);
   if (nr == SYS_mmap) return MapCode(call);
-  return Fstat(call);
+  return nr == SYS_newfstatat && (call.args[3] & AT_EMPTY_PATH) == 0 ? StatInUsr(call) : Fstat(call);
 }
 
 }  // namespace gyre

@@ -55,7 +55,8 @@ bool MayBeHandled(const Call& call) {
     case SYS_close:
     case SYS_fstat:
     case SYS_write: return fd > 2;
-    case SYS_newfstatat: return fd > 2 && call.args[3] == AT_EMPTY_PATH;
+    case SYS_newfstatat:
+      return call.args[3] == AT_EMPTY_PATH ? fd > 2 : HasMachinesUsr(call.node, *call.thread.process);
     case SYS_epoll_pwait:
     case SYS_epoll_wait:
     case SYS_poll:
@@ -157,6 +158,7 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   // Before Linux 6.10 a watcher would be told of the handler's look at a file.
   desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify;
   desk->may_list = node.private_files && !node.has_inotify;
+  desk->has_machines_usr = HasMachinesUsr(node, process);
   desk->stdin_is_first = !process.descriptors->stdin_moved;
   desk->streams[0] = node.in.inode();
   desk->streams[1] = node.out.inode();

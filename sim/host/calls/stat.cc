@@ -571,6 +571,8 @@ OpenedFile::Fstat ForeseeFstat(NodeState& node, const struct stat& status, struc
   return Way::kAnswer;
 }
 
+bool HasMachinesUsr(const NodeState& node, const Process& process) { return IsMachines(node, process, "/usr/"); }
+
 absl::Span<const CallRow> StatCalls() {
   static constexpr CallRow kRows[] = {
       TRAP(fstat, OnStat, kTells),

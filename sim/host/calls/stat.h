@@ -1,4 +1,4 @@
-// The answer to an fstat, before it is made. One thread: the tracer.
+// The answer to a stat, before it is made. One thread: the tracer.
 #pragma once
 
 #include <sys/stat.h>
@@ -8,8 +8,10 @@
 
 namespace gyre {
 
-// The way that an fstat would take, of the regular file that has this status for us; kStop if it would change the
+// The way that an fstat would take, of the file that has this status for us; kStop if it would change the
 // node's state. With kAnswer, `answer` is what the node gets.
 OpenedFile::Fstat ForeseeFstat(NodeState& node, const struct stat& status, struct stat* answer);
+// Whether a stat of a path below /usr passes untouched, but for that of an index.
+bool HasMachinesUsr(const NodeState& node, const Process& process);
 
 }  // namespace gyre

@@ -175,7 +175,8 @@ def in_gyre(gyre: str, adapter: str, workload: str, seconds: int) -> tuple[Costs
                                    "--rate", str(rate), "--time-limit", str(length), "--latency", "1", "--store", store],
                                   capture_output=True, text=True, check=False)
             found = re.search(r"operations +(\d+) .* ([\d.]+) s virtual.*determinism exact", done.stdout, re.DOTALL)
-            if not found:
+            # A cluster that never comes up costs little, too.
+            if not found or (rate == RATE and "no operation succeeded" in done.stdout):
                 sys.exit(done.stdout + done.stderr)
             return Run(children_seconds() - begin, float(found[2]), int(found[1]))
 

@@ -41,7 +41,7 @@ struct HandledCall {
   uint64_t value;
 };
 
-// What the handler has read for a futex wait that it then declined, so that gyre need not read the program's memory.
+// A futex wait that the handler has looked at and then declined, so that gyre need not read the program's memory.
 struct SeenFutexWait {
   bool has_value;    // the futex has the value that the call names
   timespec timeout;  // if the call has one; the kernel has found it valid

@@ -28,8 +28,8 @@ uint32_t BranchFrom(uint64_t address, uint64_t target) {
   return 0x14000000 | (static_cast<uint32_t>((target - address) >> 2) & 0x3ffffff);
 }
 
-// Whether it works at any address, and leads to the next one. The classes are those of the architecture's manual, "A64
-// instruction set encoding".
+// Whether the instruction works at any address and does not branch. The classes are those of the architecture's
+// manual, "A64 instruction set encoding".
 bool MayBeMoved(uint32_t instruction) {
   constexpr struct {
     uint32_t mask, bits;

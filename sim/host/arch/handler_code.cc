@@ -65,7 +65,7 @@ IN_HANDLER int64_t AsItIs(const SavedCall& call) {
   return Gate(call.nr_or_result, call.args[0], call.args[1], call.args[2], call.args[3], call.args[4], call.args[5]);
 }
 
-// By ppoll, which the kernel simply repeats if gyre has interrupted the thread.
+// Uses ppoll, which the kernel simply repeats if gyre has interrupted the thread.
 IN_HANDLER int64_t PollAtOnce(uint64_t entries, uint64_t count) {
   volatile timespec at_once;
   at_once.tv_sec = 0;
@@ -307,7 +307,7 @@ IN_HANDLER bool StatInUsr(SavedCall& call) {
   return !may_be_index && Done(call, result, Kind::kMade);
 }
 
-// Declines after the call, too.
+// May decline after the call: the usual way writes the whole result again.
 IN_HANDLER bool Fstat(SavedCall& call) {
   const OpenedFile::Fstat way = Desk().opened.fstat;
   const bool has_path = call.nr_or_result == SYS_newfstatat;

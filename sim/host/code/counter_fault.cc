@@ -27,7 +27,7 @@ bool TryFault() {
 thread_local volatile sig_atomic_t tracer_faults = 0;
 struct sigaction usual_fault_action;
 
-// Any other fault comes again, and then meets the action that it would have met without us.
+// Lets the tracer read the counter again. Any other fault repeats, and then meets the previous action.
 void OnTracerFault(int) {
   const int error = errno;
   int mode = PR_TSC_ENABLE;

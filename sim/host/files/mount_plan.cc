@@ -42,7 +42,7 @@ constexpr std::string_view kIndexes[] = {
     "/usr/lib/x86_64-linux-gnu/gconv/gconv-modules.cache",
     "/usr/lib64/gconv/gconv-modules.cache",
 };
-// The handler knows them by that (arch/handler_code.cc).
+// The handler recognizes an index by the end of its name (arch/handler_code.cc).
 static_assert(std::ranges::all_of(kIndexes, [](std::string_view path) { return path.ends_with(".cache"); }));
 
 bool IsBelow(std::string_view path, std::string_view directory) {

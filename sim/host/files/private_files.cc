@@ -24,7 +24,7 @@ constexpr uint64_t kFirstMinor = 32;
 // Pipes and sockets have one numbering, whatever their devices.
 constexpr uint64_t kNoDevice = 0;
 
-// Not by the vDSO, whose read of the counter may fault (code/counter_fault.h).
+// Makes the system call, since the vDSO's read of the counter may fault (code/counter_fault.h).
 int64_t WallTime() {
   timespec now;
   syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
@@ -38,7 +38,7 @@ int64_t FileClock() {
   return FromTimespec(now);
 }
 
-// Not by the clock for files: since Linux 6.13 a file's time may be ahead of that by more than a tick.
+// Taken from the fine clock: since Linux 6.13 a file's time may be ahead of FileClock().
 const int64_t kOurStart = WallTime();
 
 bool IsStream(const struct stat& status) {

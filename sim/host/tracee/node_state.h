@@ -168,7 +168,7 @@ struct Thread {
   uint64_t processors = 1;        // that it may run on: bit n for processor n (processors.h)
   uint64_t edge_signals = 0;      // that an edge-triggered epoll has reported, still pending: bit n-1 for signal n
   std::optional<struct stat> opened;  // the file that it is opening, until the handler has been told
-  uint8_t searches = 0;           // for so many more opens it counts as searching, since one found nothing
+  uint8_t searches = 0;           // opens left that the handler tries first, after one that found nothing
   ExitFutexes exit_futexes;
   Leaving leaving = Leaving::kNot;
   uint32_t free_polls = 0;        // without result, that it may still make in this turn (calls/go_runtime.h)

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/base/time.h"
+#include "sim/container_network.h"
 
 namespace gyre {
 
@@ -81,6 +82,7 @@ struct Container {
   std::string host_name = {};      // empty: the node's name
   std::vector<std::string> names = {};  // by which other nodes find it, beside its own
   uint32_t address = 0;            // IPv4, in host order; 0: the next one that is free
+  ContainerNetwork network = {};
   std::vector<Mount> mounts = {};  // sorted by target
   HealthCheck health = {};
   std::vector<Dependency> after = {};

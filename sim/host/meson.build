@@ -7,7 +7,8 @@ host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static
   cpp_args: cpp.get_supported_arguments('-O2', '-fcf-protection=none', '-fno-exceptions', '-fno-jump-tables', '-fno-lto',
     '-fno-profile-arcs', '-fno-sanitize=all', '-fno-sanitize-coverage=inline-8bit-counters,indirect-calls,pc-table,trace-cmp',
     '-fno-stack-protector', '-mbranch-protection=none', '-mgeneral-regs-only', '-mno-red-zone', '-Wframe-larger-than=768')))]
-host_lib = static_library('host', host_arch_files,
+subdir('network')
+host_lib = static_library('host', host_arch_files, host_network_files,
   'host.cc', 'process_node.cc', 'arch/call_handler.cc',
   'calls/aio.cc', 'calls/call_filter.cc', 'calls/call_table.cc', 'calls/call_text.cc', 'calls/call_trace.cc', 'calls/closing.cc',
   'calls/disk.cc', 'calls/files.cc',
@@ -22,8 +23,6 @@ host_lib = static_library('host', host_arch_files,
   'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/power_failure.cc',
   'files/constant_files.cc', 'files/files_in_use.cc', 'files/given_files.cc', 'files/mount_plan.cc', 'files/name_files.cc', 'files/paths.cc', 'files/private_files.cc',
   'files/reserved_room.cc', 'files/runtime_directories.cc', 'files/sealed_files.cc', 'files/socket_tables.cc',
-  'network/loopback.cc', 'network/lost_connection.cc', 'network/netlink.cc', 'network/node_network.cc', 'network/packet_barrier.cc',
-  'network/renewed_connect.cc', 'network/routes.cc', 'network/segment.cc', 'network/socket_ends.cc', 'network/tap.cc',
   'source/dwarf_index.cc', 'source/go_lines.cc', 'source/native_code.cc', 'source/python_frames.cc', 'source/python_runtime.cc', 'source/source_finder.cc',
   'start/capabilities.cc', 'start/container_init.cc', 'start/image_files.cc', 'start/image_plan.cc', 'start/machine_files.cc', 'start/mounts.cc',
   'start/real_directory.cc', 'start/sandbox.cc', 'start/setup_report.cc', 'start/shared_volumes.cc', 'start/stub.cc', 'start/user_namespace.cc', container_init_file,

@@ -17,6 +17,23 @@ std::string ShowAddress(uint32_t address) {
   return Concat(address >> 24, ".", address >> 16 & 255, ".", address >> 8 & 255, ".", address & 255);
 }
 
+void ReadDomainName(const ServicePart& part) {
+  part.service->network.domain_name = ReadText(part.key, part.value, part.remarks);
+}
+
+void ReadNetworkMode(const ServicePart& part) {
+  CheckNetworkMode(part);
+  part.service->network.is_isolated = part.value.text == "none";
+}
+
+void ReadPorts(const ServicePart& part) {
+  for (const Yaml& item : part.value.items) {
+    unsigned short published = 0, target = 0;
+    if (std::sscanf(item.text.c_str(), "%hu:%hu", &published, &target) != 2) continue;
+    part.service->network.ports.push_back({.published = published, .target = target});
+  }
+}
+
 void ReadExtraHosts(const ServicePart& part) {
   const auto add = [&](const std::string& name, const std::string& address, const Place& place) {
     part.service->hosts.push_back({.name = name, .address = ParseAddress(address).value_or(0), .place = place});

@@ -205,6 +205,7 @@ void Connect(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks
   };
   for_each([&](const Service& service, ContainerNode* node) {
     addresses.TakeFixed(service, node->name, &node->container);
+    node->container.network = service.network;
     node->container.names = NamesOf(file, service, node->name);
     Wait(file, service, by_name, &node->container, remarks);
   });

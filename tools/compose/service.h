@@ -91,6 +91,7 @@ struct Service {
   std::string directory = {};
   Texts names = {};
   std::vector<ServiceNetwork> networks = {};
+  ContainerNetwork network = {};
   std::vector<ServiceHost> hosts = {};
   std::vector<ServiceVolume> volumes = {};
   std::vector<ServiceFile> files = {};

@@ -35,8 +35,11 @@ void ReadRestart(const ServicePart& part);
 // IPv4, in host order.
 std::optional<uint32_t> ParseAddress(const std::string& text);
 std::string ShowAddress(uint32_t address);
+void ReadDomainName(const ServicePart& part);
 void ReadExtraHosts(const ServicePart& part);
+void ReadNetworkMode(const ServicePart& part);
 void ReadNetworks(const ServicePart& part);
+void ReadPorts(const ServicePart& part);
 
 // refusals.cc
 void CheckDevices(const ServicePart& part);

@@ -40,6 +40,18 @@ Json ToJson(const HealthCheck& health) {
                          {"retries", int64_t{health.retries}}});
 }
 
+Json ToJson(const ContainerNetwork& network) {
+  Json::Array ports;
+  for (const PublishedPort& port : network.ports) {
+    ports.push_back(Json::ObjectOf(
+        {{"published", int64_t{port.published}}, {"target", int64_t{port.target}}, {"udp", port.is_udp}}));
+  }
+  return Json::ObjectOf({{"ports", std::move(ports)},
+                         {"domain-name", network.domain_name},
+                         {"ipv6", network.has_ipv6},
+                         {"isolated", network.is_isolated}});
+}
+
 // Reads members of an object, and remembers the first that is wrong.
 class Reader {
  public:
@@ -126,6 +138,21 @@ void ReadUser(Reader& json, User* user) {
   }
 }
 
+void ReadNetwork(Reader& json, ContainerNetwork* network) {
+  json.Read("domain-name", &network->domain_name);
+  json.Read("ipv6", &network->has_ipv6);
+  json.Read("isolated", &network->is_isolated);
+  json.ReadEach("ports", [&](Reader& each) {
+    uint32_t published = 0, target = 0;
+    bool is_udp = false;
+    each.Read("published", &published);
+    each.Read("target", &target);
+    each.Read("udp", &is_udp);
+    if (published > UINT16_MAX || target > UINT16_MAX) each.Blame("ports");
+    network->ports.push_back({static_cast<uint16_t>(published), static_cast<uint16_t>(target), is_udp});
+  });
+}
+
 void ReadHealth(Reader& json, HealthCheck* health) {
   json.Read("command", &health->command);
   json.Read("interval", &health->interval);
@@ -148,6 +175,7 @@ Json ToJson(const Container& container) {
   if (container.address != 0) json.Set("address", int64_t{container.address});
   set("user", container.user, usual.user);
   set("names", container.names, usual.names);
+  set("network", container.network, usual.network);
   set("health", container.health, usual.health);
   set("test-commands", container.test_commands, usual.test_commands);
   set("spared-from", container.spared_from, usual.spared_from);
@@ -181,6 +209,7 @@ absl::StatusOr<Container> ContainerFromJson(const Json& json) {
   reader.Read("restart", kRestarts, &container.restart.when);
   reader.Read("most-restarts", &container.restart.most);
   reader.ReadMember("user", [&](Reader& user) { ReadUser(user, &container.user); });
+  reader.ReadMember("network", [&](Reader& network) { ReadNetwork(network, &container.network); });
   reader.ReadMember("health", [&](Reader& health) { ReadHealth(health, &container.health); });
   reader.ReadEach("mounts", [&](Reader& each) {
     Mount mount;

@@ -1,0 +1,2 @@
+host_network_files = files('loopback.cc', 'lost_connection.cc', 'netlink.cc', 'node_network.cc', 'packet_barrier.cc',
+  'renewed_connect.cc', 'routes.cc', 'segment.cc', 'socket_ends.cc', 'tap.cc')

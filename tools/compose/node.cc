@@ -2,20 +2,17 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <map>
 #include <system_error>
 
-#include "sim/base/file.h"
 #include "tools/compose/container_files.h"
 #include "tools/compose/container_user.h"
+#include "tools/compose/environment.h"
 #include "tools/compose/mounts.h"
 #include "tools/compose/test_folder.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
-
-constexpr std::string_view kSearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 // Entrypoint and command. A service with an entrypoint of its own does not get the image's command.
 Texts WordsOf(const Service& service, const ImageConfig& image) {
@@ -24,32 +21,6 @@ Texts WordsOf(const Service& service, const ImageConfig& image) {
   const Texts& command = service.command.empty() && !has_own ? image.command : service.command;
   words.insert(words.end(), command.begin(), command.end());
   return words;
-}
-
-Pairs VariablesOf(const VariableFile& file, const Variables& variables, Remarks* remarks) {
-  if (!Exists(file.path)) {
-    if (file.is_required) remarks->Refuse(file.place, Concat("there is no ", EscapeForTerminal(file.path), "."));
-    return {};
-  }
-  const Definitions read = ReadVariables(file.path, variables, remarks);
-  return {read.begin(), read.end()};
-}
-
-Environment EnvironmentOf(const Service& service, const Image& image, const std::string& host_name,
-                          const std::string& home, const Variables& variables, Remarks* remarks) {
-  std::map<std::string, std::string> all = {{"HOSTNAME", host_name}, {"PATH", std::string(kSearchPath)}};
-  for (const auto& [name, value] : image.config.env) all[name] = value;
-  const auto add = [&](const Pairs& pairs) {
-    for (const auto& [name, value] : pairs) {
-      const std::optional<std::string> given = value ? value : variables.Find(name);
-      if (given) all[name] = *given;
-      if (!given) all.erase(name);
-    }
-  };
-  for (const VariableFile& file : service.env_files) add(VariablesOf(file, variables, remarks));
-  add(service.environment);
-  all.emplace("HOME", home);
-  return {all.begin(), all.end()};
 }
 
 HealthCheck HealthOf(const ServiceHealth& own, const ImageConfig& image) {

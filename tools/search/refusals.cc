@@ -7,6 +7,7 @@
 #include "absl/types/span.h"
 #include "checkers/witness.h"
 #include "tools/run/run.h"
+#include "tools/run/summary.h"
 
 namespace gyre {
 namespace {

@@ -9,6 +9,7 @@
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run_options.h"
+#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

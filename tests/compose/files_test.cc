@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include <cstdlib>
 #include <string>
 
 #include "sim/base/concat.h"
@@ -64,6 +65,41 @@ TEST_CASE("a folder stands for the files that Docker finds there") {
   CHECK(told("empty") == "empty: there is no compose.yaml or docker-compose.yaml in this folder.");
 }
 
+TEST_CASE("COMPOSE_FILE names the files of a folder") {
+  const compose_test::Project project;
+  project.Write("p/compose.yaml", "services:\n  a: {image: app, command: base}\n");
+  project.Write("p/compose.override.yaml", "services:\n  a: {restart: always}\n");
+  project.Write("p/prod.yaml", "services:\n  a: {command: prod}\n");
+  project.Write("p/sub/c.yaml", "services:\n  a: {image: app, command: $GYRE_A $GYRE_B}\n");
+  project.Write("p/sub/.env", "GYRE_A=sub\nGYRE_B=sub");
+  const auto told = [&](const std::string& path, const std::string& variables) {
+    project.Write("p/.env", variables);
+    return project.Told(std::vector<std::string>{path});
+  };
+  CHECK(told("p", "COMPOSE_FILE=compose.yaml:prod.yaml") == "a\n  runs /bin/app|prod\n");
+  CHECK(told("p", "COMPOSE_FILE=compose.yaml;prod.yaml\nCOMPOSE_PATH_SEPARATOR=;") == "a\n  runs /bin/app|prod\n");
+  CHECK(told("p", "COMPOSE_FILE=sub/c.yaml\nGYRE_A=top") == "a\n  runs /bin/app|top|sub\n");
+  CHECK(told("p/compose.yaml", "COMPOSE_FILE=compose.yaml:prod.yaml") == "a\n  runs /bin/app|base\n");
+}
+
+TEST_CASE("the shell can replace or disable .env, and a directory of that name is skipped") {
+  const compose_test::Project project;
+  project.Write("other.env", "GYRE_A=other");
+  project.Write(".env", "GYRE_A=dot");
+  const auto told_with = [&](const char* name, const std::string& value) {
+    setenv(name, value.c_str(), 1);
+    const std::string told = project.ToldOfService("command: ${GYRE_A:-none}");
+    unsetenv(name);
+    return told;
+  };
+  CHECK(told_with("COMPOSE_ENV_FILES", project.path() + "/other.env") == "  runs /bin/app|other\n");
+  CHECK(told_with("COMPOSE_DISABLE_ENV_FILE", "1") == "  runs /bin/app|none\n");
+  CHECK(told_with("COMPOSE_DISABLE_ENV_FILE", "false") == "  runs /bin/app|dot\n");
+  project.Write("python/.env/bin/python", "");
+  project.Write("python/compose.yaml", "services:\n  a: {image: app}\n");
+  CHECK(project.Told(std::vector<std::string>{"python"}) == "a\n");
+}
+
 TEST_CASE("a service extends another one, whose paths begin beside its own file") {
   const compose_test::Project project;
   project.Write("base/compose.yaml", R"(services:
@@ -101,6 +137,7 @@ TEST_CASE("a file includes others, which are projects of their own") {
   project.Write("db/compose.yaml", "services:\n  db: {image: app, env_file: a.env, command: $X}\n");
   project.Write("db/a.env", "A=1");
   project.Write("db/.env", "X=own");
+  project.Write("db/later.env", "X=later-$X");
   project.Write("db/over.yaml", "services:\n  db: {restart: always}\n");
   project.Write("loop.yaml", "include: [docker-compose.yaml]\n");
   const std::string services = "\nservices:\n  s: {image: app, depends_on: [db]}\n";
@@ -109,6 +146,8 @@ TEST_CASE("a file includes others, which are projects of their own") {
       {"[{path: [db/compose.yaml, db/over.yaml], env_file: db/a.env}]",
        "db\n  env A=1\n  restart always\ns\n  after db starts\n"
        "docker-compose.yaml: the variable X is not set, and counts as empty.\n"},
+      {"[{path: db/compose.yaml, env_file: [db/.env, db/later.env]}]",
+       "db\n  runs /bin/app|later-own\n  env A=1\ns\n  after db starts\n"},
       {"[loop.yaml]", "loop.yaml:1:11: docker-compose.yaml includes itself."},
       {"[none.yaml]", "none.yaml: cannot open none.yaml: No such file or directory."},
       {"[{}]", "docker-compose.yaml:1:11: include takes a list of files."},
@@ -168,8 +207,10 @@ TEST_CASE("profiles leave services out") {
   const compose_test::Project project;
   const std::string text = "services:\n  a: {image: app}\n  b: {image: app, profiles: [debug, x]}\n";
   CHECK(project.Told(text) == "a\ndocker-compose.yaml:3:3: b is left out; COMPOSE_PROFILES=debug includes it.\n");
-  project.Write(".env", "COMPOSE_PROFILES=x,y");
-  CHECK(project.Told(text) == "a\nb\n");
+  for (const char* profiles : {"x,y", "y, x", "y,*"}) {
+    project.Write(".env", Concat("COMPOSE_PROFILES=", profiles));
+    CHECK(project.Told(text) == "a\nb\n");
+  }
   project.Write(".env", "");
   CHECK(project.Told("services:\n  b: {image: app, profiles: [debug]}\n") ==
         "docker-compose.yaml: all services have profiles: set COMPOSE_PROFILES to one of them.");

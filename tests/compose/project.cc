@@ -64,7 +64,8 @@ class Lines {
   std::string text_;
 };
 
-std::string ShowNode(const ContainerNode& node) {
+// Names that are made from the project's name are left out.
+std::string ShowNode(const ContainerNode& node, const std::string& project) {
   const Container& container = node.container;
   const auto same = [](const std::string& text) { return text; };
   Lines lines;
@@ -81,7 +82,10 @@ std::string ShowNode(const ContainerNode& node) {
   if (container.directory != "/") lines.Add("in", container.directory);
   if (container.user != User{.home = "/root"}) lines.Add("user", ShowUser(container.user));
   if (!container.host_name.empty()) lines.Add("host", container.host_name);
-  lines.AddAll("also", container.names, same);
+  for (const std::string& name : container.names) {
+    const bool is_usual = name.starts_with(project + "-") || name.find(Concat(".", project, "_")) != std::string::npos;
+    if (!is_usual) lines.Add("also", name);
+  }
   if (container.address != 0) lines.Add("address", ShowAddress(container.address));
   lines.AddAll("mount", container.mounts, ShowMount);
   if (container.health != HealthCheck()) lines.Add("health", ShowHealth(container.health));
@@ -131,7 +135,7 @@ std::string Project::Told(const std::vector<std::string>& files) const {
   const absl::StatusOr<ComposeCluster> cluster = Read(files);
   std::string told;
   if (cluster.ok()) {
-    for (const ContainerNode& node : cluster->nodes) told += Concat(node.name, "\n", ShowNode(node));
+    for (const ContainerNode& node : cluster->nodes) told += Concat(node.name, "\n", ShowNode(node, cluster->project));
     for (const std::string& note : cluster->notes) told += Concat(note, "\n");
   } else {
     told = std::string(cluster.status().message());

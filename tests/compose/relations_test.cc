@@ -94,6 +94,9 @@ TEST_CASE("addresses are those of the file, or the next ones in its subnets") {
               "docker-compose.yaml:5:50: \"10.5.3\" is no IPv4 address such as 10.5.0.2."},
              {network + "  a: {image: app, scale: 6, networks: [net]}\n",
               "docker-compose.yaml:5:3: the network net has no address left for a-6."},
+             {"networks: {default: {ipam: {config: [{subnet: 10.1.0.0/30}, {subnet: 10.2.0.0/24}]}}}\nservices:\n"
+              "  a: {image: app, scale: 2}\n  b: {image: app, networks: {default: {ipv4_address: 10.2.0.9}}}\n",
+              "a-1\n  also a\n  address 10.1.0.2\na-2\n  also a\n  address 10.2.0.2\nb\n  address 10.2.0.9\n"},
              {"networks: {net: {ipam: {config: [{subnet: 10.5.0.0}]}}}\nservices:\n  a: {image: app}\n",
               "docker-compose.yaml:1:43: \"10.5.0.0\" is no subnet such as 10.5.0.0/16."}});
 }

@@ -55,6 +55,9 @@ TEST_CASE("files of variables") {
       {"export A=1\nexported=2", "A=1 exported=2"},
       {"A='it''s'", "line 1: \"'s'\" is no name of a variable; write NAME=value."},
       {"A=\"two\nlines\"\nB=\"\\n\\t\\\"\"", "A=two\nlines B=\n\t\""},
+      {"A=#ff0000\nB= # c\nC=a\t#b", "A=#ff0000 B=# c C=a\t#b"},
+      {R"(A="a\0101b \0351 \0400 \01 \c" B='\0101')", "A=aAb \u00e9 \\0400 \\01 \\c B=\\0101"},
+      {"V=own\nA=$V", "V=own A=value"},
       {"A: yaml", "A=yaml"},
       {"V\nUNSET\nB=1", "V=value B=1"},
       {"A=1\nB=${A}2", "A=1 B=12"},
@@ -64,7 +67,9 @@ TEST_CASE("files of variables") {
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
-    const auto variables = ParseVariables(row.text, SomeVariables());
+    const Variables outer = SomeVariables();
+    Variables scope(&outer);
+    const auto variables = ParseVariables(row.text, {}, &scope);
     std::string told;
     if (!variables.ok()) told = std::string(variables.status().message());
     if (variables.ok()) {
@@ -89,6 +94,60 @@ TEST_CASE("the environment comes before .env, and a variable without a value cou
         "in .env.");
   project.Write(".env", "A=\"");
   CHECK(project.ToldOfService("") == ".env: line 1: a quote does not close.");
+}
+
+TEST_CASE("an env_file sees the project's variables, then the service's environment, then earlier lines") {
+  const compose_test::Project project;
+  project.Write(".env", "GYRE_DOT=dot");
+  project.Write("one", "GYRE_DOT=one\nGYRE_OWN=one\nGYRE_FIRST=one");
+  project.Write("two", "GYRE_FIRST=two-$GYRE_FIRST\nX=$GYRE_DOT $GYRE_OWN");
+  const std::string expected = "  env GYRE_DOT=one\n  env GYRE_FIRST=two-one\n  env GYRE_OWN=own\n  env X=dot own\n";
+  CHECK(project.ToldOfService("env_file: [one, two]\nenvironment: {GYRE_OWN: own}") == expected);
+  CHECK(project.ToldOfService("env_file: [one, two, one]\nenvironment: {GYRE_OWN: own}") == expected);
+}
+
+TEST_CASE("COMPOSE_PROJECT_NAME is the name of the project") {
+  const compose_test::Project project;
+  const std::string service = "services:\n  a: {image: app, command: $COMPOSE_PROJECT_NAME}\n";
+  project.Write("My.Shop/compose.yaml", "include: [other.yaml]\n" + service);
+  project.Write("My.Shop/other.yaml", "name: other\n");
+  CHECK(project.Told(std::vector<std::string>{"My.Shop"}) == "a\n  runs /bin/app|myshop\n");
+  CHECK(project.Told("name: ${GYRE_UNSET:-Shop}\n" + service) == "a\n  runs /bin/app|shop\n");
+  project.Write(".env", "COMPOSE_PROJECT_NAME=");
+  CHECK(project.Told("name: shop\n" + service) == "a\n  runs /bin/app|shop\n");
+  project.Write(".env", "COMPOSE_PROJECT_NAME=dot");
+  CHECK(project.Told("name: shop\n" + service) == "a\n  runs /bin/app|dot\n");
+}
+
+TEST_CASE("the cluster lists the variables and the files that were read") {
+  const compose_test::Project project;
+  project.Write(".env", "GYRE_DOT=dot\nGYRE_UNUSED=x\nGYRE_SHELL=hidden");
+  project.Write("a.env", "GYRE_FILE=file\nGYRE_PASSED");
+  project.Write("sub/b.yaml", "services:\n  b: {extends: {file: base.yaml, service: base}, environment: [GYRE_SUB]}");
+  project.Write("sub/base.yaml", "services:\n  base: {image: app}");
+  project.Write("sub/.env", "GYRE_SUB=sub");
+  project.Write("compose.yaml", R"(include: [sub/b.yaml]
+services:
+  a: {image: app, env_file: a.env, command: "$GYRE_DOT $GYRE_SHELL", environment: [GYRE_UNSET]})");
+  setenv("GYRE_SHELL", "shell", 1);
+  setenv("GYRE_PASSED", "passed", 1);
+  const absl::StatusOr<ComposeCluster> cluster = project.Read({"compose.yaml"});
+  unsetenv("GYRE_SHELL");
+  unsetenv("GYRE_PASSED");
+  REQUIRE(cluster.ok());
+  using enum ComposeVariable::Source;
+  const std::string in = project.path() + "/";
+  CHECK(cluster->variables == std::vector<ComposeVariable>{{"COMPOSE_DISABLE_ENV_FILE"},
+                                                           {"COMPOSE_ENV_FILES"},
+                                                           {"COMPOSE_PROJECT_NAME"},
+                                                           {"GYRE_DOT", "dot", kDotEnv, in + ".env"},
+                                                           {"GYRE_FILE", "file", kEnvFile, in + "a.env"},
+                                                           {"GYRE_PASSED", "passed", kShell},
+                                                           {"GYRE_SHELL", "shell", kShell},
+                                                           {"GYRE_SUB", "sub", kDotEnv, in + "sub/.env"},
+                                                           {"GYRE_UNSET"}});
+  CHECK(cluster->files == std::vector<std::string>{in + ".env", in + "a.env", in + "compose.yaml", in + "sub/.env",
+                                                   in + "sub/b.yaml", in + "sub/base.yaml"});
 }
 
 }  // namespace

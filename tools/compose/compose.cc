@@ -3,26 +3,17 @@
 #include <algorithm>
 #include <set>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/history/message.h"
 #include "tools/compose/compose_file.h"
-#include "tools/compose/documents.h"
 #include "tools/compose/node.h"
+#include "tools/compose/project_files.h"
 #include "tools/compose/relations.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
-
-// Whether a host can be called so.
-bool IsName(const std::string& text) {
-  constexpr std::string_view kMarks = "-._";
-  return std::all_of(text.begin(), text.end(), [&](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || kMarks.find(c) != std::string_view::npos;
-  });
-}
 
 void CheckNames(const ComposeFile& file, Remarks* remarks) {
   std::set<std::string> names;
@@ -33,7 +24,7 @@ void CheckNames(const ComposeFile& file, Remarks* remarks) {
       all.insert(all.end(), network.aliases.begin(), network.aliases.end());
     }
     for (const std::string& name : all) {
-      if (IsName(name)) continue;
+      if (IsHostName(name)) continue;
       remarks->Refuse(service.place, Concat("\"", EscapeForTerminal(name),
                                             "\" cannot be a name in a network: write letters, "
                                             "digits, \"-\", \".\" and \"_\"."));
@@ -111,11 +102,11 @@ absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths
   using namespace compose;  // the room's own types
   CHECK(!paths.empty());
   Remarks remarks;
-  const Texts files = FindFiles(paths, &remarks);
+  Variables outer;
+  Variables variables(&outer);
+  const Texts files = FindProjectFiles(paths, &outer, &variables, &remarks);
   if (!remarks.ok()) return remarks.error();
-  Variables variables;
-  ReadDotEnv(DirectoryOf(files[0]), &variables, &remarks);
-  ComposeFile file = ReadComposeFiles(files, variables, &remarks);
+  ComposeFile file = ReadComposeFiles(files, &variables, &remarks);
   if (!remarks.ok()) return remarks.error();
   CheckNames(file, &remarks);
   CheckReferences(file, &remarks);
@@ -133,6 +124,10 @@ absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths
   Connect(file, &cluster.nodes, &remarks);
   if (!remarks.ok()) return remarks.error();
   cluster.notes = remarks.notes();
+  cluster.project = file.project;
+  const Inputs& inputs = *variables.inputs();
+  cluster.variables.assign(inputs.variables.begin(), inputs.variables.end());
+  cluster.files.assign(inputs.files.begin(), inputs.files.end());
   return cluster;
 }
 

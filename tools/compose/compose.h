@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "sim/container.h"
 #include "sim/node_spec.h"
+#include "tools/compose/compose_variable.h"
 #include "tools/images/image.h"
 
 namespace gyre {
@@ -22,6 +23,12 @@ struct ContainerNode {
 struct ComposeCluster {
   std::vector<ContainerNode> nodes = {};  // in the order of the file
   std::vector<std::string> notes = {};    // sentences on what is otherwise than with Docker
+  std::string project = {};               // Docker's name for the project; by default that of its directory
+  // Every variable that was looked up, and every variable of an `env_file`. Sorted by name. A name appears more than
+  // once if it had several values or sources.
+  std::vector<ComposeVariable> variables = {};
+  // Every file that was read: compose files, included and extended files, .env, env files. Absolute paths, sorted.
+  std::vector<std::string> files = {};
 };
 
 // Finds the image that people call so: "postgres:17".

@@ -6,28 +6,28 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/compose/network_definition.h"
+#include "tools/compose/ports.h"
 #include "tools/compose/service.h"
 #include "tools/compose/variables.h"
 
 namespace gyre::compose {
 
-struct Subnet {
-  uint32_t first = 0;  // IPv4, in host order
-  uint32_t size = 0;   // addresses
-  uint32_t gateway = 0;
-};
-
 struct ComposeFile {
   std::string directory = {};  // of the first file
   std::string project = {};
   std::vector<Service> services = {};
-  std::map<std::string, Subnet> subnets = {};       // by network, of those that name one
+  std::map<std::string, Network> networks = {};                // by key, including "default"
+  std::map<std::string, std::vector<PortRequest>> ports = {};  // by service
+  std::map<std::string, std::string> build_contexts = {};      // by service: an absolute path, or empty
+
   std::map<std::string, std::string> folders = {};  // by volume; empty for those that are no folder of this machine
   // By name, as absolute paths; empty for those that are no file of this machine.
   std::map<std::string, std::string> configs = {}, secrets = {};
 };
 
 // Reads the files, later ones over earlier ones, with `variables` in place of ${NAME}. Errors go to `remarks`.
-ComposeFile ReadComposeFiles(const std::vector<std::string>& files, const Variables& variables, Remarks* remarks);
+// Sets the name of the project in `variables`.
+ComposeFile ReadComposeFiles(const std::vector<std::string>& files, Variables* variables, Remarks* remarks);
 
 }  // namespace gyre::compose

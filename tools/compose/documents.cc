@@ -2,24 +2,75 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "sim/base/file.h"
-#include "sim/base/text_file.h"
 #include "tools/compose/fields.h"
 #include "tools/compose/merge.h"
-#include "tools/compose/service_part.h"
+#include "tools/compose/project_files.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
 
-// Those of the file that `variables` has not got.
-void AddVariables(const std::string& path, Variables* variables, Remarks* remarks) {
-  const Variables known = *variables;
-  for (const auto& [name, value] : ReadVariables(path, known, remarks)) {
-    if (!known.Find(name)) variables->Set(name, value);
+std::vector<Yaml> ParseFile(const Place& file, Inputs* inputs, Remarks* remarks) {
+  const absl::StatusOr<std::string> text = ReadInput(file.file, inputs);
+  if (!text.ok()) {
+    remarks->Refuse(file, Concat(text.status().message(), "."));
+    return {};
+  }
+  absl::StatusOr<std::vector<Yaml>> documents = ParseYaml(file, *text);
+  if (documents.ok()) return *std::move(documents);
+  remarks->Refuse(documents.status());
+  return {};
+}
+
+// The documents of all files, in order. Relative paths in them begin in `directory`.
+std::vector<Yaml> ParseFiles(const Texts& files, const std::string& directory, Inputs* inputs, Remarks* remarks) {
+  std::vector<Yaml> all;
+  for (const std::string& file : files) {
+    std::vector<Yaml> documents =
+        ParseFile({.file = file, .directory = std::make_shared<std::string>(directory)}, inputs, remarks);
+    std::move(documents.begin(), documents.end(), std::back_inserter(all));
+  }
+  return all;
+}
+
+// Docker keeps lower-case letters, digits, - and _.
+std::string NormalProjectName(const std::string& name) {
+  std::string normal;
+  for (const char c : absl::AsciiStrToLower(name)) {
+    const bool is_mark = c == '-' || c == '_';
+    if (absl::ascii_isalnum(static_cast<unsigned char>(c)) || (is_mark && !normal.empty())) normal += c;
+  }
+  return normal;
+}
+
+// COMPOSE_PROJECT_NAME, or the last `name` in the documents, or the name of the directory.
+std::string ProjectName(const std::vector<Yaml>& documents, const std::string& directory, const Variables& variables) {
+  std::string name = variables.Find("COMPOSE_PROJECT_NAME").value_or("");
+  for (auto document = documents.rbegin(); document != documents.rend() && name.empty(); ++document) {
+    Texts unset;  // reported when the whole document is interpolated, as errors are
+    if (const Yaml* given = document->Find("name")) name = Interpolate(given->text, variables, &unset).value_or("");
+  }
+  name = NormalProjectName(name);
+  return name.empty() ? NormalProjectName(std::filesystem::path(directory).filename().string()) : name;
+}
+
+// Gives `environment: [NAME]` its value while the variables of an included project are at hand.
+void ResolveEnvironments(const Variables& variables, Yaml* document) {
+  Yaml* services = document->Find("services");
+  if (services == nullptr) return;
+  for (Yaml::Member& service : services->members) {
+    Yaml* environment = service.value.Find("environment");
+    if (environment == nullptr) continue;
+    for (Yaml& item : environment->items) {
+      if (!item.is_text() || item.text.find('=') != std::string::npos) continue;
+      if (const std::optional<std::string> value = variables.Find(item.text)) item.text += Concat("=", *value);
+    }
   }
 }
 
@@ -30,17 +81,17 @@ class Reader {
   Reader(const Variables& variables, const Texts& including, Remarks* remarks)
       : variables_(variables), including_(including), remarks_(remarks) {}
 
-  Yaml Read(const Texts& files, const std::string& directory) {
+  Yaml Read(std::vector<Yaml> documents) {
     Yaml whole;
-    for (const std::string& file : files) {
-      for (Yaml& document : Load({.file = file, .directory = std::make_shared<std::string>(directory)})) {
-        Include(file, &document);
-        Yaml* services = document.Find("services");
-        for (size_t i = 0; services != nullptr && i < services->members.size(); ++i) {
-          Extend(services->members[i].name, services);
-        }
-        MergeDocument(document, &whole, remarks_);
+    for (Yaml& document : documents) {
+      ReplaceVariables(&document);
+      if (!remarks_->ok()) break;
+      Include(&document);
+      Yaml* services = document.Find("services");
+      for (size_t i = 0; services != nullptr && i < services->members.size(); ++i) {
+        Extend(services->members[i].name, services);
       }
+      MergeDocument(document, &whole, remarks_);
     }
     return whole;
   }
@@ -48,34 +99,20 @@ class Reader {
   const std::set<std::string>& unset() const { return unset_; }
 
  private:
-  std::vector<Yaml> Load(const Place& file) {
-    absl::StatusOr<std::string> text = ReadFile(file.file);
-    if (text.ok()) text = DecodeText(*std::move(text));
-    if (!text.ok()) {
-      remarks_->Refuse(file, Concat(text.status().message(), "."));
-      return {};
-    }
-    absl::StatusOr<std::vector<Yaml>> documents = ParseYaml(file, *text);
-    if (!documents.ok()) {
-      remarks_->Refuse(documents.status());
-      return {};
-    }
+  void ReplaceVariables(Yaml* document) {
     Texts unset;
-    for (Yaml& document : *documents) {
-      InterpolateAll(variables_, &document, &unset, remarks_);
-    }
+    InterpolateAll(variables_, document, &unset, remarks_);
     unset_.insert(unset.begin(), unset.end());
-    return *std::move(documents);
   }
 
   // Lays the document over those that it includes.
-  void Include(const std::string& file, Yaml* document) {
+  void Include(Yaml* document) {
     const Yaml* found = document->Find("include");
     if (found == nullptr) return;
     const Yaml include = *found;
     std::erase_if(document->members, [](const Yaml::Member& member) { return member.name == "include"; });
     Texts including = including_;
-    including.push_back(NormalPath(std::filesystem::absolute(file).string()));
+    including.push_back(AbsolutePath(document->place.file));
     Yaml whole;
     for (const Yaml& item : include.items) MergeDocument(Included(item, including), &whole, remarks_);
     MergeDocument(*document, &whole, remarks_);
@@ -98,16 +135,17 @@ class Reader {
     }
     const Yaml* project = item.Find("project_directory");
     const std::string directory = project == nullptr ? DirectoryOf(files[0]) : PathAt(item.place, project->text);
-    Variables variables = variables_;
+    Variables variables(&variables_);
     if (const Yaml* env_files = item.Find("env_file")) {
       for (const std::string& file : ReadTexts("env_file", *env_files, remarks_)) {
-        AddVariables(PathAt(item.place, file), &variables, remarks_);
+        ReadVariables(PathAt(item.place, file), ComposeVariable::Source::kDotEnv, &variables, remarks_);
       }
     } else {
       ReadDotEnv(directory, &variables, remarks_);
     }
     Reader reader(variables, including, remarks_);
-    Yaml whole = reader.Read(files, directory);
+    Yaml whole = reader.Read(ParseFiles(files, directory, variables.inputs(), remarks_));
+    ResolveEnvironments(variables, &whole);
     unset_.insert(reader.unset().begin(), reader.unset().end());
     return whole;
   }
@@ -148,8 +186,9 @@ class Reader {
     const auto [entry, is_new] = extended_.try_emplace(path);
     if (is_new) {
       if (!Exists(path)) remarks_->Refuse(place, Concat("there is no ", EscapeForTerminal(path), "."));
-      std::vector<Yaml> documents = Load({.file = path, .directory = std::make_shared<std::string>(DirectoryOf(path))});
+      std::vector<Yaml> documents = ParseFiles({path}, DirectoryOf(path), variables_.inputs(), remarks_);
       if (!documents.empty()) entry->second = std::move(documents[0]);
+      ReplaceVariables(&entry->second);
     }
     return entry->second.Find("services");
   }
@@ -164,43 +203,13 @@ class Reader {
 
 }  // namespace
 
-std::string DirectoryOf(const std::string& file) {
-  return std::filesystem::absolute(file).lexically_normal().parent_path().string();
-}
-
-std::vector<std::string> FindFiles(const std::vector<std::string>& files, Remarks* remarks) {
-  constexpr std::string_view kUsual[] = {"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"};
-  constexpr std::string_view kOver[] = {"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml",
-                                        "docker-compose.override.yaml"};
-  Texts found;
-  for (const std::string& file : files) {
-    if (!IsDirectory(file)) {
-      found.push_back(file);
-      continue;
-    }
-    const std::string folder = file == "." ? "" : file.ends_with('/') ? file : file + "/";
-    const auto add_first = [&](const auto& names) {
-      const auto exists = [&](std::string_view name) { return Exists(Concat(folder, name)); };
-      const auto name = std::find_if(std::begin(names), std::end(names), exists);
-      if (name != std::end(names)) found.push_back(Concat(folder, *name));
-      return name != std::end(names);
-    };
-    if (!add_first(kUsual))
-      remarks->Refuse({.file = file}, "there is no compose.yaml or docker-compose.yaml in this folder.");
-    add_first(kOver);
-  }
-  return found;
-}
-
-void ReadDotEnv(const std::string& directory, Variables* variables, Remarks* remarks) {
-  const std::string path = Concat(directory, "/.env");
-  if (Exists(path)) AddVariables(path, variables, remarks);
-}
-
-Yaml ReadDocuments(const std::vector<std::string>& files, const Variables& variables, Remarks* remarks) {
+Yaml ReadDocuments(const std::vector<std::string>& files, Variables* variables, Remarks* remarks) {
+  const std::string directory = DirectoryOf(files[0]);
+  std::vector<Yaml> documents = ParseFiles(files, directory, variables->inputs(), remarks);
+  variables->set_project(ProjectName(documents, directory, *variables));
   const Texts none;
-  Reader reader(variables, none, remarks);
-  Yaml whole = reader.Read(files, DirectoryOf(files[0]));
+  Reader reader(*variables, none, remarks);
+  Yaml whole = reader.Read(std::move(documents));
   if (const std::set<std::string>& unset = reader.unset(); !unset.empty()) {
     const std::string names = absl::StrJoin(unset, ", ");
     remarks->Note({.file = files[0]}, unset.size() == 1

@@ -1,8 +1,6 @@
 // The lines of .env and env_file, as Docker reads them: NAME=value, quotes over several lines, `export`, comments.
 
 #include "absl/strings/ascii.h"
-#include "sim/base/file.h"
-#include "sim/base/text_file.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 
@@ -22,9 +20,27 @@ char Unescaped(char letter) {
   return at == std::string_view::npos ? letter : kBytes[at];
 }
 
+// The character that "0101" after a backslash stands for: a zero and three octal digits.
+std::optional<char32_t> OctalEscape(std::string_view text) {
+  if (text.size() < 4 || text[0] != '0') return std::nullopt;
+  char32_t code = 0;
+  for (const char digit : text.substr(1, 3)) {
+    if (digit < '0' || digit > '7') return std::nullopt;
+    code = code * 8 + static_cast<char32_t>(digit - '0');
+  }
+  return code <= 0xff ? std::optional(code) : std::nullopt;
+}
+
+std::string Latin1AsUtf8(char32_t code) {
+  if (code < 0x80) return {static_cast<char>(code)};
+  return {static_cast<char>(0xc0 | code >> 6), static_cast<char>(0x80 | (code & 0x3f))};
+}
+
 class EnvFile {
  public:
-  EnvFile(std::string_view text, Variables variables) : text_(text), variables_(std::move(variables)) {}
+  // Borrows all.
+  EnvFile(std::string_view text, const ComposeVariable& origin, Variables* scope)
+      : text_(text), origin_(origin), scope_(scope) {}
 
   absl::StatusOr<Definitions> Read() {
     while (true) {
@@ -71,7 +87,7 @@ class EnvFile {
     if (name.empty()) return Wrong(line_, "there is no name before the value; write NAME=value.");
     Advance(std::min(size + 1, line.size()));
     if (size == line.size()) {
-      if (const std::optional<std::string> value = variables_.Find(name)) Define(name, *value);
+      if (const std::optional<std::string> value = scope_->Find(name)) read_.emplace_back(name, *value);
       return absl::OkStatus();
     }
     Skip(kSpace);
@@ -82,14 +98,13 @@ class EnvFile {
   }
 
   void Define(const std::string& name, const std::string& value) {
-    variables_.Set(name, value);
+    scope_->Define({.name = name, .value = value, .source = origin_.source, .file = origin_.file});
     read_.emplace_back(name, value);
   }
 
   absl::StatusOr<std::string> Value() {
     if (text_.starts_with('"') || text_.starts_with('\'')) return Quoted(text_[0]);
     std::string_view line = TakeLine();
-    if (line.starts_with('#')) line = "";
     line = line.substr(0, line.find(" #"));
     return Expand(absl::StripTrailingAsciiWhitespace(ToAbsl(line)), line_);
   }
@@ -113,6 +128,9 @@ class EnvFile {
         value += "$$";
       } else if (quote == '"' && std::string_view("abfnrtv\\").find(next) != std::string_view::npos) {
         value += Unescaped(next);
+      } else if (const std::optional<char32_t> code = quote == '"' ? OctalEscape(text_.substr(i)) : std::nullopt) {
+        value += Latin1AsUtf8(*code);
+        i += 3;
       } else {
         value += {'\\', next};
       }
@@ -122,26 +140,27 @@ class EnvFile {
 
   absl::StatusOr<std::string> Expand(absl::string_view value, int line) const {
     std::vector<std::string> unset;
-    absl::StatusOr<std::string> text = Interpolate(ToStd(value), variables_, &unset);
+    absl::StatusOr<std::string> text = Interpolate(ToStd(value), *scope_, &unset);
     return text.ok() ? text : Wrong(line, Concat(text.status().message(), "."));
   }
 
   std::string_view text_;
-  Variables variables_;  // with those that the file has defined so far
+  const ComposeVariable& origin_;
+  Variables* const scope_;
   Definitions read_;
   int line_ = 1;
 };
 
 }  // namespace
 
-absl::StatusOr<Definitions> ParseVariables(const std::string& text, const Variables& variables) {
-  return EnvFile(text, variables).Read();
+absl::StatusOr<Definitions> ParseVariables(const std::string& text, const ComposeVariable& origin, Variables* scope) {
+  return EnvFile(text, origin, scope).Read();
 }
 
-Definitions ReadVariables(const std::string& path, const Variables& variables, Remarks* remarks) {
-  absl::StatusOr<std::string> text = ReadFile(path);
-  if (text.ok()) text = DecodeText(*std::move(text));
-  absl::StatusOr<Definitions> read = text.ok() ? ParseVariables(*text, variables) : text.status();
+Definitions ReadVariables(const std::string& path, ComposeVariable::Source source, Variables* scope, Remarks* remarks) {
+  const absl::StatusOr<std::string> text = ReadInput(path, scope->inputs());
+  absl::StatusOr<Definitions> read =
+      text.ok() ? ParseVariables(*text, {.source = source, .file = AbsolutePath(path)}, scope) : text.status();
   if (read.ok()) return *std::move(read);
   remarks->Refuse({.file = path}, ToStd(read.status().message()));
   return {};

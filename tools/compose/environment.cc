@@ -1,6 +1,7 @@
 #include "tools/compose/environment.h"
 
 #include <map>
+#include <set>
 
 #include "sim/base/file.h"
 #include "tools/terminal/console.h"
@@ -10,13 +11,26 @@ namespace {
 
 constexpr std::string_view kSearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-Pairs VariablesOf(const VariableFile& file, const Variables& variables, Remarks* remarks) {
-  if (!Exists(file.path)) {
-    if (file.is_required) remarks->Refuse(file.place, Concat("there is no ", EscapeForTerminal(file.path), "."));
-    return {};
+// In an env_file, ${NAME} is looked up in the project's variables, then in the service's `environment`, and then in the
+// lines of its env files so far.
+Definitions ReadEnvFiles(const Service& service, const Variables& variables, Remarks* remarks) {
+  Variables of_service(&variables);
+  for (const auto& [name, value] : service.environment) {
+    if (value) of_service.Set(name, *value);
   }
-  const Definitions read = ReadVariables(file.path, variables, remarks);
-  return {read.begin(), read.end()};
+  Variables of_files(&of_service);
+  Definitions all;
+  std::set<std::string> seen;  // a file that is listed twice keeps its first position
+  for (const VariableFile& file : service.env_files) {
+    if (!seen.insert(file.path).second) continue;
+    if (!Exists(file.path)) {
+      if (file.is_required) remarks->Refuse(file.place, Concat("there is no ", EscapeForTerminal(file.path), "."));
+      continue;
+    }
+    const Definitions read = ReadVariables(file.path, ComposeVariable::Source::kEnvFile, &of_files, remarks);
+    all.insert(all.end(), read.begin(), read.end());
+  }
+  return all;
 }
 
 }  // namespace
@@ -25,15 +39,12 @@ Environment EnvironmentOf(const Service& service, const Image& image, const std:
                           const std::string& home, const Variables& variables, Remarks* remarks) {
   std::map<std::string, std::string> all = {{"HOSTNAME", host_name}, {"PATH", std::string(kSearchPath)}};
   for (const auto& [name, value] : image.config.env) all[name] = value;
-  const auto add = [&](const Pairs& pairs) {
-    for (const auto& [name, value] : pairs) {
-      const std::optional<std::string> given = value ? value : variables.Find(name);
-      if (given) all[name] = *given;
-      if (!given) all.erase(name);
-    }
-  };
-  for (const VariableFile& file : service.env_files) add(VariablesOf(file, variables, remarks));
-  add(service.environment);
+  for (const auto& [name, value] : ReadEnvFiles(service, variables, remarks)) all[name] = value;
+  for (const auto& [name, value] : service.environment) {
+    const std::optional<std::string> given = value ? value : variables.Find(name);
+    if (given) all[name] = *given;
+    if (!given) all.erase(name);
+  }
   all.emplace("HOME", home);
   return {all.begin(), all.end()};
 }

@@ -1,11 +1,13 @@
-#include <cstdlib>
-
 #include "absl/strings/ascii.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
+
+constexpr int kMaxNesting = 32;
+// Variables that are made of variables can double their size in each line.
+constexpr size_t kMaxVariableBytes = size_t{32} << 20;
 
 bool BeginsName(char c) { return c == '_' || absl::ascii_isalpha(static_cast<unsigned char>(c)); }
 bool IsInName(char c) { return BeginsName(c) || absl::ascii_isdigit(static_cast<unsigned char>(c)); }
@@ -51,6 +53,9 @@ class Interpolation {
       } else if (!text.empty()) {
         out += AfterDollar(&text);
       }
+      if (variables_.inputs()->variable_bytes > kMaxVariableBytes) {
+        return absl::InvalidArgumentError("the variables expand to more than 32 MiB in all; put large values in files");
+      }
     }
     return out;
   }
@@ -85,13 +90,23 @@ class Interpolation {
 
     const std::optional<std::string> value = variables_.Find(name);
     const bool is_set = value && (empty_counts || !value->empty());
-    if (kind == '+') return is_set ? Replace(inside) : std::string();
+    if (kind == '+') return is_set ? ReplaceNested(inside) : std::string();
     if (kind != '-' && kind != '?') return Malformed(from);
     if (is_set) return *value;
-    absl::StatusOr<std::string> other = Replace(inside);
+    absl::StatusOr<std::string> other = ReplaceNested(inside);
     if (kind == '-' || !other.ok()) return other;
     return absl::InvalidArgumentError(Concat("the variable ", name, " must have a value", other->empty() ? "" : ": ",
                                              EscapeForTerminal(*other), "; set it in the environment or in .env"));
+  }
+
+  absl::StatusOr<std::string> ReplaceNested(std::string_view text) {
+    if (nesting_ == kMaxNesting) {
+      return absl::InvalidArgumentError(Concat("variables are nested more than ", kMaxNesting, " deep; use fewer"));
+    }
+    ++nesting_;
+    absl::StatusOr<std::string> replaced = Replace(text);
+    --nesting_;
+    return replaced;
   }
 
   std::string ValueOf(const std::string& name) {
@@ -102,15 +117,10 @@ class Interpolation {
 
   const Variables& variables_;
   std::vector<std::string>* const unset_;
+  int nesting_ = 0;
 };
 
 }  // namespace
-
-std::optional<std::string> Variables::Find(const std::string& name) const {
-  if (const char* value = std::getenv(name.c_str())) return value;
-  const auto found = fallback_.find(name);
-  return found == fallback_.end() ? std::nullopt : std::optional(found->second);
-}
 
 absl::StatusOr<std::string> Interpolate(std::string_view text, const Variables& variables,
                                         std::vector<std::string>* unset) {
@@ -118,6 +128,7 @@ absl::StatusOr<std::string> Interpolate(std::string_view text, const Variables& 
 }
 
 void InterpolateAll(const Variables& variables, Yaml* document, std::vector<std::string>* unset, Remarks* remarks) {
+  if (!remarks->ok()) return;
   if (document->is_text() && document->text.find('$') != std::string::npos) {
     absl::StatusOr<std::string> text = Interpolate(document->text, variables, unset);
     if (!text.ok()) {

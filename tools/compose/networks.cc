@@ -27,11 +27,8 @@ void ReadNetworkMode(const ServicePart& part) {
 }
 
 void ReadPorts(const ServicePart& part) {
-  for (const Yaml& item : part.value.items) {
-    unsigned short published = 0, target = 0;
-    if (std::sscanf(item.text.c_str(), "%hu:%hu", &published, &target) != 2) continue;
-    part.service->network.ports.push_back({.published = published, .target = target});
-  }
+  // The entries are read for the whole project (ports.h), because all services share the ports of localhost.
+  if (!part.value.is_list()) part.Refuse("ports takes a list, such as [\"8080:80\"].");
 }
 
 void ReadExtraHosts(const ServicePart& part) {
@@ -68,7 +65,7 @@ void ReadNetworks(const ServicePart& part) {
       network.place = address->place;
     }
     if (const Yaml* address = value.Find("ipv6_address"); address != nullptr && network.address != 0) {
-      part.remarks->Note(address->place, "ipv6_address is left out: services reach each other by IPv4.");
+      part.remarks->Note(address->place, "ipv6_address is ignored; use the service's name, or its ipv4_address.");
     } else if (address != nullptr) {
       part.remarks->Refuse(address->place, "ipv6_address is not supported; use the service's name, or ipv4_address.");
     }

@@ -11,6 +11,11 @@ std::string NormalPath(const std::string& path) {
   return normal;
 }
 
+std::string AbsolutePath(const std::string& path) {
+  std::error_code error;
+  return NormalPath(std::filesystem::absolute(path, error).string());
+}
+
 std::string PathAt(const Place& place, const std::string& path) {
   if (path.starts_with('/')) return NormalPath(path);
   const char* home = std::getenv("HOME");

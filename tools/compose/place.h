@@ -26,6 +26,8 @@ inline std::string ToString(const Place& place) {
 
 // An absolute path without "..", "//" and a slash at its end.
 std::string NormalPath(const std::string& path);
+// The same for a path that may be relative to the working directory.
+std::string AbsolutePath(const std::string& path);
 // The path of this machine that one in a file means, at that place of it; ~ is the home directory. REQUIRES: the place
 // of a value.
 std::string PathAt(const Place& place, const std::string& path);

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "sim/base/spelling.h"
 #include "tools/compose/service_part.h"
@@ -48,6 +49,12 @@ class Circle {
   std::set<std::string> seen_;
 };
 
+// The networks that a service is attached to.
+std::vector<ServiceNetwork> NetworksOf(const Service& service) {
+  if (service.network.is_isolated) return {};
+  return service.networks.empty() ? std::vector<ServiceNetwork>{{.name = "default"}} : service.networks;
+}
+
 // Gives each node an address that the file names, or the next one in its subnet.
 class Addresses {
  public:
@@ -60,11 +67,12 @@ class Addresses {
         remarks_->Note(network.place, Concat(node, " has only the first of its addresses."));
         return;
       }
-      const Subnet* subnet = SubnetOf(network.name);
-      if (subnet != nullptr && network.address - subnet->first >= subnet->size) {
+      const std::vector<Subnet>& subnets = file_.networks.at(network.name).subnets;
+      const auto has_address = [&](const Subnet& subnet) { return network.address - subnet.first < subnet.size; };
+      if (!subnets.empty() && std::none_of(subnets.begin(), subnets.end(), has_address)) {
         remarks_->Refuse(network.place, Concat(ShowAddress(network.address),
                                                " is not in the subnet of its network, which begins with ",
-                                               ShowAddress(subnet->first), "."));
+                                               ShowAddress(subnets[0].first), "."));
       }
       const auto [taken, is_free] = owners_.emplace(network.address, node);
       if (!is_free) {
@@ -77,25 +85,21 @@ class Addresses {
 
   void TakeNext(const Service& service, const std::string& node, Container* container) {
     if (container->address != 0) return;
-    const std::vector<ServiceNetwork> usual = {{.name = "default"}};
-    for (const ServiceNetwork& network : service.networks.empty() ? usual : service.networks) {
-      const Subnet* subnet = SubnetOf(network.name);
-      if (subnet == nullptr) continue;
-      for (uint32_t address = subnet->first + 1; address < subnet->first + subnet->size - 1; ++address) {
-        if (address == subnet->gateway || !owners_.emplace(address, node).second) continue;
-        container->address = address;
-        return;
+    for (const ServiceNetwork& network : NetworksOf(service)) {
+      const std::vector<Subnet>& subnets = file_.networks.at(network.name).subnets;
+      if (subnets.empty()) continue;
+      for (const Subnet& subnet : subnets) {
+        for (uint32_t address = subnet.first + 1; address < subnet.first + subnet.size - 1; ++address) {
+          if (address == subnet.gateway || !owners_.try_emplace(address, node).second) continue;
+          container->address = address;
+          return;
+        }
       }
       remarks_->Refuse(service.place, Concat("the network ", network.name, " has no address left for ", node, "."));
     }
   }
 
  private:
-  const Subnet* SubnetOf(const std::string& network) const {
-    const auto found = file_.subnets.find(network);
-    return found == file_.subnets.end() || found->second.size == 0 ? nullptr : &found->second;
-  }
-
   const ComposeFile& file_;
   Remarks* const remarks_;
   std::map<uint32_t, std::string> owners_;
@@ -117,11 +121,19 @@ void Wait(const ComposeFile& file, const Service& service, const std::map<std::s
   }
 }
 
-// All names but its own, each once.
-Texts NamesOf(const ComposeFile& file, const Service& service, const std::string& node) {
-  Texts all = {service.name};
-  all.insert(all.end(), service.names.begin(), service.names.end());
-  if (!service.host_name.empty()) all.push_back(service.host_name);
+// Docker's name for a container that has no container_name. Replicas count from 1.
+std::string DefaultContainerName(const ComposeFile& file, const Service& service, uint32_t replica) {
+  return Concat(file.project, "-", service.name, "-", replica);
+}
+
+// The names that Docker's DNS resolves to a container, without the name of its node: the name of its service and of the
+// container, its host name and its aliases. Each of these also resolves with the name of a network after a dot.
+Texts NamesOf(const ComposeFile& file, const Service& service, const std::string& node, uint32_t replica) {
+  if (service.network.is_isolated) return {};
+  Texts in_all_networks = {service.name};
+  in_all_networks.insert(in_all_networks.end(), service.names.begin(), service.names.end());
+  if (!service.host_name.empty()) in_all_networks.push_back(service.host_name);
+  Texts all = in_all_networks;
   for (const ServiceNetwork& network : service.networks) {
     all.insert(all.end(), network.aliases.begin(), network.aliases.end());
   }
@@ -130,11 +142,42 @@ Texts NamesOf(const ComposeFile& file, const Service& service, const std::string
       if (link.service == service.name) all.push_back(link.name);
     }
   }
-  Texts names;
-  for (const std::string& name : all) {
-    if (name != node && std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+  if (service.names.empty() && !file.project.empty()) {
+    in_all_networks.push_back(DefaultContainerName(file, service, replica));
+    all.push_back(in_all_networks.back());
   }
-  return names;
+  for (const ServiceNetwork& network : NetworksOf(service)) {
+    const std::string& domain = file.networks.at(network.name).name;
+    if (!IsHostName(domain)) continue;
+    for (const std::string& name : in_all_networks) all.push_back(Concat(name, ".", domain));
+    for (const std::string& alias : network.aliases) all.push_back(Concat(alias, ".", domain));
+  }
+  std::set<std::string> seen = {node};
+  std::erase_if(all, [&](const std::string& name) { return !seen.insert(name).second; });
+  return all;
+}
+
+bool HasIpv6(const ComposeFile& file, const Service& service) {
+  const std::vector<ServiceNetwork> networks = NetworksOf(service);
+  return std::any_of(networks.begin(), networks.end(),
+                     [&](const ServiceNetwork& network) { return file.networks.at(network.name).has_ipv6; });
+}
+
+// Publishes the fixed ports of all nodes, and then the ports that can be chosen from a range.
+void PublishPorts(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks* remarks) {
+  HostPorts host_ports(remarks);
+  for (const bool is_choice : {false, true}) {
+    auto node = nodes->begin();
+    for (const Service& service : file.services) {
+      const auto requests = file.ports.find(service.name);
+      for (uint32_t i = 0; i < service.replicas; ++i, ++node) {
+        if (requests == file.ports.end() || service.network.is_isolated) continue;
+        for (const PortRequest& request : requests->second) {
+          if (request.is_choice() == is_choice) host_ports.Publish(request, node->name, &node->container.network.ports);
+        }
+      }
+    }
+  }
 }
 
 // Gives a node the names that services have for its address.
@@ -156,6 +199,13 @@ void NameAddresses(const ComposeFile& file, std::vector<ContainerNode>* nodes, R
 
 }  // namespace
 
+bool IsHostName(const std::string& text) {
+  constexpr std::string_view kMarks = "-._";
+  return std::all_of(text.begin(), text.end(), [&](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || kMarks.find(c) != std::string_view::npos;
+  });
+}
+
 Texts NodesOf(const Service& service) {
   if (service.replicas == 1) return {service.name};
   Texts names;
@@ -176,7 +226,7 @@ void CheckReferences(const ComposeFile& file, Remarks* remarks) {
   }
   for (const Service& service : file.services) {
     for (const ServiceNetwork& network : service.networks) {
-      if (network.name == "default" || file.subnets.contains(network.name)) continue;
+      if (file.networks.contains(network.name)) continue;
       remarks->Refuse(network.place, Concat("there is no network \"", EscapeForTerminal(network.name),
                                             "\": name it below networks at the end of the file."));
     }
@@ -197,20 +247,21 @@ void Connect(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks
   std::map<std::string, const ContainerNode*> by_name;
   for (const ContainerNode& node : *nodes) by_name[node.name] = &node;
 
-  const auto for_each = [&](const auto& act) {
-    auto node = nodes->begin();
-    for (const Service& service : file.services) {
-      for (uint32_t i = 0; i < service.replicas; ++i) act(service, &*node++);
+  auto node = nodes->begin();
+  for (const Service& service : file.services) {
+    for (uint32_t replica = 1; replica <= service.replicas; ++replica, ++node) {
+      addresses.TakeFixed(service, node->name, &node->container);
+      node->container.network = service.network;
+      node->container.network.has_ipv6 = HasIpv6(file, service);
+      node->container.names = NamesOf(file, service, node->name, replica);
+      Wait(file, service, by_name, &node->container, remarks);
     }
-  };
-  for_each([&](const Service& service, ContainerNode* node) {
-    addresses.TakeFixed(service, node->name, &node->container);
-    node->container.network = service.network;
-    node->container.names = NamesOf(file, service, node->name);
-    Wait(file, service, by_name, &node->container, remarks);
-  });
-  for_each(
-      [&](const Service& service, ContainerNode* node) { addresses.TakeNext(service, node->name, &node->container); });
+  }
+  node = nodes->begin();
+  for (const Service& service : file.services) {
+    for (uint32_t i = 0; i < service.replicas; ++i, ++node) addresses.TakeNext(service, node->name, &node->container);
+  }
+  PublishPorts(file, nodes, remarks);
   NameAddresses(file, nodes, remarks);
 }
 

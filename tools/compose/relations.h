@@ -10,6 +10,9 @@
 
 namespace gyre::compose {
 
+// Whether `text` has only characters that a host name can have.
+bool IsHostName(const std::string& text);
+
 // The names of a service's nodes: its own, or "web-1", "web-2", ... where it has several or none.
 Texts NodesOf(const Service& service);
 

@@ -1,8 +1,14 @@
 #!/usr/bin/env python3
-"""Other processes of the machine change nothing in a run."""
+"""Other processes of the machine, and the real time that a run takes, change nothing in it."""
 
+import concurrent.futures
+import json
+import os
+import random
+import signal
 import subprocess
 import sys
+import time
 import unittest
 
 import runs
@@ -15,8 +21,61 @@ os.execv(sys.argv[1], sys.argv[1:])
 """
 RENAMES = "import os\nos.mkdir('a')\nwhile True: os.rename('a', 'b'); os.rename('b', 'a')"
 
+# One node does not receive from another, so their handshakes stay half open. Some of these complete late, and the others meet a
+# restarted node that connects from the same ports.
+HALF_OPEN_FAULTS = """\
+{"at": "0.1s", "f": "start-partition", "grudge": {"n1": ["n0"]}}
+{"at": "1.5s", "f": "kill", "nodes": ["n1"]}
+{"at": "1.7s", "f": "start", "files": "kept"}
+{"at": "2.5s", "f": "stop-partition"}
+{"at": "2.6s", "f": "start-partition", "grudge": {"n0": ["n2"], "n2": ["n1"]}}
+{"at": "3.5s", "f": "kill", "nodes": ["n2"]}
+{"at": "3.7s", "f": "stop-partition"}
+{"at": "3.7s", "f": "start", "files": "kept"}
+"""
+
 
 class BusyMachine(runs.RunsTestCase):
+    def stalled_run(self, name: str, stalls: dict[int, float]) -> tuple[list[str], str, str]:
+        """The nodes' log and both digests of a run that is stopped for so many seconds after these lines of the log."""
+        words = [runs.GYRE, "test", "-w", "echo", "--bin", os.path.join(runs.HERE, "half_open.py"), "--node-count", "3", "--seed", "1",
+                 "--time-limit", "5", "--rate", "1", "--latency", "20", "--faults", self.path("faults.jsonl"), "--log-stderr",
+                 "--step-wall-limit", "300"]
+        os.mkdir(self.path(name))
+        log = []
+        with subprocess.Popen(words, cwd=self.path(name), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as gyre:
+            for line in gyre.stdout:
+                self.assertNotIn("Traceback", line)
+                if " within " not in line and " accepts at once " not in line:
+                    continue
+                log.append(line)
+                if len(log) in stalls:
+                    gyre.send_signal(signal.SIGSTOP)
+                    time.sleep(stalls[len(log)])
+                    gyre.send_signal(signal.SIGCONT)
+        self.assertEqual(gyre.returncode, 0)
+        result = json.loads(self.read(f"{name}/store/latest/run.json"))["result"]
+        self.assertEqual(result["grade"], "exact")
+        return log, result["digest"], result["call_digest"]
+
+    def compare_stalled_runs(self, count: int, seconds: tuple[float, ...]) -> None:
+        self.write("faults.jsonl", HALF_OPEN_FAULTS)
+        expected = self.stalled_run("plain", {})
+        self.assertGreater(len(expected[0]), 60)
+        plans = [dict(zip(random.Random(number).sample(range(4, 60), len(seconds)), seconds)) for number in range(count)]
+        with concurrent.futures.ThreadPoolExecutor(count) as pool:
+            for plan, found in zip(plans, pool.map(self.stalled_run, map(str, range(count)), plans)):
+                with self.subTest(stalls=plan):
+                    self.assertEqual(found, expected)
+
+    def test_stalls_under_kills_and_partitions(self) -> None:
+        # The kernel repeats a handshake after 1 s, and for the second time after 3 s at the latest.
+        self.compare_stalled_runs(4, (3.3, 1.2, 0.3))
+
+    @runs.wide
+    def test_many_long_stalls(self) -> None:
+        self.compare_stalled_runs(16, (65, 8, 3.3, 3.3, 1.2, 1.2, 0.3))
+
     def test_paths_with_two_dots_while_another_process_renames(self) -> None:
         with subprocess.Popen([sys.executable, "-c", RENAMES], cwd=self.scratch) as other:
             try:

@@ -188,6 +188,25 @@ runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py
                 self.assertEqual(log.read(), "[4, 4, 4] []\n0 10.0.0.2 32768 3145728\n0 fd00::2 32769 3145728\n"
                                              "0 ::ffff:10.0.0.2 32770 3145728\n0 10.0.0.2 32771 3145728\n")
 
+    def test_the_largest_datagrams_travel_whole(self):
+        # They are larger than the largest packet of eth0.
+        node = self.write("node.py", f"""#!/usr/bin/python3
+import runpy, socket, sys, time
+content = bytes(range(1, 256)) * 257
+udp = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+udp.bind(("", 81))
+time.sleep(0.1)
+for address, size in (("::ffff:10.0.0.2", 65507), ("fd00::2", 65527)):
+    if socket.gethostname() == "n1":
+        udp.sendto(content[:size], (address, 81))
+        time.sleep(0.1)
+    else:
+        print(udp.recv(1 << 16) == content[:size], file=sys.stderr, flush=True)
+runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py"))!r})
+""", 0o755)
+        self.gyre("test", "-w", "echo", "--bin", node, "--nodes", "n1,n2", "--time-limit", "1", "--seed", "1", status=0)
+        self.assertEqual(self.read("store/latest/node-logs/n2.log"), "True\nTrue\n")
+
     def test_silence_is_counted_in_virtual_time(self):
         # n1 and n2 do not hear each other from 1 s on. One connection asks for signs of life after 5 s, three times, 2 s
         # apart; one sends at 3 s and waits 4 s for an answer; one has neither.

@@ -15,6 +15,7 @@
 #include "sim/host/calls/socket.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/network/lost_connection.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
 
 namespace gyre {
@@ -74,6 +75,21 @@ Outcome ChangeKeepalive(OptionCall& option) {
   });
 }
 
+// An option that the SYN announces. A connect that took long in real time is made again with the new value, so every
+// connect that is under way has to be.
+Outcome ChangeHandshake(OptionCall& option) {
+  NodeNetwork* const network = option.call.node.network.get();
+  ConnectionEnds ends;
+  if (network == nullptr || !ReadConnectingEnds(option.socket, &ends)) return Pass();
+  network->MarkStale(ends);
+  return Pass();
+}
+
+// Options that are younger than some headers.
+constexpr int kTransmitDelay = 37;  // TCP_TX_DELAY
+constexpr int kRtoMax = 44;         // TCP_RTO_MAX_MS
+constexpr int kRtoMin = 45;         // TCP_RTO_MIN_US
+
 struct OptionRow {
   int level;
   int name;
@@ -85,26 +101,35 @@ constexpr char kEndsByClock[] = "the kernel would end a connection by its own cl
 
 // To set. Sorted by level and name.
 constexpr OptionRow kToSet[] = {
+    {SOL_SOCKET, SO_RCVBUF, ChangeHandshake, "decides the window scale"},
     {SOL_SOCKET, SO_KEEPALIVE, ChangeKeepalive, "counted in virtual time"},
     {SOL_SOCKET, SO_LINGER, Linger, "close would block"},
     {SOL_SOCKET, SO_PASSCRED, NoteNaming, "a name that the kernel draws"},
     {SOL_SOCKET, SO_TIMESTAMP_OLD, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPNS_OLD, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPING_OLD, NoSuchOption, "the kernel's clock"},
+    {SOL_SOCKET, SO_MAX_PACING_RATE, Accept, "the kernel paces by its own clock"},
     {SOL_SOCKET, SO_TIMESTAMP_NEW, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPNS_NEW, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPING_NEW, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, kPassPidfd, NoteNaming, "as SO_PASSCRED"},
+    {IPPROTO_TCP, TCP_MAXSEG, ChangeHandshake, "is announced in the SYN"},
     {IPPROTO_TCP, TCP_CORK, Accept, "the kernel sends what is corked after 200 ms of its own time"},
     {IPPROTO_TCP, TCP_KEEPIDLE, KeepTimer<&SocketTimers::keep_idle, 1, 32767>, kEndsByClock},
     {IPPROTO_TCP, TCP_KEEPINTVL, ChangeKeepalive, "counted in virtual time"},
     {IPPROTO_TCP, TCP_KEEPCNT, ChangeKeepalive, "counted in virtual time"},
     {IPPROTO_TCP, TCP_SYNCNT, KeepTimer<&SocketTimers::syn_count, 1, 127>, kEndsByClock},
+    {IPPROTO_TCP, TCP_LINGER2, Accept, kEndsByClock},
     {IPPROTO_TCP, TCP_DEFER_ACCEPT, Accept, "the kernel gives up the wait for data by its own clock"},
+    {IPPROTO_TCP, TCP_WINDOW_CLAMP, Accept, "a socket that connects anew would forget it: renewed_connect.h"},
+    {IPPROTO_TCP, TCP_QUICKACK, Accept, "without it the last ACK of a handshake waits for the kernel's clock"},
     {IPPROTO_TCP, TCP_CONGESTION, Accept, "others than reno measure and pace"},
     {IPPROTO_TCP, TCP_USER_TIMEOUT, KeepTimer<&SocketTimers::user_timeout, 0, INT_MAX>, kEndsByClock},
     {IPPROTO_TCP, TCP_REPAIR, Forbid, "shows sequence numbers, which the kernel draws"},
     {IPPROTO_TCP, TCP_SAVE_SYN, NoSuchOption, "as TCP_REPAIR"},
+    {IPPROTO_TCP, kTransmitDelay, Accept, "the kernel's clock"},
+    {IPPROTO_TCP, kRtoMax, Accept, "the kernel would repeat segments by its own clock"},
+    {IPPROTO_TCP, kRtoMin, Accept, "as TCP_RTO_MAX_MS"},
 };
 
 // Answers with `size` bytes of `value`, or as many as the caller has room for.
@@ -156,6 +181,11 @@ Outcome TellNetwork(OptionCall& option) {
   return Answer(option, &cookie, sizeof cookie);
 }
 
+Outcome TellQuickAck(OptionCall& option) {
+  const int is_quick = 1;
+  return IsTcp(option.socket) ? Answer(option, &is_quick, sizeof is_quick) : Pass();
+}
+
 // How the connection ended, if the peer did not answer.
 Outcome TellError(OptionCall& option) {
   return PassThen(option.call, [](Call& call) {
@@ -183,6 +213,7 @@ constexpr OptionRow kToTell[] = {
     {IPPROTO_TCP, TCP_KEEPIDLE, TellTimer<&SocketTimers::keep_idle>, kEndsByClock},
     {IPPROTO_TCP, TCP_SYNCNT, TellTimer<&SocketTimers::syn_count>, kEndsByClock},
     {IPPROTO_TCP, TCP_INFO, TellConnection, "the kernel's clock"},
+    {IPPROTO_TCP, TCP_QUICKACK, TellQuickAck, "follows from how soon the program answered, by the kernel's clock"},
     {IPPROTO_TCP, TCP_USER_TIMEOUT, TellTimer<&SocketTimers::user_timeout>, kEndsByClock},
     {IPPROTO_TCP, TCP_TIMESTAMP, NoSuchOption, "the kernel's clock"},
     {IPPROTO_TCP, TCP_CC_INFO, NoSuchOption, "the kernel's clock"},
@@ -223,6 +254,7 @@ absl::Span<const CallRow> SockoptCalls() {
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, SO_NETNS_COOKIE, OnGetsockopt, kMeasured),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_CC_INFO, OnGetsockopt, kMeasured),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_INFO, OnGetsockopt, kMeasured),
+      TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_QUICKACK, OnGetsockopt, kMeasured),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_SYNCNT, OnGetsockopt, kEndsByClock),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_TIMESTAMP, OnGetsockopt, kMeasured),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_USER_TIMEOUT, OnGetsockopt, kEndsByClock),

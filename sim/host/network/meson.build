@@ -1,2 +1,2 @@
-host_network_files = files('loopback.cc', 'lost_connection.cc', 'netlink.cc', 'node_network.cc', 'packet_barrier.cc',
-  'renewed_connect.cc', 'routes.cc', 'segment.cc', 'socket_ends.cc', 'tap.cc')
+host_network_files = files('fragments.cc', 'handshake.cc', 'loopback.cc', 'lost_connection.cc', 'netlink.cc',
+  'node_network.cc', 'packet_barrier.cc', 'renewed_connect.cc', 'routes.cc', 'segment.cc', 'socket_ends.cc', 'tap.cc')

@@ -21,8 +21,9 @@ using Kind = Packet::Kind;
 constexpr uint64_t kReceiveWindow = 4 << 20;
 constexpr uint64_t kReportedBytes = 1 << 20;
 constexpr uint8_t kWindowScale = 7;
-// Of a segment to the program: what fits into the largest packet of the interface.
-constexpr uint16_t kLargestSegment = 65'481;
+// A smaller window is announced as 0. The kernel would wait for one that holds a whole segment, and fill it only when
+// its persist timer fires.
+constexpr uint64_t kSmallestWindow = 1 << 16;
 // A program that waits for room in a socket's buffer may go on when so much was taken: less than the smallest buffer.
 constexpr uint64_t kWorthAnotherLook = 2048;
 
@@ -45,14 +46,17 @@ void NodeNetwork::Receive(int64_t now, std::vector<Packet> packets) {
 }
 
 NodeNetwork::~NodeNetwork() {
-  for (const auto& [ends, end] : far_ends_) WriteReset(end);
+  for (const auto& [ends, end] : std::exchange(far_ends_, {})) WriteReset(end);
+  ReadFrames();  // a reset may be challenged
 }
 
 bool NodeNetwork::Collect() {
   ++round_;
   longest_ = 0;
+  has_given_ = false;
+  ProbeWindows();
   Settle();
-  return longest_ >= kWorthAnotherLook;
+  return longest_ >= kWorthAnotherLook || has_given_;
 }
 
 void NodeNetwork::SetKeepalive(const ConnectionEnds& ends, const Keepalive& keepalive) {
@@ -103,45 +107,19 @@ void NodeNetwork::Take(Packet packet) {
   if (Packet answer; Decline(packet, &answer)) packets_.push_back(std::move(answer));
 }
 
-// A program of the peer's connects to one of the node's.
-void NodeNetwork::TakeSyn(const Packet& packet) {
-  if (by_id_.count(packet.connection) != 0) return;  // it was sent again before it was answered
-  const Ends ends{AddressOfNode(packet.src), packet.src_port, packet.dest_port, packet.six};
-  if (const auto old = far_ends_.find(ends); old != far_ends_.end()) {
-    WriteReset(old->second);
-    Forget(old->second);
-  }
-  FarEnd& end = far_ends_[ends];
-  end.ends = ends;
-  end.state = State::kAccepting;
-  end.peer = packet.src;
-  end.id = packet.connection;
-  by_id_[end.id] = ends;
-  Segment syn;
-  syn.syn = true;
-  syn.number = 0;
-  Write(end, syn);
-}
-
 void NodeNetwork::TakeFor(FarEnd& end, Packet packet) {
   end.active_at = now_;
   // Only what comes after the handshake gives the program its connection.
   if (end.state == State::kAccepted && (packet.kind == Kind::kAck || packet.kind == Kind::kData)) {
-    end.state = State::kOpen;
-    Write(end, Segment());
+    if (!FinishAccept(end)) {
+      Send(end, Kind::kReset);
+      return Forget(end);
+    }
   }
   switch (packet.kind) {
-    case Kind::kAccept: {
-      if (end.state != State::kConnecting) return;
-      if (!Renew(end)) return;
-      end.state = State::kOpen;
-      Segment answer;
-      answer.syn = true;
-      answer.number = 0;
-      Write(end, answer);
-      Write(end, Segment());  // only now the window is as large as it is
-      return Send(end, Kind::kAck);
-    }
+    case Kind::kAccept:
+      if (end.state == State::kConnecting) FinishConnect(end);
+      return;
     case Kind::kTimeOut:
     case Kind::kUnreachable:
       if (note_lost) note_lost(end.ends, packet.kind == Kind::kTimeOut ? ETIMEDOUT : EHOSTUNREACH);
@@ -192,6 +170,7 @@ void NodeNetwork::Settle() {
 void NodeNetwork::SendCollected(FarEnd& end) {
   longest_ = std::max<uint64_t>(longest_, end.collected.size());
   if (!end.collected.empty()) Send(end, Kind::kData);
+  if (Room(end) == 0) full_.insert(end.id);
   if (end.given - end.reported >= kReportedBytes) Send(end, Kind::kTook);
   if (end.ended && !end.end_sent) {
     end.end_sent = true;
@@ -213,18 +192,30 @@ bool NodeNetwork::ReadFrames() {
     if (Segment segment; ParseSegment(packet, &segment)) {
       OnSegment(segment);
     } else {
-      OnDatagram(packet);
+      OnDatagram(fragments_.Join(packet));
     }
   }
 }
 
 void NodeNetwork::OnSegment(const Segment& segment) {
   const Ends ends{segment.dest, segment.dest_port, segment.src_port, segment.six};
+  if (intercepted_ends_ == ends) {
+    intercepted_.push_back(segment);
+    intercepted_.back().data = {};
+    return;
+  }
   if (segment.syn && !segment.ack) return OnSyn(ends, segment);
   const auto found = far_ends_.find(ends);
-  if (found == far_ends_.end()) return;  // sent before the kernel knew that the connection had ended
+  if (found == far_ends_.end()) {
+    // The kernel challenges a reset whose number it does not expect. Its socket must not live on with its timers.
+    if (segment.reset) return;
+    FarEnd gone;
+    gone.ends = ends;
+    gone.state = State::kAccepting;
+    gone.first = segment.acknowledged;
+    return WriteReset(gone);
+  }
   FarEnd& end = found->second;
-  if (end.state == State::kAccepting) return OnAnswer(end, segment);
   if (segment.reset) {
     Send(end, Kind::kReset);
     return Forget(end);
@@ -235,70 +226,13 @@ void NodeNetwork::OnSegment(const Segment& segment) {
   OnData(end, segment);
 }
 
-// A program connects. The kernel repeats its segment, by its own clock, until it is answered. A repeated one may be
-// read after the answer.
-void NodeNetwork::OnSyn(const Ends& ends, const Segment& segment) {
-  const uint32_t peer = NodeAt(ends.address);
-  if (peer >= nodes_ || peer == node_) return;
-  const auto [last, is_first] = last_syns_.try_emplace(ends, segment.number);
-  if (!is_first && std::exchange(last->second, segment.number) == segment.number) {
-    const auto asking = far_ends_.find(ends);
-    if (asking != far_ends_.end()) asking->second.asks_again = true;
-    return;
-  }
-  if (renewed_ != nullptr && renewed_->ends == ends) {
-    renewed_->expected = segment.number + 1;
-    return;
-  }
-  auto keepalive = keepalives_.extract(ends);  // of the new connection, from just before
-  if (const auto old = far_ends_.find(ends); old != far_ends_.end()) Forget(old->second);
-  if (!keepalive.empty()) keepalives_.insert(std::move(keepalive));
-  FarEnd& end = far_ends_[ends];
-  end.ends = ends;
-  end.peer = peer;
-  end.id = {node_, incarnation_, ++connections_};
-  end.expected = segment.number + 1;
-  end.largest = std::min(segment.largest, kLargestSegment);
-  end.window_scale = segment.window_scale;
-  by_id_[end.id] = ends;
-  Send(end, Kind::kSyn);
-}
-
-// The answer to a connect is there. The connection must not differ because the kernel has asked for it again. False if
-// there is no connection any more.
-bool NodeNetwork::Renew(FarEnd& end) {
-  const ConnectionId id = end.id;
-  ReadFrames();
-  if (by_id_.find(id) == by_id_.end()) return false;
-  if (!end.asks_again || !connect_anew) return true;
-  renewed_ = &end;
-  connect_anew(end.ends);
-  ReadFrames();
-  renewed_ = nullptr;
-  return true;
-}
-
-// What the node's kernel answers to a peer that connects.
-void NodeNetwork::OnAnswer(FarEnd& end, const Segment& segment) {
-  if (segment.reset) {
-    Send(end, Kind::kRefuse);
-    return Forget(end);
-  }
-  if (!segment.syn) return;
-  end.state = State::kAccepted;
-  end.expected = segment.number + 1;
-  end.largest = std::min(segment.largest, kLargestSegment);
-  end.window_scale = segment.window_scale;
-  end.window = segment.window;
-  Send(end, Kind::kAccept);
-}
-
 void NodeNetwork::OnAck(FarEnd& end, const Segment& segment) {
   if (!segment.ack) return;
   size_t acknowledged = segment.acknowledged - end.first;
   const size_t under_way = end.in_flight + (end.end_in_flight ? 1 : 0);
   if (acknowledged > end.waiting.size() + 1) return;  // an old one
   if (end.end_in_flight && acknowledged == under_way) {
+    has_given_ = has_given_ || !end.end_given;
     end.end_given = true;
     acknowledged = end.in_flight;
   }
@@ -306,6 +240,7 @@ void NodeNetwork::OnAck(FarEnd& end, const Segment& segment) {
   end.waiting.erase(0, acknowledged);
   end.first += static_cast<uint32_t>(acknowledged);
   end.given += acknowledged;
+  has_given_ = has_given_ || acknowledged > 0;
   end.in_flight -= std::min(end.in_flight, acknowledged);
   end.window = uint64_t{segment.window} << end.window_scale;
   // The kernel acknowledges at once what it takes. Where it had no memory for the rest, that is given again.
@@ -351,6 +286,21 @@ void NodeNetwork::OnDatagram(std::string_view packet) {
   }
 }
 
+// A kernel that faces a window of 0 probes it by its own clock, and each probe announces the kernel's own window.
+// Asking for that window after each step leaves those probes nothing new to say.
+void NodeNetwork::ProbeWindows() {
+  std::erase_if(full_, [this](const ConnectionId& id) {
+    const auto found = by_id_.find(id);
+    if (found == by_id_.end()) return true;
+    const FarEnd& end = far_ends_.at(found->second);
+    if (Room(end) != 0) return true;
+    Segment probe;
+    probe.number = end.first - 1;
+    WriteAt(end, probe);
+    return false;
+  });
+}
+
 // Gives the kernel what has come for the program, as far as it has room.
 void NodeNetwork::Give(FarEnd& end) {
   if (end.state != State::kOpen) return;
@@ -371,16 +321,20 @@ void NodeNetwork::Give(FarEnd& end) {
   Write(end, segment);
 }
 
-// Every segment but a first syn acknowledges what has come, and says what there is room for.
 void NodeNetwork::Write(const FarEnd& end, Segment segment) const {
+  if (!segment.syn && segment.data.empty() && !segment.fin && !segment.reset) {
+    segment.number = end.first + static_cast<uint32_t>(end.in_flight) + (end.end_in_flight ? 1 : 0);
+  }
+  WriteAt(end, segment);
+}
+
+// Keeps the segment's number. Every segment but a first syn acknowledges what has come, and announces the window.
+void NodeNetwork::WriteAt(const FarEnd& end, Segment segment) const {
   segment.six = end.ends.six;
   segment.src = end.ends.address;
   segment.src_port = end.ends.port;
   segment.dest = AddressOfNode(node_);
   segment.dest_port = end.ends.own_port;
-  if (!segment.syn && segment.data.empty() && !segment.fin && !segment.reset) {
-    segment.number = end.first + static_cast<uint32_t>(end.in_flight) + (end.end_in_flight ? 1 : 0);
-  }
   segment.ack = end.state != State::kAccepting;
   segment.acknowledged = end.expected + (end.ended ? 1 : 0);
   segment.largest = kLargestSegment;
@@ -399,7 +353,7 @@ void NodeNetwork::WriteReset(const FarEnd& end) const {
 
 uint32_t NodeNetwork::Room(const FarEnd& end) const {
   const uint64_t under_way = end.sent + end.collected.size() - end.taken;
-  return static_cast<uint32_t>(kReceiveWindow - std::min(under_way, kReceiveWindow));
+  return under_way + kSmallestWindow > kReceiveWindow ? 0 : static_cast<uint32_t>(kReceiveWindow - under_way);
 }
 
 void NodeNetwork::Send(FarEnd& end, Kind kind) {

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -20,6 +21,7 @@
 #include "absl/status/statusor.h"
 #include "sim/base/time.h"
 #include "sim/history/packet.h"
+#include "sim/host/network/fragments.h"
 #include "sim/host/network/segment.h"
 #include "sim/host/tracee/remote.h"
 
@@ -64,7 +66,7 @@ class NodeNetwork {
 
   // Packets have come from other nodes: the kernel takes them.
   void Receive(int64_t now, std::vector<Packet> packets);
-  // Takes all that the kernel has sent. True if so much was taken that a program may go on which waits for room.
+  // Takes all that the kernel has sent. True if a program may go on that waits for room or for data.
   bool Collect();
   // What is to be sent to other nodes, since the last time.
   std::vector<Packet> TakePackets();
@@ -73,6 +75,8 @@ class NodeNetwork {
   void SetKeepalive(const ConnectionEnds& ends, const Keepalive& keepalive);
   // Has the program's socket connect anew: renewed_connect.h.
   std::function<void(const ConnectionEnds&)> connect_anew;
+  // The SYN of this connection no longer matches its socket, which has to connect anew when the answer is there.
+  void MarkStale(const ConnectionEnds& ends) { stale_.insert(ends); }
   // The connection is about to end by a reset, which stands for this error: lost_connection.h.
   std::function<void(const ConnectionEnds&, int error)> note_lost;
   // What the program is to be told in place of a reset, by the inodes of its sockets.
@@ -85,18 +89,20 @@ class NodeNetwork {
   int64_t NextProbe() const;
 
  private:
+  // Of a segment to the program: what fits into the largest packet of the interface.
+  static constexpr uint16_t kLargestSegment = 65'481;
+
   using Ends = ConnectionEnds;
   enum class State : uint8_t {
     kConnecting,  // the program has connected, and the peer has not answered
     kAccepting,   // the peer has connected, and the program's kernel has not answered
-    kAccepted,    // it has, and the peer does not know yet
+    kAccepted,    // a program listens, and the peer does not know yet. The kernel holds nothing
     kOpen,
   };
   // A connection as its far end sees it. Numbers are those of tcp(7), modulo 2^32.
   struct FarEnd {
     Ends ends;
     State state = State::kConnecting;
-    bool asks_again = false;     // its kernel has repeated the first segment
     uint32_t peer = 0;
     ConnectionId id;
     int64_t active_at = 0;       // when something was sent or came
@@ -128,23 +134,30 @@ class NodeNetwork {
 
   bool IsSilent(const FarEnd& end, const Keepalive& keepalive, int64_t at) const;
   void Take(Packet packet);
-  void TakeSyn(const Packet& packet);
   void TakeFor(FarEnd& end, Packet packet);
+
+  // handshake.cc
+  std::vector<Segment> Intercept(const FarEnd& end);
+  std::optional<Segment> AskListener(FarEnd& end);
+  static void NoteSyn(FarEnd& end, const Segment& syn);
+  void TakeSyn(const Packet& packet);
+  bool FinishAccept(FarEnd& end);
+  void FinishConnect(FarEnd& end);
+  void OnSyn(const Ends& ends, const Segment& segment);
 
   // Reads what the kernel sends, and answers, until nothing more comes.
   void Settle();
   void SendCollected(FarEnd& end);
   bool ReadFrames();
   void OnSegment(const Segment& segment);
-  void OnSyn(const Ends& ends, const Segment& segment);
-  bool Renew(FarEnd& end);
-  void OnAnswer(FarEnd& end, const Segment& segment);
   void OnAck(FarEnd& end, const Segment& segment);
   void OnData(FarEnd& end, const Segment& segment);
   void OnDatagram(std::string_view packet);
 
+  void ProbeWindows();
   void Give(FarEnd& end);
   void Write(const FarEnd& end, Segment segment) const;
+  void WriteAt(const FarEnd& end, Segment segment) const;
   void WriteReset(const FarEnd& end) const;
   uint32_t Room(const FarEnd& end) const;
   void Send(FarEnd& end, Packet::Kind kind);
@@ -157,13 +170,18 @@ class NodeNetwork {
   uint32_t connections_ = 0;              // made by the node's programs
   std::map<Ends, FarEnd> far_ends_;
   std::map<ConnectionId, Ends> by_id_;
-  FarEnd* renewed_ = nullptr;             // whose program's socket connects anew
+  std::optional<Ends> intercepted_ends_;  // during Intercept
+  std::vector<Segment> intercepted_;
   std::map<Ends, uint32_t> last_syns_;    // numbers of the last attempts to connect, also of ended connections
+  std::set<Ends> stale_;                  // see MarkStale
   std::map<Ends, Keepalive> keepalives_;     // of those that have some
   int64_t now_ = 0;
   std::set<ConnectionId> touched_;        // since the last Settle
+  std::set<ConnectionId> full_;           // whose programs may have been given a window of 0
+  Fragments fragments_;
   std::vector<Packet> packets_;
   uint64_t longest_ = 0;                  // bytes taken from one connection since Collect began
+  bool has_given_ = false;                // the kernel has taken data or a FIN since Collect began
   uint64_t round_ = 0;                    // counts calls from outside
 };
 

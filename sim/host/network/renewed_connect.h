@@ -6,8 +6,8 @@
 
 namespace gyre {
 
-// Disconnects the program's socket that waits for this connection, and connects it again. The program cannot tell. Does
-// nothing if there is no such socket.
+// Disconnects the program's socket that has just got this connection, and connects it again. The program cannot
+// tell. Does nothing if there is no such socket.
 void ConnectAnew(NodeState& node, const ConnectionEnds& ends);
 
 }  // namespace gyre

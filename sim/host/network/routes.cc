@@ -62,13 +62,23 @@ RouteMessage About(const Subnet& subnet, const char* interface, unsigned short t
   return message;
 }
 
+// Adds the metrics of every route. Each segment is acknowledged at once. The timers that repeat a segment, or probe a
+// closed window, take as long as the kernel allows.
+void AddTimerMetrics(RouteMessage* message) {
+  constexpr uint32_t kLongest = 120'000;  // ms
+  // RTO_MIN counts only if it is locked.
+  for (const auto& [metric, value] : {std::pair<unsigned short, uint32_t>{RTAX_LOCK, 1 << RTAX_RTO_MIN},
+                                      {RTAX_RTO_MIN, kLongest}, {RTAX_QUICKACK, 1}}) {
+    message->Add(metric, &value, sizeof value);
+  }
+}
+
 // The way to addresses of the node itself, with each segment that goes it acknowledged at once.
 bool Route(int netlink, const Subnet& subnet, const char* interface, unsigned short flags, uint32_t priority) {
   RouteMessage message = About(subnet, interface, RTM_NEWROUTE, flags, priority);
   if (subnet.family == AF_INET) message.Add(RTA_PREFSRC, subnet.source, sizeof subnet.source);
   rtattr* metrics = message.Add(RTA_METRICS, nullptr, 0);
-  const uint32_t yes = 1;
-  message.Add(RTAX_QUICKACK, &yes, sizeof yes);
+  AddTimerMetrics(&message);
   message.Close(metrics);
   return Ask(netlink, message.header);
 }
@@ -137,15 +147,11 @@ bool RouteBehind(int netlink, const Subnet& subnet, const char* interface) {
   message.payload.rtm_scope = subnet.family == AF_INET ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
   message.payload.rtm_type = RTN_UNICAST;
   if (subnet.family == AF_INET) message.Add(RTA_PREFSRC, subnet.source, sizeof subnet.source);
-  constexpr uint32_t kLongest = 120'000;  // ms until a segment is repeated: the most that the kernel has
-  constexpr uint32_t kWindow = 65'535;    // segments
+  constexpr uint32_t kWindow = 65'535;  // segments
   rtattr* metrics = message.Add(RTA_METRICS, nullptr, 0);
-  // RTO_MIN counts only if it is locked.
-  for (const auto& [metric, value] : {std::pair<unsigned short, uint32_t>{RTAX_LOCK, 1 << RTAX_RTO_MIN},
-                                      {RTAX_RTO_MIN, kLongest}, {RTAX_QUICKACK, 1}, {RTAX_INITCWND, kWindow},
-                                      {RTAX_INITRWND, kWindow}}) {
-    message.Add(metric, &value, sizeof value);
-  }
+  AddTimerMetrics(&message);
+  message.Add(RTAX_INITCWND, &kWindow, sizeof kWindow);
+  message.Add(RTAX_INITRWND, &kWindow, sizeof kWindow);
   message.Close(metrics);
   return Ask(netlink, message.header);
 }

@@ -45,12 +45,11 @@ bool IsConnecting(int socket) {
   return getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) == 0 && info.tcpi_state == TCP_SYN_SENT;
 }
 
-// A socket that is connecting does not tell its peer. Its port is its own.
 bool HasConnection(int socket, const ConnectionEnds& ends) {
   uint16_t own_port = 0;
   if (!ReadOwnPort(socket, &own_port) || own_port != ends.own_port) return false;
   ConnectionEnds found;
-  return ReadEnds(socket, nullptr, &found) ? found == ends : IsConnecting(socket);
+  return (ReadEnds(socket, nullptr, &found) || ReadConnectingEnds(socket, &found)) && found == ends;
 }
 
 }  // namespace
@@ -60,6 +59,14 @@ bool ReadEnds(int socket, const sockaddr_storage* peer, ConnectionEnds* ends) {
   socklen_t size = sizeof other;
   if (peer == nullptr && getpeername(socket, reinterpret_cast<sockaddr*>(&other), &size) != 0) return false;
   return ReadOwnPort(socket, &ends->own_port) && ReadAddress(peer != nullptr ? *peer : other, ends);
+}
+
+// getpeername fails on such a socket. SO_PEERNAME does not, but takes no buffer that is larger than the address.
+bool ReadConnectingEnds(int socket, ConnectionEnds* ends) {
+  sockaddr_storage peer{};
+  socklen_t size = sizeof peer;
+  return IsConnecting(socket) && getsockname(socket, reinterpret_cast<sockaddr*>(&peer), &size) == 0 &&
+         getsockopt(socket, SOL_SOCKET, SO_PEERNAME, &peer, &size) == 0 && ReadEnds(socket, &peer, ends);
 }
 
 ScopedFd FindSocket(NodeState& node, const ConnectionEnds& ends) {

@@ -12,6 +12,9 @@ namespace gyre {
 // there is none.
 bool ReadEnds(int socket, const sockaddr_storage* peer, ConnectionEnds* ends);
 
+// The ends of the connection that the socket is making. False if it is not waiting for an answer.
+bool ReadConnectingEnds(int socket, ConnectionEnds* ends);
+
 // The socket in our hands, of a connection that there is or that is being made; invalid if no process of the node has
 // it.
 ScopedFd FindSocket(NodeState& node, const ConnectionEnds& ends);

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <linux/if_tun.h>
+#include <linux/pkt_sched.h>
 #include <net/if.h>
 #include <net/if_arp.h>
 #include <netinet/in.h>
@@ -72,6 +73,18 @@ bool SetQueueLength(uint32_t frames) {
   return netlink.valid() && Ask(netlink.get(), request.header);
 }
 
+// The interface would get the machine's default queueing discipline, which may pace by the kernel's clock (fq).
+// A kernel that refuses this request has no such disciplines.
+void RemoveQueueing() {
+  constexpr char kNone[] = "noqueue";
+  const ScopedFd netlink(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+  NetlinkRequest<tcmsg> request(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_REPLACE);
+  request.payload.tcm_ifindex = static_cast<int>(if_nametoindex(kName));
+  request.payload.tcm_parent = TC_H_ROOT;
+  request.Add(TCA_KIND, kNone, sizeof kNone);
+  Ask(netlink.get(), request.header);
+}
+
 // Raises the interface with its addresses. No ARP: all of the network is at its other side.
 bool Configure(int tap, uint32_t address) {
   const ScopedFd socket_fd(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
@@ -84,6 +97,7 @@ bool Configure(int tap, uint32_t address) {
   interface.ifr_mtu = kMtu;
   if (!Request(fd, SIOCSIFMTU, &interface)) return false;
   if (!SetQueueLength(kQueue) && !SetQueueLength(kShortQueue)) return false;
+  RemoveQueueing();
   if (!AllowSix()) return false;
   interface = NamedInterface();
   interface.ifr_flags = IFF_UP | IFF_BROADCAST | IFF_MULTICAST | IFF_NOARP;

@@ -193,6 +193,31 @@ TEST_CASE("images that are built have the names that Docker gives them") {
   CHECK(project.Told(text) == "a\n  image myproject-a\n");
 }
 
+TEST_CASE("without an engine, a build context that is newer than its image gets a warning") {
+  compose_test::Project project;
+  project.SetBuild(0, false);
+  project.Write("p/compose.yaml", "services:\n  a: {image: app, build: ., volumes: [./mounted:/m]}\n");
+  project.Write("p/.dockerignore", "# notes\n/docs\n**/*.md\n!docs/api.txt\n");
+  for (const char* file : {".git/HEAD", "README.md", "docs/a.txt", "images.tar", "mounted/x", "src/deep/a.md",
+                           "store/latest/run.json", "store/commands/1/history.jsonl"}) {
+    project.Write(Concat("p/", file), "");
+  }
+  const auto told = [&] { return project.Told(std::vector<std::string>{"p"}); };
+  const std::string quiet = "a\n  mount files p/mounted:/m\n";
+  const std::string advice =
+      " is newer than the image app, so this run may test old code. Build and save the image again, and pass it with "
+      "--images.\n";
+  CHECK(told() == quiet);
+  project.Write("p/src/deep/main.go", "");
+  CHECK(told() == quiet + "p/compose.yaml:2:14: src/deep/main.go" + advice);
+  project.Write("p/docs/api.txt", "");
+  CHECK(told() == quiet + "p/compose.yaml:2:14: docs/api.txt" + advice);
+  project.SetBuild(0, true);
+  CHECK(told() == quiet);
+  project.SetBuild(int64_t{1} << 40, false);
+  CHECK(told() == quiet);
+}
+
 TEST_CASE("missing images are named at once") {
   const compose_test::Project project;
   CHECK(project.Told("services:\n  a: {image: x}\n  b: {image: app}\n  c: {image: x}\n") ==

@@ -127,7 +127,11 @@ absl::StatusOr<ComposeCluster> Project::Read(const std::vector<std::string>& fil
     if (reference != "app" && std::find(others_.begin(), others_.end(), reference) == others_.end()) {
       return absl::NotFoundError(Concat("there is no image ", reference, "."));
     }
-    return Image{.digest = "sha256:1", .root = Concat(path_, "/image"), .config = app_};
+    return Image{.digest = "sha256:1",
+                 .root = Concat(path_, "/image"),
+                 .config = app_,
+                 .built = built_,
+                 .is_current = is_current_};
   });
 }
 

@@ -27,6 +27,12 @@ class Project {
   // Other images than "app", which have the same files.
   void AddImage(const std::string& reference) { others_.push_back(reference); }
 
+  // Sets when all images were built, in seconds since 1970, and whether an engine confirms that they are current.
+  void SetBuild(int64_t built, bool is_current) {
+    built_ = built;
+    is_current_ = is_current;
+  }
+
   absl::StatusOr<ComposeCluster> Read(const std::vector<std::string>& files) const;
   // A paragraph for each node: its name, and a line for each thing that is not as usual; then the notes. Or the error.
   // The folder's path is left out.
@@ -40,6 +46,8 @@ class Project {
   std::string path_;
   ImageConfig app_;
   std::vector<std::string> others_;
+  int64_t built_ = 0;
+  bool is_current_ = true;
 };
 
 }  // namespace gyre::compose_test

@@ -64,6 +64,13 @@ TEST_CASE("a configuration is read, with what it leaves out") {
         "its configuration is not valid JSON at byte 0: a missing or misplaced comma, colon, bracket, name or value");
 }
 
+TEST_CASE("the time of a build has a time zone") {
+  CHECK(CreationTime(R"({"created": "2026-05-17T09:30:00Z"})") == 1779010200);
+  CHECK(CreationTime(R"({"created": "2026-05-17T11:30:00.123456789+02:00"})") == 1779010200);
+  CHECK(CreationTime(R"({"created": "yesterday"})") == 0);
+  CHECK(CreationTime("{}") == 0);
+}
+
 TEST_CASE("health checks have three forms, and durations in nanoseconds") {
   const auto health = [](const std::string& check) {
     return ReadImageConfig(R"({"config": {"Shell": ["/bin/ash", "-c"], "Healthcheck": )" + check + "}}")->health;

@@ -1,24 +1,23 @@
 """The store of images, as its user meets it: which files an image has on this machine, and what is said about bad ones."""
 
+import ctypes
 import gzip
 import json
 import os
 import pwd
 import random
 import shutil
+import struct
 import subprocess
-import tempfile
 import unicodedata
 import unittest
 
-from make_image import File, Image, Layer, digits, docker_files, oci_files, pack, save
+from make_image import File, Image, Layer, config_of, digits, docker_files, oci_files, pack, save
+from store_case import GYRE, SMALL, StoreTest
 
-GYRE = os.environ["GYRE"]
-FIND_IMAGE = os.environ["FIND_IMAGE"]
 FOREIGN = "arm64" if os.uname().machine == "x86_64" else "amd64"
 OURS = "amd64" if os.uname().machine == "x86_64" else "arm64"
 BIG = Layer({"/bin/big": random.Random(1).randbytes(2000000)})
-SMALL = Layer({"/bin/kv": b"a program", "/etc/kv.conf": File(b"port 1")})
 
 
 def zstd(content: bytes) -> bytes:
@@ -26,56 +25,6 @@ def zstd(content: bytes) -> bytes:
     blocks = [content[at:at + 131072] for at in range(0, len(content), 131072)]
     headers = [(len(block) << 3 | (number == len(blocks))).to_bytes(3, "little") for number, block in enumerate(blocks, 1)]
     return b"\x28\xb5\x2f\xfd\x00\x38" + b"".join(header + block for header, block in zip(headers, blocks))
-
-
-class StoreTest(unittest.TestCase):
-    def setUp(self) -> None:
-        scratch = tempfile.mkdtemp(prefix="gyre-images-")
-        self.place = scratch
-        self.store = os.path.join(self.place, "images")
-        # No engine of this machine is on the path.
-        self.path = os.path.join(self.place, "path")
-        os.mkdir(self.path)
-        for program in ("newuidmap", "newgidmap"):
-            if found := shutil.which(program):
-                os.symlink(found, os.path.join(self.path, program))
-        self.env = {**os.environ, "GYRE_IMAGES": self.store, "PATH": self.path}
-
-    def tearDown(self) -> None:
-        # Files of images have owners that only the user's namespace knows.
-        for image in os.listdir(self.store) if os.path.isdir(self.store) else []:
-            if len(image) == 64:
-                self.run_program(GYRE, "images", "remove", image)
-        shutil.rmtree(self.place)
-
-    def run_program(self, *words: str) -> "subprocess.CompletedProcess[str]":
-        return subprocess.run(words, cwd=self.place, env=self.env, capture_output=True, text=True, check=False)
-
-    def write(self, name: str, content: bytes) -> None:
-        with open(os.path.join(self.place, name), "wb") as file:
-            file.write(content)
-
-    def find(self, name: str) -> str:
-        return self.run_program(FIND_IMAGE, name).stdout.rstrip("\n")
-
-    def add(self, name: str) -> str:
-        """Adds an archive, and returns what is said about it: the names and sizes of its images, or what is wrong."""
-        done = self.run_program(GYRE, "images", "add", name)
-        if done.returncode != 0:
-            self.assertEqual((done.returncode, done.stdout), (254, ""))
-            return done.stderr.rstrip("\n")
-        self.assertEqual(done.stderr, "")
-        return done.stdout
-
-    def added(self, *layers: Layer) -> str:
-        """Adds an image of these layers, and returns where its files are."""
-        save(os.path.join(self.place, "image.tar"), Image("test:1", layers))
-        self.add("image.tar")
-        return self.find("test:1")
-
-    def read(self, path: str) -> str:
-        with open(path, encoding="utf-8") as file:
-            return file.read()
 
 
 class Files(StoreTest):
@@ -173,6 +122,73 @@ class Archives(StoreTest):
         self.write("platforms.tar", pack(oci_files([foreign, Image("kv:3", [SMALL])])))
         self.add("platforms.tar")
         self.assertEqual(self.read(self.find("kv:3") + "/bin/kv"), "a program")
+
+    def test_the_passes_over_an_archive_do_not_grow_with_its_images(self) -> None:
+        images = [Image(f"kv:{i}", [SMALL, Layer({"/own": b"%d" % i, "/etc/.wh.kv.conf" if i else "/more": File()})]) for i in range(6)]
+        self.write("many.tar.gz", gzip.compress(pack(docker_files(images))))
+        libc = ctypes.CDLL(None)
+        watch = libc.inotify_init1(os.O_NONBLOCK)
+        self.addCleanup(os.close, watch)
+        in_open, in_close = 0x20, 0x10  # the kernel merges equal events that follow each other, so both are needed
+        libc.inotify_add_watch(watch, f"{self.place}/many.tar.gz".encode(), in_open | in_close)
+        self.assertEqual(self.add("many.tar.gz").count("\n"), 6)
+        self.assertEqual([mask for _, mask, _, _ in struct.iter_unpack("iIII", os.read(watch, 4096))].count(in_open), 2)
+        for i, configs in ((0, ["kv.conf"]), (5, [])):
+            root = self.find(f"kv:{i}")
+            self.assertEqual((self.read(root + "/own"), self.read(root + "/bin/kv")), (str(i), "a program"))
+            self.assertEqual(os.listdir(root + "/etc"), configs)
+        self.assertEqual([name for name in os.listdir(self.store) if name.startswith(".partial")], [])
+
+
+class Indexes(StoreTest):
+    """Archives of Docker's containerd store. An image has an index that lists more than the archive contains."""
+    def setUp(self) -> None:
+        super().setUp()
+        self.files = {}
+
+    def blob(self, content, is_present=True, **fields):
+        content = content if isinstance(content, bytes) else json.dumps(content).encode()
+        if is_present:
+            self.files["blobs/sha256/" + digits(content)] = content
+        return {"digest": "sha256:" + digits(content), **fields}
+
+    def image(self, architecture, variant="", has_manifest=True, has_content=True):
+        layer = Layer({"/built-for": (architecture + variant).encode()}).tar()
+        config = config_of(Image("", [], architecture=architecture), [layer])
+        manifest = {"config": self.blob(config, has_content), "layers": [self.blob(layer, has_content)]}
+        return self.blob(manifest, has_manifest, platform={"os": "linux", "architecture": architecture, "variant": variant})
+
+    def chosen(self, listed, next_to_it=()):
+        """The platform of the image that is unpacked, or the error."""
+        index = self.blob({"manifests": listed}, annotations={"io.containerd.image.name": "kv:1"})
+        self.write("kv.tar", pack({**self.files, "index.json": json.dumps({"manifests": [index, *next_to_it]}).encode()}))
+        self.files = {}
+        said = self.add("kv.tar")
+        return self.read(self.find("kv:1") + "/built-for") if said.startswith("kv:1") and said.count("\n") == 1 else said
+
+    def test_only_another_platform_was_pulled(self) -> None:
+        for has_manifest in (False, True):
+            listed = [self.image(name, "", has_manifest, False) for name in (OURS, "s390x")] + [self.image(FOREIGN)]
+            self.assertEqual(self.chosen(listed), f"gyre: kv.tar cannot be unpacked: it is for {FOREIGN}, and this machine is {OURS}.")
+        self.assertIn("it lacks its file blobs/", self.chosen([self.image(name, "", False, False) for name in (OURS, FOREIGN)]))
+
+    def test_the_baseline_is_preferred_to_variants(self) -> None:
+        self.assertEqual(self.chosen([self.image(OURS, "v4"), self.image(OURS), self.image(OURS, "v3")]), OURS)
+        self.assertEqual(self.chosen([self.image(OURS, "v2"), self.image(OURS, "v4")]), OURS + "v2")
+        self.assertEqual(self.chosen([self.image(OURS), self.image(OURS, "v2", False, False)]), OURS)
+
+    def test_attestations_and_artifacts_are_skipped(self) -> None:
+        large = self.blob(b'{"packages": "%s"}' % (b"x" * (17 << 20)))
+        sbom = self.blob({"config": self.blob({}), "layers": [large]}, platform={"os": "unknown", "architecture": "unknown"})
+        referrer = self.blob({"config": self.blob({"a": 1}, False)}, annotations={"io.containerd.manifest.subject": "sha256:1"})
+        signature = self.blob({"config": self.blob({"b": 1}, False, mediaType="application/vnd.oci.empty.v1+json")})
+        self.assertEqual(self.chosen([self.image(OURS), sbom], [referrer, signature]), OURS)
+
+    def test_indexes_that_multiply(self) -> None:
+        entry = self.image(OURS)
+        for _ in range(5):
+            entry = self.blob({"manifests": [entry] * 30})
+        self.assertEqual(self.chosen([entry]), "gyre: kv.tar cannot be unpacked: it lists more than 10,000 manifests.")
 
 
 class Owners(StoreTest):
@@ -275,45 +291,6 @@ class Names(StoreTest):
         self.assertEqual((again.returncode, again.stderr), (254, "gyre: There is no image b:1 here.\n"))
 
 
-class Engines(StoreTest):
-    def install(self, engine: str, script: str) -> None:
-        path = os.path.join(self.path, engine)
-        self.write("path/" + engine, f"#!/bin/sh\necho \"$@\" >> {self.place}/asked\n{script}\n".encode())
-        os.chmod(path, 0o755)
-
-    def test_an_image_comes_through_a_pipe(self) -> None:
-        save(os.path.join(self.place, "kv.tar"), Image("kv:1", [SMALL, Layer({"/bin/kv": b"newer"})]))
-        self.install("docker", f"exec /bin/cat {self.place}/kv.tar")
-        root = self.find("kv:1")
-        self.assertEqual(self.read(root + "/bin/kv"), "newer")
-        self.assertEqual(self.find("docker.io/library/kv:1"), root)
-        self.assertEqual(self.read(self.place + "/asked"), "image save kv:1\n")
-
-    def test_by_digest(self) -> None:
-        files = oci_files([Image("", [SMALL])], with_manifest=True)
-        manifest = json.loads(files["index.json"])["manifests"][0]["digest"]
-        self.write("kv.tar", pack(files))
-        self.install("docker", f"exec /bin/cat {self.place}/kv.tar")
-        root = self.find(manifest[7:19])  # as an engine calls it that keeps images as registries do
-        self.assertEqual(self.read(root + "/bin/kv"), "a program")
-        self.assertEqual(self.find(manifest), root)
-        self.assertEqual(self.read(self.place + "/asked"), f"image save {manifest[7:19]}\n")
-        other = "kv:1@sha256:" + "a" * 64
-        for _ in range(2):
-            self.assertEqual(self.find(other), root)
-        self.assertEqual(self.read(self.place + "/asked"), f"image save {manifest[7:19]}\nimage save {other}\n")
-
-    def test_no_engine_has_it(self) -> None:
-        advice = ("Save it where it is by `docker save postgres:17 -o postgres.tar`, and pass it with --images postgres.tar.")
-        self.assertEqual(self.find("postgres:17"), "There is no image postgres:17 here. " + advice)
-        self.install("docker", "echo 'Error response from daemon: reference does not exist' >&2; exit 1")
-        self.assertEqual(self.find("postgres:17"), "There is no image postgres:17 here. docker said: "
-                         "Error response from daemon: reference does not exist. " + advice)
-        save(os.path.join(self.place, "kv.tar"), Image("localhost/kv:latest", [SMALL]))
-        self.install("podman", f"exec /bin/cat {self.place}/kv.tar")
-        self.assertEqual(self.read(self.find("kv") + "/bin/kv"), "a program")
-
-
 class BadInput(StoreTest):
     def refused(self, name: str, why: str) -> None:
         self.assertEqual(self.add(name), f"gyre: {name} cannot be unpacked: {why}.")
@@ -340,6 +317,9 @@ class BadInput(StoreTest):
             "a file in it leads out of the image: ../../outside": Layer({"../../outside": File(b"x")}),
             "a file in it leads out of the image: a/../../../outside": Layer({"/b": File(link="a/../../../outside", hard=True)}),
             "a file in it leads out of the image, through the link out": Layer({"/out": self.place, "/out/outside": File(b"x")}),
+            "its whiteout file .wh... does not name a file": Layer({"/.wh...": File()}),
+            "its whiteout file etc/.wh.. does not name a file": Layer({"/etc/.wh..": File()}),
+            "its whiteout file \\x1b/.wh. does not name a file": Layer({"/\x1b/.wh.": File()}),
         }
         for why, layer in bad.items():
             save(os.path.join(self.place, "evil.tar"), Image("evil:1", [layer]))

@@ -60,6 +60,7 @@ ExitStatus Images(CommandLine<NoOptions>& line, const Console& console) {
       lacks_owners = lacks_owners || image.record.ids != 0;
     }
   }
+  store.OverrideEngines();
   if (lacks_owners && !ids.advice.empty()) console.Complain(ids.advice);
   return ExitStatus::kValid;
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/history/message.h"
+#include "tools/compose/build_context.h"
 #include "tools/compose/compose_file.h"
 #include "tools/compose/node.h"
 #include "tools/compose/project_files.h"
@@ -46,7 +47,7 @@ absl::StatusOr<Image> FindImage(const ComposeFile& file, const ImageFinder& imag
   // Docker's name for what it builds, and that of docker-compose 1.
   service->image = Concat(file.project, "-", service->name);
   absl::StatusOr<Image> image = images(service->image);
-  if (image.ok()) return image;
+  if (!absl::IsNotFound(image.status())) return image;
   const std::string older = Concat(file.project, "_", service->name);
   if (absl::StatusOr<Image> other = images(older); other.ok()) {
     service->image = older;
@@ -93,6 +94,29 @@ std::vector<Image> FindImages(const ImageFinder& images, ComposeFile* file, Rema
   return {};
 }
 
+// Warns of images that may not be the ones that the user means. `found` has an image for each service.
+void WarnAboutImages(const ComposeFile& file, const std::vector<Image>& found, const Inputs& inputs,
+                     const std::vector<ContainerNode>& nodes, Remarks* remarks) {
+  // A run reads these files itself, so a change to them needs no new image.
+  std::set<std::string> read_directly = inputs.files;
+  for (const ContainerNode& node : nodes) {
+    for (const Mount& mount : node.container.mounts) read_directly.insert(mount.source);
+  }
+  std::set<std::pair<std::string, std::string>> checked;  // context and digest
+  for (size_t i = 0; i < found.size(); ++i) {
+    const Service& service = file.services[i];
+    if (!found[i].note.empty()) remarks->Note(service.image_place, found[i].note);
+    const std::string& context = file.build_contexts.at(service.name);
+    if (context.empty() || found[i].is_current || !checked.emplace(context, found[i].digest).second) continue;
+    const std::string newer = FindNewerFile(context, found[i].built, read_directly);
+    if (newer.empty()) continue;
+    remarks->Note(service.image_place,
+                  Concat(EscapeForTerminal(newer), " is newer than the image ", EscapeForTerminal(service.image),
+                         ", so this run may test old code. Build and save the image again, and pass it with "
+                         "--images."));
+  }
+}
+
 }  // namespace
 }  // namespace gyre::compose
 
@@ -123,9 +147,10 @@ absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths
   }
   Connect(file, &cluster.nodes, &remarks);
   if (!remarks.ok()) return remarks.error();
+  const Inputs& inputs = *variables.inputs();
+  WarnAboutImages(file, found, inputs, cluster.nodes, &remarks);
   cluster.notes = remarks.notes();
   cluster.project = file.project;
-  const Inputs& inputs = *variables.inputs();
   cluster.variables.assign(inputs.variables.begin(), inputs.variables.end());
   cluster.files.assign(inputs.files.begin(), inputs.files.end());
   return cluster;

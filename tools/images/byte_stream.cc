@@ -42,7 +42,7 @@ absl::StatusOr<std::string> ReadText(ByteStream& stream, size_t most) {
     if (!piece.ok()) return piece.status();
     if (piece->empty()) return text;
     if (text.size() + piece->size() > most) {
-      return absl::InvalidArgumentError(Concat("it has a description of more than ", most >> 20, " MiB"));
+      return absl::OutOfRangeError(Concat("it has a description of more than ", most >> 20, " MiB"));
     }
     text.append(*piece);
   }

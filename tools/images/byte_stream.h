@@ -36,7 +36,7 @@ class FileStream final : public ByteStream {
   std::string buffer_;
 };
 
-// The next bytes of a stream that holds a text. Longer ones are an error.
+// The next bytes of a stream that holds a text. More than `most` bytes are the error OutOfRange.
 absl::StatusOr<std::string> ReadText(ByteStream& stream, size_t most);
 
 }  // namespace gyre

@@ -5,15 +5,18 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <fstream>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
+#include "tools/images/reference.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
@@ -35,26 +38,29 @@ void TellPodmanWhoWeAre() {
 }
 
 // The child.
-[[noreturn]] void RunSave(const std::string& engine, const std::string& name, int output, int errors) {
+[[noreturn]] void ExecEngine(std::vector<std::string> words, int output, int errors) {
   TellPodmanWhoWeAre();
   dup2(open("/dev/null", O_RDONLY), 0);
   dup2(output, 1);
   dup2(errors, 2);
-  execlp(engine.c_str(), engine.c_str(), "image", "save", name.c_str(), nullptr);
+  std::vector<char*> argv(words.size() + 1);
+  std::transform(words.begin(), words.end(), argv.begin(), [](std::string& word) { return word.data(); });
+  execvp(argv[0], argv.data());
   _exit(errno == ENOENT || errno == EACCES ? kNoProgram : 1);
 }
 
-}  // namespace
-
-absl::Status SaveFrom(const std::string& engine, const std::string& name,
-                      absl::FunctionRef<absl::Status(FileStream& archive)> use) {
+// Runs an engine's command and gives its output to `use`. The last word names an image. Errors are as for SaveFrom.
+absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<absl::Status(FileStream&)> use) {
+  const std::string& engine = words[0];
+  // The engine would read such a name as an option.
+  if (words.back().starts_with('-')) return absl::NotFoundError(engine);
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) return FileError("start", engine, errno);
   ScopedFd output(ends[0]), input(ends[1]);
   const ScopedFd errors(memfd_create("errors", MFD_CLOEXEC));
   const pid_t child = fork();
   if (child < 0) return FileError("start", engine, errno);
-  if (child == 0) RunSave(engine, name, input.get(), errors.get());
+  if (child == 0) ExecEngine(words, input.get(), errors.get());
   input.Reset();
   FileStream archive(output.get(), engine);
   absl::Status used = use(archive);
@@ -69,6 +75,28 @@ absl::Status SaveFrom(const std::string& engine, const std::string& name,
     return absl::UnavailableError(Concat(engine, " said: ", EscapeForTerminal(JoinedLines(said))));
   }
   return used;
+}
+
+}  // namespace
+
+std::optional<EngineImage> InspectImage(const std::string& name) {
+  constexpr size_t kLongestOutput = 1000;
+  for (const char* engine : kEngines) {
+    std::string digits;
+    const auto read_id = [&](FileStream& output) {
+      const absl::StatusOr<std::string> text = ReadText(output, kLongestOutput);
+      if (text.ok()) digits = DigestDigits(JoinedLines(*text));  // Podman leaves out "sha256:"
+      return text.status();
+    };
+    const absl::Status status = RunEngine({engine, "image", "inspect", "--format", "{{.Id}}", name}, read_id);
+    if (status.ok() && digits.size() == 64) return EngineImage{.engine = engine, .id = Concat("sha256:", digits)};
+  }
+  return std::nullopt;
+}
+
+absl::Status SaveFrom(const std::string& engine, const std::string& name,
+                      absl::FunctionRef<absl::Status(FileStream& archive)> use) {
+  return RunEngine({engine, "image", "save", name}, use);
 }
 
 }  // namespace gyre

@@ -2,6 +2,7 @@
 // One thread.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "absl/functional/function_ref.h"
@@ -11,6 +12,17 @@
 namespace gyre {
 
 inline constexpr const char* kEngines[] = {"docker", "podman"};
+
+struct EngineImage {
+  std::string engine = {};
+  // "sha256:4c1a...": the digest of its configuration or, with Docker's containerd store, of its index or manifest.
+  std::string id = {};
+
+  bool operator==(const EngineImage& other) const = default;
+};
+
+// The image that `name` means now, in the first engine that has it. nullopt if no engine runs or has such an image.
+std::optional<EngineImage> InspectImage(const std::string& name);
 
 // Runs `ENGINE image save NAME` and gives its output to `use`. NotFound: there is no such engine. Another error is that
 // of `use`, or a clause with what the engine said.

@@ -1,6 +1,7 @@
 // Image: a container image that has been unpacked on this machine. Plain values.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,9 @@ struct Image {
   std::string digest = {};  // of its configuration: "sha256:4c1a..."
   std::string root = {};    // absolute path of its unpacked files, which nobody changes
   ImageConfig config = {};
+  int64_t built = 0;        // seconds since 1970; the time of unpacking if the image has no real date
+  bool is_current = false;  // an engine has confirmed that the name means this image
+  std::string note = {};    // a sentence for the user if the choice of this image may surprise
 };
 
 }  // namespace gyre

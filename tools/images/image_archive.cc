@@ -25,6 +25,8 @@ constexpr char kProcessor[] = "arm64";
 constexpr char kProcessor[] = "amd64";
 #endif
 constexpr size_t kLongestDescription = 16 << 20;
+// Indexes that list each other many times would take exponential time.
+constexpr size_t kMaxDescriptors = 10000;
 
 // Gives the first piece of another stream without taking it.
 class PeekedStream final : public ByteStream {
@@ -69,6 +71,10 @@ absl::Status UseOne(const std::string& name, ByteStream& file, Descriptions* des
   if (content == Content::kLayer) return use(name, peeked);
   if (content == Content::kOther) return absl::OkStatus();
   absl::StatusOr<std::string> text = ReadText(peeked, kLongestDescription);
+  if (absl::IsOutOfRange(text.status())) {
+    descriptions->too_large.insert(name);
+    return absl::OkStatus();
+  }
   if (!text.ok()) return text.status();
   descriptions->texts[name] = *std::move(text);
   return absl::OkStatus();
@@ -105,6 +111,27 @@ absl::Status NoArchiveOfImages() {
   return absl::InvalidArgumentError("it is no archive of `docker save` or `podman save`, and no OCI layout");
 }
 
+// 0 for the baseline of a processor, and more for variants that need more of it.
+int VariantRank(const Json& descriptor) {
+  const Json* const platform = descriptor.Find("platform");
+  const std::string variant = platform == nullptr ? "" : TextIn(*platform, "variant");
+  constexpr std::string_view kVariants[] = {"v2", "v3", "v4"};  // of amd64
+  if (variant.empty() || variant == "v1" || variant == "v8") return 0;
+  return 1 + static_cast<int>(std::find(std::begin(kVariants), std::end(kVariants), variant) - std::begin(kVariants));
+}
+
+// Whether a descriptor or a manifest stands for a signature, an attestation or another artifact, not for an image.
+bool IsArtifact(const Json& json) {
+  const Json* const annotations = json.Find("annotations");
+  if (annotations != nullptr && (annotations->Find("io.containerd.manifest.subject") != nullptr ||
+                                 TextIn(*annotations, "vnd.docker.reference.type") == "attestation-manifest")) {
+    return true;
+  }
+  const Json* const config = json.Find("config");
+  const std::string& type = config == nullptr ? TextIn(json, "artifactType") : TextIn(*config, "mediaType");
+  return !type.empty() && type.find(".image.") == std::string::npos;
+}
+
 class Finder {
  public:
   explicit Finder(const Descriptions& descriptions) : descriptions_(descriptions) {}
@@ -119,16 +146,19 @@ class Finder {
       return NoArchiveOfImages();
     }
     if (!status.ok()) return status;
-    if (images_.empty() && !others_.empty()) {
-      return absl::FailedPreconditionError(
-          Concat("it is for ", absl::StrJoin(others_, " and "), ", and this machine is ", kProcessor));
-    }
-    if (images_.empty()) return absl::DataLossError("it has no image");
-    return std::move(images_);
+    if (!images_.empty()) return std::move(images_);
+    if (others_.empty() && !left_out_.ok()) return left_out_;
+    const std::vector<std::string>& others = others_.empty() ? listed_others_ : others_;
+    if (others.empty()) return absl::DataLossError("it has no image");
+    return absl::FailedPreconditionError(
+        Concat("it is for ", absl::StrJoin(others, " and "), ", and this machine is ", kProcessor));
   }
 
  private:
   absl::StatusOr<Json> Read(const std::string& file) const {
+    if (descriptions_.too_large.contains(file)) {
+      return absl::DataLossError(Concat("its file ", file, " has more than ", kLongestDescription >> 20, " MiB"));
+    }
     const auto text = descriptions_.texts.find(file);
     if (text == descriptions_.texts.end()) return absl::DataLossError(Concat("it lacks its file ", file));
     absl::StatusOr<Json> json = ParseJson(text->second);
@@ -151,26 +181,54 @@ class Finder {
                          const std::vector<std::string>& pins) {
     const absl::StatusOr<Json> index = Read(file);
     if (!index.ok()) return index.status();
-    for (const Json& each : ArrayIn(*index, "manifests")) {
-      std::vector<std::string> own = NamesOf(each);
+    std::vector<const Json*> descriptors;
+    for (const Json& each : ArrayIn(*index, "manifests")) descriptors.push_back(&each);
+    std::stable_sort(descriptors.begin(), descriptors.end(),
+                     [](const Json* a, const Json* b) { return VariantRank(*a) < VariantRank(*b); });
+    std::map<std::vector<std::string>, int> taken;  // names -> the rank of the variant that has them
+    for (const Json* each : descriptors) {
+      if (++descriptors_read_ > kMaxDescriptors) return absl::DataLossError("it lists more than 10,000 manifests");
+      std::vector<std::string> own = NamesOf(*each);
       if (own.empty()) own = names;
-      if (absl::Status status = ReadManifest(each, own, pins); !status.ok()) return status;
+      const auto better = taken.find(own);
+      if (IsArtifact(*each) || (better != taken.end() && better->second < VariantRank(*each))) continue;
+      const size_t before = images_found_;
+      if (absl::Status status = ReadManifest(*each, own, pins); !status.ok()) return status;
+      if (images_found_ > before) taken.emplace(own, VariantRank(*each));
     }
     return absl::OkStatus();
+  }
+
+  // The first missing file of the manifest with this digest and its configuration. Empty if both are there.
+  std::string MissingFileOf(const std::string& digest) const {
+    const auto has = [&](const std::string& file) {
+      return descriptions_.texts.contains(file) || descriptions_.too_large.contains(file);
+    };
+    if (!has(BlobOf(digest))) return BlobOf(digest);
+    const absl::StatusOr<Json> manifest = Read(BlobOf(digest));
+    const Json* const config = manifest.ok() && !IsArtifact(*manifest) ? manifest->Find("config") : nullptr;
+    return config == nullptr || has(BlobOf(TextIn(*config, "digest"))) ? "" : BlobOf(TextIn(*config, "digest"));
   }
 
   absl::Status ReadManifest(const Json& descriptor, const std::vector<std::string>& names,
                             std::vector<std::string> pins) {
     constexpr size_t kDeepest = 8;
     if (pins.size() == kDeepest) return absl::DataLossError("its indexes lead to one another without end");
+    // An image's own index lists all platforms of the registry, and the archive has only those that were pulled.
+    const std::string missing = MissingFileOf(TextIn(descriptor, "digest"));
     const Json* const platform = descriptor.Find("platform");
-    if (platform != nullptr && !IsOurs(*platform)) return absl::OkStatus();
+    std::vector<std::string>* const others = missing.empty() ? &others_ : &listed_others_;
+    if (platform != nullptr && !IsOurs(*platform, others)) return absl::OkStatus();
+    if (!missing.empty() && !pins.empty()) {
+      left_out_.Update(Read(missing).status());
+      return absl::OkStatus();
+    }
     pins.push_back(TextIn(descriptor, "digest"));
     const std::string file = BlobOf(pins.back());
     const absl::StatusOr<Json> manifest = Read(file);
     if (!manifest.ok()) return manifest.status();
     if (manifest->Find("manifests") != nullptr) return ReadIndex(file, names, pins);
-    return AddManifest(*manifest, names, pins, BlobOf);
+    return IsArtifact(*manifest) ? absl::OkStatus() : AddManifest(*manifest, names, pins, BlobOf);
   }
 
   absl::Status AddManifest(const Json& manifest, const std::vector<std::string>& names,
@@ -192,18 +250,16 @@ class Finder {
     return {name.find_first_of(":/") == std::string::npos ? Concat(":", name) : name};
   }
 
-  // Notes those that are not. What is of no known processor are statements about other manifests.
-  bool IsOurs(const Json& platform) {
+  // Adds a foreign platform to `others`. A manifest without a known processor is a statement about another manifest.
+  static bool IsOurs(const Json& platform, std::vector<std::string>* others) {
     const std::string& processor = TextIn(platform, "architecture");
     const std::string& system = TextIn(platform, "os");
-    if (processor == kProcessor && (system == "linux" || system.empty())) return true;
-    if (processor != "unknown") Note(system, processor);
+    const bool is_linux = system == "linux" || system.empty();
+    if (processor == kProcessor && is_linux) return true;
+    if (processor == "unknown" || processor.empty()) return false;
+    const std::string name = is_linux ? processor : Concat(system, " on ", processor);
+    if (std::find(others->begin(), others->end(), name) == others->end()) others->push_back(name);
     return false;
-  }
-
-  void Note(const std::string& system, const std::string& processor) {
-    const std::string name = system == "linux" || system.empty() ? processor : Concat(system, " on ", processor);
-    if (std::find(others_.begin(), others_.end(), name) == others_.end()) others_.push_back(name);
   }
 
   absl::Status Add(const std::string& config, const std::vector<std::string>& names,
@@ -211,7 +267,8 @@ class Finder {
     const std::string file = Normal(config);
     const absl::StatusOr<Json> json = Read(file);
     if (!json.ok()) return json.status();
-    if (!IsOurs(*json)) return absl::OkStatus();
+    if (!IsOurs(*json, &others_)) return absl::OkStatus();
+    ++images_found_;
     for (std::string& layer : layers) {
       layer = Normal(layer);
       if (const auto link = descriptions_.links.find(layer); link != descriptions_.links.end()) layer = link->second;
@@ -223,6 +280,7 @@ class Finder {
         std::find_if(images_.begin(), images_.end(), [&](const auto& each) { return each.digest == digest; });
     if (same != images_.end()) {
       same->names.insert(same->names.end(), names.begin(), names.end());
+      same->pins.insert(same->pins.end(), pins.begin(), pins.end());
     } else {
       images_.push_back({digest, text, names, pins, std::move(layers)});
     }
@@ -231,7 +289,11 @@ class Finder {
 
   const Descriptions& descriptions_;
   std::vector<ArchivedImage> images_;
-  std::vector<std::string> others_;  // processors of images that are not for this machine
+  std::vector<std::string> others_;         // processors of images that are not for this machine
+  std::vector<std::string> listed_others_;  // the same, for images that are listed but not in the archive
+  absl::Status left_out_;                   // why the first image that is listed for this machine cannot be read
+  size_t images_found_ = 0;                 // counts an image once for each entry that leads to it
+  size_t descriptors_read_ = 0;
 };
 
 }  // namespace

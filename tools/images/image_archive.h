@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ namespace gyre {
 struct Descriptions {
   std::map<std::string, std::string> texts = {};
   std::map<std::string, std::string> links = {};
+  std::set<std::string> too_large = {};  // JSON files that were skipped, such as a bill of materials
 };
 
 struct ArchivedImage {

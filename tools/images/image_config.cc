@@ -1,6 +1,8 @@
 #include "tools/images/image_config.h"
 
 #include <algorithm>
+#include <cstring>
+#include <ctime>
 #include <utility>
 
 #include "absl/strings/str_split.h"
@@ -86,6 +88,17 @@ absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text) {
     config.health = HealthOf(*health, config.shell);
   }
   return config;
+}
+
+int64_t CreationTime(const std::string& text) {
+  std::string created;
+  if (const absl::StatusOr<Json> json = Parsed(text); json.ok()) Read(*json, "created", &created);
+  // RFC 3339: "2026-05-17T09:30:00.123+02:00"
+  std::tm time = {};
+  const char* const rest = strptime(created.c_str(), "%Y-%m-%dT%H:%M:%S", &time);
+  if (rest == nullptr || strptime(rest + std::strspn(rest, ".0123456789"), "%z", &time) == nullptr) return 0;
+  const int64_t offset = time.tm_gmtoff;
+  return timegm(&time) - offset;
 }
 
 absl::StatusOr<std::vector<std::string>> LayerDigests(const std::string& text) {

@@ -14,5 +14,7 @@ absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text);
 
 // The digests of its layers, uncompressed, the lowest first.
 absl::StatusOr<std::vector<std::string>> LayerDigests(const std::string& text);
+// When the image was built, in seconds since 1970. 0 if the configuration does not say.
+int64_t CreationTime(const std::string& text);
 
 }  // namespace gyre

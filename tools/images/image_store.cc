@@ -19,10 +19,11 @@
 #include "sim/base/scoped_fd.h"
 #include "sim/host/host.h"
 #include "tools/images/engine.h"
-#include "tools/images/image_config.h"
 #include "tools/images/image_names.h"
 #include "tools/images/known_archives.h"
 #include "tools/images/reference.h"
+#include "tools/images/store_marks.h"
+#include "tools/images/unpack_together.h"
 #include "tools/images/unpacking.h"
 #include "tools/terminal/interrupt.h"
 #include "tools/terminal/progress.h"
@@ -112,21 +113,27 @@ bool ImageStore::Has(const std::string& digest) const {
 
 absl::Status ImageStore::Refusal(const std::string& archive, const absl::Status& why) const {
   const std::string subject = Concat(EscapeForTerminal(archive), " cannot be unpacked: ");
-  if (!absl::IsResourceExhausted(why)) return absl::Status(why.code(), Concat(subject, ToStd(why.message()), "."));
+  const std::string reason = EscapeForTerminal(ToStd(why.message()));  // it may have names from the archive
+  if (!absl::IsResourceExhausted(why)) return absl::Status(why.code(), Concat(subject, reason, "."));
   return absl::ResourceExhaustedError(Concat(subject, "there is no space left in ", EscapeForTerminal(directory_),
                                              ". Make some, or set GYRE_IMAGES to a folder elsewhere."));
 }
 
-absl::Status ImageStore::UnpackFrom(const std::string& archive, const ArchivedImage& image) {
-  absl::StatusOr<Unpacking> unpacking = Unpacking::Begin(directory_);
-  if (!unpacking.ok()) return unpacking.status();
+absl::Status ImageStore::UnpackFrom(const std::string& archive, const std::vector<ArchivedImage>& images) {
+  constexpr size_t kImagesPerPass = 500;  // each takes a file descriptor, and the usual limit is 1024
   const std::string whole = std::filesystem::absolute(archive).string();
-  Descriptions ignored;
-  const absl::Status status = ReadFrom(archive, console_, &ignored, [&](const std::string& name, ByteStream& layer) {
-    const bool wanted = std::find(image.layers.begin(), image.layers.end(), name) != image.layers.end();
-    return wanted ? unpacking->Take(name, layer) : absl::OkStatus();
-  });
-  return status.ok() ? unpacking->Finish(image, whole, FolderOf(image.digest)) : status;
+  for (auto next = images.begin(); next != images.end();) {
+    std::vector<WantedImage> wanted;
+    for (; next != images.end() && wanted.size() < kImagesPerPass; ++next) {
+      if (!Has(next->digest)) wanted.push_back({.image = &*next, .place = FolderOf(next->digest)});
+    }
+    if (wanted.empty()) break;
+    Descriptions ignored;
+    absl::Status status = UnpackTogether(directory_, whole, wanted,
+                                         [&](UseLayer use) { return ReadFrom(archive, console_, &ignored, use); });
+    if (!status.ok()) return status;
+  }
+  return absl::OkStatus();
 }
 
 absl::StatusOr<ArchivedImage> ImageStore::UnpackOnce(ReadLayers read) {
@@ -160,11 +167,7 @@ absl::Status ImageStore::AddAll(const std::string& archive, std::vector<Archived
   absl::StatusOr<std::vector<ArchivedImage>> found = ImagesIn(descriptions);
   if (!found.ok()) return found.status();
   *images = *std::move(found);
-  for (const ArchivedImage& image : *images) {
-    if (Has(image.digest)) continue;
-    if (absl::Status status = UnpackFrom(archive, image); !status.ok()) return status;
-  }
-  return absl::OkStatus();
+  return UnpackFrom(archive, *images);
 }
 
 absl::Status ImageStore::SetNames(const std::vector<ArchivedImage>& images) {
@@ -176,7 +179,7 @@ absl::Status ImageStore::SetNames(const std::vector<ArchivedImage>& images) {
   });
 }
 
-absl::StatusOr<std::vector<StoredImage>> ImageStore::Add(const std::string& archive) {
+absl::StatusOr<std::vector<ArchivedImage>> ImageStore::Unpack(const std::string& archive) {
   if (absl::Status status = MakeDirectories(directory_); !status.ok()) return status;
   if (absl::Status status = CheckOwner(); !status.ok()) return status;
   if (!Exists(archive)) {
@@ -192,9 +195,34 @@ absl::StatusOr<std::vector<StoredImage>> ImageStore::Add(const std::string& arch
     for (ArchivedImage& image : images) image.names = NamesOf(image, NameOfFile(archive));
     RememberImages(directory_, state, images);
   }
-  if (absl::Status status = SetNames(images); !status.ok()) return status;
+  return images;
+}
+
+absl::StatusOr<std::map<std::string, Image>> ImageStore::Borrow(const std::string& archive) {
+  const absl::StatusOr<std::vector<ArchivedImage>> images = Unpack(archive);
+  if (!images.ok()) return images.status();
+  std::map<std::string, Image> by_name;
+  for (const ArchivedImage& archived : *images) {
+    const absl::StatusOr<Image> image = Load(archived.digest);
+    if (!image.ok()) return image.status();
+    for (const std::string& name : archived.names) {
+      by_name[WholeName(name)] = *image;
+      constexpr std::string_view kPodman = "localhost/";
+      if (name.starts_with(kPodman)) by_name.try_emplace(WholeName(name.substr(kPodman.size())), *image);
+    }
+  }
+  return by_name;
+}
+
+absl::StatusOr<std::vector<StoredImage>> ImageStore::Add(const std::string& archive) {
+  const absl::StatusOr<std::vector<ArchivedImage>> images = Unpack(archive);
+  if (!images.ok()) return images.status();
+  if (absl::Status status = SetNames(*images); !status.ok()) return status;
+  found_.clear();
   std::vector<StoredImage> stored;
-  for (const ArchivedImage& image : images) {
+  for (const ArchivedImage& image : *images) {
+    for (const std::string& name : image.names) added_[WholeName(name)] = image.digest;
+    WriteMark(directory_, PinMark(image.digest), "");
     absl::StatusOr<StoredImage> each = Read(image.digest);
     if (!each.ok()) return each.status();
     stored.push_back(*std::move(each));
@@ -211,8 +239,11 @@ absl::StatusOr<std::string> ImageStore::AddFrom(const std::string& engine, const
     });
   });
   if (!image.ok()) return image.status();
-  if (DigestDigits(reference).empty()) image->names.push_back(reference);
-  if (const std::string pin = PinOf(reference); !pin.empty()) image->pins.push_back(pin);
+  // A reference with a digest says nothing about the image that its name means.
+  const std::string pin = PinOf(reference);
+  image->names.clear();
+  if (pin.empty() && DigestDigits(reference).empty()) image->names.push_back(reference);
+  if (!pin.empty()) image->pins.push_back(pin);
   if (absl::Status status = SetNames({*image}); !status.ok()) return status;
   return image->digest;
 }
@@ -253,28 +284,6 @@ absl::Status ImageStore::CheckOwner() const {
                                             " belong to another user: set GYRE_IMAGES to a folder of your own."));
 }
 
-absl::StatusOr<std::string> ImageStore::Resolve(const std::string& reference) const {
-  if (absl::Status status = CheckOwner(); !status.ok()) return status;
-  const absl::StatusOr<ImageNames> names = ReadImageNames(directory_);
-  if (!names.ok()) return names.status();
-  // Podman calls what it has built localhost/x, and finds it as x.
-  for (const std::string& name : {PinOf(reference), WholeName(reference), WholeName(Concat("localhost/", reference))}) {
-    const auto found = names->find(name);
-    if (found != names->end() && Exists(FolderOf(found->second))) return found->second;
-  }
-  const std::string digits = DigestDigits(reference);
-  if (digits.empty() || !Exists(directory_)) return std::string();
-  // Some engines call an image by the digest of its configuration, others by one that a registry has for it.
-  const auto pin = names->lower_bound(Concat("sha256:", digits));
-  if (pin != names->end() && absl::StartsWith(pin->first, Concat("sha256:", digits))) return pin->second;
-  const absl::StatusOr<std::vector<std::string>> folders = ListDirectory(directory_);
-  if (!folders.ok()) return folders.status();
-  for (const std::string& folder : *folders) {
-    if (absl::StartsWith(folder, digits)) return Concat("sha256:", folder);
-  }
-  return std::string();
-}
-
 absl::Status ImageStore::Remove(const std::string& reference) {
   const absl::StatusOr<std::string> digest = Resolve(reference);
   if (!digest.ok()) return digest.status();
@@ -282,59 +291,23 @@ absl::Status ImageStore::Remove(const std::string& reference) {
   bool is_last = true;
   absl::Status status = ChangeImageNames(directory_, [&](ImageNames* names) {
     const auto is_its = [&](const auto& name) { return name.second == *digest; };
-    const size_t taken = names->erase(WholeName(reference)) + names->erase(WholeName(Concat("localhost/", reference)));
+    size_t taken = 0;
+    if (PinOf(reference).empty()) {
+      taken = names->erase(WholeName(reference)) + names->erase(WholeName(Concat("localhost/", reference)));
+    }
     is_last = taken == 0 || std::none_of(names->begin(), names->end(),
                                          [&](const auto& name) { return is_its(name) && !IsPin(name.first); });
     if (is_last) std::erase_if(*names, is_its);
   });
   if (!status.ok() || !is_last) return status;
   ForgetArchives(directory_);
+  WriteMark(directory_, PinMark(*digest), "");
   // In a folder that is removed it is gone at once, whatever happens to this process.
   const absl::StatusOr<OwnedDirectory> old = OwnedDirectory::Create(directory_, kPartialImage);
   if (!old.ok()) return old.status();
   const std::string folder = FolderOf(*digest);
   if (rename(folder.c_str(), Concat(old->path(), "/old").c_str()) != 0) return FileError("remove", folder, errno);
   return absl::OkStatus();
-}
-
-absl::StatusOr<std::string> ImageStore::Fetch(const std::string& reference, const std::string& digest) {
-  if (!digest.empty()) {
-    const absl::StatusOr<ImageRecord> record = ReadImageRecord(FolderOf(digest));
-    if (record.ok() && !record->archive.empty() && Add(record->archive).ok() && Has(digest)) return digest;
-  }
-  const bool is_whole = !DigestDigits(reference).empty() || absl::StrContains(reference, "@");
-  const std::string name = is_whole ? reference : ShortName(WholeName(reference));
-  std::string said;
-  for (const char* engine : kEngines) {
-    absl::StatusOr<std::string> added = AddFrom(engine, name);
-    if (added.ok()) return added;
-    if (absl::IsUnavailable(added.status())) {
-      said += Concat(ToStd(added.status().message()), ". ");
-    } else if (!absl::IsNotFound(added.status())) {
-      return Refusal(Concat("The image ", name, " of ", engine), added.status());
-    }
-  }
-  std::string file = name.substr(name.rfind('/') + 1);
-  file = ShellWord(Concat(file.substr(0, file.find_first_of(":@")), ".tar"));
-  return absl::NotFoundError(Concat("There is no image ", EscapeForTerminal(name), " here. ", said,
-                                    "Save it where it is by `docker save ", ShellWord(name), " -o ", file,
-                                    "`, and pass it with --images ", file, "."));
-}
-
-absl::StatusOr<Image> ImageStore::Find(const std::string& reference) {
-  absl::StatusOr<std::string> digest = Resolve(reference);
-  if (!digest.ok()) return digest.status();
-  if (!Has(*digest)) {
-    absl::StatusOr<std::string> fetched = Fetch(reference, *digest);
-    if (!fetched.ok() && digest->empty()) return fetched.status();
-    if (fetched.ok()) digest = std::move(fetched);
-  }
-  const std::string folder = FolderOf(*digest);
-  const absl::StatusOr<std::string> text = ReadImageConfigText(folder);
-  if (!text.ok()) return text.status();
-  absl::StatusOr<ImageConfig> config = ReadImageConfig(*text);
-  if (!config.ok()) return absl::DataLossError(Concat(folder, " is damaged: ", ToStd(config.status().message()), "."));
-  return Image{*digest, ImageFilesIn(folder), *std::move(config)};
 }
 
 }  // namespace gyre

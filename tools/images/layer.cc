@@ -76,6 +76,10 @@ class LayerWriter {
       return absl::OkStatus();
     }
     const Place place = PlaceOf(*path);
+    // These would hide a directory's parent, or the directory itself.
+    if (place.name == ".wh..." || place.name == ".wh.." || place.name == kHidden) {
+      return absl::InvalidArgumentError(Concat("its whiteout file ", entry.name, " does not name a file"));
+    }
     if (TakeAway(place)) return absl::OkStatus();
     if (absl::Status status = Enter(place.directory); !status.ok()) return status;
     if (entry.kind == ArchiveEntry::Kind::kDirectory) return PutDirectory(place, facts);

@@ -2,6 +2,7 @@
 """Other processes of the machine, and the real time that a run takes, change nothing in it."""
 
 import concurrent.futures
+import fcntl
 import json
 import os
 import random
@@ -24,11 +25,11 @@ RENAMES = "import os\nos.mkdir('a')\nwhile True: os.rename('a', 'b'); os.rename(
 # One node does not receive from another, so their handshakes stay half open. Some of these complete late, and the others meet a
 # restarted node that connects from the same ports.
 HALF_OPEN_FAULTS = """\
-{"at": "0.1s", "f": "start-partition", "grudge": {"n1": ["n0"]}}
+{"at": "0.1s", "f": "start-partition", "grudge": {"n1": ["n0"], "n2": ["n1"]}}
 {"at": "1.5s", "f": "kill", "nodes": ["n1"]}
 {"at": "1.7s", "f": "start", "files": "kept"}
 {"at": "2.5s", "f": "stop-partition"}
-{"at": "2.6s", "f": "start-partition", "grudge": {"n0": ["n2"], "n2": ["n1"]}}
+{"at": "2.6s", "f": "start-partition", "grudge": {"n0": ["n1", "n2"]}}
 {"at": "3.5s", "f": "kill", "nodes": ["n2"]}
 {"at": "3.7s", "f": "stop-partition"}
 {"at": "3.7s", "f": "start", "files": "kept"}
@@ -37,18 +38,21 @@ HALF_OPEN_FAULTS = """\
 
 class BusyMachine(runs.RunsTestCase):
     def stalled_run(self, name: str, stalls: dict[int, float]) -> tuple[list[str], str, str]:
-        """The nodes' log and both digests of a run that is stopped for so many seconds after these lines of the log."""
+        """The nodes' log and both digests of a run that is stopped for so many seconds after these lines of the log.
+
+        A stall after a line that a node has seen is at the end of that step. One after the padding is anywhere in the next steps."""
         words = [runs.GYRE, "test", "-w", "echo", "--bin", os.path.join(runs.HERE, "half_open.py"), "--node-count", "3", "--seed", "1",
                  "--time-limit", "5", "--rate", "1", "--latency", "20", "--faults", self.path("faults.jsonl"), "--log-stderr",
                  "--step-wall-limit", "300"]
         os.mkdir(self.path(name))
         log = []
         with subprocess.Popen(words, cwd=self.path(name), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as gyre:
+            fcntl.fcntl(gyre.stdout, fcntl.F_SETPIPE_SZ, 4096)
             for line in gyre.stdout:
                 self.assertNotIn("Traceback", line)
-                if " within " not in line and " accepts at once " not in line:
+                if ": seen " not in line and ": padding " not in line:
                     continue
-                log.append(line)
+                log.append(line.rstrip(".\n"))
                 if len(log) in stalls:
                     gyre.send_signal(signal.SIGSTOP)
                     time.sleep(stalls[len(log)])
@@ -61,8 +65,16 @@ class BusyMachine(runs.RunsTestCase):
     def compare_stalled_runs(self, count: int, seconds: tuple[float, ...]) -> None:
         self.write("faults.jsonl", HALF_OPEN_FAULTS)
         expected = self.stalled_run("plain", {})
-        self.assertGreater(len(expected[0]), 60)
-        plans = [dict(zip(random.Random(number).sample(range(4, 60), len(seconds)), seconds)) for number in range(count)]
+        lines = len(expected[0])
+        self.assertGreater(lines, 120)
+        # Each run has its longest stall in another part of the faults' time. The last one is also stalled when n1 has restarted.
+        plans = []
+        for number in range(count):
+            draw = random.Random(number)
+            plans.append({draw.randrange(1, lines): stall for stall in seconds[1:]})
+            plans[-1][int((number + draw.random()) / count * lines * 0.7) + 1] = seconds[0]
+        restart = max(index for index, line in enumerate(expected[0]) if "n1: seen" in line and "accepts at once" in line)
+        plans[-1][restart + 1] = 1.3
         with concurrent.futures.ThreadPoolExecutor(count) as pool:
             for plan, found in zip(plans, pool.map(self.stalled_run, map(str, range(count)), plans)):
                 with self.subTest(stalls=plan):
@@ -70,7 +82,7 @@ class BusyMachine(runs.RunsTestCase):
 
     def test_stalls_under_kills_and_partitions(self) -> None:
         # The kernel repeats a handshake after 1 s, and for the second time after 3 s at the latest.
-        self.compare_stalled_runs(4, (3.3, 1.2, 0.3))
+        self.compare_stalled_runs(4, (3.5, 1.2, 0.3))
 
     @runs.wide
     def test_many_long_stalls(self) -> None:

@@ -20,7 +20,8 @@ BURST = bytes(300_000)
 
 
 def log(*words: object) -> None:
-    print(f"{time.monotonic():.2f}", *words, file=sys.stderr, flush=True)
+    """The padding is longer than a small pipe holds: gyre cannot go on before the test has read the line."""
+    print("seen", f"{time.monotonic():.2f}", *words, "\npadding", "." * 10_000, file=sys.stderr, flush=True)
 
 
 def unread(connection: socket.socket) -> int:

@@ -262,16 +262,17 @@ std::optional<LineProblem> EnvelopeReader::Read(NodeId writer, std::string_view 
   const std::string& self = roster_->name(writer);
   message->src = writer;
   if (said.src_kind == State::Name::kOther) return BadLine("src-no-string", line);
+  bool is_for_another = false;
   if (said.src_kind == State::Name::kText && said.src != self) {
-    NodeId claimed;
-    if (!roster_->Find(said.src, &claimed) || roster_->role(claimed) != NodeRole::kClient) {
+    const bool is_known = roster_->Find(said.src, &message->src);
+    is_for_another = is_known && roster_->role(message->src) != NodeRole::kClient;
+    if (!is_known || (is_for_another && roster_->role(writer) != NodeRole::kServer)) {
       return BadLine("src-of-another", line, {{"src", Excerpt(said.src)}});
     }
     // A request that is passed on keeps its client's name. But clients never answer.
-    if (said.body_is_object && IsReply(said.body)) {
+    if (!is_for_another && said.body_is_object && IsReply(said.body)) {
       return BadLine("src-of-client", line, {{"src", Excerpt(said.src)}});
     }
-    message->src = claimed;
   }
   if (said.dest_kind != State::Name::kText) return BadLine("no-dest", line);
   if (!said.body_is_object) return BadLine(said.has_body ? "body-no-object" : "no-body", line);
@@ -279,7 +280,9 @@ std::optional<LineProblem> EnvelopeReader::Read(NodeId writer, std::string_view 
   message->body.assign(said.body);
   message->SetType(said.type);
   message->content_hash = Hash64(said.content);
-  return std::nullopt;
+  if (!is_for_another) return std::nullopt;
+  if (roster_->role(message->dest) == NodeRole::kClient) message->src = writer;
+  return LineProblem{"sent-for-another", BadLine("sent-for-another", line, {{"src", Excerpt(said.src)}}).facts, true};
 }
 
 void SetRequestBody(const Json& body, uint64_t msg_id, Message* message) {

@@ -12,10 +12,11 @@
 
 namespace gyre {
 
-// The kind and the facts of the finding for a line that is no valid message.
+// The kind and the facts of the finding for a line that is not a valid message, or that deserves a warning.
 struct LineProblem {
   const char* kind = "";
   Json facts;
+  bool is_warning = false;  // the message was read all the same
 };
 
 // Reads lines. Keeps the parser and its buffers, which grow to the longest line. One thread.
@@ -28,8 +29,9 @@ class EnvelopeReader {
   // Reads `line`, written by `writer`, into `message` (all but its id), or says what is wrong with it.
   //
   // src may be missing or null (programs that do not know their name yet): then it is the writer. It may be a
-  // client's name, too: programs that forward a client's request let the reply go straight to the client. Another
-  // server's name is an error. An "id" and unknown keys are ignored.
+  // client's name, too: programs that forward a client's request let the reply go straight to the client. A server
+  // may also give another server's name, as in Maelstrom, and gets a warning. Its message to a client then keeps the
+  // writer as src, so that a wrong reply names the node that wrote it. An "id" and unknown keys are ignored.
   std::optional<LineProblem> Read(NodeId writer, std::string_view line, Message* message);
 
  private:

@@ -270,8 +270,11 @@ void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
   }
   const uint32_t slot = transit_->Acquire();
   std::optional<LineProblem> problem = reader_.Read(ids_[node], line, &transit_->at(slot));
-  if (!problem.has_value()) {
+  if (!problem.has_value() || problem->is_warning) {
     transit_->Send(slot, ids_[node], now);
+    if (problem.has_value() && !std::exchange(servers_[node].is_warned, true)) {
+      findings_->Add(ids_[node], {now, names_[node], problem->kind, std::move(problem->facts), false});
+    }
     return;
   }
   transit_->Release(slot);

@@ -117,6 +117,7 @@ class Servers {
     std::optional<Instant> paused_at;
     bool leads = false;
     Json bad_line;                      // facts of the first
+    bool is_warned = false;             // of a line that was sent all the same
     bool greets = false;                // its last line on stdout was the greeting of an SDK
     NodeClock clock;
     ClockError clock_error;

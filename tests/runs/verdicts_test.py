@@ -52,6 +52,21 @@ for line in sys.stdin:
     print(json.dumps({"src": node, "dest": message["src"], "body": body}), flush=True)
 """
 
+# A correct cluster. Each node hands its requests to n0, which replies by swapping src and dest.
+REPLIES_FOR_ANOTHER = """#!/usr/bin/env python3
+import json, sys
+def say(src, dest, body):
+    print(json.dumps({"src": src, "dest": dest, "body": body}), flush=True)
+for line in sys.stdin:
+    message = json.loads(line)
+    asked = message["body"].get("request", message)
+    body = asked["body"]
+    if message["dest"] == "n0" or body["type"] == "init":
+        say(asked["dest"], asked["src"], {"type": body["type"] + "_ok", "echo": body.get("echo"), "in_reply_to": body["msg_id"]})
+    else:
+        say(message["dest"], "n0", {"type": "handed", "request": message})
+"""
+
 
 class Verdicts(runs.RunsTestCase):
     def check(self, words, status, first):
@@ -110,6 +125,13 @@ class Verdicts(runs.RunsTestCase):
                 done = self.gyre("test", "-w", "g-counter", "--nodes", "n1", "--rate", "20", "--time-limit", "3", *parity,
                                  "--bin", program, status=2)
                 self.assertIn("\n\nNo read succeeded at the end, so nothing was checked.\n", done.out)
+
+    def test_a_reply_in_the_name_of_another_node(self):
+        program = self.write("node.py", REPLIES_FOR_ANOTHER, 0o755)
+        done = self.gyre("test", "-w", "echo", "--node-count", "2", "--time-limit", "2", "--seed", "1", "--availability", "total",
+                         "--bin", program, status=0)
+        self.assertEqual(done.out.count("sent-for-another"), 1, done.out)
+        self.assertIn('n0 sent-for-another (not counted as an error): sent a message whose "src" is another node, "n1": ', done.out)
 
     def test_unique_ids(self):
         wrong = runs.node("python/unique-ids-wrong.py")

@@ -67,14 +67,27 @@ TEST_CASE("lines that real programs write") {
   }
 }
 
+TEST_CASE("a message in the name of another node is read, with a warning") {
+  Door door;
+  const auto src_of = [&](NodeId writer, std::string_view line) {
+    const std::optional<LineProblem> problem = door.reader.Read(writer, line, &door.message);
+    REQUIRE(problem.has_value());
+    return problem->is_warning ? door.roster.name(door.message.src) : problem->kind;
+  };
+  CHECK(src_of(door.n1, R"({"src":"n2","dest":"c1","body":{"in_reply_to":1}})") == "n1");
+  CHECK(src_of(door.n1, R"({"src":"n2","dest":"lin-kv","body":{}})") == "n2");
+  CHECK(src_of(door.n1, R"({"src":"n2","dest":"n9","body":{}})") == "unknown-destination");
+  CHECK(src_of(door.c1, R"({"src":"n2","dest":"n1","body":{}})") == "bad-line");
+}
+
 TEST_CASE("bad lines, in full text") {
   const std::pair<std::string, std::string> rows[] = {
       {R"({"src":"n1","dest":"n9","body":{}})",
        "unknown-destination: sent a message to \"n9\", and there is no such node: "
        "{\"src\":\"n1\",\"dest\":\"n9\",\"body\":{}}\n"
        "The nodes' names come with init; reply to the \"src\" of a request."},
-      {R"({"src":"n2","dest":"n1","body":{}})",
-       "bad-line: wrote a line whose \"src\" is \"n2\": {\"src\":\"n2\",\"dest\":\"n1\",\"body\":{}}\n"
+      {R"({"src":"n9","dest":"n1","body":{}})",
+       "bad-line: wrote a line whose \"src\" is \"n9\": {\"src\":\"n9\",\"dest\":\"n1\",\"body\":{}}\n"
        "It must be the node's own name, \"n1\" (or a client's, to forward a request)."},
       {R"({"src":"c1","dest":"n1","body":{"in_reply_to":1}})",
        "bad-line: wrote a line whose \"src\" is the client \"c1\", though it is a reply: "

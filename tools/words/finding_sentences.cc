@@ -49,6 +49,9 @@ constexpr Sentence kSentences[] = {
     {"src-no-string", Subject::kNameAndTime, "wrote a line whose \"src\" is not a string: $line\n" OWN_NAME "."},
     {"src-of-another", Subject::kNameAndTime,
      "wrote a line whose \"src\" is \"$src\": $line\n" OWN_NAME " (or a client's, to forward a request)."},
+    {"sent-for-another", Subject::kName,
+     "sent a message whose \"src\" is another node, \"$src\": $line\n"
+     "It was delivered, as in Maelstrom. Unless this is intended, set \"src\" to the node's own name, \"$node\"."},
     {"src-of-client", Subject::kNameAndTime,
      "wrote a line whose \"src\" is the client \"$src\", though it is a reply: $line\n"
      "In a reply, \"src\" is the node's own name, \"$node\", and \"dest\" is the \"src\" of the request."},

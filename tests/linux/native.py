@@ -37,7 +37,7 @@ class Machine:
         self.disk = None
         self.folder = os.path.join(scratch, name, "files")
         os.makedirs(os.path.dirname(self.folder))
-        if subject.group in ("files", "power"):
+        if subject.group in ("files", "short_writes", "power"):
             self.disk = disk.Disk(os.path.dirname(self.folder), self.folder)
         else:
             os.makedirs(self.folder)

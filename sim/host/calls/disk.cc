@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -80,6 +81,37 @@ std::optional<Outcome> BeforeResize(Call& call, int file, uint64_t size) {
   }
   LogOf(call).Resize(file, size, call.node.now());
   return std::nullopt;
+}
+
+// Makes the kernel stop the write at the offset `end` of the file, after `size` bytes. False if it cannot be stopped.
+bool CutWrite(Call& call, uint64_t size, uint64_t end) {
+  if (call.nr == SYS_fallocate) return false;
+  // These write in rounds, of which the one at a limit of file size would raise SIGXFSZ.
+  if (call.nr == SYS_sendfile || call.nr == SYS_splice || call.nr == SYS_copy_file_range) {
+    call.ReplaceArgument(call.nr == SYS_sendfile ? 3 : 4, size);
+    return true;
+  }
+  // The limit cuts a write from several buffers too, whose list may be in read-only memory.
+  rlimit before{};
+  if (prlimit(call.pid(), RLIMIT_FSIZE, nullptr, &before) != 0) return false;
+  const rlimit limit{std::min<rlim_t>(end, before.rlim_cur), before.rlim_max};
+  if (prlimit(call.pid(), RLIMIT_FSIZE, &limit, nullptr) != 0) return false;
+  call.AtExit([before](Call& call) { prlimit(call.pid(), RLIMIT_FSIZE, &before, nullptr); });
+  return true;
+}
+
+// How many bytes of a write at the offset a full disk takes: the last block of the file has room to its end.
+uint64_t FitOnFullDisk(Call& call, int fd, uint64_t file_size, uint64_t at, uint64_t size) {
+  const uint64_t end = BlockEnd(file_size);
+  if (at >= end) return 0;
+  const uint64_t room = end - at;
+  if (size <= room) return size;
+  if (!CutWrite(call, room, end)) return 0;
+  call.AtExit([fd, room](Call& call) {
+    if (call.result() != static_cast<int64_t>(room)) return;  // the source had no more, or the call failed
+    Report(call, "a short count", SeeDescriptor(*call.thread.process, fd).get());
+  });
+  return room;
 }
 
 // The directory of a path, and its last part.
@@ -392,8 +424,8 @@ std::optional<Outcome> BeforeWrite(Call& call, int fd, int64_t offset, uint64_t 
   } else if (offset < 0) {
     at = static_cast<uint64_t>(lseek(file.get(), 0, SEEK_CUR));
   }
-  // The last block has room to its end.
-  if (call.node.disk->fault() == DiskFault::kFull && at + size > BlockEnd(old_size)) {
+  if (call.node.disk->fault() == DiskFault::kFull) size = FitOnFullDisk(call, fd, old_size, at, size);
+  if (size == 0) {
     Report(call, "ENOSPC", file.get());
     return Return(-ENOSPC);
   }

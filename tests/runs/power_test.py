@@ -1,6 +1,10 @@
 #!/usr/bin/env python3
 """Power failures and crashes between calls: each way to forget a sync is convicted by the faults that reveal it alone."""
 
+import os
+import re
+import signal
+import subprocess
 import unittest
 
 import runs
@@ -19,6 +23,16 @@ NODES = [
     ("forgets-directory", (POWER, POWER + AT_CALL)),
     ("syncs-in-two-steps", (KILL + AT_CALL, POWER + AT_CALL)),
 ]
+
+# As etcd does at each start: a log, and a spare one that is made anew.
+RESERVES_LOGS = """#!/usr/bin/env python3
+import os, sys
+if os.path.exists("spare"):
+    os.remove("spare")
+for name in ("log", "spare"):
+    os.posix_fallocate(os.open(name, os.O_CREAT | os.O_WRONLY), 0, 64_000_000)
+os.execv(sys.argv[1], sys.argv[1:])
+"""
 
 MANY_FILES = """#!/usr/bin/env python3
 import json, sys
@@ -104,6 +118,20 @@ class PowerFailures(runs.RunsTestCase):
             with self.subTest(mode):
                 self.gyre("sweep", "--fixed", *RUN, runs.node("python/sqlite-kv.py"), *POWER, *AT_CALL, *seeds, "--", *mode,
                           status=status)
+
+    def test_room_that_each_start_reserves_again_takes_no_memory(self):
+        faults = self.write("faults.jsonl", "".join(f'{{"at": "{second}s", "f": "kill", "nodes": ["n0"]}}\n'
+                                                    f'{{"at": "{second}.5s", "f": "start", "files": "kept"}}\n' for second in (1, 2, 3)))
+        self.gyre("test", "-w", "echo", "--node-count", "1", "--time-limit", "5", "--seed", "1", "--faults", faults,
+                  "--bin", self.write("node.py", RESERVES_LOGS, 0o755), "--", runs.built("cpp-echo"), status=0)
+        # The node cannot tell, so this looks from outside.
+        with subprocess.Popen([runs.GYRE, "replay", "--until", "4.5"], cwd=self.scratch, text=True, stdout=subprocess.PIPE) as replay:
+            try:
+                pid = next(found[1] for line in replay.stdout if (found := re.search(r"gdb.* -p (\d+)", line)))
+                files = [os.stat(f"/proc/{pid}/cwd/{name}") for name in ("log", "spare")]
+            finally:
+                replay.send_signal(signal.SIGINT)
+        self.assertEqual([(file.st_size, file.st_blocks < 100) for file in files], [(64_000_000, True)] * 2)
 
 
 if __name__ == "__main__":

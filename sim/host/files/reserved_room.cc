@@ -7,9 +7,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/host/tracee/descriptors.h"
+#include "sim/host/tracee/remote.h"
 
 namespace gyre {
 namespace {
@@ -19,6 +22,45 @@ constexpr size_t kMostRanges = 16;
 
 ScopedFd OpenAgain(int file, int flags) {
   return ScopedFd(open(absl::StrCat("/proc/self/fd/", file).c_str(), flags | O_CLOEXEC));
+}
+
+bool IsSameFile(const struct stat& file, const ReservedRange& range) {
+  struct stat other {};
+  return fstat(range.file.get(), &other) == 0 && other.st_ino == file.st_ino;
+}
+
+// Bytes of the range that are not yet reserved. REQUIRES: the file is on the volume.
+uint64_t NewBytes(const NodeState& node, const struct stat& file, uint64_t from, uint64_t to) {
+  uint64_t bytes = to - from;
+  for (const ReservedRange& range : node.reserved) {
+    if (range.from >= to || from >= range.to || !IsSameFile(file, range)) continue;
+    bytes -= std::min(to, range.to) - std::max(from, range.from);
+  }
+  return bytes;
+}
+
+bool IsInUse(const NodeState& node, const struct stat& file) {
+  for (const auto& process : node.processes) {
+    if (!process->alive) continue;
+    for (const int fd : OpenDescriptors(process->pid)) {
+      struct stat status {};
+      const std::string link = absl::StrCat("/proc/", process->pid, "/fd/", fd);
+      if (stat(link.c_str(), &status) == 0 && status.st_ino == file.st_ino && status.st_dev == file.st_dev) return true;
+    }
+    for (const Mapping& mapping : ReadMappings(process->pid)) {
+      if (mapping.inode == file.st_ino && mapping.device == file.st_dev) return true;
+    }
+  }
+  return false;
+}
+
+// Forgets the ranges of files that are gone, or that were cut off before the range.
+void DropGone(NodeState& node) {
+  std::erase_if(node.reserved, [&](const ReservedRange& range) {
+    struct stat status {};
+    if (fstat(range.file.get(), &status) != 0 || static_cast<uint64_t>(status.st_size) <= range.from) return true;
+    return status.st_nlink == 0 && !IsInUse(node, status);
+  });
 }
 
 // Whether a quarter of the file's volume stays free after all ranges and so many bytes more. What was written into a
@@ -53,7 +95,9 @@ bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
   struct stat status {};
   const bool on_volume = fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_dev == node.volume_device;
   const bool is_large = to > from && to - from >= kFewestBytes;
-  if (on_volume && is_large && node.reserved.size() < kMostRanges && HasPlenty(node, file, to - from)) return true;
+  if (is_large) DropGone(node);
+  const bool may_wait = on_volume && is_large && node.reserved.size() < kMostRanges;
+  if (may_wait && HasPlenty(node, file, NewBytes(node, status, from, to))) return true;
   if (is_large) {
     AllocateReserved(node);
   } else {
@@ -63,6 +107,15 @@ bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
 }
 
 void AllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
+  // A database reserves its log again at each start. The ranges of one file never overlap, so nothing counts twice.
+  struct stat status {};
+  fstat(file, &status);
+  std::erase_if(node.reserved, [&](const ReservedRange& range) {
+    if (range.from > to || from > range.to || !IsSameFile(status, range)) return false;
+    from = std::min(from, range.from);
+    to = std::max(to, range.to);
+    return true;
+  });
   node.reserved.push_back({OpenAgain(file, O_PATH), from, to});
 }
 
@@ -71,6 +124,7 @@ void AllocateIfShort(NodeState& node, uint64_t coming) {
 }
 
 void AllocateReserved(NodeState& node) {
+  DropGone(node);
   for (const ReservedRange& range : std::exchange(node.reserved, {})) Allocate(range);
 }
 

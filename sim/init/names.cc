@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <string>
 
@@ -118,10 +119,11 @@ void AnswerNames(int server) {
     int answers = 0;
     bool known = false;
     if (FILE* hosts = std::fopen("/etc/hosts", "r")) {
-      char line[1024];
-      while (std::fgets(line, sizeof line, hosts) != nullptr) {
+      char* line = nullptr;
+      for (size_t room = 0; getline(&line, &room, hosts) > 0;) {
         if (AnswerByLine(line, question, &packet, &answers)) known = true;
       }
+      std::free(line);
       std::fclose(hosts);
     }
     constexpr char kNoSuchName = 3;

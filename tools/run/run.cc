@@ -61,15 +61,33 @@ class CheckScope {
   UnderWay run_;
 };
 
+// REQUIRES: all nodes before this one in the list were added.
+void AddToNetwork(const RunConfig& config, const std::string& node, HostConfig* host) {
+  const auto contained = config.containers.find(node);
+  if (contained == config.containers.end()) {
+    host->addresses.push_back(0);
+    host->attachments.push_back(Attachment::kBoth);
+    return;
+  }
+  const Container& container = contained->second.container;
+  const ContainerNetwork& network = container.network;
+  const auto index = static_cast<uint32_t>(host->addresses.size());
+  host->other_names[node] = container.names;
+  host->addresses.push_back(container.address);
+  host->attachments.push_back(network.is_isolated ? Attachment::kNone
+                              : network.has_ipv6  ? Attachment::kBoth
+                                                  : Attachment::kIpv4);
+  if (network.is_isolated) return;
+  for (const PublishedPort& port : network.ports) {
+    (port.is_udp ? host->published_udp : host->published_tcp).emplace(port.published, PortOfNode{index, port.target});
+  }
+}
+
 HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surroundings) {
   HostConfig host;
   host.seed = config.seed;
   host.nodes = NodeNames(config);
-  for (const auto& [node, contained] : config.containers) host.other_names[node] = contained.container.names;
-  for (const std::string& node : host.nodes) {
-    const auto contained = config.containers.find(node);
-    host.addresses.push_back(contained == config.containers.end() ? 0 : contained->second.container.address);
-  }
+  for (const std::string& node : host.nodes) AddToNetwork(config, node, &host);
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;

@@ -28,6 +28,7 @@
 #include "sim/host/network/lost_connection.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/network/packet_barrier.h"
+#include "sim/host/network/published_ports.h"
 #include "sim/host/network/renewed_connect.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/node_addresses.h"
@@ -60,12 +61,27 @@ enum class Reach : uint8_t {
   kService,  // a Unix socket of the machine
 };
 
+bool IsIsolated(const NodeState& node) { return node.config->AttachmentOf(node.index) == Attachment::kNone; }
+
 Reach ReachOfAddress(const NodeState& node, uint32_t ip) {
   if (ip >> 24 == 127 || ip == INADDR_ANY) return Reach::kNode;
   if (node.config->nodes.empty()) return Reach::kNetwork;
-  if (ip == AddressOfNode(node.index)) return Reach::kNode;
+  // The kernel of a node without a network says that the address is unreachable.
+  if (ip == AddressOfNode(node.index) || IsIsolated(node)) return Reach::kNode;
+  if (node.config->AttachmentOf(NodeAt(ip)) == Attachment::kNone) return Reach::kNetwork;
   const bool to_all = ip == SubnetOfNodes().broadcast() || ip == INADDR_BROADCAST || IN_MULTICAST(ip);
   return to_all || NodeAt(ip) < node.config->nodes.size() ? Reach::kPeers : Reach::kNetwork;
+}
+
+Reach ReachOfSix(const NodeState& node, const in6_addr& address) {
+  if (IN6_IS_ADDR_V4MAPPED(&address)) return ReachOfAddress(node, ntohl(address.s6_addr32[3]));
+  if (IN6_IS_ADDR_LOOPBACK(&address) || IN6_IS_ADDR_UNSPECIFIED(&address) || IsIsolated(node)) return Reach::kNode;
+  SixAddress six;
+  std::memcpy(six.data(), &address, six.size());
+  const uint32_t peer = FromSix(six);
+  if (peer == 0) return Reach::kNetwork;
+  if (node.config->AttachmentOf(node.index) != Attachment::kBoth) return Reach::kNode;  // its kernel has no route
+  return node.config->AttachmentOf(NodeAt(peer)) == Attachment::kBoth ? ReachOfAddress(node, peer) : Reach::kNetwork;
 }
 
 // Whether the Unix socket at `path` belongs to the machine. All that a node can write to is its own (mount_plan.h), so
@@ -101,10 +117,14 @@ Reach ReachOfUnix(const Call& call, const sockaddr_un& address, uint64_t size, s
   return call.nr != SYS_bind && IsService(call, *text) ? Reach::kService : Reach::kNode;
 }
 
+bool ReadAddress(const Call& call, NamedAddress named, sockaddr_storage* address) {
+  return named.at != 0 && named.size >= sizeof(sa_family_t) && named.size <= sizeof *address &&
+         ReadMemory(call.pid(), named.at, address, named.size);
+}
+
 Reach ReachOf(const Call& call, NamedAddress named, std::string* text) {
   sockaddr_storage storage{};
-  if (named.at == 0 || named.size < sizeof(sa_family_t) || named.size > sizeof storage) return Reach::kNode;
-  if (!ReadMemory(call.pid(), named.at, &storage, named.size)) return Reach::kNode;
+  if (!ReadAddress(call, named, &storage)) return Reach::kNode;
   // With --allow-network the node is in the machine's network, whose services listen on the loopback addresses, too.
   const bool all_outside = call.node.config->allow_network;
   char name[INET6_ADDRSTRLEN] = {};
@@ -122,15 +142,7 @@ Reach ReachOf(const Call& call, NamedAddress named, std::string* text) {
       const auto& in = reinterpret_cast<const sockaddr_in6&>(storage);
       inet_ntop(AF_INET6, &in.sin6_addr, name, sizeof name);
       *text = absl::StrCat("[", name, "]:", ntohs(in.sin6_port));
-      uint32_t mapped = 0;
-      std::memcpy(&mapped, in.sin6_addr.s6_addr + 12, sizeof mapped);
-      if (all_outside) return Reach::kNetwork;
-      if (IN6_IS_ADDR_V4MAPPED(&in.sin6_addr)) return ReachOfAddress(call.node, ntohl(mapped));
-      SixAddress six;
-      std::memcpy(six.data(), &in.sin6_addr, six.size());
-      if (const uint32_t peer = FromSix(six); peer != 0) return ReachOfAddress(call.node, peer);
-      const bool own = IN6_IS_ADDR_LOOPBACK(&in.sin6_addr) || IN6_IS_ADDR_UNSPECIFIED(&in.sin6_addr);
-      return own ? Reach::kNode : Reach::kNetwork;
+      return all_outside ? Reach::kNetwork : ReachOfSix(call.node, in.sin6_addr);
     }
     case AF_UNIX:
       return ReachOfUnix(call, reinterpret_cast<const sockaddr_un&>(storage), named.size, text);
@@ -166,6 +178,18 @@ std::optional<Outcome> RefuseOutside(Call& call, const char* deed, NamedAddress 
   return Return(-EACCES);
 }
 
+// Prepares a connect or a send that may be for a published port. Returns the address to connect to in place of `to`.
+std::optional<sockaddr_storage> RedirectPublished(Call& call, int fd, NamedAddress to) {
+  sockaddr_storage address{};
+  if (!SeesPublishedPorts(call.node) || !ReadAddress(call, to, &address)) return std::nullopt;
+  if (!MayBePublished(call.node, address)) return std::nullopt;
+  if (call.node.network_failed) {
+    call.node.Find("network", "no-network", {{"deed", "reach"}, {"address", "a published port"}});
+  }
+  if (!ReachPublished(call.node, BorrowDescriptor(call.thread, fd).get(), &address)) return std::nullopt;
+  return address;
+}
+
 uint16_t NextPort(NodeState& node) {
   const uint16_t port = node.next_port;
   node.next_port = port == kLastPort ? kFirstPort : static_cast<uint16_t>(port + 1);
@@ -177,6 +201,7 @@ int BindToNextPort(NodeState& node, int socket, sockaddr_storage* address) {
   const bool six = address->ss_family == AF_INET6;
   for (int tries = 0; tries <= kLastPort - kFirstPort; ++tries) {
     const uint16_t port = htons(NextPort(node));
+    if (IsPublished(node, socket, ntohs(port))) continue;
     (six ? reinterpret_cast<sockaddr_in6*>(address)->sin6_port : reinterpret_cast<sockaddr_in*>(address)->sin_port) =
         port;
     const socklen_t size = six ? sizeof(sockaddr_in6) : sizeof(sockaddr_in);
@@ -337,10 +362,10 @@ void ExpectLatePackets(Call& call) {
 void JoinNetwork(Call& call) {
   NodeState& node = call.node;
   const size_t count = node.config->nodes.size();
-  const bool none = count == 0 || count > kMostAddresses || node.config->allow_network;
+  const bool none = count == 0 || count > kMostAddresses || node.config->allow_network || IsIsolated(node);
   if (none || node.network != nullptr || node.network_failed) return;
   absl::StatusOr<std::unique_ptr<NodeNetwork>> network =
-      NodeNetwork::Open(node.stub, node.index, node.incarnation, static_cast<uint32_t>(count));
+      NodeNetwork::Open(node.stub, node.index, node.incarnation, *node.config);
   node.network_failed = !network.ok();  // reported if the node tries to reach another one
   if (!network.ok()) return;
   node.network = *std::move(network);
@@ -354,6 +379,7 @@ std::optional<Outcome> PrepareSend(Call& call, int fd) {
   const std::vector<NamedAddress> destinations = Destinations(call);
   for (const NamedAddress& to : destinations) {
     if (const auto refused = RefuseOutside(call, "send to", to)) return refused;
+    RedirectPublished(call, fd, to);
   }
   if (MayBeNamed(call, destinations.empty() ? NamedAddress() : destinations[0])) NameIfUnnamed(call, fd);
   return std::nullopt;
@@ -392,7 +418,7 @@ Outcome OnSocket(Call& call) {
 }
 
 // A connect to another node. It takes until that answers, in virtual time, so the kernel must not wait for it.
-Outcome ConnectToPeer(Call& call, int fd) {
+Outcome ConnectToPeer(Call& call, int fd, const std::optional<sockaddr_storage>& redirected) {
   const ScopedFd socket = BorrowDescriptor(call.thread, fd);
   int type = 0;
   socklen_t size = sizeof type;
@@ -401,6 +427,7 @@ Outcome ConnectToPeer(Call& call, int fd) {
   sockaddr_storage address{};
   size = std::min<uint32_t>(static_cast<uint32_t>(call.args[2]), sizeof address);
   if (!ReadMemory(call.pid(), call.args[1], &address, size)) return Pass();
+  if (redirected.has_value()) address = *redirected;
   NoteKeepalive(call.node, socket.get(), &address);
   const int flags = fcntl(socket.get(), F_GETFL);
   fcntl(socket.get(), F_SETFL, flags | O_NONBLOCK);
@@ -419,9 +446,10 @@ Outcome OnConnect(Call& call) {
   if (call.node.spec->command.has_value() && call.node.connects.size() < kMostNoted) call.node.connects.insert(text);
   if (const auto refused = RefuseOutside(call, "connect to", to)) return *refused;
   const int fd = static_cast<int>(call.args[0]);
+  const std::optional<sockaddr_storage> redirected = RedirectPublished(call, fd, to);
   if (to.at != 0 && call.waited == nullptr && MayBeNamed(call, to)) NameIfUnnamed(call, fd);
   call.node.probe_needed = true;
-  return reach == Reach::kPeers ? ConnectToPeer(call, fd) : Pass();
+  return reach == Reach::kPeers || redirected.has_value() ? ConnectToPeer(call, fd, redirected) : Pass();
 }
 
 // Binds the socket in the node's place where the kernel would draw the name. The call's result, if so.
@@ -452,6 +480,7 @@ Outcome OnBind(Call& call) {
   }
   const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
   if (!socket.valid()) return Pass();
+  if (IsInternet(address) && IsPublished(call.node, socket.get(), ntohs(PortOf(address)))) return Return(-EADDRINUSE);
   if (const auto error = BindToOwnChoice(call, socket.get(), address, size)) return Return(-*error);
   // Datagrams come from here on; connections once it listens.
   int type = 0;

@@ -1,5 +1,6 @@
 #include "sim/host/files/name_files.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -10,17 +11,59 @@
 namespace gyre {
 namespace {
 
+using Names = std::vector<std::string>;
+
+std::string HostNameOf(const NodeState& node) {
+  const bool has_own = node.spec->container.has_value() && !node.spec->container->host_name.empty();
+  return has_own ? node.spec->container->host_name : node.name;
+}
+
+// The names that Docker writes into a container's own /etc/hosts. The first is what `hostname -f` prints.
+Names OwnNames(const NodeState& node, const ContainerNetwork& network) {
+  Names names = {HostNameOf(node)};
+  if (!network.domain_name.empty()) absl::StrAppend(&names[0], ".", network.domain_name);
+  if (const size_t dot = names[0].find('.'); dot != std::string::npos) names.push_back(names[0].substr(0, dot));
+  return names;
+}
+
+// The names of the node with that index, but for those in `taken`.
+Names NamesOf(const HostConfig& config, uint32_t index, const Names& taken) {
+  Names names = {config.nodes[index]};
+  const auto others = config.other_names.find(names[0]);
+  if (others != config.other_names.end()) names.insert(names.end(), others->second.begin(), others->second.end());
+  std::erase_if(names, [&](const std::string& name) { return std::ranges::find(taken, name) != taken.end(); });
+  return names;
+}
+
+// The lines for the node with that index, with the addresses at which `viewer` reaches it.
+std::string LinesOf(const NodeState& viewer, uint32_t index, const Names& names) {
+  const Attachment own = viewer.config->AttachmentOf(viewer.index);
+  const Attachment other = viewer.config->AttachmentOf(index);
+  if (own == Attachment::kNone || other == Attachment::kNone || names.empty()) return "";
+  const uint32_t address = AddressOfNode(index);
+  const std::string line = absl::StrCat("\t", absl::StrJoin(names, " "), "\n");
+  const bool has_six = own == Attachment::kBoth && other == Attachment::kBoth;
+  return absl::StrCat(AddressText(address), line, has_six ? SixText(address) + line : "");
+}
+
+// Docker's file has no other containers, so scripts take its last line for the container's own. That stays true, and
+// no earlier line has the container's host name.
+std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network) {
+  std::string hosts = "fe00::\tip6-localnet\nff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
+  Names own = OwnNames(node, network);
+  for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
+    if (index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
+  }
+  const Names others = NamesOf(*node.config, node.index, own);
+  own.insert(own.end(), others.begin(), others.end());
+  return hosts + LinesOf(node, node.index, own);
+}
+
 std::string Hosts(NodeState& node) {
   std::string hosts = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
-  for (size_t i = 0; i < node.config->nodes.size(); ++i) {
-    const uint32_t address = AddressOfNode(static_cast<uint32_t>(i));
-    std::vector<std::string> names = {node.config->nodes[i]};
-    const auto others = node.config->other_names.find(names[0]);
-    if (others != node.config->other_names.end()) {
-      names.insert(names.end(), others->second.begin(), others->second.end());
-    }
-    const std::string line = absl::StrCat("\t", absl::StrJoin(names, " "), "\n");
-    absl::StrAppend(&hosts, AddressText(address), line, SixText(address), line);
+  if (node.spec->container.has_value()) return hosts + HostsOfContainer(node, node.spec->container->network);
+  for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
+    hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
   }
   return hosts;
 }
@@ -32,10 +75,7 @@ std::string AddressOrder(NodeState&) {
          "precedence ::ffff:0:0/96 100\n";
 }
 
-std::string HostName(NodeState& node) {
-  const bool has_own = node.spec->container.has_value() && !node.spec->container->host_name.empty();
-  return (has_own ? node.spec->container->host_name : node.name) + "\n";
-}
+std::string HostName(NodeState& node) { return HostNameOf(node) + "\n"; }
 
 // In a container its first program answers (sim/init), where Docker does.
 std::string NameServers(NodeState& node) {
@@ -57,6 +97,7 @@ constexpr struct {
 
 bool NameFile(NodeState& node, const std::string& path, std::string* content) {
   if (node.config->nodes.empty() || node.config->allow_network) return false;
+  if (node.spec->container.has_value() && path == "/etc/gai.conf") return false;  // the image's own, as in Docker
   for (const auto& file : kNameFiles) {
     if (path != file.path) continue;
     *content = file.content(node);

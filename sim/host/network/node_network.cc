@@ -30,9 +30,10 @@ constexpr uint64_t kWorthAnotherLook = 2048;
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<NodeNetwork>> NodeNetwork::Open(pid_t stub, uint32_t node, uint32_t incarnation,
-                                                               uint32_t nodes) {
-  absl::StatusOr<ScopedFd> tap = OpenTap(stub, AddressOfNode(node));
+                                                               const HostConfig& config) {
+  absl::StatusOr<ScopedFd> tap = OpenTap(stub, AddressOfNode(node), config.AttachmentOf(node) == Attachment::kBoth);
   if (!tap.ok()) return tap.status();
+  const auto nodes = static_cast<uint32_t>(config.nodes.size());
   return std::unique_ptr<NodeNetwork>(new NodeNetwork(*std::move(tap), node, incarnation, nodes));
 }
 
@@ -54,6 +55,7 @@ bool NodeNetwork::Collect() {
   ++round_;
   longest_ = 0;
   has_given_ = false;
+  for (const std::string& packet : relay.Collect(AddressOfNode(node_))) OnDatagram(packet, Route::kRelayed);
   ProbeWindows();
   Settle();
   return longest_ >= kWorthAnotherLook || has_given_;
@@ -97,6 +99,7 @@ std::vector<Packet> NodeNetwork::TakePackets() { return std::exchange(packets_, 
 
 void NodeNetwork::Take(Packet packet) {
   if (packet.kind == Kind::kDatagram) {
+    if (relay.Deliver(packet)) return;
     const std::string frame = FrameOf(packet.bytes, AddressOfNode(node_));
     (void)!write(tap_.get(), frame.data(), frame.size());  // lost if there is no memory, as datagrams may be
     return;
@@ -192,7 +195,7 @@ bool NodeNetwork::ReadFrames() {
     if (Segment segment; ParseSegment(packet, &segment)) {
       OnSegment(segment);
     } else {
-      OnDatagram(fragments_.Join(packet));
+      OnDatagram(fragments_.Join(packet), Route::kDirect);
     }
   }
 }
@@ -266,7 +269,7 @@ void NodeNetwork::OnData(FarEnd& end, const Segment& segment) {
 }
 
 // UDP and ICMP. What else the kernel sends, for groups that it has joined say, it sends by its own clock.
-void NodeNetwork::OnDatagram(std::string_view packet) {
+void NodeNetwork::OnDatagram(std::string_view packet, Route route) {
   Datagram datagram;
   if (!ParseDatagram(packet, &datagram)) return;
   const bool is_icmp = datagram.protocol == IPPROTO_ICMP || datagram.protocol == IPPROTO_ICMPV6;
@@ -282,6 +285,7 @@ void NodeNetwork::OnDatagram(std::string_view packet) {
     sent.src_port = datagram.src_port;
     sent.dest_port = datagram.dest_port;
     sent.bytes = Settled(packet);
+    if (route == Route::kDirect) relay.NoteDirect(sent);
     packets_.push_back(std::move(sent));
   }
 }

@@ -23,6 +23,8 @@
 #include "sim/history/packet.h"
 #include "sim/host/network/fragments.h"
 #include "sim/host/network/segment.h"
+#include "sim/host/network/udp_relay.h"
+#include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -55,9 +57,9 @@ struct SocketTimers {
 
 class NodeNetwork {
  public:
-  // Makes eth0 in the network namespace of `stub`. `node` is the place in the list of the run's `nodes`.
+  // Makes eth0 in the network namespace of `stub`. `node` is the place in the list of the run's nodes.
   static absl::StatusOr<std::unique_ptr<NodeNetwork>> Open(pid_t stub, uint32_t node, uint32_t incarnation,
-                                                           uint32_t nodes);
+                                                           const HostConfig& config);
 
   // Ends all connections. The kernel would keep those half closed for a day, and the whole namespace with them.
   ~NodeNetwork();
@@ -83,6 +85,7 @@ class NodeNetwork {
   std::map<uint64_t, int> lost;
   // Of sockets that have set any, by the kernel's count of sockets (SO_COOKIE).
   std::map<uint64_t, SocketTimers> timers;
+  UdpRelay relay;
   // Asks the peers of silent connections for a sign of life, where it is time to. The next time is at NextProbe, kNever
   // for none. Times are instants of the node's own clock, without what it runs ahead in a step.
   void SendProbes(int64_t now);
@@ -152,7 +155,8 @@ class NodeNetwork {
   void OnSegment(const Segment& segment);
   void OnAck(FarEnd& end, const Segment& segment);
   void OnData(FarEnd& end, const Segment& segment);
-  void OnDatagram(std::string_view packet);
+  enum class Route : uint8_t { kDirect, kRelayed };
+  void OnDatagram(std::string_view packet, Route route);
 
   void ProbeWindows();
   void Give(FarEnd& end);

@@ -169,13 +169,13 @@ bool RouteLoopback() {
   return netlink.valid() && RouteAll(netlink.get());
 }
 
-bool RouteToNodes(const char* interface, uint32_t network, uint32_t bits, uint32_t source) {
+bool RouteToNodes(const char* interface, uint32_t network, uint32_t bits, uint32_t source, bool has_six) {
   const ScopedFd netlink(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
   return netlink.valid() &&
          Route(netlink.get(), SubnetOf(source, 32, source), interface, NLM_F_CREATE | NLM_F_REPLACE, 0) &&
          RouteBehind(netlink.get(), SubnetOf(network, bits, source), interface) &&
          RouteBehind(netlink.get(), SubnetOf(0, 0, source), interface) &&
-         (!HasSix() || RouteSixToNodes(netlink.get(), interface, network, source));
+         (!has_six || !HasSix() || RouteSixToNodes(netlink.get(), interface, network, source));
 }
 
 }  // namespace gyre

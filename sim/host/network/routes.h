@@ -11,6 +11,6 @@ bool RouteLoopback();
 
 // Sends what is for other nodes out of the interface, which has the address `source`: the network of that many bits,
 // and all addresses that no other route knows. Addresses are in host order.
-bool RouteToNodes(const char* interface, uint32_t network, uint32_t bits, uint32_t source);
+bool RouteToNodes(const char* interface, uint32_t network, uint32_t bits, uint32_t source, bool has_six);
 
 }  // namespace gyre

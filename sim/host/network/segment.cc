@@ -237,6 +237,29 @@ bool ParseDatagram(std::string_view packet, Datagram* datagram) {
   return true;
 }
 
+std::string UdpPacket(const Datagram& datagram, std::string_view payload) {
+  udphdr udp{};
+  udp.source = htons(datagram.src_port);
+  udp.dest = htons(datagram.dest_port);
+  udp.len = htons(static_cast<uint16_t>(sizeof udp + payload.size()));
+  iphdr ip{};
+  ip.version = 4;
+  ip.ihl = 5;
+  ip.ttl = 64;
+  ip.protocol = IPPROTO_UDP;
+  ip.tot_len = htons(static_cast<uint16_t>(sizeof ip + sizeof udp + payload.size()));
+  ip.saddr = htonl(datagram.src);
+  ip.daddr = htonl(datagram.dest);
+  std::string packet(reinterpret_cast<const char*>(&ip), sizeof ip);
+  return Settled(packet.append(reinterpret_cast<const char*>(&udp), sizeof udp).append(payload));
+}
+
+std::string_view UdpPayload(std::string_view packet) {
+  IpHeader ip;
+  if (!ParseIp(packet, &ip) || ip.whole < ip.size + sizeof(udphdr)) return {};
+  return packet.substr(0, ip.whole).substr(ip.size + sizeof(udphdr));
+}
+
 std::string Settled(std::string_view packet) {
   IpHeader ip;
   std::string settled(packet);

@@ -50,6 +50,10 @@ struct Datagram {
   bool of_kernel = false;  // of ICMPv6: about groups and neighbours, which the kernel sends by its own clock
 };
 bool ParseDatagram(std::string_view packet, Datagram* datagram);
+// The IPv4 packet of a UDP datagram, as Settled returns it.
+std::string UdpPacket(const Datagram& datagram, std::string_view payload);
+// The data of a UDP packet of either version.
+std::string_view UdpPayload(std::string_view packet);
 // The packet without what the kernel drew (its identification), and with what it left to the device (the checksum of
 // UDP) as FrameOf expects it.
 std::string Settled(std::string_view packet);

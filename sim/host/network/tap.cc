@@ -18,6 +18,7 @@
 #include <cstring>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "sim/host/network/netlink.h"
 #include "sim/host/network/routes.h"
@@ -32,12 +33,12 @@ constexpr int kMtu = 65521;      // the most that a tap device has
 constexpr uint32_t kQueue = 1 << 16;  // frames that the node may send before we read them
 constexpr uint32_t kShortQueue = (1 << 15) - 1;  // the most that newer kernels allow
 
-// The node's namespaces, and the interface that is made there.
+// The node's namespaces, and the work that is done in them.
 struct Setup {
   int user = -1;  // the user namespace, -1: it is ours
   int network = -1;
-  uint32_t address = 0;
-  TapInterface result;
+  absl::FunctionRef<TapInterface()> work;
+  TapInterface result = {};
 };
 
 bool Request(int fd, unsigned long request, ifreq* interface) { return ioctl(fd, request, interface) == 0; }
@@ -50,13 +51,13 @@ ifreq NamedInterface() {
 
 // Lets the interface have addresses of IPv6, of which the kernel neither makes nor tries out any by its own clock.
 // A machine may have no IPv6.
-bool AllowSix() {
-  constexpr struct {
+bool ConfigureSix(bool has_six) {
+  const struct {
     const char* name;
     const char* value;
-  } kSettings[] = {{"accept_dad", "0"},   {"accept_ra", "0"},    {"addr_gen_mode", "1"},
-                   {"dad_transmits", "0"}, {"router_solicitations", "0"}, {"disable_ipv6", "0"}};
-  for (const auto& [name, value] : kSettings) {
+  } settings[] = {{"accept_dad", "0"},   {"accept_ra", "0"},    {"addr_gen_mode", "1"},
+                  {"dad_transmits", "0"}, {"router_solicitations", "0"}, {"disable_ipv6", has_six ? "0" : "1"}};
+  for (const auto& [name, value] : settings) {
     const ScopedFd file(open(absl::StrCat("/proc/sys/net/ipv6/conf/", kName, "/", name).c_str(), O_WRONLY | O_CLOEXEC));
     if (file.valid() && write(file.get(), value, 1) != 1) return false;
   }
@@ -86,7 +87,7 @@ void RemoveQueueing() {
 }
 
 // Raises the interface with its addresses. No ARP: all of the network is at its other side.
-bool Configure(int tap, uint32_t address) {
+bool Configure(int tap, uint32_t address, bool has_six) {
   const ScopedFd socket_fd(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   const int fd = socket_fd.get();
   ifreq interface = NamedInterface();
@@ -98,7 +99,7 @@ bool Configure(int tap, uint32_t address) {
   if (!Request(fd, SIOCSIFMTU, &interface)) return false;
   if (!SetQueueLength(kQueue) && !SetQueueLength(kShortQueue)) return false;
   RemoveQueueing();
-  if (!AllowSix()) return false;
+  if (!ConfigureSix(has_six)) return false;
   interface = NamedInterface();
   interface.ifr_flags = IFF_UP | IFF_BROADCAST | IFF_MULTICAST | IFF_NOARP;
   if (!Request(fd, SIOCSIFFLAGS, &interface)) return false;
@@ -114,7 +115,7 @@ bool Configure(int tap, uint32_t address) {
     in.sin_addr.s_addr = htonl(row.address);
     if (!Request(fd, row.request, &interface)) return false;
   }
-  return RouteToNodes(kName, subnet.address, subnet.bits, address);
+  return RouteToNodes(kName, subnet.address, subnet.bits, address, has_six);
 }
 
 int RunSetup(void* argument) {
@@ -122,7 +123,7 @@ int RunSetup(void* argument) {
   if ((setup->user >= 0 && setns(setup->user, CLONE_NEWUSER) != 0) || setns(setup->network, CLONE_NEWNET) != 0) {
     setup->result = {.failed = "enter the node's namespaces", .error = errno};
   } else {
-    setup->result = MakeTapHere(setup->address);
+    setup->result = setup->work();
   }
   return 0;
 }
@@ -147,9 +148,23 @@ bool IsOwnNamespace(int fd, const char* path) {
   return fstat(fd, &theirs) == 0 && stat(path, &ours) == 0 && theirs.st_ino == ours.st_ino;
 }
 
+TapInterface RunInNetworkOf(pid_t stub, absl::FunctionRef<TapInterface()> work) {
+  const ScopedFd network(open(absl::StrCat("/proc/", stub, "/ns/net").c_str(), O_RDONLY | O_CLOEXEC));
+  const ScopedFd user(open(absl::StrCat("/proc/", stub, "/ns/user").c_str(), O_RDONLY | O_CLOEXEC));
+  Setup setup{IsOwnNamespace(user.get(), "/proc/self/ns/user") ? -1 : user.get(), network.get(), work};
+  RunInChild(&setup);
+  return setup.result;
+}
+
+TapInterface MakeUdpSocketHere() {
+  constexpr int kType = SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK;
+  const int both = socket(AF_INET6, kType, 0);
+  return {.descriptor = both >= 0 ? both : socket(AF_INET, kType, 0)};
+}
+
 }  // namespace
 
-TapInterface MakeTapHere(uint32_t address) {
+TapInterface MakeTapHere(uint32_t address, bool has_six) {
   const int tap = open("/dev/net/tun", O_RDWR | O_CLOEXEC | O_NONBLOCK);
   if (tap < 0) return {.failed = "open /dev/net/tun", .error = errno};
   ifreq interface = NamedInterface();
@@ -157,21 +172,19 @@ TapInterface MakeTapHere(uint32_t address) {
   if (ioctl(tap, TUNSETIFF, &interface) != 0 || ioctl(tap, TUNSETOFFLOAD, TUN_F_CSUM) != 0) {
     return {.descriptor = tap, .failed = "make a tap device", .error = errno};
   }
-  if (!Configure(tap, address)) return {.descriptor = tap, .failed = "configure the tap device", .error = errno};
+  if (!Configure(tap, address, has_six)) {
+    return {.descriptor = tap, .failed = "configure the tap device", .error = errno};
+  }
   return {.descriptor = tap};
 }
 
-absl::StatusOr<ScopedFd> OpenTap(pid_t stub, uint32_t address) {
-  const ScopedFd network(open(absl::StrCat("/proc/", stub, "/ns/net").c_str(), O_RDONLY | O_CLOEXEC));
-  const ScopedFd user(open(absl::StrCat("/proc/", stub, "/ns/user").c_str(), O_RDONLY | O_CLOEXEC));
-  Setup setup;
-  setup.network = network.get();
-  setup.user = IsOwnNamespace(user.get(), "/proc/self/ns/user") ? -1 : user.get();
-  setup.address = address;
-  RunInChild(&setup);
-  ScopedFd tap(setup.result.descriptor);
-  if (setup.result.failed == nullptr) return tap;
-  return absl::UnavailableError(absl::StrCat("cannot ", setup.result.failed, ": ", std::strerror(setup.result.error)));
+absl::StatusOr<ScopedFd> OpenTap(pid_t stub, uint32_t address, bool has_six) {
+  const TapInterface made = RunInNetworkOf(stub, [&] { return MakeTapHere(address, has_six); });
+  ScopedFd tap(made.descriptor);
+  if (made.failed == nullptr) return tap;
+  return absl::UnavailableError(absl::StrCat("cannot ", made.failed, ": ", std::strerror(made.error)));
 }
+
+ScopedFd OpenUdpSocket(pid_t stub) { return ScopedFd(RunInNetworkOf(stub, MakeUdpSocketHere).descriptor); }
 
 }  // namespace gyre

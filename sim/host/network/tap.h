@@ -23,10 +23,13 @@ struct TapInterface {
 };
 
 // Makes the interface in the network namespace that the caller is in. Allocates nothing.
-TapInterface MakeTapHere(uint32_t address);
+TapInterface MakeTapHere(uint32_t address, bool has_six = true);
 
 // Makes the interface in the network namespace of the process `stub`, with an address of node_addresses.h. The
-// descriptor does not block.
-absl::StatusOr<ScopedFd> OpenTap(pid_t stub, uint32_t address);
+// descriptor does not block. Without `has_six` the interface has no IPv6.
+absl::StatusOr<ScopedFd> OpenTap(pid_t stub, uint32_t address, bool has_six = true);
+
+// A UDP socket in that namespace, for both IP versions if the machine has them. It does not block. Invalid on failure.
+ScopedFd OpenUdpSocket(pid_t stub);
 
 }  // namespace gyre

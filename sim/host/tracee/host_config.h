@@ -56,11 +56,30 @@ struct PassedPoint {
 // What a power failure may take from a node's disk (sim/host/disk/README.md).
 enum class DiskModel : uint8_t { kExt4, kOrdered, kPosix };
 
+struct PortOfNode {
+  uint32_t node = 0;  // its place in the list
+  uint16_t port = 0;
+};
+
+// How a node is attached to the network of the run.
+enum class Attachment : uint8_t { kBoth, kIpv4, kNone };
+
 struct HostConfig {
+  Attachment AttachmentOf(uint32_t node) const {
+    return node < attachments.size() ? attachments[node] : Attachment::kBoth;
+  }
+  // Whether the node finds ports of containers on its localhost.
+  bool PublishesPortsTo(const NodeSpec& spec) const {
+    return !spec.container.has_value() && !allow_network && (!published_tcp.empty() || !published_udp.empty());
+  }
+
   uint64_t seed = 0;
   std::vector<std::string> nodes;             // all of the run: their names lead to each other's sockets
   std::map<std::string, std::vector<std::string>> other_names;  // of these nodes
   std::vector<uint32_t> addresses;            // of these nodes, for SetNodeAddresses; empty: the usual ones
+  std::vector<Attachment> attachments;        // of these nodes; empty: all have IPv4 and IPv6
+  std::map<uint16_t, PortOfNode> published_tcp;  // by the port on localhost
+  std::map<uint16_t, PortOfNode> published_udp;
   Duration service_time = Microseconds(50);   // busy time of each line read
   Duration step_wall_limit = Seconds(10);     // wall time
   bool allow_network = false;                 // nodes may reach outside: such a run is leaky

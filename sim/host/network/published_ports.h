@@ -1,0 +1,27 @@
+// Published ports: a program on the host reaches a container's port on localhost (`ports:` in a compose file). Its TCP
+// connection is made to the container itself, so faults and the journal apply as for any other. Datagrams pass a relay
+// (udp_relay.h). Containers and runs without containers have no published ports. One thread: the tracer.
+#pragma once
+
+#include <sys/socket.h>
+
+#include <cstdint>
+
+#include "sim/host/tracee/node_state.h"
+
+namespace gyre {
+
+// Whether the node has any published ports on its localhost.
+bool SeesPublishedPorts(const NodeState& node);
+
+// Whether a container has this port of the node's localhost, for the protocol of the socket.
+bool IsPublished(const NodeState& node, int socket, uint16_t port);
+
+// Whether the address is on localhost, and has a port that is published for either protocol.
+bool MayBePublished(const NodeState& node, const sockaddr_storage& address);
+
+// To be called before the socket connects or sends to the address. True for a published TCP port: `address` is then
+// that of the container. For a published UDP port it opens the relay.
+bool ReachPublished(NodeState& node, int socket, sockaddr_storage* address);
+
+}  // namespace gyre

@@ -1,28 +1,23 @@
 #include "tools/sweep/engine.h"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <optional>
+#include <span>
+#include <utility>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/sweep/db.h"
+#include "tools/sweep/shell_command.h"
+#include "tools/sweep/slurm.h"
 #include "tools/terminal/interrupt.h"
 #include "tools/terminal/progress.h"
 
@@ -34,47 +29,7 @@ namespace {
 constexpr uint64_t kAttempts = 4;       // to do a job
 constexpr uint64_t kJobs = 100;         // into which a sweep is cut, if --batch does not say it
 constexpr int kPollMilliseconds = 500;  // from one look at what the jobs do to the next
-
-struct Ended {
-  int status = 0;  // of the shell's command; -1: it was killed, or interrupted
-  std::string out;
-};
-
-// Runs `command` in a shell and a process group of its own; Ctrl-C ends it. Its stderr is ours.
-Ended RunShell(const std::string& command) {
-  int ends[2];
-  if (pipe2(ends, O_CLOEXEC) != 0) return {-1, ""};
-  const pid_t pid = fork();
-  if (pid == 0) {
-    setpgid(0, 0);
-    dup2(ends[1], STDOUT_FILENO);
-    execl("/bin/sh", "sh", "-c", command.c_str(), static_cast<char*>(nullptr));
-    _exit(127);
-  }
-  close(ends[1]);
-  Ended ended;
-  if (pid < 0) {
-    close(ends[0]);
-    return {-1, ""};
-  }
-  char buffer[4096];
-  while (true) {
-    pollfd ready{ends[0], POLLIN, 0};
-    const int count = poll(&ready, 1, kPollMilliseconds);
-    if (Interrupted()) kill(-pid, SIGTERM);
-    if (count <= 0) continue;
-    const ssize_t got = read(ends[0], buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) break;
-    ended.out.append(buffer, static_cast<size_t>(got));
-  }
-  close(ends[0]);
-  int status = 0;
-  while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  ended.status = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-  return ended;
-}
+constexpr std::chrono::minutes kMaxSilence{30};  // in which squeue fails and no job finishes
 
 class Elsewhere {
  public:
@@ -190,32 +145,49 @@ class Elsewhere {
 
   std::string Script() const { return Concat(directory_, "/job.sh"); }
 
-  absl::Status RunBySlurm(const std::vector<uint64_t>& jobs) {
-    const std::string throttle = options_.pool.jobs.has_value() ? Concat("%", *options_.pool.jobs) : "";
-    const std::string job = Concat("exec sh ", SingleQuoted(Script()), " \"$SLURM_ARRAY_TASK_ID\"");
-    const std::string submit =
-        Concat("sbatch --parsable --no-requeue --job-name=gyre --output=/dev/null --array=", absl::StrJoin(jobs, ","),
-               throttle, " --wrap ", SingleQuoted(job));
-    const Ended submitted = RunShell(submit);
-    // "17", or "17;cluster"
-    const std::string id(absl::StripAsciiWhitespace(submitted.out.substr(0, submitted.out.find(';'))));
-    uint64_t number = 0;
-    if (submitted.status != 0 || !absl::SimpleAtoi(id, &number)) {
-      if (Interrupted()) return absl::OkStatus();
-      return absl::UnavailableError("Slurm did not take the job array: sbatch's own words are above.");
-    }
-    console_.Print(Concat("Slurm job array ", id, ": ", jobs.size(), " jobs of ", batch_, " seeds\n"));
-    while (!Interrupted()) {
-      usleep(kPollMilliseconds * 1000);
-      const Ended queue = RunShell(Concat("squeue --noheader --array --jobs=", id, " --format=%i 2>/dev/null"));
-      if (!Interrupted() && queue.out.empty()) return absl::OkStatus();
-      if (const auto open = Gather(); !open.ok()) return open.status();
-    }
-    // RunShell would end it at once.
-    if (std::system(Concat("scancel ", id).c_str()) != 0) {
-      return absl::UnavailableError(Concat("Interrupted, but scancel ", id, " failed: the jobs may go on."));
+  // One array follows the other, so that --jobs and the cluster's limit on queued jobs hold for the whole sweep.
+  absl::Status RunBySlurm(std::span<const uint64_t> jobs) {
+    const uint64_t array_size = SlurmArraySize();
+    while (!jobs.empty() && !Interrupted()) {
+      const auto end = std::lower_bound(jobs.begin(), jobs.end(), jobs.front() + array_size);
+      const std::span<const uint64_t> array(jobs.begin(), end);
+      jobs = jobs.subspan(array.size());
+      const absl::StatusOr<std::string> id = SubmitSlurmArray(Script(), array, options_.pool.jobs);
+      if (!id.ok()) return Interrupted() ? absl::OkStatus() : id.status();
+      progress_.Clear();
+      console_.Print(Concat("Slurm job array ", *id, ": ", array.size(), " jobs of ", batch_, " seeds\n"));
+      if (absl::Status status = WaitForArray(*id, array); !status.ok()) return status;
     }
     return absl::OkStatus();
+  }
+
+  // A busy controller makes squeue fail while the jobs keep running. Then their results show when they are done.
+  absl::Status WaitForArray(const std::string& id, std::span<const uint64_t> jobs) {
+    Clock::time_point last_news = Clock::now();
+    size_t open_before = jobs.size();
+    bool has_warned = false;
+    while (true) {
+      usleep(kPollMilliseconds * 1000);
+      const absl::StatusOr<bool> is_queued = IsSlurmArrayQueued(id);
+      if (Interrupted()) return CancelSlurmArray(id);
+      if (is_queued.ok() && !*is_queued) return absl::OkStatus();
+      const absl::StatusOr<std::vector<uint64_t>> all_open = Gather();
+      if (!all_open.ok()) return all_open.status();
+      const auto open = static_cast<size_t>(std::count_if(
+          all_open->begin(), all_open->end(), [&](uint64_t job) { return job >= jobs.front() && job <= jobs.back(); }));
+      if (is_queued.ok() || open != open_before) last_news = Clock::now();
+      open_before = open;
+      if (is_queued.ok()) continue;
+      if (open == 0) return absl::OkStatus();
+      if (!std::exchange(has_warned, true)) {
+        progress_.Clear();
+        console_.Complain(Concat("squeue failed (", is_queued.status().message(), "). Still waiting for the jobs."));
+      }
+      if (Clock::now() - last_news > kMaxSilence) {
+        return absl::UnavailableError(Concat("squeue has failed for ", kMaxSilence.count(), " minutes. Job array ", id,
+                                             " may still be running. When it has ended, run this command again."));
+      }
+    }
   }
 
   absl::Status RunByParallel(const std::vector<uint64_t>& jobs) {
@@ -226,7 +198,7 @@ class Elsewhere {
     command += " :::";
     const std::string script = Concat("sh ", SingleQuoted(Script()), " ");
     for (const uint64_t job : jobs) command += Concat(" ", SingleQuoted(Concat(script, job)));
-    const Ended ended = RunShell(command);
+    const ShellResult ended = RunShellCommand(command);
     // Up to 101 it is how many of the jobs failed, as those do that find something.
     if (ended.status > 101 && !Interrupted()) {
       return absl::UnavailableError("GNU parallel could not run the jobs: its own words are above.");

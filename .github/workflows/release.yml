@@ -10,13 +10,15 @@ jobs:
   package:
     strategy:
       matrix:
-        runner: [ubuntu-22.04, ubuntu-22.04-arm]
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - name: Build on Debian 12
         run: docker run --rm --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/package /source/dist'
+      - name: Allow user namespaces
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Try the archive, without root
         working-directory: ${{ runner.temp }}
         run: |

@@ -14,7 +14,8 @@
 namespace gyre {
 namespace {
 
-constexpr int64_t kArchivesVersion = 1;
+// Raise it when the choice of images from an archive changes, so that known archives are read again.
+constexpr int64_t kArchivesVersion = 2;
 constexpr char kArchives[] = "/archives";
 
 std::string FileOf(const std::string& store, const ArchiveState& state) {
@@ -53,6 +54,8 @@ ArchiveState StateOf(const std::string& archive) {
 std::vector<ArchivedImage> KnownImages(const std::string& store, const ArchiveState& state) {
   const absl::StatusOr<Json> known = ParseJson(ReadFile(FileOf(store, state)).value_or(""));
   if (state.path.empty() || !known.ok()) return {};
+  const Json* const version = known->Find("version");
+  if (version == nullptr || !(*version == Json(kArchivesVersion))) return {};
   const Json* const then = known->Find("archive");
   const Json* const list = known->Find("images");
   if (then == nullptr || !(*then == ToJson(state)) || list == nullptr || !list->is_array()) return {};

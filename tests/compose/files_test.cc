@@ -50,6 +50,40 @@ volumes: {data: }
   }
 }
 
+TEST_CASE("keys that have their own rule for merging") {
+  const compose_test::Project project;
+  project.Write("yes.conf", "");
+  const struct {
+    std::string base, over, told;
+  } rows[] = {
+      {"depends_on: {b: {condition: service_healthy}}", "depends_on: [b]", "  after b starts\n"},
+      {"depends_on: [b]", "depends_on: {b: {condition: service_completed_successfully}}", "  after b ends well\n"},
+      {"environment: {A: 1, B: 2}", "environment: {A: !reset null, C: 3}", "  env B=2\n  env C=3\n"},
+      {"environment: [A=1]", "environment: {A: !reset null}", "  env A=1\n"},
+      {"environment: {A: 1}", "environment: [!reset A, C=3]", "  env A=1\n  env C=3\n"},
+      {"volumes: [./no.conf:/a]", "volumes: [{type: bind, source: yes.conf, target: /a}]",
+       "  mount files yes.conf:/a\n"},
+      {"dns: 1.1.1.1, build: {args: {A: 1}}", "dns: [8.8.8.8], build: {args: [B=2]}", ""},
+      {"build: ., deploy: {labels: [a=1]}", "build: {target: x}, deploy: {labels: {b: 2}}", ""},
+  };
+  for (const auto& row : rows) {
+    CAPTURE(row.over);
+    project.Write("a.yaml", Concat("services:\n  b: {image: app}\n  s: {image: app, ", row.base, "}\n"));
+    project.Write("b.yaml", Concat("services:\n  s: {", row.over, "}\n"));
+    CHECK(project.Told(std::vector<std::string>{"a.yaml", "b.yaml"}) == "b\ns\n" + row.told);
+  }
+}
+
+TEST_CASE("later subnets replace earlier ones, and keep their settings") {
+  const compose_test::Project project;
+  const auto with = [](const std::string& config) {
+    return "networks: {default: {ipam: {config: [" + config + "]}}}\n";
+  };
+  const std::string base = with("{subnet: 10.1.0.0/24, gateway: 10.1.0.2}") + "services: {a: {image: app}}\n---\n";
+  CHECK(project.Told(base + with("{subnet: 10.2.0.0/24}")) == "a\n  address 10.2.0.2\n");
+  CHECK(project.Told(base + with("{subnet: 10.1.0.0/24}")) == "a\n  address 10.1.0.1\n");
+}
+
 TEST_CASE("a folder stands for the files that Docker finds there") {
   const compose_test::Project project;
   project.Write("p/docker-compose.yaml", "services:\n  a: {image: app}\n");

@@ -107,15 +107,21 @@ TEST_CASE("what is wrong with a file") {
         "none.yaml: cannot open none.yaml: No such file or directory.");
 }
 
-TEST_CASE("aliases cannot fill the memory") {
-  std::string text = "a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n";
-  for (int i = 1; i < 9; ++i) {
-    const std::string last = Concat("*a", i - 1);
-    text += Concat("a", i, ": &a", i, " [", last, ", ", last, ", ", last, ", ", last, ", ", last, ", ", last, ", ",
-                   last, "]\n");
+TEST_CASE("a question mark is part of unquoted text, also in brackets") {
+  const compose_test::Project project;
+  CHECK(project.ToldOfService("command: [http://h/ready?full=1, why?, ?x, 'a?b']") ==
+        "  runs /bin/app|http://h/ready?full=1|why?|?x|a?b\n");
+  CHECK(project.ToldOfService("environment: {URL: pg://db/x?ssl=off}\n? command\n: a?b") ==
+        "  runs /bin/app|a?b\n  env URL=pg://db/x?ssl=off\n");
+}
+
+TEST_CASE("the number of a file descriptor is dropped with its redirection") {
+  const compose_test::Project project;
+  const Row rows[] = {{"a 2>&1", "a"}, {"a 12>x", "a"}, {"a b2>x", "a|b2"}, {"a 2 >x", "a|2"}, {"a 2<x", "a|2"}};
+  for (const Row& row : rows) {
+    CAPTURE(row.text);
+    CHECK(project.ToldOfService("command: " + row.text).starts_with("  runs /bin/app|" + row.error + "\n"));
   }
-  const absl::StatusOr<std::vector<Yaml>> documents = ParseYaml({.file = "bomb.yaml"}, text);
-  CHECK(documents.status().message() == "bomb.yaml:6:40: more than 200,000 values, with those of aliases.");
 }
 
 TEST_CASE("a file that is cut off anywhere is read, or refused with a sentence") {

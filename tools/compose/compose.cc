@@ -8,6 +8,7 @@
 #include "sim/history/message.h"
 #include "tools/compose/build_context.h"
 #include "tools/compose/compose_file.h"
+#include "tools/compose/limits.h"
 #include "tools/compose/node.h"
 #include "tools/compose/project_files.h"
 #include "tools/compose/relations.h"
@@ -15,6 +16,14 @@
 
 namespace gyre::compose {
 namespace {
+
+void CheckCount(const ComposeFile& file, Remarks* remarks) {
+  size_t containers = 0;
+  for (const Service& service : file.services) {
+    containers += std::max(service.replicas, 1u);
+    if (containers > kMaxContainers) remarks->Refuse(service.place, "the project has more than 1,000 containers.");
+  }
+}
 
 void CheckNames(const ComposeFile& file, Remarks* remarks) {
   std::set<std::string> names;
@@ -131,6 +140,7 @@ absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths
   const Texts files = FindProjectFiles(paths, &outer, &variables, &remarks);
   if (!remarks.ok()) return remarks.error();
   ComposeFile file = ReadComposeFiles(files, &variables, &remarks);
+  CheckCount(file, &remarks);
   if (!remarks.ok()) return remarks.error();
   CheckNames(file, &remarks);
   CheckReferences(file, &remarks);

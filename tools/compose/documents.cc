@@ -9,12 +9,24 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/file.h"
 #include "tools/compose/fields.h"
+#include "tools/compose/limits.h"
 #include "tools/compose/merge.h"
 #include "tools/compose/project_files.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
+
+// Adds `value` to the size of the project. Returns false if the project is too large now, or has another error.
+bool CountValues(const Yaml& value, const Place& place, Inputs* inputs, Remarks* remarks) {
+  const YamlSize size = SizeOf(value);
+  inputs->yaml.values += size.values;
+  inputs->yaml.bytes += size.bytes;
+  if (inputs->yaml.values > kMaxProjectValues || inputs->yaml.bytes > kMaxProjectBytes) {
+    remarks->Refuse(place, "with include and extends, the project has more than 500,000 values or 32 MiB of text.");
+  }
+  return remarks->ok();
+}
 
 std::vector<Yaml> ParseFile(const Place& file, Inputs* inputs, Remarks* remarks) {
   const absl::StatusOr<std::string> text = ReadInput(file.file, inputs);
@@ -23,15 +35,25 @@ std::vector<Yaml> ParseFile(const Place& file, Inputs* inputs, Remarks* remarks)
     return {};
   }
   absl::StatusOr<std::vector<Yaml>> documents = ParseYaml(file, *text);
-  if (documents.ok()) return *std::move(documents);
-  remarks->Refuse(documents.status());
-  return {};
+  if (!documents.ok()) {
+    remarks->Refuse(documents.status());
+    return {};
+  }
+  inputs->documents += std::max<size_t>(documents->size(), 1);
+  if (inputs->documents > kMaxDocuments) {
+    remarks->Refuse(file, "with include and extends, the project has more than 1,000 files or documents.");
+  }
+  for (const Yaml& document : *documents) {
+    if (!CountValues(document, file, inputs, remarks)) return {};
+  }
+  return *std::move(documents);
 }
 
 // The documents of all files, in order. Relative paths in them begin in `directory`.
 std::vector<Yaml> ParseFiles(const Texts& files, const std::string& directory, Inputs* inputs, Remarks* remarks) {
   std::vector<Yaml> all;
   for (const std::string& file : files) {
+    if (!remarks->ok()) break;
     std::vector<Yaml> documents =
         ParseFile({.file = file, .directory = std::make_shared<std::string>(directory)}, inputs, remarks);
     std::move(documents.begin(), documents.end(), std::back_inserter(all));
@@ -88,7 +110,7 @@ class Reader {
       if (!remarks_->ok()) break;
       Include(&document);
       Yaml* services = document.Find("services");
-      for (size_t i = 0; services != nullptr && i < services->members.size(); ++i) {
+      for (size_t i = 0; services != nullptr && i < services->members.size() && remarks_->ok(); ++i) {
         Extend(services->members[i].name, services);
       }
       MergeDocument(document, &whole, remarks_);
@@ -114,7 +136,12 @@ class Reader {
     Texts including = including_;
     including.push_back(AbsolutePath(document->place.file));
     Yaml whole;
-    for (const Yaml& item : include.items) MergeDocument(Included(item, including), &whole, remarks_);
+    if (including.size() > kMaxNesting) {
+      remarks_->Refuse(include.place, Concat("include is nested more than ", kMaxNesting, " deep."));
+    }
+    for (const Yaml& item : include.items) {
+      if (remarks_->ok()) MergeDocument(Included(item, including), &whole, remarks_);
+    }
     MergeDocument(*document, &whole, remarks_);
     *document = std::move(whole);
   }
@@ -173,8 +200,13 @@ class Reader {
       remarks_->Refuse(extends.place, Concat(EscapeForTerminal(name), " extends itself."));
       return;
     }
+    if (extending_.size() > kMaxNesting) {
+      remarks_->Refuse(extends.place, Concat("extends is nested more than ", kMaxNesting, " deep."));
+      return;
+    }
     Extend(base, others);
     extending_.erase(key);
+    if (!CountValues(*others->Find(base), extends.place, variables_.inputs(), remarks_)) return;
     Yaml whole = *others->Find(base);
     std::erase_if(service->members, [](const Yaml::Member& member) { return member.name == "extends"; });
     MergeService(*service, &whole, remarks_);

@@ -1,6 +1,7 @@
 // The lines of .env and env_file, as Docker reads them: NAME=value, quotes over several lines, `export`, comments.
 
 #include "absl/strings/ascii.h"
+#include "tools/compose/limits.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 
@@ -50,6 +51,7 @@ class EnvFile {
         TakeLine();
         continue;
       }
+      if (read_.size() == kMaxEntries) return Wrong(line_, "the file has more than 10,000 variables.");
       if (absl::Status status = Statement(); !status.ok()) return status;
     }
   }
@@ -74,9 +76,9 @@ class EnvFile {
       Advance(kExport.size());
       Skip(kSpace);
     }
-    const std::string_view line = text_.substr(0, text_.find('\n'));
-    const size_t size = std::min(line.find_first_of("=:"), line.size());
-    const std::string name(absl::StripTrailingAsciiWhitespace(ToAbsl(line.substr(0, size))));
+    const size_t size = std::min(text_.find_first_of("=:\n"), text_.size());
+    const bool has_value = size < text_.size() && text_[size] != '\n';
+    const std::string name(absl::StripTrailingAsciiWhitespace(ToAbsl(text_.substr(0, size))));
     for (const char c : name) {
       const bool fits = absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
                         std::string_view("_.-[]").find(c) != std::string_view::npos;
@@ -85,8 +87,8 @@ class EnvFile {
       }
     }
     if (name.empty()) return Wrong(line_, "there is no name before the value; write NAME=value.");
-    Advance(std::min(size + 1, line.size()));
-    if (size == line.size()) {
+    Advance(has_value ? size + 1 : size);
+    if (!has_value) {
       if (const std::optional<std::string> value = scope_->Find(name)) read_.emplace_back(name, *value);
       return absl::OkStatus();
     }
@@ -159,8 +161,11 @@ absl::StatusOr<Definitions> ParseVariables(const std::string& text, const Compos
 
 Definitions ReadVariables(const std::string& path, ComposeVariable::Source source, Variables* scope, Remarks* remarks) {
   const absl::StatusOr<std::string> text = ReadInput(path, scope->inputs());
-  absl::StatusOr<Definitions> read =
-      text.ok() ? ParseVariables(*text, {.source = source, .file = AbsolutePath(path)}, scope) : text.status();
+  if (!text.ok()) {
+    remarks->Refuse({.file = path}, Concat(text.status().message(), "."));
+    return {};
+  }
+  absl::StatusOr<Definitions> read = ParseVariables(*text, {.source = source, .file = AbsolutePath(path)}, scope);
   if (read.ok()) return *std::move(read);
   remarks->Refuse({.file = path}, ToStd(read.status().message()));
   return {};

@@ -1,13 +1,10 @@
 #include "absl/strings/ascii.h"
+#include "tools/compose/limits.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
-
-constexpr int kMaxNesting = 32;
-// Variables that are made of variables can double their size in each line.
-constexpr size_t kMaxVariableBytes = size_t{32} << 20;
 
 bool BeginsName(char c) { return c == '_' || absl::ascii_isalpha(static_cast<unsigned char>(c)); }
 bool IsInName(char c) { return BeginsName(c) || absl::ascii_isdigit(static_cast<unsigned char>(c)); }
@@ -53,7 +50,8 @@ class Interpolation {
       } else if (!text.empty()) {
         out += AfterDollar(&text);
       }
-      if (variables_.inputs()->variable_bytes > kMaxVariableBytes) {
+      // Variables that are made of variables can double their size in each line.
+      if (variables_.inputs()->variable_bytes > kMaxProjectBytes) {
         return absl::InvalidArgumentError("the variables expand to more than 32 MiB in all; put large values in files");
       }
     }
@@ -117,7 +115,7 @@ class Interpolation {
 
   const Variables& variables_;
   std::vector<std::string>* const unset_;
-  int nesting_ = 0;
+  size_t nesting_ = 0;
 };
 
 }  // namespace

@@ -40,7 +40,11 @@ void ReadExtraHosts(const ServicePart& part) {
     const size_t size = std::min(text.find_first_of(":="), text.size());
     add(text.substr(0, size), text.substr(std::min(size + 1, text.size())), item.place);
   }
-  for (const Yaml::Member& member : part.value.members) add(member.name, member.value.text, member.place);
+  for (const Yaml::Member& member : part.value.members) {
+    for (const std::string& address : ReadTexts(member.name, member.value, part.remarks)) {
+      add(member.name, address, member.place);
+    }
+  }
 }
 
 void ReadNetworks(const ServicePart& part) {

@@ -1,9 +1,16 @@
 #include "tools/compose/variables.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
 #include <cstdlib>
 
 #include "sim/base/file.h"
+#include "sim/base/scoped_fd.h"
 #include "sim/base/text_file.h"
+#include "tools/compose/limits.h"
 
 namespace gyre::compose {
 
@@ -47,10 +54,18 @@ const ComposeVariable* Variables::FindDefinition(const std::string& name) const 
 }
 
 absl::StatusOr<std::string> ReadInput(const std::string& path, Inputs* inputs) {
-  absl::StatusOr<std::string> text = ReadFile(path);
-  if (!text.ok()) return text;
+  const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.valid()) return FileError("open", path, errno);
+  // The size is not known in advance: the file can be a pipe.
+  std::string text;
+  std::array<char, 1 << 16> buffer;
+  for (ssize_t size = 0; (size = read(file.get(), buffer.data(), buffer.size())) != 0;) {
+    if (size < 0 && errno != EINTR) return FileError("read", path, errno);
+    if (size > 0) text.append(buffer.data(), static_cast<size_t>(size));
+    if (text.size() > kMaxFileBytes) return absl::InvalidArgumentError("the file has more than 16 MiB");
+  }
   inputs->files.insert(AbsolutePath(path));
-  return DecodeText(*std::move(text));
+  return DecodeText(std::move(text));
 }
 
 }  // namespace gyre::compose

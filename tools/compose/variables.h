@@ -21,6 +21,8 @@ struct Inputs {
   std::set<ComposeVariable> variables = {};
   std::set<std::string> files = {};  // absolute paths
   size_t variable_bytes = 0;         // the sizes of all values that were looked up, once per lookup
+  size_t documents = 0;
+  YamlSize yaml = {};  // of all documents, and of the copies that `extends` has made
 };
 
 // A scope of variables. This process's environment takes precedence, then each scope from the outermost inwards.

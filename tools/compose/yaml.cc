@@ -8,32 +8,35 @@
 #include <map>
 #include <sstream>
 
+#include "absl/container/flat_hash_set.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "tools/compose/limits.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {
 namespace {
 
-// Aliases of aliases can make a small file as large as memory.
-constexpr size_t kMostValues = 200'000;
 constexpr std::string_view kStandardTag = "tag:yaml.org,2002:";
 
 Place PlaceAt(const Place& file, const YAML::Mark& mark) {
   return {file.file, mark.line + 1, mark.column + 1, file.directory};
 }
 
-// Puts the members of `source` into the map that has not got them.
-void AddMissing(const Yaml& source, Yaml* map) {
-  for (const Yaml::Member& member : source.members) {
-    if (map->Find(member.name) == nullptr) map->members.push_back(member);
+// yaml-cpp ends unquoted text inside [] and {} at any question mark, as in a URL. YAML does so only before a space. So
+// the parser gets this byte instead, which UTF-8 never has.
+constexpr char kMaskedQuestionMark = '\xfa';
+
+std::string MaskQuestionMarks(std::string text) {
+  for (size_t i = 0; i + 1 < text.size(); ++i) {
+    if (text[i] == '?' && !absl::ascii_isspace(static_cast<unsigned char>(text[i + 1]))) text[i] = kMaskedQuestionMark;
   }
+  return text;
 }
 
-size_t CountValues(const Yaml& value) {
-  size_t count = 1;
-  for (const Yaml& item : value.items) count += CountValues(item);
-  for (const Yaml::Member& member : value.members) count += CountValues(member.value);
-  return count;
+std::string Unmasked(std::string text) {
+  std::replace(text.begin(), text.end(), kMaskedQuestionMark, '?');
+  return text;
 }
 
 // Builds one document from the parser's events. An error is thrown as the parser throws its own.
@@ -58,8 +61,9 @@ class TreeBuilder : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end()) throw YAML::ParserException(mark, "an alias inside of what it stands for");
-    count_ += CountValues(found->second);
-    Complete(mark, YAML::NullAnchor, found->second);
+    const auto& [value, size] = found->second;
+    Count(mark, size);
+    Complete(mark, YAML::NullAnchor, value);
   }
 
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -68,7 +72,8 @@ class TreeBuilder : public YAML::EventHandler {
     value.kind = Yaml::Kind::kText;
     value.is_plain = tag == "?" || (tag.starts_with(kStandardTag) && !tag.ends_with(":str"));
     value.place = PlaceAt(file_, mark);
-    value.text = text;
+    value.text = Unmasked(text);
+    Count(mark, {.bytes = text.size() + tag.size(), .depth = 1});
     SetTag(tag, &value);
     Complete(mark, anchor, std::move(value));
   }
@@ -92,6 +97,7 @@ class TreeBuilder : public YAML::EventHandler {
     YAML::anchor_t anchor;
     bool has_name = false;          // of a map: the next value belongs to the last member
     std::vector<Yaml> merged = {};  // what stood after <<
+    absl::flat_hash_set<std::string> names = {};  // of its members
   };
 
   static void SetTag(const std::string& tag, Yaml* value) {
@@ -103,20 +109,44 @@ class TreeBuilder : public YAML::EventHandler {
     value.kind = kind;
     value.place = PlaceAt(file_, mark);
     SetTag(tag, &value);
+    Count(mark, {.bytes = tag.size(), .depth = 1});
     levels_.push_back({std::move(value), mark, anchor});
   }
 
   void Close() {
     Level level = std::move(levels_.back());
     levels_.pop_back();
-    for (const Yaml& source : level.merged) AddMissing(source, &level.value);
+    for (Yaml& source : level.merged) {
+      for (Yaml::Member& member : source.members) {
+        if (level.names.insert(member.name).second) level.value.members.push_back(std::move(member));
+      }
+    }
     Complete(level.mark, level.anchor, std::move(level.value));
+  }
+
+  // Checks the limits before something of this size is added to the innermost open map or list.
+  void Count(const YAML::Mark& mark, const YamlSize& size) {
+    values_ += size.values;
+    bytes_ += size.bytes;
+    if (values_ > kMaxFileValues) throw YAML::ParserException(mark, "more than 200,000 values, with those of aliases");
+    if (bytes_ > kMaxFileBytes) throw YAML::ParserException(mark, "more than 16 MiB of text, with that of aliases");
+    if (levels_.size() + size.depth > kMaxNesting) {
+      throw YAML::ParserException(mark, Concat("maps and lists are nested more than ", kMaxNesting, " deep"));
+    }
   }
 
   void Complete(const YAML::Mark& mark, YAML::anchor_t anchor, Yaml value) {
     last_ = value.place;
-    if (++count_ > kMostValues) throw YAML::ParserException(mark, "more than 200,000 values, with those of aliases");
-    if (anchor != YAML::NullAnchor) anchors_[anchor] = value;
+    Count(mark, {.values = 1});
+    if (value.items.size() + value.members.size() > kMaxEntries) {
+      throw YAML::ParserException(mark, "a map or a list has more than 10,000 entries");
+    }
+    if (anchor != YAML::NullAnchor) {
+      // An anchor keeps a copy, and anchors can be nested.
+      const YamlSize size = SizeOf(value);
+      if (size.depth > 1) Count(mark, size);
+      anchors_[anchor] = {value, size};
+    }
     if (levels_.empty()) {
       document_ = std::move(value);
       return;
@@ -134,14 +164,14 @@ class TreeBuilder : public YAML::EventHandler {
         return;
       }
       level.value.members.pop_back();
+      level.names.erase("<<");
       Merge(mark, std::move(value), &level);
     }
   }
 
   static void Name(const YAML::Mark& mark, Yaml name, Level* level) {
     if (name.is_list() || name.is_map()) throw YAML::ParserException(mark, "a list or a map in place of a name");
-    if (const auto& members = level->value.members;
-        std::any_of(members.begin(), members.end(), [&](const auto& member) { return member.name == name.text; })) {
+    if (!level->names.insert(name.text).second) {
       throw YAML::ParserException(mark, Concat("\"", EscapeForTerminal(name.text), "\" is there twice, first in line ",
                                                level->value.Find(name.text)->place.line, "; leave one out"));
     }
@@ -161,12 +191,13 @@ class TreeBuilder : public YAML::EventHandler {
   }
 
   const Place& file_;
-  std::map<YAML::anchor_t, Yaml> anchors_;
+  std::map<YAML::anchor_t, std::pair<Yaml, YamlSize>> anchors_;
   std::vector<Level> levels_;
   Yaml document_;
   YAML::Mark begin_;
   Place last_;
-  size_t count_ = 0;
+  size_t values_ = 0;
+  size_t bytes_ = 0;
 };
 
 // In words of the file instead of the parser's.
@@ -216,13 +247,26 @@ const Yaml* Yaml::Find(std::string_view name) const {
 
 Yaml* Yaml::Find(std::string_view name) { return const_cast<Yaml*>(std::as_const(*this).Find(name)); }
 
+YamlSize SizeOf(const Yaml& value) {
+  YamlSize size = {.values = 1, .bytes = value.text.size() + value.tag.size(), .depth = 1};
+  const auto add = [&](const Yaml& part, size_t key_bytes) {
+    const YamlSize its = SizeOf(part);
+    size.values += its.values;
+    size.bytes += its.bytes + key_bytes;
+    size.depth = std::max(size.depth, its.depth + 1);
+  };
+  for (const Yaml& item : value.items) add(item, 0);
+  for (const Yaml::Member& member : value.members) add(member.value, member.name.size());
+  return size;
+}
+
 absl::StatusOr<std::vector<Yaml>> ParseYaml(const Place& file, const std::string& text) {
   Remarks remarks;
   std::vector<Yaml> documents;
   TreeBuilder builder(file);
   try {
     // A comment at the end shows the parser a quote that does not close; it overlooks one that ends with a line.
-    std::istringstream stream(text.ends_with('\n') ? Concat(text, "#") : text);
+    std::istringstream stream(MaskQuestionMarks(text.ends_with('\n') ? Concat(text, "#") : text));
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) {
       documents.push_back(builder.TakeDocument());
@@ -237,7 +281,7 @@ absl::StatusOr<std::vector<Yaml>> ParseYaml(const Place& file, const std::string
     if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR) {
       remarks.Refuse(builder.last(), "a quote that opens after this does not close.");
     }
-    remarks.Refuse(place, Concat(InWords(error.msg), "."));
+    remarks.Refuse(place, Concat(InWords(Unmasked(error.msg)), "."));
   }
   return remarks.error();
 }

@@ -40,6 +40,13 @@ struct Yaml::Member {
   Yaml value;
 };
 
+struct YamlSize {
+  size_t values = 0;
+  size_t bytes = 0;  // of texts, tags and keys
+  size_t depth = 0;  // 1 for text
+};
+YamlSize SizeOf(const Yaml& value);
+
 // The documents of a file, whose place as a whole is `file`: maps, or nothing. Errors begin with the place.
 absl::StatusOr<std::vector<Yaml>> ParseYaml(const Place& file, const std::string& text);
 

@@ -11,6 +11,11 @@
 namespace gyre::compose_limits_test {
 namespace {
 
+struct Row {
+  std::string text;
+  std::string expected;
+};
+
 constexpr std::string_view kService = "services:\n  a: {image: app}\n";
 
 // `pattern` once for each number from 1 to `count`. THIS stands for the number, PREV and NEXT for its neighbors.
@@ -33,7 +38,7 @@ TEST_CASE("the limits of a file") {
   const compose_test::Project project;
   const std::string aliases = Repeat("x-THIS: &aTHIS [*aPREV, *aPREV, *aPREV, *aPREV, *aPREV, *aPREV, *aPREV]\n", 9);
   const std::string too_deep = "maps and lists are nested more than 64 deep.";
-  const std::pair<std::string, std::string> rows[] = {
+  const Row rows[] = {
       {"x-0: &a0 x\n" + aliases, "more than 200,000 values, with those of aliases."},
       {"x-0: &a0 " + std::string(100000, 'x') + "\n" + aliases, "more than 16 MiB of text, with that of aliases."},
       {"x-a:\n" + Repeat("  kTHIS: v\n", 10000), "a\n"},
@@ -46,9 +51,9 @@ TEST_CASE("the limits of a file") {
        "variables are nested more than 64 deep; use fewer."},
       {"include: [/dev/zero]\n", "the file has more than 16 MiB."},
   };
-  for (const auto& [head, expected] : rows) {
-    CAPTURE(head.substr(0, 60));
-    CHECK(Sentence(project, Concat(head, kService)) == expected);
+  for (const Row& row : rows) {
+    CAPTURE(row.text.substr(0, 60));
+    CHECK(Sentence(project, Concat(row.text, kService)) == row.expected);
   }
 }
 
@@ -68,7 +73,7 @@ TEST_CASE("the limits of a project") {
     project.Write(Concat("wide", i), i < 30 ? Concat("include: [wide", i + 1, ", wide", i + 1, "]") : "");
   }
   const std::string large = Concat("services:\n  a: {image: app, command: ", std::string(1 << 20, 'x'), "}\n");
-  const std::pair<std::string, std::string> rows[] = {
+  const Row rows[] = {
       {"include: [deep1]", "include is nested more than 64 deep."},
       {"include: [wide1]", "with include and extends, the project has more than 1,000 files or documents."},
       {"services:\n" + Repeat("  sTHIS: {extends: sNEXT}\n", 70), "extends is nested more than 64 deep."},
@@ -78,9 +83,9 @@ TEST_CASE("the limits of a project") {
       {"services:\n  a: {image: app, ports: [" + Repeat("1-65535:1-65535, ", 16) + "]}",
        "the port ranges have more than 1,000,000 ports in all; make them smaller."},
   };
-  for (const auto& [text, expected] : rows) {
-    CAPTURE(text.substr(0, 60));
-    CHECK(Sentence(project, text) == expected);
+  for (const Row& row : rows) {
+    CAPTURE(row.text.substr(0, 60));
+    CHECK(Sentence(project, row.text) == row.expected);
   }
 }
 

@@ -22,7 +22,7 @@ MOUNT_SETATTR, MOVE_MOUNT, OPEN_TREE = 442, 429, 428
 CONTAINER = (UNSHARE, MOUNT, SETNS, CLONE, CLONE3, MOUNT_SETATTR, MOVE_MOUNT, OPEN_TREE, PIDFD_GETFD, PERSONALITY)
 GOLDEN_DOCTOR = os.path.join(os.path.dirname(runs.HERE), "golden", "doctor-container.txt")
 # What `gyre doctor` says of the processor and of settings that no container changes is not in it.
-MACHINE = ("calls without a stop", "cpuid faulting", "memory cgroup", "pipe capacity", "PR_SET_TSC", "Yama ptrace_scope")
+MACHINE = ("calls without a stop", "cpuid faulting", "pipe capacity", "PR_SET_TSC", "Yama ptrace_scope")
 LOSSES = ["no pid namespace: process ids are made up, and a node sees the machine's processes in /proc",
           "no mount namespace: a node's directory is a real one below /tmp/gyre-node, at another path while another "
           "gyre runs, all else in /tmp is shared, and nodes may write wherever the caller may",

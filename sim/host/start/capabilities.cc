@@ -160,28 +160,6 @@ int ProbePersonality() {
 
 int ProbeTimestampFaulting() { return CounterCanFault() ? 0 : ENOTSUP; }
 
-int ProbeMemoryCgroup() {
-  std::ifstream file("/proc/self/cgroup");
-  int error = ENOENT;
-  for (std::string line; std::getline(file, line);) {
-    const size_t controllers = line.find(':') + 1;
-    const size_t path = line.find(':', controllers) + 1;
-    const std::string names = line.substr(controllers, path - 1 - controllers);
-    std::string directory;
-    if (names == "memory") directory = absl::StrCat("/sys/fs/cgroup/memory", line.substr(path));
-    if (names.empty()) directory = absl::StrCat("/sys/fs/cgroup", line.substr(path));
-    if (directory.empty()) continue;
-    if (names.empty()) {
-      std::ifstream available(directory + "/cgroup.controllers");
-      std::string all((std::istreambuf_iterator<char>(available)), std::istreambuf_iterator<char>());
-      if (all.find("memory") == std::string::npos) continue;
-    }
-    if (access(directory.c_str(), W_OK) == 0) return 0;
-    error = errno;
-  }
-  return error;
-}
-
 int ProbePipeCapacity() {
   int fds[2];
   if (pipe2(fds, O_CLOEXEC) != 0) return errno;
@@ -210,8 +188,6 @@ constexpr Row kRows[] = {
      "nothing but speed: servers take up to half as long again", "needs x86-64 and Linux 6.5"},
     {"cpuid faulting", TrapProcessorModel, "hides the processor's model from programs",
      "programs see the real processor: a run may differ on another model", kNotOffered},
-    {"memory cgroup", ProbeMemoryCgroup, "limits the memory of a node as a whole",
-     "memory is limited by RLIMIT_DATA, for each process alone", "run as root, or under systemd-run --user --scope"},
     {"mount namespace", EnterMounts, "private /tmp and a read-only file system",
      "nodes share /tmp but for their directories, and may change real files: runs are leaky", kNamespaces},
     {"mount_setattr", ProbeMountSetattr, "makes the file system read-only for nodes",

@@ -28,6 +28,10 @@ constexpr size_t kKept = 2000;  // bytes of what a command printed
   close_range(3, ~0u, 0);
   const char* const program = command[0].c_str();
   const bool is_other = orders.user != 0 || orders.group != 0;
+  // The owner of a pipe can open it again, as /dev/stdout.
+  if (is_other && fchown(1, orders.user, static_cast<gid_t>(-1)) != 0) {
+    // The user namespace lacks the id, which the next lines report.
+  }
   if (is_other && (setgroups(orders.groups.size(), orders.groups.data()) != 0 || setgid(orders.group) != 0 ||
                    setuid(orders.user) != 0)) {
     std::fprintf(stderr, "gyre: cannot run %s as user %u: %s\n", program, orders.user, std::strerror(errno));
@@ -98,7 +102,8 @@ Command::Command(Command&& other) noexcept
 
 void Command::Read() {
   char bytes[4096];
-  for (ssize_t got; (got = read(output_, bytes, sizeof bytes)) > 0;) {
+  ssize_t got = -1;
+  while (output_ >= 0 && (got = read(output_, bytes, sizeof bytes)) > 0) {
     const size_t size = static_cast<size_t>(got);
     for (size_t written = 0; written < size;) {
       const ssize_t more = write(2, bytes + written, size - written);
@@ -108,6 +113,8 @@ void Command::Read() {
     printed_.append(bytes, size);
     if (printed_.size() > 2 * kKept) printed_.erase(0, printed_.size() - kKept);
   }
+  // A command may close its output and keep running. poll would then report the pipe without end.
+  if (got == 0) close(std::exchange(output_, -1));
 }
 
 std::string Command::Printed() const {

@@ -25,7 +25,7 @@ class Command {
   Command& operator=(Command&&) = delete;
 
   pid_t pid() const { return pid_; }
-  int output() const { return output_; }  // to be polled
+  int output() const { return output_; }  // to be polled; -1 once the command has closed it
   void Read();
   // The last lines that it printed, as the inside of a JSON string.
   std::string Printed() const;

@@ -136,6 +136,13 @@ void MakeDirectories(const std::string& path) {
   }
 }
 
+// gyre redirects /proc/1/fd through this link (kProgramLink).
+void LinkProgram(pid_t pid) {
+  constexpr char kLink[] = "/dev/.gyre-program";
+  unlink(kLink);
+  if (symlink(("/proc/" + std::to_string(pid)).c_str(), kLink) != 0) std::perror("gyre: cannot link to the program");
+}
+
 int64_t Supervisor::NextTime() const {
   int64_t next = std::min({check_at_, check_until_, restart_at_});
   for (const Test& test : tests_) next = std::min(next, test.stop_at);
@@ -170,6 +177,7 @@ void Supervisor::Run() {
     std::vector<pollfd> polled = {{0, POLLIN, 0}, {names_, POLLIN, 0}, {stop_faults_, POLLIN, 0}};
     const size_t first_test = polled.size();
     for (const Test& test : tests_) polled.push_back({test.command.output(), POLLIN, 0});
+    polled.push_back({checks_.empty() ? -1 : checks_.back().output(), POLLIN, 0});
     const int64_t wait = NextTime() == kNever ? 0 : std::max<int64_t>(0, NextTime() - NowMs());
     const timespec timeout{wait / 1000, wait % 1000 * 1'000'000};
     const int ready = ppoll(polled.data(), polled.size(), NextTime() == kNever ? nullptr : &timeout, &none);
@@ -183,6 +191,7 @@ void Supervisor::Run() {
     for (size_t i = 0; i < tests_.size(); ++i) {
       if (polled[first_test + i].revents != 0) tests_[i].command.Read();
     }
+    if (polled.back().revents != 0) checks_.back().Read();
     if (polled[1].revents != 0) AnswerNames(names_);
     if (polled[2].revents != 0) TakeWish();
     if (polled[0].revents != 0) ReadRequests();
@@ -249,6 +258,7 @@ void Supervisor::StartProgram() {
   counted_from_ = started_at_ + orders_.health.interval_ms;
   failures_ = 0;
   program_ = StartChild(orders_, orders_.program, 2);
+  LinkProgram(program_);
   if (orders_.health.command.empty()) is_healthy_ = true;
   if (!is_healthy_) check_at_ = started_at_;
 }

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,11 +19,19 @@ struct Mount {
     kFiles,   // a file or directory of this machine; what a run writes there stays in the run
     kVolume,  // a disk of its own, which begins with what the image has there
     kMemory,  // the same, empty, and gone after each end
+    kText,    // a file that holds `content`
   };
   Kind kind = Kind::kVolume;
-  std::string source = {};  // kFiles: absolute path. kVolume: its name; empty for one that nobody else can name
+  std::string source = {};  // kFiles: absolute path. kVolume, kMemory: its name; empty if no other container has it
   std::string target = {};  // absolute path in the container
   bool read_only = false;
+  std::string subpath = {};  // of a named volume: the directory to mount, as a relative path; empty: the whole volume
+  std::string content = {};
+  // kMemory and kText only.
+  std::optional<uint32_t> mode = {};
+  uint32_t user = 0;
+  uint32_t group = 0;
+  uint64_t size_bytes = 0;  // kMemory; 0: the node's limit for files
 
   bool operator==(const Mount& other) const = default;
 };
@@ -64,6 +74,33 @@ struct Restart {
   bool operator==(const Restart& other) const = default;
 };
 
+struct Ulimit {
+  uint64_t soft = 0;  // UINT64_MAX: unlimited
+  uint64_t hard = 0;
+
+  bool operator==(const Ulimit& other) const = default;
+};
+
+inline constexpr char kKeepaliveTimeSysctl[] = "net.ipv4.tcp_keepalive_time";
+// The sysctls that a container may set. Each belongs to its network namespace, and none starts a timer of the kernel's.
+inline bool IsSupportedSysctl(const std::string& name) {
+  return name == "net.ipv4.ip_unprivileged_port_start" || name == "net.ipv4.tcp_keepalive_intvl" ||
+         name == "net.ipv4.tcp_keepalive_probes" || name == kKeepaliveTimeSysctl;
+}
+
+// A number that is 0 sets no limit.
+struct ContainerLimits {
+  uint64_t memory_bytes = 0;  // shown in the cgroup files, and not enforced
+  uint32_t millicpus = 0;     // likewise
+  uint32_t pids = 0;          // threads and processes
+  uint64_t shm_bytes = 0;     // the size of /dev/shm
+  bool read_only = false;     // the root file system
+  std::map<std::string, Ulimit> ulimits = {};       // "memlock", "nofile", "nproc" and "stack"
+  std::map<std::string, std::string> sysctls = {};  // by name (IsSupportedSysctl)
+
+  bool operator==(const ContainerLimits& other) const = default;
+};
+
 struct OwnTest {
   std::vector<std::string> variables = {};  // "A=1", beside those of the container
   std::vector<std::string> words = {};      // empty: there is none
@@ -84,6 +121,7 @@ struct Container {
   uint32_t address = 0;            // IPv4, in host order; 0: the next one that is free
   ContainerNetwork network = {};
   std::vector<Mount> mounts = {};  // sorted by target
+  ContainerLimits limits = {};
   HealthCheck health = {};
   std::vector<Dependency> after = {};
   Restart restart = {};

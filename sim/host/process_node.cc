@@ -18,9 +18,11 @@
 #include "sim/host/calls/disk.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
+#include "sim/host/files/cgroup_files.h"
 #include "sim/host/files/given_files.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/project_files.h"
 #include "sim/host/files/reserved_room.h"
 #include "sim/host/host.h"
 #include "sim/host/network/node_network.h"
@@ -140,9 +142,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   SandboxConfig sandbox;
   sandbox.program = spec_.container.has_value() ? ContainerInit(spec_) : spec_.program;
   sandbox.container = spec_.container;
-  if (spec_.container.has_value()) {
-    for (const Mount& mount : spec_.container->mounts) sandbox.shared_volumes.push_back(shared_volumes_.Find(mount));
-  }
+  if (spec_.container.has_value()) sandbox.mount_sources = shared_volumes_.SourcesOf(*spec_.container);
   sandbox.limits = spec_.limits;
   sandbox.network = config_.allow_network;
   if (!config_.nodes.empty()) sandbox.host_name = spec_.name;
@@ -158,7 +158,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
   sandbox.shifted = config_.differ;
   sandbox.real_directory = [&] { return directories_.For(index_, files); };
-  node.real_start = EarliestFileTime();
+  StartFileClock();
   node.disk = disk_.get();
   if (disk_ != nullptr) disk_->Restart();
   if (files == Files::kEmpty) {
@@ -168,6 +168,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     sandbox.volume = volume_.get();
     GoOnWith(node, kept_);
   }
+  sandbox.project_time = node.file_clock->project_time;
   absl::StatusOr<SpawnedNode> spawned = Spawn(sandbox);
   if (!spawned.ok()) {
     state_.reset();
@@ -181,6 +182,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.user_namespace = spawned->user_namespace;
   node.directory = spawned->directory;
   if (node.directory != kNodeDirectory) node.stand_in = directories_.StandIn();
+  if (spec_.container.has_value()) node.stand_in = "/dev/.g";  // its /tmp may be read-only or shared
   if (files == Files::kKept && !volume_.valid() && spawned->volume.valid()) {
     spawned->losses.emplace_back("its files could not be kept for its next start (open_tree)");
   }
@@ -195,13 +197,28 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.NoteOpened(spec_.program.bin);
   if (!spec_.program.interpreter.empty()) node.NoteOpened(spec_.program.interpreter[0]);
   Adopt(node, spawned->main);
-  if (spec_.command.has_value()) PrepareCommand();
   FindPrivateDevices(node, OwnPlaces());
+  if (spec_.command.has_value()) PrepareCommand();
+  NoteMounts(node, sandbox.mount_sources);
   if (files == Files::kKept) return absl::OkStatus();
   return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", node.directory));
 }
 
+void ProcessNode::StartFileClock() {
+  NodeState& node = *state_;
+  node.file_clock->real_start = EarliestFileTime();
+  if (!spec_.container.has_value() && !spec_.command.has_value()) return;
+  node.file_clock->project_time = ProjectTime(real_time_);
+  NoteVirtualTime(node, node.file_clock->project_time);
+  if (!spec_.container.has_value()) return;
+  std::shared_ptr<FileClock>& shared = shared_volumes_.file_clock();
+  if (shared == nullptr) shared = node.file_clock;
+  node.file_clock = shared;
+}
+
 void ProcessNode::PrepareCommand() {
+  const uint64_t project = DeviceAt(*state_, spec_.command->directory);
+  if (IsLayered(*state_, project)) state_->project_devices[project] = std::nullopt;
   state_->main->descriptors->stdin_moved = true;
   // Cheap clock reads and leads keep messages in place. A command sends none, and a test may measure itself.
   state_->clock.EndStart();
@@ -224,7 +241,7 @@ int64_t ProcessNode::LimitCommand(int64_t next) {
 std::vector<std::string> ProcessNode::OwnPlaces() const {
   std::vector<std::string> own = {state_->directory, kProcessorDirectory};
   if (spec_.container.has_value()) {
-    own.insert(own.end(), {"/.", "/dev", "/dev/shm"});
+    own.insert(own.end(), {"/", "/dev", "/dev/shm", kCgroupDirectory});
     for (const Mount& mount : spec_.container->mounts) own.push_back(mount.target);
     return own;
   }
@@ -258,6 +275,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (!inbox.empty()) node.clock.EndEmptyPolls();
   node.in.Append(inbox);
   node.probe_needed = true;
+  node.awaits_lock = false;
   AllocateIfShort(node, 0);
   AllowPreemption(node);
   if (node.network != nullptr) node.network->SendProbes(start);
@@ -283,6 +301,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   int64_t next = cut_off ? node.now() : NextWake(node);
   if (!cut_off) next = std::min(next, NextLookAtYielders(node));
   if (node.network != nullptr) next = std::min(next, node.network->NextProbe());
+  next = std::min(next, NextLookAtSharedFiles(node));
   if (spec_.command.has_value() && spec_.command->time_limit.has_value()) next = LimitCommand(next);
   if (next != kNever) result.wake_at = LocalInstant(std::max(next, busy_until_));
   result.lines = node.out.TakeLines();

@@ -51,6 +51,7 @@ class ProcessNode : public Node {
  private:
   void TakeFindings(StepResult* result);
   void LimitOutput();
+  void StartFileClock();
   void PrepareCommand();
   bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
   // Ends a user's command that will not end by itself. `next`: when it has something to do. Returns when to look again.

@@ -3,6 +3,7 @@
 import fcntl
 import mmap
 import os
+import struct
 import time
 from collections.abc import Callable
 
@@ -255,3 +256,58 @@ def what_can_be_synced() -> None:
     tell(result(os.fsync, os.open(".", os.O_RDONLY)))
     tell(result(os.fsync, os.open("log", os.O_RDONLY)))
     tell(result(os.fsync, os.pipe()[1]))
+
+
+def ctimes_after(*changes: Callable[[str], object]) -> None:
+    """Applies each change to its own file at 2 s, and tells at 4 s when the file's status last changed."""
+    names = [f"file{i}" for i in range(len(changes))]
+    files = [synced(name) for name in names]
+    for name in names:
+        os.link(name, name + ".link")
+    before = [os.fstat(file) for file in files]
+    at(2)
+    now = time.time()
+    for change, name in zip(changes, names):
+        result(change, name)
+    at(4)
+    for file, old in zip(files, before):
+        new = os.fstat(file)
+        moved = "ctime stays" if new.st_ctime == old.st_ctime else "ctime moves" if abs(new.st_ctime - now) < 1 else "ctime is off"
+        tell(moved + ("" if new.st_mtime == old.st_mtime else ", mtime too"))
+
+
+def opened(name: str) -> int:
+    return os.open(name, os.O_RDWR)
+
+
+@row("chmod and chown move a file's ctime to the time of the call, even if they change nothing.", *["ctime moves"] * 5)
+def ctime_after_chmod() -> None:
+    ctimes_after(lambda name: os.chmod(name, 0o600), lambda name: os.fchmod(opened(name), os.stat(name).st_mode),
+                 lambda name: os.chown(name, os.getuid(), -1), lambda name: os.fchown(opened(name), -1, os.getgid()),
+                 lambda name: os.chmod(name, 0o600, dir_fd=os.open(".", os.O_RDONLY)))
+
+
+@row("link, unlink and rename move the ctime of each file whose names they change.", *["ctime moves"] * 4)
+def ctime_after_new_name() -> None:
+    def replace(name: str) -> None:
+        synced("other")
+        os.rename("other", name)
+
+    ctimes_after(lambda name: os.link(name, "new"), os.unlink, lambda name: os.rename(name, "moved"), replace)
+
+
+@row("utime and truncate move both ctime and mtime.", *["ctime moves, mtime too"] * 4)
+def ctime_after_utime() -> None:
+    ctimes_after(lambda name: os.utime(name, (5, 5)), lambda name: os.truncate(name, 2), lambda name: os.ftruncate(opened(name), 2),
+                 lambda name: os.open(name, os.O_WRONLY | os.O_TRUNC))
+
+
+@row("Setting an access control list, an extended attribute, moves the ctime.", "ctime moves")
+def ctime_after_setxattr() -> None:
+    entries = b"".join(struct.pack("<HHi", tag, 6, -1) for tag in (1, 4, 32))  # owner, group and others: acl(5)
+    ctimes_after(lambda name: os.setxattr(name, "system.posix_acl_access", struct.pack("<I", 2) + entries))
+
+
+@row("A call that fails or only reads leaves the ctime as it is.", *["ctime stays"] * 3)
+def ctime_after_failure() -> None:
+    ctimes_after(lambda name: os.link(name, name + ".link"), lambda name: os.read(opened(name), 1), lambda name: os.access(name, os.W_OK))

@@ -10,7 +10,7 @@
 namespace gyre {
 namespace {
 
-constexpr const char* kMounts[] = {"files", "volume", "memory"};         // Mount::Kind
+constexpr const char* kMounts[] = {"files", "volume", "memory", "text"};  // Mount::Kind
 constexpr const char* kUntil[] = {"started", "healthy", "completed"};    // Dependency::Until
 constexpr const char* kRestarts[] = {"never", "on-failure", "always"};   // Restart::When
 
@@ -28,7 +28,31 @@ Json ToJson(const Mount& mount) {
   Json json = Json::ObjectOf({{"kind", kMounts[static_cast<size_t>(mount.kind)]}, {"target", mount.target}});
   if (!mount.source.empty()) json.Set("source", mount.source);
   if (mount.read_only) json.Set("read-only", true);
+  if (!mount.subpath.empty()) json.Set("subpath", mount.subpath);
+  if (!mount.content.empty()) json.Set("content", mount.content);
+  if (mount.mode.has_value()) json.Set("mode", int64_t{*mount.mode});
+  if (mount.user != 0) json.Set("user", int64_t{mount.user});
+  if (mount.group != 0) json.Set("group", int64_t{mount.group});
+  if (mount.size_bytes != 0) json.Set("size", static_cast<int64_t>(mount.size_bytes));
   return json;
+}
+
+Json ToJson(const ContainerLimits& limits) {
+  Json::Array ulimits, sysctls;
+  for (const auto& [name, limit] : limits.ulimits) {  // unlimited is -1, as in a compose file
+    ulimits.push_back(Json::ObjectOf(
+        {{"name", name}, {"soft", static_cast<int64_t>(limit.soft)}, {"hard", static_cast<int64_t>(limit.hard)}}));
+  }
+  for (const auto& [name, value] : limits.sysctls) {
+    sysctls.push_back(Json::ObjectOf({{"name", name}, {"value", value}}));
+  }
+  return Json::ObjectOf({{"memory", static_cast<int64_t>(limits.memory_bytes)},
+                         {"millicpus", int64_t{limits.millicpus}},
+                         {"pids", int64_t{limits.pids}},
+                         {"shm", static_cast<int64_t>(limits.shm_bytes)},
+                         {"read-only", limits.read_only},
+                         {"ulimits", std::move(ulimits)},
+                         {"sysctls", std::move(sysctls)}});
 }
 
 Json ToJson(const HealthCheck& health) {
@@ -70,6 +94,9 @@ class Reader {
     if (found == nullptr) return;
     if (found->AsInt() < 0 || found->AsInt() > UINT32_MAX) return Blame(name);
     *value = static_cast<uint32_t>(found->AsInt());
+  }
+  void Read(const char* name, uint64_t* value) {
+    if (const Json* found = Find(name, &Json::is_int)) *value = static_cast<uint64_t>(found->AsInt());
   }
   void Read(const char* name, Duration* value) {
     if (const Json* found = Find(name, &Json::is_int)) *value = Duration(found->AsInt());
@@ -153,6 +180,42 @@ void ReadNetwork(Reader& json, ContainerNetwork* network) {
   });
 }
 
+Mount ReadMount(Reader& json) {
+  Mount mount;
+  json.Read("kind", kMounts, &mount.kind);
+  json.Read("source", &mount.source);
+  json.Read("target", &mount.target);
+  json.Read("read-only", &mount.read_only);
+  json.Read("subpath", &mount.subpath);
+  json.Read("content", &mount.content);
+  if (json.Find("mode", &Json::is_int) != nullptr) json.Read("mode", &mount.mode.emplace());
+  json.Read("user", &mount.user);
+  json.Read("group", &mount.group);
+  json.Read("size", &mount.size_bytes);
+  if (!mount.target.starts_with('/')) json.Blame("target");
+  return mount;
+}
+
+void ReadLimits(Reader& json, ContainerLimits* limits) {
+  json.Read("memory", &limits->memory_bytes);
+  json.Read("millicpus", &limits->millicpus);
+  json.Read("pids", &limits->pids);
+  json.Read("shm", &limits->shm_bytes);
+  json.Read("read-only", &limits->read_only);
+  json.ReadEach("ulimits", [&](Reader& each) {
+    std::string name;
+    each.Read("name", &name);
+    each.Read("soft", &limits->ulimits[name].soft);
+    each.Read("hard", &limits->ulimits[name].hard);
+  });
+  json.ReadEach("sysctls", [&](Reader& each) {
+    std::string name;
+    each.Read("name", &name);
+    each.Read("value", &limits->sysctls[name]);
+    if (!IsSupportedSysctl(name)) each.Blame("name");
+  });
+}
+
 void ReadHealth(Reader& json, HealthCheck* health) {
   json.Read("command", &health->command);
   json.Read("interval", &health->interval);
@@ -176,6 +239,7 @@ Json ToJson(const Container& container) {
   set("user", container.user, usual.user);
   set("names", container.names, usual.names);
   set("network", container.network, usual.network);
+  set("limits", container.limits, usual.limits);
   set("health", container.health, usual.health);
   set("test-commands", container.test_commands, usual.test_commands);
   set("spared-from", container.spared_from, usual.spared_from);
@@ -211,14 +275,8 @@ absl::StatusOr<Container> ContainerFromJson(const Json& json) {
   reader.ReadMember("user", [&](Reader& user) { ReadUser(user, &container.user); });
   reader.ReadMember("network", [&](Reader& network) { ReadNetwork(network, &container.network); });
   reader.ReadMember("health", [&](Reader& health) { ReadHealth(health, &container.health); });
-  reader.ReadEach("mounts", [&](Reader& each) {
-    Mount mount;
-    each.Read("kind", kMounts, &mount.kind);
-    each.Read("source", &mount.source);
-    each.Read("target", &mount.target);
-    each.Read("read-only", &mount.read_only);
-    container.mounts.push_back(std::move(mount));
-  });
+  reader.ReadMember("limits", [&](Reader& limits) { ReadLimits(limits, &container.limits); });
+  reader.ReadEach("mounts", [&](Reader& each) { container.mounts.push_back(ReadMount(each)); });
   reader.ReadEach("after", [&](Reader& each) {
     Dependency dependency;
     each.Read("node", &dependency.node);

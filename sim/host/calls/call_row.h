@@ -67,6 +67,11 @@ constexpr CallRow TrapIf(int nr, const char* name, uint8_t arg, ArgTest test, ui
   return {nr, name, CallRule::kTrapArg, handler, 0, arg, test, operand, true, reason};
 }
 
+constexpr CallRow Undigested(CallRow row) {
+  row.digested = false;
+  return row;
+}
+
 // Allowed, and handled where ids are virtual (virtual_pids.h). No part of the call digest: both cases are alike.
 
 constexpr CallRow TakesPids(int nr, const char* name, CallHandler handler) {
@@ -110,8 +115,10 @@ absl::Span<const CallRow> ClosingCalls();
 absl::Span<const CallRow> DiskCalls();
 absl::Span<const CallRow> FilesCalls();
 absl::Span<const CallRow> FutexCalls();
+absl::Span<const CallRow> InodeChangeCalls();
 absl::Span<const CallRow> InotifyCalls();
 absl::Span<const CallRow> IoCalls();
+absl::Span<const CallRow> ListingCalls();
 absl::Span<const CallRow> LockCalls();
 absl::Span<const CallRow> MemoryCalls();
 absl::Span<const CallRow> OwnersCalls();
@@ -119,6 +126,7 @@ absl::Span<const CallRow> PidTranslationCalls();
 absl::Span<const CallRow> PollCalls();
 absl::Span<const CallRow> ProcessCalls();
 absl::Span<const CallRow> ProcessorCalls();
+absl::Span<const CallRow> ResourceLimitCalls();
 absl::Span<const CallRow> SignalCalls();
 absl::Span<const CallRow> SocketCalls();
 absl::Span<const CallRow> SockoptCalls();

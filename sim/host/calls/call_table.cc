@@ -64,7 +64,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(brk, kOwn),
     ALLOW(capget, kOwn),
     ALLOW(capset, kOwn),
-    ALLOW(chmod, kFiles),
     FORBID(clock_adjtime),
     FORBID(clock_settime),
     REFUSE(create_module, ENOSYS, kNoSuch),
@@ -80,14 +79,10 @@ constexpr CallRow kOthers[] = {
     FORBID(fanotify_init),
     FORBID(fanotify_mark),
     ALLOW(fchdir, kFiles),
-    ALLOW(fchmod, kFiles),
-    ALLOW(fchmodat, kFiles),
     ALLOW(fgetxattr, kFiles),
     FORBID(finit_module),
     ALLOW(flistxattr, kFiles),
-    ALLOW(fremovexattr, kFiles),
     FORBID(fsconfig),
-    ALLOW(fsetxattr, kFiles),
     FORBID(fsmount),
     FORBID(fsopen),
     FORBID(fspick),
@@ -127,9 +122,7 @@ constexpr CallRow kOthers[] = {
     ALLOW(listxattr, kFiles),
     ALLOW(llistxattr, kFiles),
     FORBID(lookup_dcookie),
-    ALLOW(lremovexattr, kFiles),
     ALLOW(lseek, kFiles),
-    ALLOW(lsetxattr, kFiles),
     ALLOW(madvise, kOwn),
     ALLOW(mbind, kOwn),
     ALLOW(membarrier, kOwn),
@@ -184,7 +177,6 @@ constexpr CallRow kOthers[] = {
     ALLOW(readahead, kFiles),
     FORBID(reboot),
     ALLOW(remap_file_pages, kOwn),
-    ALLOW(removexattr, kFiles),
     FORBID(request_key),
     REFUSE(restart_syscall, ENOSYS, kNoSuch),
     REFUSE(rseq, ENOSYS, kNoSuch),
@@ -207,7 +199,6 @@ constexpr CallRow kOthers[] = {
     FORBID(sethostname),
     FORBID(setns),
     FORBID(settimeofday),
-    ALLOW(setxattr, kFiles),
     ALLOW(shmdt, kOwn),
     ALLOW(shmget, kOwn),
     ALLOW(sigaltstack, kOwn),
@@ -231,9 +222,9 @@ constexpr CallRow kOthers[] = {
 absl::Span<const CallRow> Others() { return kOthers; }
 
 constexpr absl::Span<const CallRow> (*kFamilies[])() = {
-    AioCalls, FilesCalls, FutexCalls, InotifyCalls, IoCalls, LockCalls, MemoryCalls, OwnersCalls, PidTranslationCalls,
-    PollCalls, ProcessCalls, ProcessorCalls, SignalCalls, SocketCalls, SockoptCalls, StatCalls, StreamsCalls, TimeCalls,
-    TimerCalls, TransferCalls, Others,
+    AioCalls, FilesCalls, FutexCalls, InodeChangeCalls, InotifyCalls, IoCalls, ListingCalls, LockCalls, MemoryCalls,
+    OwnersCalls, PidTranslationCalls, PollCalls, ResourceLimitCalls, ProcessCalls, ProcessorCalls, SignalCalls,
+    SocketCalls, SockoptCalls, StatCalls, StreamsCalls, TimeCalls, TimerCalls, TransferCalls, Others,
     ClosingCalls, DiskCalls,  // the last: rules of the same calls that always hold go first
 };
 

@@ -22,6 +22,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/files/project_files.h"
 #include "sim/host/files/sealed_files.h"
 #include "sim/host/tracee/descriptors.h"
 
@@ -84,6 +85,16 @@ std::optional<Outcome> OpenCopy(Call& call, const Opening& opening) {
   return PassToExit();
 }
 
+// Under Docker the container's program is process 1, and scripts write to /proc/1/fd/1 to reach the log. Redirects such
+// an open to that program. Returns nullopt for any other file.
+std::optional<Outcome> OpenProgramStream(Call& call, const Opening& opening) {
+  constexpr std::string_view kFirstProcess = "/proc/1";
+  const std::string& name = opening.opened.name;
+  if (!call.node.spec->container.has_value() || !name.starts_with("/proc/1/fd/")) return std::nullopt;
+  const std::string path = absl::StrCat(kProgramLink, name.substr(kFirstProcess.size()));
+  return LendPath(call, opening.slot, opening.path, path) ? PassToExit() : Return(-ENOENT);
+}
+
 // Why a device makes two runs differ, as a finding names it; nullptr for null, zero, full and terminals, which do not.
 const char* WhyTelling(dev_t device) {
   const unsigned int number = minor(device);
@@ -113,12 +124,11 @@ void StampMade(Call& call) {
   const ScopedFd file = SeeDescriptor(*call.thread.process, static_cast<int>(call.result()));
   struct stat status;
   if (!file.valid() || fstat(file.get(), &status) != 0 || !IsPrivate(call.node, status)) return;
+  // An empty file was made or truncated just now, whatever write is still noted for it.
+  const bool is_changed = IsReal(call.node, FromTimespec(status.st_mtim));
+  if (is_changed && (status.st_size == 0 || call.node.has_inotify)) NoteWritten(call.node, status);
   // A watcher would be told of new times as of a change. They are set when the node looks at them.
-  if (!call.node.has_inotify) {
-    StampTimes(call.node, file.get(), status);
-  } else if (IsReal(call.node, FromTimespec(status.st_mtim))) {
-    NoteWritten(call.node, status);
-  }
+  if (!call.node.has_inotify) StampTimes(call.node, file.get(), status);
 }
 
 // An open of what is as it is for every node: a file, a FIFO, a directory.
@@ -134,6 +144,7 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   if (reads && valid && !opening.path.empty() && opening.path[0] == '/') {
     call.node.NoteOpened(call.thread.process->changed_root ? opening.opened.name : opening.path);
   }
+  if (!reads && valid) ApplyOwner(call.node, opening.opened.file.get(), status);
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;
   }
@@ -172,6 +183,7 @@ Outcome OnOpen(Call& call) {
   const struct stat& status = opening.opened.status;
   if (IsRandomDevice(opening.opened.name, status)) return OpenInstead(call, opening, RandomFile(call.node));
   if (const auto copied = OpenCopy(call, opening)) return *copied;
+  if (const auto stream = OpenProgramStream(call, opening)) return *stream;
   if (call.node.assertions.IsAt(opening.opened.name) && (opening.flags & O_ACCMODE) != O_RDONLY) {
     return OpenAssertions(call);
   }

@@ -71,11 +71,11 @@ bool MayBeHandled(const Call& call) {
   }
 }
 
-void ShowOpened(NodeState& node, const std::optional<struct stat>& status, OpenedFile* opened) {
+void ShowOpened(NodeState& node, const Process& process, const std::optional<struct stat>& status, OpenedFile* opened) {
   opened->fstat = OpenedFile::Fstat::kStop;
   opened->code_length = 0;
   if (!status.has_value()) return;
-  opened->fstat = ForeseeFstat(node, *status, &opened->answer);
+  opened->fstat = ForeseeFstat(node, process, *status, &opened->answer);
   opened->device = status->st_dev;
   opened->inode = status->st_ino;
   opened->read = status->st_atim;
@@ -157,7 +157,7 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
   // Before Linux 6.10 a watcher would be told of the handler's look at a file.
   desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify;
-  desk->may_list = node.private_files && !node.has_inotify;
+  desk->may_list = node.private_files && !node.has_inotify && node.listings.empty();
   desk->has_machines_usr = HasMachinesUsr(node, process);
   desk->stdin_is_first = !process.descriptors->stdin_moved;
   desk->streams[0] = node.in.inode();
@@ -165,7 +165,7 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   desk->streams[2] = node.err.inode();
   desk->kept = process.descriptors->copies.first_kept();
   desk->timers = RestingTimerfds(node, process);
-  ShowOpened(node, opened, &desk->opened);
+  ShowOpened(node, process, opened, &desk->opened);
   desk->tick = kTick;
   desk->empty_poll_cost = node.clock.EmptyPollCost();
   desk->look_at = std::min(node.clock.look_at, NextSignal(node));

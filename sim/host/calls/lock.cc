@@ -30,7 +30,9 @@ class FlockWait : public Wait {
  public:
   bool Ready(Call& call) override {
     const ScopedFd file = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
-    return !file.valid() || flock(file.get(), static_cast<int>(call.args[1]) | LOCK_NB) == 0;
+    const bool is_ready = !file.valid() || flock(file.get(), static_cast<int>(call.args[1]) | LOCK_NB) == 0;
+    call.node.awaits_lock |= !is_ready;
+    return is_ready;
   }
 };
 
@@ -42,7 +44,9 @@ Outcome OnFlock(Call& call) {
   const ScopedFd file = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
   if (!file.valid()) return Pass();
   if (flock(file.get(), static_cast<int>(call.args[1]) | LOCK_NB) == 0) return Return(0);
-  return errno == EWOULDBLOCK ? Hold(call, std::make_unique<FlockWait>()) : Pass();
+  if (errno != EWOULDBLOCK) return Pass();
+  call.node.awaits_lock = true;
+  return Hold(call, std::make_unique<FlockWait>());
 }
 
 constexpr int64_t kEndOfFile = INT64_MAX;
@@ -104,6 +108,13 @@ bool IsLockedByOther(const Process& process, int fd, const LockRange& wanted) {
 class RecordLockWait : public Wait {
  public:
   bool Ready(Call& call) override {
+    const bool is_ready = IsFree(call);
+    call.node.awaits_lock |= !is_ready;
+    return is_ready;
+  }
+
+ private:
+  static bool IsFree(Call& call) {
     const Process& process = *call.thread.process;
     struct flock lock;
     const ScopedFd file = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));

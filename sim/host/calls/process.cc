@@ -280,6 +280,10 @@ Outcome OnClone(Call& call) {
     call.node.Find("call", "untraced-process");
     return Return(-EPERM);
   }
+  const std::optional<Container>& container = call.node.spec->container;
+  // gyre's init does not count against a container's pids_limit.
+  const uint32_t pids = container.has_value() ? container->limits.pids : 0;
+  if (pids != 0 && call.node.live_threads > pids) return Return(-EAGAIN);
   if (call.node.live_threads >= call.node.spec->limits.max_threads) {
     call.node.Find("limit-threads", "limit-threads", {{"threads", uint64_t{call.node.live_threads}}});
     call.node.clock.Tick();

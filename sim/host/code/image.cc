@@ -29,6 +29,7 @@
 #include "sim/host/code/trap_site_files.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/files/paths.h"
+#include "sim/host/files/project_files.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/processors.h"
 
@@ -231,6 +232,7 @@ void PrepareImage(NodeState& node, Thread& thread) {
   process.code_changes_unseen = false;
   process.counter_missed = false;
   process.linked_by_go = false;
+  process.is_build_tool = node.file_clock->project_time != kNever && IsBuildTool(process);
   process.detours = std::make_shared<Detours>();
   thread.counter_faults = thread.counter_faults && kExecKeepsCounterFaults;
   process.address_space = ++node.address_spaces;

@@ -32,6 +32,8 @@ struct PrivateDirectory {
   Shown shown = Shown::kNone;
 };
 absl::Span<const PrivateDirectory> PrivateDirectories();
+// The inode limit of each tmpfs that a node can write to. The default would follow the machine's memory.
+inline constexpr uint64_t kVolumeInodes = 1 << 20;
 // Where it is on the volume: "var-lib".
 std::string PlaceOnVolume(const PrivateDirectory& directory);
 
@@ -66,6 +68,9 @@ bool IsIndex(std::string_view path);
 std::string CopyOfIndex(std::string_view path);
 // The directory of the copies. Every Linux has it, and it is empty.
 inline constexpr char kIndexCopies[] = "/proc/tty/ldisc";
+
+// In a container: a link to the /proc directory of its program, which sim/init keeps current.
+inline constexpr char kProgramLink[] = "/dev/.gyre-program";
 
 // Reads the file system, once for each program: nodes and their later starts find the same. Arguments name paths as
 // "/a", "--x=/a" and "-Dx=/a:/b". `network`: the node is in the machine's network.

@@ -13,9 +13,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/open_in_root.h"
 #include "sim/base/rng.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/files_in_use.h"
+#include "sim/host/files/paths.h"
+#include "sim/host/files/project_files.h"
 
 namespace gyre {
 namespace {
@@ -32,13 +35,13 @@ int64_t WallTime() {
 }
 
 // The kernel's clock for files, which moves in ticks of its timer.
-int64_t FileClock() {
+int64_t CoarseWallTime() {
   timespec now;
   clock_gettime(CLOCK_REALTIME_COARSE, &now);
   return FromTimespec(now);
 }
 
-// Taken from the fine clock: since Linux 6.13 a file's time may be ahead of FileClock().
+// Taken from the fine clock: since Linux 6.13 a file's time may be ahead of CoarseWallTime().
 const int64_t kOurStart = WallTime();
 
 bool IsStream(const struct stat& status) {
@@ -75,38 +78,74 @@ bool HasOwnNumbers(const NodeState& node, uint64_t device) {
   return node.private_devices.count(device) != 0 || node.unnamed_devices.count(device) != 0;
 }
 
-// Whether the device may show files of the machine or of an image, below those that the node has written.
-bool IsLayered(const NodeState& node, uint64_t device) {
-  return device != node.volume_device && node.private_devices.count(device) != 0;
+bool SetTimes(int file, bool is_link, const timespec* times) {
+  const std::string path = is_link ? "" : absl::StrCat("/proc/self/fd/", file);
+  return utimensat(is_link ? file : AT_FDCWD, path.c_str(), times, is_link ? AT_EMPTY_PATH : 0) == 0;
+}
+
+// The same file through a writable mount; invalid if it is not on a shared volume.
+ScopedFd WritableTwin(const NodeState& node, int file, uint64_t device) {
+  const std::string path = PathOfDescriptor(file);
+  for (auto mount = node.shared_mounts.rbegin(); mount != node.shared_mounts.rend(); ++mount) {
+    if (mount->device != device || !(path + "/").starts_with(mount->target + "/")) continue;
+    const std::string inside = absl::StrCat("/", mount->path, path.substr(mount->target.size()));
+    return ScopedFd(OpenInRoot(mount->volume->get(), inside.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  }
+  return ScopedFd();
+}
+
+// False if the file keeps its real times.
+bool WriteTimes(NodeState& node, int file, const struct stat& status, const timespec* times) {
+  if (SetTimes(file, S_ISLNK(status.st_mode), times)) return true;
+  if (errno != EROFS) {
+    node.FindLeak("unsealed-file", "real-file-times", {{"error", std::strerror(errno)}});
+    return false;
+  }
+  // Without a writable mount the file cannot change any more, so the time in the table stays right.
+  const ScopedFd twin = WritableTwin(node, file, status.st_dev);
+  return twin.valid() && SetTimes(twin.get(), S_ISLNK(status.st_mode), times);
 }
 
 }  // namespace
 
 int64_t EarliestFileTime() {
   // A program that was saved just before gyre was called is older than this, even if that was within one tick.
-  while (FileClock() <= kOurStart) usleep(500);
-  return FileClock();
+  while (CoarseWallTime() <= kOurStart) usleep(500);
+  return CoarseWallTime();
 }
 
 void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths) {
-  struct stat inside, outside;
-  struct statfs volume;
   FindUnnamedDevices(node);
+  const std::string on_volume = node.spec->container.has_value() ? "/" : kNodeDirectory;
   for (const std::string& path : paths) {
-    if (fstatat(node.root.get(), path.c_str() + 1, &inside, 0) != 0) continue;
-    const bool same = stat(path.c_str(), &outside) == 0 && inside.st_dev == outside.st_dev;
-    if (!same) node.private_devices.insert(inside.st_dev);
-    if (path != kNodeDirectory || same) continue;
-    node.volume_device = inside.st_dev;
-    const ScopedFd directory(openat(node.root.get(), path.c_str() + 1, O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (fstatfs(directory.get(), &volume) == 0) node.volume_blocks = volume.f_blocks;
+    const uint64_t device = DeviceAt(node, path);
+    struct stat outside;
+    if (device == 0 || (stat(path.c_str(), &outside) == 0 && device == outside.st_dev)) continue;
+    node.private_devices.insert(device);
+    if (path != on_volume) continue;
+    node.volume_device = device;
+    const ScopedFd directory(OpenInRoot(node.root.get(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (struct statfs volume; fstatfs(directory.get(), &volume) == 0) node.volume_blocks = volume.f_blocks;
   }
+}
+
+uint64_t DeviceAt(const NodeState& node, const std::string& path) {
+  const ScopedFd file(OpenInRoot(node.root.get(), path.c_str(), O_PATH | O_CLOEXEC));
+  struct stat status;
+  return fstat(file.get(), &status) == 0 ? status.st_dev : 0;
+}
+
+bool IsLayered(const NodeState& node, uint64_t device) {
+  return device != node.volume_device && node.private_devices.count(device) != 0;
+}
+
+bool IsUntouched(const NodeState& node, const struct stat& status) {
+  return FromTimespec(status.st_ctim) < node.file_clock->real_start;
 }
 
 KeptFiles KeepFileNumbers(NodeState& node) {
   KeptFiles kept;
-  kept.real_start = node.real_start;
-  kept.virtual_times = std::move(node.virtual_times);
+  kept.clock = node.file_clock;
   kept.numbers = node.file_numbers;
   kept.files = std::move(node.files);
   kept.reserved = std::move(node.reserved);
@@ -115,8 +154,7 @@ KeptFiles KeepFileNumbers(NodeState& node) {
 }
 
 void GoOnWith(NodeState& node, KeptFiles& kept) {
-  node.real_start = kept.real_start;
-  node.virtual_times = kept.virtual_times;
+  node.file_clock = kept.clock;
   node.file_numbers = kept.numbers;
   node.files = kept.files;
   node.reserved = std::exchange(kept.reserved, {});
@@ -131,13 +169,20 @@ PrivateFile& FileOf(NodeState& node, uint64_t device, uint64_t inode) {
   PrivateFile& file = node.files[{device, inode}];
   if (file.number == 0) {
     file.number = ++node.file_numbers;
-    file.born = file.changed = node.clock.Value(CLOCK_REALTIME);
+    file.times.born = file.times.changed = node.clock.Value(CLOCK_REALTIME);
   }
   return file;
 }
 
 PrivateFile& FileOf(NodeState& node, const struct stat& status) {
   return FileOf(node, HasOwnNumbers(node, status.st_dev) ? status.st_dev : kNoDevice, status.st_ino);
+}
+
+FileTimes& TimesOfFile(NodeState& node, const struct stat& status) {
+  FileTimes& own = FileOf(node, status).times;
+  const auto is_on = [&](const SharedMount& mount) { return mount.device == status.st_dev; };
+  if (std::none_of(node.shared_mounts.begin(), node.shared_mounts.end(), is_on)) return own;
+  return node.file_clock->shared_times.try_emplace({status.st_dev, status.st_ino}, own).first->second;
 }
 
 uint64_t NumberInProc(const std::string& name) {
@@ -153,47 +198,51 @@ uint64_t DeviceOf(NodeState& node, uint64_t device) {
 }
 
 bool IsReal(const NodeState& node, int64_t time) {
-  return time >= node.real_start && time <= WallTime() && !node.virtual_times.contains(time);
+  return time >= node.file_clock->real_start && time <= WallTime() && !node.file_clock->virtual_times.contains(time);
 }
 
 void NoteVirtualTime(NodeState& node, int64_t time) {
   constexpr int64_t kLongestRun = int64_t{30} * 24 * 3600 * kSecond;  // of real time
-  if (time < node.real_start + kLongestRun) node.virtual_times.insert(time);
+  if (time < node.file_clock->real_start + kLongestRun) node.file_clock->virtual_times.insert(time);
 }
 
 bool IsForeignAccess(const NodeState& node, uint64_t device, int64_t time) {
-  return IsLayered(node, device) && time <= WallTime() && !node.virtual_times.contains(time);
+  return IsLayered(node, device) && time <= WallTime() && !node.file_clock->virtual_times.contains(time);
 }
 
 int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_t instead) {
-  const bool older = node.unnamed_devices.count(device) != 0 && time < node.real_start;
+  const bool older = node.unnamed_devices.count(device) != 0 && time < node.file_clock->real_start;
   return older || IsReal(node, time) ? instead : time;
 }
 
 bool StampTimes(NodeState& node, int file, const struct stat& status) {
   if (node.private_devices.count(status.st_dev) == 0) return false;
-  PrivateFile& known = FileOf(node, status);
+  FindRole(node, file, status);
+  FileTimes& known = TimesOfFile(node, status);
   // Stamping copies a file up, which a read by anyone on the machine must not cause.
   const bool read = !IsLayered(node, status.st_dev) && IsReal(node, FromTimespec(status.st_atim));
   const bool changed = IsReal(node, FromTimespec(status.st_mtim));
-  const int64_t when = known.written != kNever ? known.written : node.clock.Value(CLOCK_REALTIME);
+  const bool was_noted = known.written != kNever;
+  const int64_t when = was_noted ? known.written : node.clock.Value(CLOCK_REALTIME);
   known.written = kNever;
   if (!read && !changed) return false;
-  if (changed) known.changed = when;
   NoteVirtualTime(node, when);
   const timespec omit{0, UTIME_OMIT};
   const timespec times[2] = {read ? ToTimespec(when) : omit, changed ? ToTimespec(when) : omit};
-  const bool link = S_ISLNK(status.st_mode);
-  const std::string path = link ? "" : absl::StrCat("/proc/self/fd/", file);
-  if (utimensat(link ? file : AT_FDCWD, path.c_str(), times, link ? AT_EMPTY_PATH : 0) != 0) {
-    node.FindLeak("unsealed-file", "real-file-times", {{"error", std::strerror(errno)}});
-  }
+  if (!WriteTimes(node, file, status, times)) return false;
+  if (changed) known.changed = when;
+  if (changed && !was_noted) known.status_changed = when;
   return true;
 }
 
 void NoteWritten(NodeState& node, const struct stat& status) {
   if (node.private_devices.count(status.st_dev) == 0) return;
-  FileOf(node, status).written = node.clock.Value(CLOCK_REALTIME);
+  FileTimes& times = TimesOfFile(node, status);
+  times.written = times.status_changed = node.clock.Value(CLOCK_REALTIME);
+}
+
+void NoteStatusChanged(NodeState& node, const struct stat& status) {
+  if (IsPrivate(node, status)) TimesOfFile(node, status).status_changed = node.clock.Value(CLOCK_REALTIME);
 }
 
 }  // namespace gyre

@@ -3,7 +3,8 @@
 // The kernel numbers inodes and devices and stamps times as it likes. A file's number is replaced wherever it appears.
 // Its times are replaced in the file system itself: a time since the node's start by the machine's clock is one that
 // the kernel has set, and the first look at it after the change writes the virtual time over it. So times that the
-// node sets itself stay, and no table has to follow renames and links.
+// node sets itself stay, and no table has to follow renames and links. Only ctime cannot be written, so it is kept in
+// a table by inode.
 #pragma once
 
 #include <sys/stat.h>
@@ -20,8 +21,7 @@ void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths);
 // What is known of the files of the node's volume, for an incarnation that goes on with them. All else that the kernel
 // numbers is new then.
 struct KeptFiles {
-  int64_t real_start = 0;
-  absl::flat_hash_set<int64_t> virtual_times;
+  std::shared_ptr<FileClock> clock;
   uint64_t numbers = 0;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;
   std::vector<ReservedRange> reserved;
@@ -34,6 +34,8 @@ bool IsPrivate(const NodeState& node, const struct stat& status);
 // The file by its numbers from the kernel. A new one gets the next number.
 PrivateFile& FileOf(NodeState& node, uint64_t device, uint64_t inode);
 PrivateFile& FileOf(NodeState& node, const struct stat& status);
+// The reference is valid until the next file gets a number.
+FileTimes& TimesOfFile(NodeState& node, const struct stat& status);
 // The number of a file of /proc, which the kernel would give when it is first looked at, by its name (paths.h).
 uint64_t NumberInProc(const std::string& name);
 // A device's number as the node sees it. Only those without hardware (major 0) are replaced.
@@ -52,5 +54,13 @@ int64_t VirtualTime(const NodeState& node, uint64_t device, int64_t time, int64_
 bool StampTimes(NodeState& node, int file, const struct stat& status);
 // The node wrote to the file just now.
 void NoteWritten(NodeState& node, const struct stat& status);
+// The node changed the file's inode just now, as chmod does.
+void NoteStatusChanged(NodeState& node, const struct stat& status);
+// Whether the device may show files of the machine or of an image, below those that the node has written.
+bool IsLayered(const NodeState& node, uint64_t device);
+// Whether nothing has changed the file since the run began. `status` is the kernel's.
+bool IsUntouched(const NodeState& node, const struct stat& status);
+// The kernel's device of an absolute path of the node; 0 if there is no such file.
+uint64_t DeviceAt(const NodeState& node, const std::string& path);
 
 }  // namespace gyre

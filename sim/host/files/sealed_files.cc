@@ -23,6 +23,7 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/files/cgroup_files.h"
 #include "sim/host/files/constant_files.h"
 #include "sim/host/files/name_files.h"
 #include "sim/host/files/private_files.h"
@@ -366,6 +367,10 @@ std::string NetworkCounters(NodeState& node, const Subject& subject) { return No
 std::string ProtocolCounters(NodeState& node, const Subject& subject) { return NoTraffic(node, subject, "net/snmp"); }
 std::string ProtocolCounters6(NodeState& node, const Subject& subject) { return NoTraffic(node, subject, "net/snmp6"); }
 
+std::string ProcessLimits(NodeState& node, const Subject& subject) {
+  return LimitsTable(ReadOwn(node, subject, "limits"), subject.process->limits);
+}
+
 struct SealedFile {
   // A pattern as of fnmatch(3). "/proc/#/" stands for the directory of a process or thread of the node, "/sys/block/*/"
   // for that of a disk, by any name.
@@ -375,6 +380,7 @@ struct SealedFile {
 
 // Sorted by path.
 constexpr SealedFile kSealedFiles[] = {
+    {"/proc/#/limits", ProcessLimits},
     {"/proc/#/maps", ProcessMaps},
     {"/proc/#/net/netstat", NetworkCounters},
     {"/proc/#/net/snmp", ProtocolCounters},
@@ -547,9 +553,14 @@ bool IsFile(const NodeState& node, const std::string& path, const std::string& n
 Seal SealedContent(NodeState& node, const Thread& thread, const std::string& path, std::string* content) {
   if (absl::StartsWith(path, "/etc/")) return NameFile(node, path, content) ? Seal::kReplaced : Seal::kOpen;
   if (!absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) return Seal::kOpen;
+  if (path.starts_with(kCgroupDirectory) && HasCgroup(node.spec->container)) return Seal::kOpen;
   if (IsAbsent(path)) return Seal::kAbsent;
   Subject subject;
   const std::string name = TableName(node, thread, path, &subject);
+  if (std::optional<std::string> own = ContainerProcFile(node.spec->container, name)) {
+    *content = *std::move(own);
+    return Seal::kReplaced;
+  }
   for (const SealedFile& file : kSealedFiles) {
     if (fnmatch(file.path, name.c_str(), FNM_PATHNAME) != 0) continue;
     *content = file.content(node, subject);

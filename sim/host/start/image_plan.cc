@@ -2,17 +2,22 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <filesystem>
 #include <fstream>
 #include <string>
-#include <system_error>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/base/check.h"
+#include "sim/base/file.h"
+#include "sim/host/files/cgroup_files.h"
 #include "sim/host/start/container_init.h"
 
 namespace gyre {
 namespace {
+
+using Content = ImagePlan::Content;
+using Form = Content::Form;
 
 // A path as an option of an overlay, where commas and colons part others.
 std::string Escaped(const std::string& path) {
@@ -37,45 +42,112 @@ bool IsInUserNamespace() {
   return count != UINT32_MAX;
 }
 
-// Where the image has the directory; an empty one if it has none, or a link there.
-std::string DirectoryIn(const std::string& root, const std::string& path) {
-  std::error_code error;
-  const std::string whole = std::filesystem::path(root + path).lexically_normal().string();
-  const bool is_there = std::filesystem::canonical(whole, error) == whole && std::filesystem::is_directory(whole);
-  return is_there ? whole : kImageEmpty;
+std::string MemoryOptions(const Mount& mount, uint64_t usual_bytes) {
+  return absl::StrFormat("mode=%o,uid=%u,gid=%u,nr_inodes=%u,size=%u", mount.mode.value_or(01777), mount.user,
+                         mount.group, kVolumeInodes, mount.size_bytes == 0 ? usual_bytes : mount.size_bytes);
+}
+
+class Planner {
+ public:
+  // In a user namespace overlays keep their notes in attributes of another name.
+  Planner(const SandboxConfig& config, bool user_namespace)
+      : config_(config), suffix_(user_namespace || IsInUserNamespace() ? ",userxattr" : "") {}
+
+  const char* suffix() const { return suffix_; }
+
+  Content OwnContent(const Mount& mount, FileOwner owner) {
+    switch (mount.kind) {
+      case Mount::Kind::kFiles: return HostFiles(mount.source, owner, !mount.read_only);
+      case Mount::Kind::kVolume: return {};
+      case Mount::Kind::kMemory:
+        return {.form = Form::kMemory, .options = MemoryOptions(mount, config_.limits.file_bytes)};
+      case Mount::Kind::kText:
+        return {.form = Form::kText,
+                .text = mount.content,
+                .mode = mount.mode.value_or(0444),
+                .owner = FileOwner{mount.user, mount.group}};
+    }
+    CHECK(false);
+  }
+
+  Content SharedContent(const SharedVolume& volume) {
+    if (volume.first.kind == Mount::Kind::kFiles) return HostFiles(volume.lower, volume.owner, true);
+    if (volume.first.kind == Mount::Kind::kVolume) return Overlay(volume.lower.empty() ? kImageEmpty : volume.lower);
+    return OwnContent(volume.first, {});
+  }
+
+ private:
+  Content Overlay(const std::string& lower) {
+    Content content = {.form = Form::kOverlay, .lower = lower};
+    content.upper = absl::StrCat(kImageUpper, overlays_);
+    content.work = absl::StrCat(kImageWork, overlays_++);
+    content.options = OverlayOptions(lower, content.upper, content.work) + suffix_;
+    return content;
+  }
+
+  Content HostFiles(const std::string& path, FileOwner owner, bool is_writable) {
+    Content content = IsDirectory(path) ? Overlay(path) : Content{.form = Form::kCopy, .lower = path};
+    content.owner = owner;
+    content.is_writable = is_writable;
+    return content;
+  }
+
+  const SandboxConfig& config_;
+  const char* const suffix_;
+  int overlays_ = 0;
+};
+
+// Decides when and how the part is mounted, by the parts that it lies in.
+void Place(const ImagePlan& image, const Mount& mount, ImagePlan::Part* part) {
+  bool is_nested = mount.target.starts_with("/dev/");
+  part->is_fresh = is_nested || mount.kind == Mount::Kind::kMemory;
+  for (const ImagePlan::Part& above : image.parts) {
+    if (!mount.target.starts_with(above.target + "/")) continue;
+    is_nested = true;
+    part->is_fresh |= above.is_fresh;
+  }
+  const Form form = part->content.form;
+  const bool is_in_root = part->volume < 0 && form != Form::kOverlay && form != Form::kMemory;
+  part->is_bound = is_in_root && (is_nested || mount.read_only || image.read_only);
 }
 
 }  // namespace
 
-ImagePlan PlanImage(const Container& container, const std::vector<ScopedFd*>& shared_volumes,
-                    bool user_namespace) {
-  // There overlays keep their notes in attributes of another name.
-  const char* const end = user_namespace || IsInUserNamespace() ? ",userxattr" : "";
+ImagePlan PlanImage(const SandboxConfig& config, bool user_namespace) {
+  const Container& container = *config.container;
+  const ContainerLimits& limits = container.limits;
+  Planner planner(config, user_namespace);
   ImagePlan image;
   image.root = container.root;
   image.init = ContainerInitFile();
-  image.options = OverlayOptions(container.root, kImageUpper, kImageWork) + end;
-  int shared = 0;
-  for (const Mount& mount : container.mounts) {
-    ImagePlan::Part part{mount};
-    const size_t place = image.parts.size();
-    part.is_fresh = std::any_of(image.parts.begin(), image.parts.end(), [&](const ImagePlan::Part& above) {
-      const bool is_empty = above.is_fresh || above.mount.kind == Mount::Kind::kMemory;
-      return is_empty && mount.target.starts_with(above.mount.target + "/");
-    });
-    const ScopedFd* const volume = place < shared_volumes.size() && !part.is_fresh ? shared_volumes[place] : nullptr;
-    if (volume != nullptr && shared < kMostSharedVolumes) {
-      part.shared = shared++;
-      part.is_made = volume->valid();
+  image.options = OverlayOptions(container.root, kImageUpper, kImageWork) + planner.suffix();
+  image.directory = container.directory;
+  image.read_only = limits.read_only;
+  image.shm_options = MemoryOptions({.size_bytes = limits.shm_bytes}, config.limits.file_bytes);
+  image.file_time = ToTimespec(config.project_time);
+  if (HasCgroup(config.container)) image.cgroup_files = CgroupFiles(limits, config.limits.cpus);
+  image.cgroup_options = absl::StrCat("mode=555,size=1m,nr_inodes=", kCgroupInodes);
+  for (const auto& [name, value] : limits.sysctls) {
+    if (IsKernelSysctl(name)) image.sysctls.emplace_back(PathOfSysctl(name), value);
+  }
+  const std::vector<SharedVolume*> volumes = VolumesOf(config.mount_sources);
+  for (const SharedVolume* volume : volumes) {
+    const std::string place = absl::StrCat(kHiddenDirectory, "/shared", image.volumes.size());
+    image.volumes.push_back({planner.SharedContent(*volume), place, volume->mount.valid()});
+  }
+  for (size_t i = 0; i < container.mounts.size(); ++i) {
+    const Mount& mount = container.mounts[i];
+    const MountSource& source = config.mount_sources[i];
+    ImagePlan::Part part = {.target = mount.target, .read_only = mount.read_only};
+    part.is_directory = mount.kind != Mount::Kind::kText;
+    if (mount.kind == Mount::Kind::kFiles) part.is_directory = IsDirectory(mount.source);
+    if (source.volume == nullptr) {
+      part.content = planner.OwnContent(mount, source.owner);
+    } else {
+      part.volume = static_cast<int>(std::ranges::find(volumes, source.volume) - volumes.begin());
+      part.path = "/" + source.path;
     }
-    std::error_code error;
-    part.is_directory = mount.kind != Mount::Kind::kFiles || std::filesystem::is_directory(mount.source, error);
-    part.lower = part.shared < 0 ? mount.source : DirectoryIn(container.root, mount.target);
-    if ((mount.kind == Mount::Kind::kFiles && part.is_directory) || part.shared >= 0) {
-      part.upper = absl::StrCat(kImageUpper, image.parts.size());
-      part.work = absl::StrCat(kImageWork, image.parts.size());
-      part.options = OverlayOptions(part.lower, part.upper, part.work) + end;
-    }
+    Place(image, mount, &part);
     image.parts.push_back(std::move(part));
   }
   return image;

@@ -81,25 +81,25 @@ void SendVolume(const char* path) {
   close(tree);
 }
 
-void ShowProcessors(const StubPlan& plan) {
+bool ShowFiles(const char* directory, const char* options, const std::vector<ProcessorFile>& files) {
   constexpr unsigned long kFlags = MS_NOSUID | MS_NODEV | MS_NOEXEC;
-  if (mount("cpu", kProcessorDirectory, "tmpfs", kFlags, "mode=755,size=1m") != 0) {
-    if (errno != ENOENT) Lose(SetupStep::kProcessors);  // else there is no /sys here
-    return;
-  }
-  bool made = chdir(kProcessorDirectory) == 0;
-  for (const ProcessorFile& file : plan.processor_files) {
+  if (mount("gyre", directory, "tmpfs", kFlags, options) != 0) return errno == ENOENT;  // there is no /sys here
+  bool made = chdir(directory) == 0;
+  for (const ProcessorFile& file : files) {
     const char* path = file.path.c_str();
     made = made && (file.is_directory ? mkdir(path, 0755) == 0 : WriteFile(path, file.content));
   }
   // No longer can their times be made virtual when the node looks at them.
   const timespec times[2] = {};
-  for (const ProcessorFile& file : plan.processor_files) utimensat(AT_FDCWD, file.path.c_str(), times, 0);
-  utimensat(AT_FDCWD, kProcessorDirectory, times, 0);
+  for (const ProcessorFile& file : files) utimensat(AT_FDCWD, file.path.c_str(), times, 0);
+  utimensat(AT_FDCWD, directory, times, 0);
   mount_attr attributes{};
   attributes.attr_set = MOUNT_ATTR_RDONLY;
-  made = made && mount_setattr(AT_FDCWD, kProcessorDirectory, 0, &attributes, sizeof attributes) == 0;
-  if (!made) Lose(SetupStep::kProcessors);
+  return made && mount_setattr(AT_FDCWD, directory, 0, &attributes, sizeof attributes) == 0;
+}
+
+void ShowProcessors(const StubPlan& plan) {
+  if (!ShowFiles(kProcessorDirectory, "mode=755,size=1m", plan.processor_files)) Lose(SetupStep::kProcessors);
 }
 
 void ProtectMachine() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "sim/host/start/stub_plan.h"
 
@@ -20,6 +21,8 @@ void MountHidden(const StubPlan& plan);
 void ShiftInodes();
 // Hands the mounts at `path` to the caller, so that they do not end with the node. Without that it is none the worse.
 void SendVolume(const char* path);
+// Covers a directory of /sys by a read-only tmpfs with these files. False, with errno, if that fails.
+bool ShowFiles(const char* directory, const char* options, const std::vector<ProcessorFile>& files);
 // Covers the machine's processors in /sys by those that the node sees.
 void ShowProcessors(const StubPlan& plan);
 // Makes the files of /proc that reach the whole machine read-only. The others stay: programs name their threads there.

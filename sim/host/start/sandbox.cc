@@ -64,6 +64,7 @@ const unsigned long kTraceOptions = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE 
 
 namespace {
 
+constexpr rlim_t kStackBytes = 8u << 20;
 constexpr unsigned long kAllNamespaces = CLONE_NEWPID | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS;
 
 // In the order of preference. A user namespace gives the right to make the others to those who lack it.
@@ -217,6 +218,8 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
     case SetupStep::kProcessors:
       return absl::StrCat("the machine's processors could not be covered in /sys (", error,
                           "): the node sees them there");
+    case SetupStep::kCgroup:
+      return absl::StrCat("its cgroup files could not be made (", error, "): it sees those of this machine");
     case SetupStep::kProc:
       return absl::StrCat("no own /proc (", error, "): the node sees the machine's processes there, not its own");
     case SetupStep::kLoopback:
@@ -234,7 +237,7 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
       return absl::StrCat("the limit of its memory could not be set (RLIMIT_DATA: ", error,
                           "): the caller's is lower");
     case SetupStep::kStackLimit:
-      return absl::StrCat("the stack limit could not be set to 8 MiB (", error, "): addresses depend on the caller's");
+      return absl::StrCat("the stack limit could not be set (", error, "): addresses depend on the caller's");
     default:
       return absl::StrCat("step ", static_cast<int>(report.step), " of the set-up failed (", error, ")");
   }
@@ -248,6 +251,8 @@ absl::Status ErrorStatus(const SandboxConfig& config, const SetupReport& report)
       return MachineFault("the files of its image could not be mounted (overlayfs)", report.error);
     case SetupStep::kImageMount:
       return MachineFault("one of its volumes could not be mounted", report.error);
+    case SetupStep::kSysctl:
+      return MachineFault("Linux rejects the value of one of its sysctls", report.error);
     case SetupStep::kUserMap:
       return MachineFault("the ids of a user namespace could not be mapped", report.error);
     case SetupStep::kNodeDirectory:
@@ -309,9 +314,8 @@ absl::Status Birth::Fork(unsigned long namespaces, bool& refused) {
   go_write_ = std::move(channels->go_write);
   StubDescriptors descriptors{config_.stdin_read, config_.stdout_write, config_.stderr_write,
                               channels->report_write.get(), channels->go_read.get(), config_.volume};
-  for (const ScopedFd* volume : config_.shared_volumes) {
-    const bool is_listed = volume != nullptr && descriptors.shared_count < kMostSharedVolumes;
-    if (is_listed) descriptors.shared[descriptors.shared_count++] = volume->get();
+  for (const SharedVolume* volume : VolumesOf(config_.mount_sources)) {
+    descriptors.shared[descriptors.shared_count++] = volume->mount.get();
   }
   // No handler of the caller's may run in the child.
   sigset_t all, before;
@@ -376,9 +380,8 @@ absl::Status Birth::AwaitReady(bool& refused) {
 
 // The descriptor of the node's volume, which the stub has sent if it could.
 void Birth::TakeVolume() {
-  // Shared ones come first, unless the node goes on with all that it had.
-  for (ScopedFd* volume : config_.shared_volumes) {
-    if (volume != nullptr && config_.volume < 0) *volume = ReceiveDescriptor(go_write_.get(), MSG_DONTWAIT);
+  for (SharedVolume* volume : VolumesOf(config_.mount_sources)) {
+    volume->mount = ReceiveDescriptor(go_write_.get(), MSG_DONTWAIT);
   }
   node_.volume = ReceiveDescriptor(go_write_.get(), MSG_DONTWAIT);
 }
@@ -446,8 +449,9 @@ StubPlan PlanStub(const SandboxConfig& config) {
   plan.host_name = config.host_name.substr(0, HOST_NAME_MAX);
   plan.has_volume = config.volume >= 0;
   plan.processor_files = ProcessorFiles(config.limits.cpus);
-  // A million inodes whatever the machine's memory is: it shows in statvfs.
-  plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=1048576,size=", config.limits.file_bytes);
+  plan.limits = InitialLimits(config.container);
+  plan.stack = UlimitOf(config.container, "stack", {kStackBytes, kStackBytes});
+  plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=", kVolumeInodes, ",size=", config.limits.file_bytes);
   plan.uid_map = absl::StrCat(config.command.has_value() ? geteuid() : 0, " ", geteuid(), " 1\n");
   plan.gid_map = absl::StrCat(config.command.has_value() ? getegid() : 0, " ", getegid(), " 1\n");
   for (const PrivateDirectory& directory : plan.mounts.private_directories) {
@@ -495,9 +499,7 @@ void SetNamespaces(const SandboxConfig& config, StubPlan& plan, unsigned long na
                                                 ",workdir=", plan.work_directories[i],
                                                 plan.user_namespace ? ",userxattr" : ""));
   }
-  if (config.container.has_value()) {
-    plan.image = PlanImage(*config.container, config.shared_volumes, plan.user_namespace);
-  }
+  if (config.container.has_value()) plan.image = PlanImage(config, plan.user_namespace);
 }
 
 // --- The end.
@@ -540,6 +542,10 @@ void KillChildren(pid_t stub) {
 absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
   CHECK(config.program.bin.starts_with('/'));
   CHECK(config.stdin_read >= 0 && config.stdout_write >= 0 && config.stderr_write >= 0);
+  if (std::ssize(VolumesOf(config.mount_sources)) > kMostSharedVolumes) {
+    return absl::InvalidArgumentError(absl::StrCat("a container can share up to ", kMostSharedVolumes,
+                                                   " volumes and folders with others; mount fewer"));
+  }
   std::vector<std::string> strings;
   StubPlan plan = PlanStub(config);
   absl::Span<const unsigned long> attempts = kAttemptsOfOthers;
@@ -555,6 +561,7 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
       plan.node_directory = *std::move(real);
     }
     plan.working_directory = config.command.has_value() ? config.command->directory : plan.node_directory;
+    if (config.container.has_value()) plan.working_directory = "/";
     SetArguments(config, plan.node_directory, strings, plan);
     bool refused = false;
     node = Birth(config, plan).Run(namespaces, refused);

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/host/start/shared_volumes.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/remote.h"
 
@@ -32,8 +33,8 @@ struct SandboxConfig {
   NodeLimits limits;
   std::optional<Container> container;  // the program then is ContainerInit
   std::optional<UserCommand> command;
-  // By mount of the container: a volume that it shares with others, which the first one makes; nullptr for others.
-  std::vector<ScopedFd*> shared_volumes;
+  std::vector<MountSource> mount_sources;  // by mount of the container
+  int64_t project_time = 0;                // FileClock::project_time
   bool network = false;            // the caller's network instead of one of its own
   std::string host_name = "gyre";  // cut off where it is too long for one
   // Makes the directory that stands in for kNodeDirectory where mounts are denied. Without it that itself is made.

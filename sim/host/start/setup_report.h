@@ -21,6 +21,8 @@ enum class SetupStep : uint8_t {
   kDevice,           // a file of its /dev
   kIndex,            // one of the indexes: a copy of constant size
   kProcessors,       // those that the node sees in /sys
+  kCgroup,           // the files of a container's cgroup
+  kSysctl,           // one of a container's sysctls
   kProc,             // a /proc of the new pid namespace
   kLoopback,         // the interface lo
   kLoopbackTimers,   // what happens on it as the kernel's clock has it

@@ -12,9 +12,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/transfer.h"
@@ -26,9 +26,6 @@
 
 namespace gyre {
 namespace {
-
-constexpr rlim_t kStackBytes = 8u << 20;
-constexpr rlim_t kOpenFiles = 65536;
 
 // Waits for the caller's word. The end of the pipe means that the caller died before PDEATHSIG was set.
 void AwaitGo() {
@@ -81,6 +78,10 @@ void SetUpNetwork(const StubPlan& plan) {
   if (!RaiseLoopback()) return Lose(SetupStep::kLoopback);
   if (!FreeLoopbackOfTimers()) Lose(SetupStep::kLoopbackTimers);
   if (!plan.first_open_port.empty()) WriteFile("/proc/sys/net/ipv4/ip_unprivileged_port_start", plan.first_open_port);
+  if (!plan.image.has_value()) return;
+  for (const auto& [path, value] : plan.image->sysctls) {
+    if (!WriteFile(path.c_str(), value)) Fail(SetupStep::kSysctl);
+  }
 }
 
 void DefaultSignals() {
@@ -106,23 +107,18 @@ void LiftFileSizeLimit() {
 void SetLimits(const StubPlan& plan) {
   const rlimit no_core{0, 0};
   setrlimit(RLIMIT_CORE, &no_core);
-  const rlimit stack{kStackBytes, kStackBytes};
-  if (setrlimit(RLIMIT_STACK, &stack) != 0) Lose(SetupStep::kStackLimit);
+  if (setrlimit(RLIMIT_STACK, &plan.stack) != 0) Lose(SetupStep::kStackLimit);
   // Counted by the kernel in what a process asks for, not in what it touches: the same in each run.
   const rlimit memory{plan.memory_bytes, plan.memory_bytes};
   if (plan.memory_bytes != 0 && setrlimit(RLIMIT_DATA, &memory) != 0) Lose(SetupStep::kMemoryLimit);
   // Some follow from the machine's memory by default.
-  constexpr struct {
-    __rlimit_resource resource;
-    rlim_t most;
-  } kLimits[] = {
-      {RLIMIT_MEMLOCK, 8 << 20}, {RLIMIT_MSGQUEUE, 819200}, {RLIMIT_NICE, 0},           {RLIMIT_NOFILE, kOpenFiles},
-      {RLIMIT_NPROC, 15000},     {RLIMIT_RTPRIO, 0},        {RLIMIT_SIGPENDING, 15000},
+  const std::pair<__rlimit_resource, rlimit> limits[] = {
+      {RLIMIT_MEMLOCK, plan.limits.locked_memory}, {RLIMIT_MSGQUEUE, {819200, 819200}}, {RLIMIT_NICE, {0, 0}},
+      {RLIMIT_NOFILE, plan.limits.open_files},     {RLIMIT_NPROC, {15000, 15000}},      {RLIMIT_RTPRIO, {0, 0}},
+      {RLIMIT_SIGPENDING, {15000, 15000}},
   };
-  for (const auto& [resource, most] : kLimits) {
-    rlimit limit{};
-    getrlimit(resource, &limit);
-    limit.rlim_cur = limit.rlim_max = std::min(most, limit.rlim_max);
+  for (const auto& [resource, wanted] : limits) {
+    const rlimit limit = WithinHardLimit(resource, wanted);
     setrlimit(resource, &limit);
   }
 }
@@ -173,7 +169,9 @@ void RunStub(const StubPlan& plan, const StubDescriptors& descriptors) {
   if (plan.network_namespace) SetUpNetwork(plan);
   if (plan.mount_namespace) ProtectMachine();
   if (plan.uts_namespace && sethostname(plan.host_name.data(), plan.host_name.size()) != 0) Lose(SetupStep::kHostName);
-  if (mkdir(plan.node_directory.c_str(), 0755) != 0 && errno != EEXIST) Fail(SetupStep::kNodeDirectory);
+  if (!plan.image.has_value() && mkdir(plan.node_directory.c_str(), 0755) != 0 && errno != EEXIST) {
+    Fail(SetupStep::kNodeDirectory);
+  }
 
   Send(SetupReport::Kind::kReady, SetupStep::kFork, 0);
   AwaitGo();

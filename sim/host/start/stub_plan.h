@@ -7,31 +7,65 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/container.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/tracee/file_state.h"
 #include "sim/host/tracee/processors.h"
+#include "sim/host/tracee/resource_limits.h"
 
 namespace gyre {
 
 // The files of a container (sim/host/start/image_files.h).
 struct ImagePlan {
-  // A Mount whose source, if it has one, has been looked at.
-  struct Part {
-    Mount mount;
-    bool is_directory = true;
-    int shared = -1;           // its place among the volumes that others have, too,
-    bool is_made = false;      // and whether it is there already
-    std::string lower = {};    // the directory below an overlay
-    bool is_fresh = false;     // it lies in a directory that each start finds empty
-    std::string upper = {};    // kFiles: the place for changes, and
+  // The files of a mount or of a shared volume, before any program has changed them.
+  struct Content {
+    enum class Form : uint8_t {
+      kDirectory,  // in the container's root file system, with what the image has there
+      kOverlay,    // over the directory `lower`
+      kMemory,     // a tmpfs
+      kCopy,       // of the file `lower`
+      kText,       // a file that holds `text`
+    };
+    Form form = Form::kDirectory;
+    std::string lower = {};
+    std::string upper = {};    // the overlay's place for changes, and
     std::string work = {};
-    std::string options = {};  // of the overlay
+    std::string options = {};  // of the overlay or the tmpfs
+    std::string text = {};
+    mode_t mode = 0;                      // kText
+    std::optional<FileOwner> owner = {};  // none: files keep their owners
+    bool is_writable = false;
+  };
+  // A volume that other mounts show too. Its descriptor is kFirstFree plus its index, if it has been made.
+  struct Volume {
+    Content content;
+    std::string place;  // where the stub mounts it, in the hidden file system
+    bool is_made = false;
+  };
+  struct Part {
+    std::string target;
+    bool read_only = false;
+    bool is_directory = true;
+    Content content = {};    // unless it is shared
+    int volume = -1;         // the index of its shared volume,
+    std::string path = {};   // and its absolute path in there
+    bool is_fresh = false;   // it is a tmpfs or lies in one, so each start mounts it again
+    bool is_bound = false;   // it is stored in the root file system, and still needs a mount
   };
   std::string root;       // the image's files
   std::string options;    // of the overlay over them
+  std::vector<Volume> volumes;
   std::vector<Part> parts;
+  std::string directory;  // where programs start
+  bool read_only = false;
+  std::string shm_options;
+  timespec file_time = {};                  // the modification time of kCopy and kText
+  std::vector<ProcessorFile> cgroup_files;  // empty: the container has no cgroup
+  std::string cgroup_options;
+  std::vector<std::pair<std::string, std::string>> sysctls;  // path and value
   std::string_view init;  // the first program, which every container has at kInitInContainer
 };
 
@@ -46,6 +80,8 @@ struct StubPlan {
   std::string host_name;
   bool shifted = false;
   uint64_t memory_bytes = 0;
+  ResourceLimits limits;
+  rlimit stack = {};
   bool has_volume = false;  // the node's files are there already
   std::string node_directory;     // the node's own,
   std::string working_directory;  // in which the program begins, unless it is a user's command
@@ -73,6 +109,7 @@ inline constexpr char kImageUpper[] = "/proc/upper";
 // Shared volumes follow the stub's other descriptors.
 inline constexpr int kMostSharedVolumes = 64;
 inline constexpr char kImageWork[] = "/proc/work";
+inline constexpr char kImageBase[] = "/proc/base";  // the root file system without the mounts in it
 inline constexpr char kImageEmpty[] = "/proc/empty";
 
 // Where the mount plan builds what the program sees, before /proc is mounted over it.

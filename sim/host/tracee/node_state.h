@@ -18,6 +18,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -30,12 +31,14 @@
 #include "sim/host/tracee/assertion_file.h"
 #include "sim/host/tracee/descriptor_copies.h"
 #include "sim/host/tracee/detours.h"
+#include "sim/host/tracee/file_state.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/lateness.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/host/tracee/pipes.h"
 #include "sim/host/tracee/remote.h"
 #include "sim/host/tracee/reserved_range.h"
+#include "sim/host/tracee/resource_limits.h"
 #include "sim/host/tracee/wait.h"
 #include "sim/node.h"
 
@@ -49,14 +52,6 @@ inline constexpr int kLastSignal = 64;
 
 struct Process;
 struct Thread;
-
-// A file that only the node has (private_files.h). Times are virtual ones since 1970.
-struct PrivateFile {
-  uint64_t number = 0;          // its inode number as the node sees it
-  int64_t born = 0;             // when the node met it
-  int64_t changed = 0;          // its last change, as far as the node has looked
-  int64_t written = kNever;     // a write since then
-};
 
 // A range of a file that was mapped as code and has no instruction to replace.
 struct PlainCode {
@@ -128,6 +123,8 @@ struct Process {
   bool quiet_children = false;  // SA_NOCLDSTOP: no SIGCHLD when a child stops or continues
   bool code_changes_unseen = false;  // has executable memory that it can write to without a call (jit_code.h)
   rlimit processor_limit{RLIM_INFINITY, RLIM_INFINITY};  // RLIMIT_CPU, as the process has set it
+  ResourceLimits limits;
+  bool is_build_tool = false;   // sees the order of real modification times (files/project_files.h)
   bool linked_by_go = false;    // its program has Go's runtime
   bool has_own_filter = false;  // of seccomp, which may forbid what the handler does (calls/handled_calls.h)
   std::shared_ptr<Detours> detours = std::make_shared<Detours>();  // shared as its address space is
@@ -271,8 +268,13 @@ struct NodeState {
   uint64_t volume_device = 0;    // the one that holds all it writes
   uint64_t volume_blocks = 0;
   std::vector<ReservedRange> reserved;  // on the volume, and not yet allocated
-  int64_t real_start = 0;        // when it was started by the machine's clock, since 1970
-  absl::flat_hash_set<int64_t> virtual_times;  // that files were given, unless far in the future; looked up only
+  std::shared_ptr<FileClock> file_clock = std::make_shared<FileClock>();
+  // The devices that show the user's project. In a container its files have this owner.
+  std::map<uint64_t, std::optional<FileOwner>> project_devices;
+  std::vector<SharedMount> shared_mounts;  // sorted by target
+  bool awaits_lock = false;      // a thread was found waiting for a file lock in this step
+  std::map<std::tuple<uint32_t, uint64_t, uint64_t>, Listing> listings;  // unfinished ones, by id, device and inode
+  uint32_t next_listing = 0;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PrivateFile> files;  // by device and inode; looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, PlainCode> plain_code;  // likewise
   uint64_t file_numbers = 0;     // given so far

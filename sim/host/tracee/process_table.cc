@@ -35,6 +35,8 @@ Process& AddProcess(NodeState& node, pid_t pid, Process* parent) {
   auto process = std::make_unique<Process>();
   process->pid = pid;
   process->parent = parent;
+  process->limits = parent == nullptr ? InitialLimits(node.spec->container) : parent->limits;
+  process->is_build_tool = parent != nullptr && parent->is_build_tool;
   process->pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
   process->address_space = ++node.address_spaces;
   // The second run of a double check does without: they must make no difference.

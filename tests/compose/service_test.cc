@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
 
 #include "tests/compose/project.h"
 
@@ -42,6 +43,7 @@ TEST_CASE("the program") {
                 {"entrypoint: /own", "  runs /own\n"},
                 {"entrypoint: [/own, 1.10]\ncommand: \"2\"", "  runs /own|1.10|2\n"},
                 {"entrypoint: []", "  runs --from-image\n"},
+                {"entrypoint: [\"\"]\ncommand: [sleep, 1]", "  runs sleep|1\n"},
                 {"entrypoint: []\ncommand: sh -c 'sleep 1'", "  runs sh|-c|sleep 1\n"},
             });
   project.app().command = {};
@@ -195,6 +197,12 @@ TEST_CASE("what else a service says") {
            "docker-compose.yaml:4:14: there is no restart \"never\": write no, always, unless-stopped, on-failure or "
            "on-failure:3."},
           {"deploy: {restart_policy: {condition: on-failure, max_attempts: 3}}", "  restart on failure, 3 times\n"},
+          {"deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}\nrestart: always",
+           "  restart on failure, 2 times\n"},
+          {"restart: on-failure:5\ndeploy: {restart_policy: {condition: any}}", "  restart always\n"},
+          {"deploy: {restart_policy: {condition: \"no\"}}", ""},
+          {"deploy: {restart_policy: {condition: never}}",
+           "docker-compose.yaml:4:42: there is no restart condition \"never\": write none, on-failure or any."},
           {"post_start: [{command: mkdir -p /data/primary, user: root}]", "  then mkdir|-p|/data/primary\n"},
           {"post_start: [{command: a, user: postgres}]",
            "  then a\ndocker-compose.yaml:4:18: this command runs as the user of a, not as postgres.\n"},
@@ -211,11 +219,62 @@ TEST_CASE("what else a service says") {
            "stop, throttle, not \"yes\"."},
           {"networks: {default: {ipv6_address: \"fd00::3\"}}",
            "docker-compose.yaml:4:40: ipv6_address is not supported; use the service's name, or ipv4_address."},
-          {"ports: [22:22]\nexpose: [1]\nlogging: {driver: none}\ninit: true\ntty: true\nmem_limit: 1g\nulimits: "
-           "{nofile: 1}",
-           ""},
+          {"ports: [22:22]\nexpose: [1]\nlogging: {driver: none}\ninit: true\ntty: false\ncap_drop: []", ""},
+          {"tty: true", "docker-compose.yaml:4:5: gyre ignores tty: programs have no terminal.\n"},
           {"x-mine: {anything: 1}", ""},
       });
+}
+
+// The container of a service with these lines. `rest` follows the services.
+Container ContainerOf(const Project& project, const std::string& lines, const std::string& rest = "") {
+  project.Write("docker-compose.yaml", "services:\n  a: {image: app, " + lines + "}\n" + rest);
+  const absl::StatusOr<ComposeCluster> cluster = project.Read({"docker-compose.yaml"});
+  REQUIRE_MESSAGE(cluster.ok(), cluster.status().ToString());
+  return cluster->nodes[0].container;
+}
+
+TEST_CASE("limits") {
+  const Project project;
+  const std::pair<std::string, ContainerLimits> rows[] = {
+      {"mem_limit: 256m", {.memory_bytes = 256 << 20}},
+      {"mem_limit: 1.5 GiB, shm_size: 4096", {.memory_bytes = 1536 << 20, .shm_bytes = 4096}},
+      {"cpus: 0.25, pids_limit: -1, read_only: true", {.millicpus = 250, .read_only = true}},
+      {"deploy: {resources: {limits: {cpus: '2', memory: 1kb, pids: 9}}}, cpus: 1", {1024, 2000, 9}},
+      {"ulimits: {nofile: -1, memlock: {soft: 1, hard: -1}, core: 0}",
+       {.ulimits = {{"memlock", {1, UINT64_MAX}}, {"nofile", {1 << 20, 1 << 20}}}}},
+      {"sysctls: [net.ipv4.tcp_keepalive_probes=3, net.core.somaxconn=5]",
+       {.sysctls = {{"net.ipv4.tcp_keepalive_probes", "3"}}}},
+  };
+  for (const auto& row : rows) {
+    CAPTURE(row.first);
+    CHECK(ContainerOf(project, row.first).limits == row.second);
+  }
+  CheckRows(
+      project,
+      {
+          {"mem_limit: much", "docker-compose.yaml:4:16: mem_limit takes a size such as 256m or 1.5g, not \"much\"."},
+          {"cpus: -1", "docker-compose.yaml:4:11: cpus takes a number such as 2 or 0.5, not \"-1\"."},
+          {"ulimits: {nofile: {soft: 2, hard: 1}}",
+           "docker-compose.yaml:4:15: the ulimit nofile: soft must not be greater than hard."},
+          {"ulimits: {core: 0}", "docker-compose.yaml:4:15: gyre ignores the ulimit core.\n"},
+          {"sysctls: {kernel.shmmax: 1}", "docker-compose.yaml:4:14: gyre ignores the sysctl kernel.shmmax.\n"},
+      });
+}
+
+TEST_CASE("options of mounts") {
+  const Project project;
+  constexpr Mount::Kind kMemory = Mount::Kind::kMemory;
+  const auto mount_of = [&](const std::string& lines, const std::string& rest = "") {
+    return ContainerOf(project, lines, rest).mounts.at(0);
+  };
+  CHECK(mount_of("tmpfs: '/t:size=1m,mode=770,uid=7,gid=8'") ==
+        Mount{.kind = kMemory, .target = "/t", .mode = 0770, .user = 7, .group = 8, .size_bytes = 1 << 20});
+  CHECK(mount_of("volumes: [{type: tmpfs, target: /t, tmpfs: {size: 1k, mode: 01777}}]") ==
+        Mount{.kind = kMemory, .target = "/t", .mode = 01777, .size_bytes = 1024});
+  CHECK(mount_of("volumes: [{type: volume, source: v, target: /d, volume: {subpath: ./a/b/}}]", "volumes: {v: }") ==
+        Mount{.source = "v", .target = "/d", .subpath = "a/b"});
+  CheckRows(project, {{"volumes: [{type: volume, source: v, target: /d, volume: {subpath: a/../..}}]",
+                       "docker-compose.yaml:4:71: subpath takes a relative path inside the volume."}});
 }
 
 TEST_CASE("what a run cannot have") {

@@ -37,7 +37,7 @@ std::optional<std::string> ContainerFiles::PlaceOf(const std::string& path) cons
   // A volume begins with what the image has there.
   if (nearest == nullptr || nearest->kind == Mount::Kind::kVolume) return Concat(root_, path);
   const std::string_view rest = *Below(path, nearest->target);
-  if (nearest->kind == Mount::Kind::kMemory) return std::nullopt;
+  if (nearest->kind != Mount::Kind::kFiles) return std::nullopt;
   return Concat(nearest->source, rest);
 }
 

@@ -11,11 +11,17 @@ namespace gyre::compose {
 namespace {
 
 void ReadRestartPolicy(const ServicePart& part, const Yaml& policy) {
-  Restart& restart = part.service->restart;
-  const Yaml* condition = policy.Find("condition");
-  restart.when = Restart::When::kAlways;
-  if (condition != nullptr && condition->text == "none") restart.when = Restart::When::kNever;
-  if (condition != nullptr && condition->text == "on-failure") restart.when = Restart::When::kOnFailure;
+  Restart& restart = part.service->restart = {};
+  const Yaml* given = policy.Find("condition");
+  const std::string condition = given == nullptr ? "any" : given->text;
+  if (condition == "any" || condition == "always" || condition == "unless-stopped") {
+    restart.when = Restart::When::kAlways;
+  } else if (condition == "on-failure") {
+    restart.when = Restart::When::kOnFailure;
+  } else if (condition != "none" && condition != "no") {
+    part.remarks->Refuse(given->place, Concat("there is no restart condition \"", EscapeForTerminal(condition),
+                                              "\": write none, on-failure or any."));
+  }
   if (const Yaml* attempts = policy.Find("max_attempts")) {
     restart.most = ReadNumber("max_attempts", *attempts, part.remarks);
   }
@@ -70,6 +76,9 @@ void ReadDeploy(const ServicePart& part) {
             part.remarks);
   if (const Yaml* replicas = part.value.Find("replicas")) SetReplicas(part, *replicas);
   if (const Yaml* policy = part.value.Find("restart_policy")) ReadRestartPolicy(part, *policy);
+  if (const Yaml* resources = part.value.Find("resources")) {
+    ReadResources({"resources", *resources, part.service, part.remarks});
+  }
 }
 
 void ReadLinks(const ServicePart& part) {

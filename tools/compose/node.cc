@@ -18,6 +18,7 @@ namespace {
 Texts WordsOf(const Service& service, const ImageConfig& image) {
   Texts words = service.entrypoint.value_or(image.entrypoint);
   const bool has_own = service.entrypoint && !service.entrypoint->empty();
+  if (words == Texts{""}) words.clear();  // Docker's way to reset an entrypoint
   const Texts& command = service.command.empty() && !has_own ? image.command : service.command;
   words.insert(words.end(), command.begin(), command.end());
   return words;
@@ -76,6 +77,7 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
   container.host_name = service.host_name;
   container.mounts = MountsOf(service, image.config, file, remarks);
   container.health = HealthOf(service.health, image.config);
+  container.limits = service.limits;
   container.restart = service.restart;
   container.spared_from = service.spared_from;
 

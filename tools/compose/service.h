@@ -73,6 +73,10 @@ struct ServiceFile {
   bool is_secret = false;
   std::string target = {};
   Place place = {};
+  // Docker applies these only to a file that it writes itself, and not to one that it mounts.
+  std::optional<uint32_t> mode = {};
+  uint32_t user = 0;
+  uint32_t group = 0;
 };
 
 struct Service {
@@ -95,6 +99,7 @@ struct Service {
   std::vector<ServiceHost> hosts = {};
   std::vector<ServiceVolume> volumes = {};
   std::vector<ServiceFile> files = {};
+  ContainerLimits limits = {};
   ServiceHealth health = {};
   std::vector<ServiceDependency> after = {};
   std::vector<ServiceLink> links = {};

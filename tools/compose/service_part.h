@@ -31,6 +31,19 @@ void ReadPostStart(const ServicePart& part);
 void ReadReplicas(const ServicePart& part);
 void ReadRestart(const ServicePart& part);
 
+// service.cc
+// "256m" or "1.5gb", in bytes.
+uint64_t ReadBytes(std::string_view name, const Yaml& value, Remarks* remarks);
+void ReadCpus(const ServicePart& part);
+void ReadMemoryLimit(const ServicePart& part);
+void ReadPidsLimit(const ServicePart& part);
+void ReadReadOnly(const ServicePart& part);
+// The part's value is that of deploy.resources.
+void ReadResources(const ServicePart& part);
+void ReadShmSize(const ServicePart& part);
+void ReadSysctls(const ServicePart& part);
+void ReadUlimits(const ServicePart& part);
+
 // networks.cc
 // IPv4, in host order.
 std::optional<uint32_t> ParseAddress(const std::string& text);
@@ -53,6 +66,8 @@ void RefuseVolumesFrom(const ServicePart& part);
 
 // volumes.cc
 void ReadFiles(const ServicePart& part);
+// Reads the options of a tmpfs, such as "size=64m,mode=1770,uid=999".
+void ReadMemoryOptions(const std::string& options, const Place& place, Mount* mount, Remarks* remarks);
 void ReadTmpfs(const ServicePart& part);
 void ReadVolumes(const ServicePart& part);
 

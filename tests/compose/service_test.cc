@@ -273,6 +273,10 @@ TEST_CASE("options of mounts") {
         Mount{.kind = kMemory, .target = "/t", .mode = 01777, .size_bytes = 1024});
   CHECK(mount_of("volumes: [{type: volume, source: v, target: /d, volume: {subpath: ./a/b/}}]", "volumes: {v: }") ==
         Mount{.source = "v", .target = "/d", .subpath = "a/b"});
+  CHECK(mount_of("volumes: ['v:/d:ro']", "volumes: {v: {driver_opts: {type: tmpfs, device: tmpfs, o: 'uid=5'}}}") ==
+        Mount{.kind = kMemory, .source = "v", .target = "/d", .read_only = true, .user = 5});
+  CHECK(mount_of("configs: [{source: c, mode: 0400, uid: '3'}]", "configs: {c: {content: 'a=1'}}") ==
+        Mount{.kind = Mount::Kind::kText, .target = "/c", .content = "a=1", .mode = 0400, .user = 3});
   CheckRows(project, {{"volumes: [{type: volume, source: v, target: /d, volume: {subpath: a/../..}}]",
                        "docker-compose.yaml:4:71: subpath takes a relative path inside the volume."}});
 }

@@ -141,6 +141,17 @@ class Containers(Project):
                      rest="secrets: {s: {file: ./secret}}")
         self.assertEqual(self.log("app"), "1234:55\n1234:55\nkey\nsecret\nold\nnew\ndenied\n")
 
+    def test_inline_configs_secrets_from_variables_and_tmpfs_volumes(self):
+        rest = ("configs: {c: {content: 'a=1 '}}\nsecrets: {s: {environment: TOKEN}}\n"
+                "volumes: {sockets: {driver_opts: {type: tmpfs, device: tmpfs, o: mode=750}}}")
+        keys = "tmpfs: /run, volumes: ['sockets:/run/sockets'], configs: [c], secrets: [{source: s, mode: 0400, uid: '7'}]"
+        services = {"a": ("touch /run/sockets/a", keys),
+                    "b": ("sleep 1; cat /c /run/secrets/s; stat -c ' %a %u' /c /run/secrets/s /run/sockets; ls /run/sockets", keys)}
+        self.compose(services, rest=rest, TOKEN="the-token")
+        self.assertEqual(self.log("b"), "a=1 the-token 444 0\n 400 7\n 750 0\na\n")
+        done = self.gyre("test", "--compose", "compose.yaml", status=254, env={"GYRE_IMAGES": self.path("store-of-images")})
+        self.assertIn('the secret "s" needs the environment variable TOKEN, which is not set.', done.err)
+
     def test_any_user_reaches_the_log_by_path(self):
         script = "echo a > /dev/stdout; echo b > /dev/stderr; ln -s /proc/1/fd/2 /tmp/log; (echo c > /proc/1/fd/1; echo d >> /tmp/log) > /dev/null"
         self.compose({"user": (script + "; sleep 99", "user: '1001'"), "root": (script + "; sleep 99", "")},

@@ -12,20 +12,30 @@
 namespace gyre::compose {
 namespace {
 
-void ReadSharedVolumes(const Yaml& volumes, ComposeFile* file, Remarks* remarks) {
-  for (const auto& [name, place, volume] : volumes.members) {
-    CheckKeys("a volume", volume, {"driver", "driver_opts", "external", "labels", "name"}, remarks);
-    const Yaml* options = volume.Find("driver_opts");
-    const Yaml* device = options == nullptr ? nullptr : options->Find("device");
-    const Yaml* type = options == nullptr ? nullptr : options->Find("type");
-    const bool is_folder = device != nullptr && (type == nullptr || type->text == "none" || type->text == "bind");
-    file->folders[name] = is_folder ? PathAt(device->place, device->text) : "";
+Mount ReadVolumeDefinition(const Yaml::Member& member, Remarks* remarks) {
+  const Yaml& volume = member.value;
+  CheckKeys("a volume", volume, {"driver", "driver_opts", "external", "labels", "name"}, remarks);
+  const Yaml* options = volume.Find("driver_opts");
+  const auto option = [&](std::string_view name) { return options == nullptr ? nullptr : options->Find(name); };
+  const Yaml* device = option("device");
+  const std::string type = option("type") == nullptr ? "none" : option("type")->text;
+  if (device != nullptr && (type == "none" || type == "bind")) {
+    return {.kind = Mount::Kind::kFiles, .source = PathAt(device->place, device->text)};
   }
+  Mount mount = {.kind = type == "tmpfs" ? Mount::Kind::kMemory : Mount::Kind::kVolume, .source = member.name};
+  const Yaml* external = volume.Find("external");
+  if (type == "tmpfs") {
+    if (const Yaml* text = option("o")) ReadMemoryOptions(text->text, text->place, &mount, remarks);
+  } else if (device != nullptr || (external != nullptr && external->text != "false")) {
+    remarks->Note(member.place, Concat("the volume ", EscapeForTerminal(member.name),
+                                       " starts as a new one: a run does not see its data."));
+  }
+  return mount;
 }
 
-// The files of secrets or configs, by name.
-std::map<std::string, std::string> ReadSharedFiles(std::string_view key, const Yaml& whole, Remarks* remarks) {
-  std::map<std::string, std::string> files;
+// The secrets or the configs, by name.
+std::map<std::string, FileDefinition> ReadSharedFiles(std::string_view key, const Yaml& whole, Remarks* remarks) {
+  std::map<std::string, FileDefinition> files;
   const Yaml* shared = whole.Find(key);
   if (shared == nullptr) return files;
   for (const auto& [name, place, value] : shared->members) {
@@ -33,8 +43,14 @@ std::map<std::string, std::string> ReadSharedFiles(std::string_view key, const Y
         key, value,
         {"content", "driver", "driver_opts", "environment", "external", "file", "labels", "name", "template_driver"},
         remarks);
-    const Yaml* file = value.Find("file");
-    files[name] = file == nullptr ? "" : PathAt(file->place, ReadText("file", *file, remarks));
+    FileDefinition& file = files[name];
+    if (const Yaml* path = value.Find("file")) {
+      file.path = PathAt(path->place, ReadText("file", *path, remarks));
+    } else if (const Yaml* content = value.Find("content")) {
+      file.content = ReadText("content", *content, remarks);
+    } else if (const Yaml* variable = value.Find("environment")) {
+      file.variable = ReadText("environment", *variable, remarks);
+    }
   }
   return files;
 }
@@ -74,7 +90,9 @@ ComposeFile ReadComposeFiles(const std::vector<std::string>& files, Variables* v
             {"configs", "models", "name", "networks", "secrets", "services", "version", "volumes"}, remarks);
   file.project = variables->Find("COMPOSE_PROJECT_NAME").value_or("");
   file.networks = ReadNetworkDefinitions(whole, file.project, remarks);
-  if (const Yaml* volumes = whole.Find("volumes")) ReadSharedVolumes(*volumes, &file, remarks);
+  if (const Yaml* volumes = whole.Find("volumes")) {
+    for (const Yaml::Member& each : volumes->members) file.volumes[each.name] = ReadVolumeDefinition(each, remarks);
+  }
   file.configs = ReadSharedFiles("configs", whole, remarks);
   file.secrets = ReadSharedFiles("secrets", whole, remarks);
   const Yaml* services = whole.Find("services");

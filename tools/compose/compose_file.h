@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,13 @@
 
 namespace gyre::compose {
 
+// The source of a secret or a config. At most one field is set, and none for an external one.
+struct FileDefinition {
+  std::string path = {};  // absolute
+  std::optional<std::string> content = {};
+  std::string variable = {};  // the name of the environment variable that holds the content
+};
+
 struct ComposeFile {
   std::string directory = {};  // of the first file
   std::string project = {};
@@ -21,9 +29,8 @@ struct ComposeFile {
   std::map<std::string, std::vector<PortRequest>> ports = {};  // by service
   std::map<std::string, std::string> build_contexts = {};      // by service: an absolute path, or empty
 
-  std::map<std::string, std::string> folders = {};  // by volume; empty for those that are no folder of this machine
-  // By name, as absolute paths; empty for those that are no file of this machine.
-  std::map<std::string, std::string> configs = {}, secrets = {};
+  std::map<std::string, Mount> volumes = {};  // by key; without a target
+  std::map<std::string, FileDefinition> configs = {}, secrets = {};
 };
 
 // Reads the files, later ones over earlier ones, with `variables` in place of ${NAME}. Errors go to `remarks`.

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_replace.h"
 #include "sim/base/file.h"
@@ -27,7 +28,8 @@ void ReplaceMissing(const ServiceVolume& volume, const std::string& directory, M
 }
 
 // Secrets and configs.
-std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& file, Remarks* remarks) {
+std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& file, const Variables& variables,
+                               Remarks* remarks) {
   const std::string_view kind = wanted.is_secret ? "secret" : "config";
   const auto& known = wanted.is_secret ? file.secrets : file.configs;
   const auto found = known.find(wanted.name);
@@ -35,13 +37,23 @@ std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& fil
   if (found == known.end()) {
     remarks->Refuse(wanted.place, Concat("there is no ", kind, " \"", shown, "\": name its file below ", kind,
                                          "s at the end of the file."));
-  } else if (found->second.empty()) {
-    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown,
-                                         "\" is no file: write it into one, and name that with file: ./", shown, "."));
-  } else if (!Exists(found->second)) {
-    remarks->Refuse(wanted.place, Concat("there is no ", EscapeForTerminal(found->second), "; create it first."));
+    return std::nullopt;
+  }
+  const auto& [path, written, variable] = found->second;
+  if (const std::optional<std::string> content = variable.empty() ? written : variables.Find(variable)) {
+    return Mount{.kind = Mount::Kind::kText, .target = wanted.target, .content = *content, .mode = wanted.mode,
+                 .user = wanted.user, .group = wanted.group};
+  }
+  if (!variable.empty()) {
+    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" needs the environment variable ",
+                                         EscapeForTerminal(variable), ", which is not set."));
+  } else if (path.empty()) {
+    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" is not a file: write it into one, and name ",
+                                         "that with file: ./", shown, "."));
+  } else if (!Exists(path)) {
+    remarks->Refuse(wanted.place, Concat("there is no ", EscapeForTerminal(path), "; create it first."));
   } else {
-    return Mount{.kind = Mount::Kind::kFiles, .source = found->second, .target = wanted.target, .read_only = true};
+    return Mount{.kind = Mount::Kind::kFiles, .source = path, .target = wanted.target, .read_only = true};
   }
   return std::nullopt;
 }
@@ -49,17 +61,20 @@ std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& fil
 std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile& file, Remarks* remarks) {
   Mount mount = volume.mount;
   if (volume.is_named) {
-    const auto shared = file.folders.find(mount.source);
-    if (shared == file.folders.end()) {
+    const auto shared = file.volumes.find(mount.source);
+    if (shared == file.volumes.end()) {
       const std::string shown = EscapeForTerminal(mount.source);
       remarks->Refuse(volume.place,
                       Concat("there is no volume \"", shown,
                              "\": name it below volumes at the end of the file, or write ./", shown, " for a folder."));
       return std::nullopt;
     }
-    if (!shared->second.empty()) {
-      mount.kind = Mount::Kind::kFiles;
-      mount.source = shared->second;
+    mount = shared->second;
+    mount.target = volume.mount.target;
+    mount.read_only |= volume.mount.read_only;
+    mount.subpath = volume.mount.subpath;
+    if (mount.kind == Mount::Kind::kFiles) {
+      mount.source = NormalPath(Concat(mount.source, "/", std::exchange(mount.subpath, "")));
     }
   }
   if (mount.kind == Mount::Kind::kFiles) {
@@ -74,7 +89,7 @@ std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile&
 }  // namespace
 
 std::vector<Mount> MountsOf(const Service& service, const ImageConfig& image, const ComposeFile& file,
-                            Remarks* remarks) {
+                            const Variables& variables, Remarks* remarks) {
   std::map<std::string, Mount> mounts;  // by target: a later one covers an earlier one
   for (const std::string& target : image.volumes) {
     const std::string path = NormalPath(target);
@@ -85,7 +100,8 @@ std::vector<Mount> MountsOf(const Service& service, const ImageConfig& image, co
       mounts[volume.mount.target] = *std::move(mount);
   }
   for (const ServiceFile& wanted : service.files) {
-    if (std::optional<Mount> mount = FileMount(wanted, file, remarks)) mounts[wanted.target] = *std::move(mount);
+    std::optional<Mount> mount = FileMount(wanted, file, variables, remarks);
+    if (mount.has_value()) mounts[wanted.target] = *std::move(mount);
   }
   std::vector<Mount> sorted;
   sorted.reserve(mounts.size());

@@ -10,6 +10,6 @@ namespace gyre::compose {
 
 // Sorted by target.
 std::vector<Mount> MountsOf(const Service& service, const ImageConfig& image, const ComposeFile& file,
-                            Remarks* remarks);
+                            const Variables& variables, Remarks* remarks);
 
 }  // namespace gyre::compose

@@ -75,7 +75,7 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
   container.root = image.root;
   container.directory = NormalPath(service.directory.empty() ? image.config.directory : service.directory);
   container.host_name = service.host_name;
-  container.mounts = MountsOf(service, image.config, file, remarks);
+  container.mounts = MountsOf(service, image.config, file, variables, remarks);
   container.health = HealthOf(service.health, image.config);
   container.limits = service.limits;
   container.restart = service.restart;

@@ -81,6 +81,12 @@ class Containers(Project):
         self.assertIn("\n401\n", self.log("app"))
         self.assertNotIn(self.scratch, self.log("app"))
 
+    def test_listings_are_whole_on_the_fast_path(self):
+        for i in range(200):
+            self.put(f"www/{i % 50}/{i}")
+        self.compose({"app": ("find /www -type f | wc -l", "volumes: ['./www:/www']")})
+        self.assertEqual(self.log("app"), "200\n")
+
     def test_a_large_directory_can_be_emptied_while_it_is_listed(self):
         for i in range(400):
             self.put(f"www/many/{'long' * 50}{i}")

@@ -170,6 +170,17 @@ std::optional<std::vector<Entry>> ReadSorted(int directory) {
   return entries;
 }
 
+// The fast path looks for the end of a listing with a call that has no room for an entry (arch/handler_code.cc). On
+// ext4 that moves the position from 0 to the first entry's hash. Returns 0 for that position, and any other as it is.
+int64_t PositionOf(int directory) {
+  const auto probe = [&] { return syscall(SYS_getdents64, directory, nullptr, 0); };
+  const int64_t position = lseek(directory, 0, SEEK_CUR);
+  if (position <= 0 || IsCursor(position) || probe() == 0) return position;
+  lseek(directory, 0, SEEK_SET);
+  probe();
+  return lseek(directory, 0, SEEK_CUR) == position ? 0 : lseek(directory, position, SEEK_SET);
+}
+
 // The kernel is at the directory's end, where it may still find entries that were made during the listing.
 void EndListing(Call& call) {
   if (call.result() > 0) call.SetResult(0);
@@ -185,7 +196,7 @@ Outcome AnswerAtExit(Call& call, int64_t result) {
 std::optional<Outcome> ListSorted(Call& call, const struct stat& status) {
   NodeState& node = call.node;
   const ScopedFd directory = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
-  const int64_t position = lseek(directory.get(), 0, SEEK_CUR);
+  const int64_t position = PositionOf(directory.get());
   if (position < 0) return std::nullopt;
   if (position != 0 && !IsCursor(position)) return PassThen(call, EndListing);
   const auto id = position == 0 ? node.next_listing : static_cast<uint32_t>((position - kFirstCursor) >> kIndexBits);

@@ -81,7 +81,8 @@ int ShellStatus(int wait_status) {
   return WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 }
 
-Command::Command(const Orders& orders, const Words& command, const Words& variables) {
+Command::Command(const Orders& orders, const Words& command, Output output, const Words& variables)
+    : is_logged_(output == Output::kLogged) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
     std::perror("gyre: no pipe for a command");
@@ -98,14 +99,17 @@ Command::~Command() {
 }
 
 Command::Command(Command&& other) noexcept
-    : pid_(other.pid_), output_(std::exchange(other.output_, -1)), printed_(std::move(other.printed_)) {}
+    : is_logged_(other.is_logged_),
+      pid_(other.pid_),
+      output_(std::exchange(other.output_, -1)),
+      printed_(std::move(other.printed_)) {}
 
 void Command::Read() {
   char bytes[4096];
   ssize_t got = -1;
   while (output_ >= 0 && (got = read(output_, bytes, sizeof bytes)) > 0) {
     const size_t size = static_cast<size_t>(got);
-    for (size_t written = 0; written < size;) {
+    for (size_t written = 0; is_logged_ && written < size;) {
       const ssize_t more = write(2, bytes + written, size - written);
       if (more <= 0) break;
       written += static_cast<size_t>(more);

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 
 #include "sim/init/orders.h"
@@ -16,10 +17,12 @@ pid_t StartChild(const Orders& orders, const Words& command, int output, const W
 // Its status as a shell has it: 128 and the signal for one that was killed.
 int ShellStatus(int wait_status);
 
-// A command whose output goes on to stderr, and the end of which is kept.
+// A command, and the end of its output.
 class Command {
  public:
-  Command(const Orders& orders, const Words& command, const Words& variables = {});
+  enum class Output : uint8_t { kLogged, kNotLogged };  // whether all of it is copied to stderr
+
+  Command(const Orders& orders, const Words& command, Output output, const Words& variables = {});
   ~Command();
   Command(Command&& other) noexcept;
   Command& operator=(Command&&) = delete;
@@ -31,6 +34,7 @@ class Command {
   std::string Printed() const;
 
  private:
+  bool is_logged_;
   pid_t pid_;
   int output_;
   std::string printed_;

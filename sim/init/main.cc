@@ -221,7 +221,7 @@ void Supervisor::Take(const Request& request) {
   } else if (request.type == "run" && static_cast<size_t>(request.command) < orders_.tests.size()) {
     const Words& test = orders_.tests[static_cast<size_t>(request.command)];
     const int64_t stop_at = request.limit_ms < 0 ? kNever : NowMs() + request.limit_ms;
-    tests_.push_back({request, Command(orders_, test, orders_.test_variables), stop_at});
+    tests_.push_back({request, Command(orders_, test, Command::Output::kLogged, orders_.test_variables), stop_at});
   } else if (request.type == "settle") {
     sync();
     AnswerOk(request);
@@ -266,7 +266,7 @@ void Supervisor::StartProgram() {
 void Supervisor::CheckHealth() {
   check_at_ = kNever;
   if (!checks_.empty()) return;
-  checks_.emplace_back(orders_, orders_.health.command);
+  checks_.emplace_back(orders_, orders_.health.command, Command::Output::kNotLogged);
   check_began_ = NowMs();
   check_until_ = check_began_ + orders_.health.timeout_ms;
 }

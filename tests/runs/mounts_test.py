@@ -170,6 +170,7 @@ class Containers(Project):
 
     def test_a_health_check_may_print_much(self):
         self.compose({"app": ("sleep 99", "healthcheck: {test: 'seq 30000', timeout: 1s, retries: 1, interval: 1s}")})
+        self.assertEqual(self.log("app"), "")
 
     def test_limits(self):
         script = ("cd /sys/fs/cgroup; cat memory.max cpu.max pids.max; grep -c cgroup2 /proc/self/mountinfo; stat -fc %t .;"

@@ -18,9 +18,8 @@ import images
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 
 
-class ClusterTest(unittest.TestCase):
+class WithImages(unittest.TestCase):
     name = "busybox"
-    faults = "kill,partition,power"
     scratch = ""
 
     @classmethod
@@ -40,6 +39,10 @@ class ClusterTest(unittest.TestCase):
         names = [image.name for image in images.CLUSTERS[cls.name]()]
         subprocess.run([GYRE, "images", "remove", *names], capture_output=True, check=True)
         shutil.rmtree(cls.scratch)
+
+
+class ClusterTest(WithImages):
+    faults = "kill,partition,power"
 
     def run_cluster(self, seed: int, *options: str) -> "subprocess.CompletedProcess[str]":
         compose = os.path.join(images.HERE, self.name, "docker-compose.yaml")
@@ -109,6 +112,40 @@ class Redis(ClusterTest):
 
 class Static(ClusterTest):
     name = "static"
+
+
+class Web(WithImages):
+    """pytest runs on the host, and reaches the stack through its published ports."""
+    name = "web"
+    # The same images log these lines when they run natively.
+    harmless = re.compile(r'initdb: warning: enabling "trust"|WARNING Memory overcommit|WARNING You have Transparent Huge Pages')
+
+    def run_tests(self, *options: str) -> "subprocess.CompletedProcess[str]":
+        project = os.path.join(self.scratch, "project")
+        shutil.copytree(os.path.join(images.HERE, self.name), project, dirs_exist_ok=True, ignore=shutil.ignore_patterns("store"))
+        subprocess.run(["./make-certificate.sh"], cwd=project, capture_output=True, check=True)
+        run = subprocess.run([GYRE, "test", "--compose", "docker-compose.yaml", "--date", "now", "--seed", "1", "--doublecheck", *options],
+                             cwd=project, capture_output=True, text=True, check=False, timeout=1800)
+        self.assertEqual(run.returncode, 0, run.stdout + run.stderr)
+        self.assertIn("determinism exact", run.stdout)
+        self.assertIn("6 passed", self.log("test"))
+        return run
+
+    def log(self, node: str) -> str:
+        with open(os.path.join(self.scratch, f"project/store/latest/node-logs/{node}.log"), encoding="utf-8") as file:
+            return file.read()
+
+    def test_two_minutes_without_a_restart_or_an_error(self) -> None:
+        run = self.run_tests("--client", "pytest -q tests", "--time-limit", "130")
+        self.assertRegex(run.stdout, r"time +12\d\.\d+ s virtual")
+        self.assertEqual(self.log("api").count("Booting worker"), 2)
+        alarming = re.compile(r'alert|crit|error|fail|fatal|refused|starts again|timeout|traceback|warn|" 5\d\d ', re.IGNORECASE)
+        for node in ("api", "db", "migrate", "proxy", "queue", "worker"):
+            lines = [line for line in self.log(node).splitlines() if alarming.search(line) and not self.harmless.search(line)]
+            self.assertEqual(lines, [], node)
+
+    def test_orders_survive_faults(self) -> None:
+        self.run_tests("--client", "TRAFFIC_SECONDS=20 pytest -q tests", "--time-limit", "30", "--nemesis", "kill,partition")
 
 
 class Zookeeper(ClusterTest):

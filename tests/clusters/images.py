@@ -107,6 +107,13 @@ def static() -> Sequence[Image]:
             Image("musl-client:1", [musl, built(["musl-gcc", "-O2", "static/client.c"], program)], {"Cmd": [program]})]
 
 
+def web() -> Sequence[Image]:
+    shop = [debian("curl", "gunicorn", "python3-flask", "python3-psycopg2", "python3-redis"), users("shop"), own("web/app")]
+    proxy = [debian("nginx", without=("iproute2", "debconf")), users("nginx")]
+    return [Image("orders:1", shop, {"WorkingDir": "/app", "Env": [PATH, "PYTHONUNBUFFERED=1"]}),
+            Image("nginx:1", proxy, {"Cmd": ["nginx", "-g", "daemon off;"], "Env": [PATH]}), postgresql()[0], redis()[0]]
+
+
 def zookeeper() -> Sequence[Image]:
     java = "/usr/lib/jvm/java-17-openjdk-amd64/bin"
     main_class = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
@@ -125,6 +132,7 @@ CLUSTERS: Mapping[str, Callable[[], Sequence[Image]]] = {
     "rabbitmq": rabbitmq,
     "redis": redis,
     "static": static,
+    "web": web,
     "zookeeper": zookeeper,
 }
 

@@ -124,6 +124,7 @@ void SealListing(Call& call) {
   }
   const std::string in_proc = system.f_type == PROC_SUPER_MAGIC ? PathOfDescriptor(directory.get()) : "";
   std::vector<int64_t> offsets;
+  offsets.reserve(entries.size());
   for (const Entry& entry : entries) offsets.push_back(entry.offset);
   if (status.st_dev != node.volume_device && in_proc.empty()) {
     std::sort(entries.begin(), entries.end(), ByName);

@@ -9,7 +9,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kStatus = 1, kPrinted = 2;  // places in a completion's value
+constexpr size_t kStatus = 1, kPrinted = 2, kFailure = 3;  // places in a completion's value
 constexpr int64_t kNs = Seconds(1).ns();
 
 struct CommandCounts {
@@ -24,6 +24,7 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
   Verdict verdict;
   std::map<std::string, CommandCounts> commands;
   std::optional<Anomaly> unfinished;
+  std::optional<Anomaly> stopped;
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     // A history from a file may have other values.
@@ -32,10 +33,10 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
     ++counts.started;
     if (history.pair(i) == History::kNone) continue;
     if (const Op& end = history[history.pair(i)]; end.type != OpType::kOk) {
-      if (end.error != Json(kCommandUnfinished)) continue;
-      unfinished = {"command-unfinished", Json::ObjectOf({{"ops", Positions(history, i)},
-                                                          {"command", op.value},
-                                                          {"seconds", (end.time - op.time).ns() / kNs}})};
+      const Json witness = Json::ObjectOf(
+          {{"ops", Positions(history, i)}, {"command", op.value}, {"seconds", (end.time - op.time).ns() / kNs}});
+      if (end.error == Json(kCommandUnfinished)) unfinished = {"command-unfinished", witness};
+      if (end.error == Json(kCommandStopped)) stopped = {"command-stopped", witness};
       continue;
     }
     const Json& answer = history[history.pair(i)].value;
@@ -55,11 +56,13 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
                                                                    {"command", op.value},
                                                                    {"status", ended[kStatus]},
                                                                    {"printed", ended[kPrinted]}})});
+    if (ended.size() > kFailure) verdict.anomalies.back().witness.Set("failure", ended[kFailure]);
   }
   if (unfinished.has_value()) {
     verdict.valid = Merge(verdict.valid, Validity::kUnknown);
     verdict.anomalies.push_back(*std::move(unfinished));
   }
+  if (verdict.answers == 0) verdict.doubt = std::move(stopped);
   verdict.missing = "no command has ended";
   // One from a file may have lost them.
   if (commands.empty() && !options.nodes.empty()) verdict.answers = 1;

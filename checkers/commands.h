@@ -15,8 +15,9 @@ namespace gyre {
 inline constexpr char kCommandStopped[] = "stopped";
 inline constexpr char kCommandUnfinished[] = "unfinished";
 
-// Operations are `run` of "node/command"; a completion is [that, status, the end of what the command printed]. A run
-// without any operation is valid: nothing was to be run, and the containers lived.
+// Operations are `run` of "node/command"; a completion is [that, status, the end of what the command printed]. A failed
+// command may have a fourth element, its TestFailure (sim/test_failure.h). A run without any operation is valid:
+// nothing was to be run, and the containers lived.
 Verdict CheckCommands(const History& history, const CheckOptions& options);
 
 // An operation of these histories.

@@ -4,8 +4,10 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
+#include "sim/test_failure.h"
 
 namespace gyre {
 namespace {
@@ -20,9 +22,20 @@ std::string ReplyTo(const Json& request, Json body) {
       .Dump();
 }
 
+// The whole lines in the last `bytes` of the text, without the final newlines.
+std::string LastLines(std::string text, size_t bytes) {
+  if (text.size() > bytes) {
+    const size_t first = text.size() - bytes;
+    const size_t line_end = text.find('\n', first);
+    text.erase(0, line_end < text.size() - 1 ? line_end + 1 : first);
+  }
+  return text.substr(0, text.find_last_not_of('\n') + 1);
+}
+
 class CommandNode : public Node {
  public:
-  explicit CommandNode(std::unique_ptr<Node> program) : program_(std::move(program)) {}
+  CommandNode(std::unique_ptr<Node> program, std::string directory)
+      : program_(std::move(program)), directory_(std::move(directory)) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
     has_ended_ = false;
@@ -43,7 +56,7 @@ class CommandNode : public Node {
     }
     if (run_.is_null()) return result;
     result = program_->Step(now, {}, until);
-    KeepOutput(result.log);
+    KeepOutput(result.log, result.death.has_value());
     if (!result.death.has_value()) return result;
     result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death))};
     result.death.reset();
@@ -58,37 +71,43 @@ class CommandNode : public Node {
   StepResult Kill(LocalInstant now) override { return program_->Kill(now); }
 
  private:
-  void KeepOutput(std::string_view bytes) {
-    if (bytes.empty()) return;
-    output_digest_.AddRaw(bytes);
-    tail_.append(bytes.substr(bytes.size() - std::min(bytes.size(), 2 * kOutputInAnswer)));
-    if (tail_.size() <= kOutputInAnswer) return;
-    const size_t first = tail_.size() - kOutputInAnswer;
-    const size_t line_end = tail_.find('\n', first);
-    tail_.erase(0, line_end < tail_.size() - 1 ? line_end + 1 : first);
+  // Paths below the command's directory become relative, so that a copy of the project elsewhere has the same digest.
+  void KeepOutput(std::string_view bytes, bool is_last) {
+    partial_line_ += bytes;
+    const bool takes_all = is_last || partial_line_.size() > kMaxSearchedOutput;
+    if (!takes_all && bytes.find('\n') == std::string_view::npos) return;
+    std::string lines = partial_line_.substr(0, takes_all ? partial_line_.size() : partial_line_.rfind('\n') + 1);
+    partial_line_.erase(0, lines.size());
+    if (directory_.size() > 1) absl::StrReplaceAll({{directory_ + "/", ""}, {directory_, "."}}, &lines);
+    output_digest_.AddRaw(lines);
+    tail_ += lines;
+    if (tail_.size() > 2 * kMaxSearchedOutput) tail_.erase(0, tail_.size() - kMaxSearchedOutput);
   }
 
   // With a digest of all the output, so that the run's digest covers it.
   Json AnswerFor(const NodeDeath& death) const {
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request) return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});
-    return Json::ObjectOf({{"type", "run_ok"},
-                           {"status", death.by_signal ? kStatusOfSignals + death.code : death.code},
-                           {"output", tail_.substr(0, tail_.find_last_not_of('\n') + 1)},
-                           {"digest", digest}});
+    const int status = death.by_signal ? kStatusOfSignals + death.code : death.code;
+    Json answer = Json::ObjectOf(
+        {{"type", "run_ok"}, {"status", status}, {"output", LastLines(tail_, kOutputInAnswer)}, {"digest", digest}});
+    if (status != 0 && tail_.size() > kOutputInAnswer) answer.Set("long_output", LastLines(tail_, kMaxSearchedOutput));
+    return answer;
   }
 
   const std::unique_ptr<Node> program_;
+  const std::string directory_;
   Json run_;  // the request, while the program runs
   bool has_ended_ = false;
+  std::string partial_line_;
   std::string tail_;
   DigestStream output_digest_;
 };
 
 }  // namespace
 
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program) {
-  return std::make_unique<CommandNode>(std::move(program));
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory) {
+  return std::make_unique<CommandNode>(std::move(program), std::move(directory));
 }
 
 }  // namespace gyre

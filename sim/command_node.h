@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 
 #include "sim/node.h"
 
@@ -9,6 +10,7 @@ namespace gyre {
 
 // `program` is started by the request `run`, and its end is the answer: its exit status and the end of its log. If
 // the host ends it, the answer is an error, and a finding says why.
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program);
+// `directory` is the command's working directory.
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory);
 
 }  // namespace gyre

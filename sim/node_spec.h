@@ -32,7 +32,8 @@ struct NodeLimits {
 };
 
 // A program that runs once, as from its user's shell, and speaks no protocol: stdin is empty, and stdout goes to the
-// log with stderr. It has the user's ids, and writes to copies of its directory and of the home directory.
+// log with stderr. It has the user's ids, and writes to copies of its directory and of the home directory. A client
+// (NodeRole::kClient) differs in one point: it can use stdin and stdout for messages.
 struct UserCommand {
   std::string directory = {};            // absolute path of its working directory
   std::vector<std::string> hidden = {};  // absolute paths of directories that it finds empty

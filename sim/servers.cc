@@ -11,6 +11,7 @@
 #include "sim/assertion_line.h"
 #include "sim/base/check.h"
 #include "sim/net/port_unreachable.h"
+#include "sim/test_failure.h"
 
 namespace gyre {
 namespace {
@@ -27,6 +28,11 @@ std::string Describe(const NodeDeath& death) {
   const char* name = sigabbrev_np(death.code);
   const std::string number = absl::StrCat("signal ", death.code);
   return name == nullptr ? number : absl::StrCat(number, " (SIG", name, ")");
+}
+
+// Whether a client's line was meant as a message, well-formed or not. Its other lines are ordinary output.
+bool LooksLikeMessage(std::string_view line) {
+  return line.starts_with('{') && line.find("\"dest\"") != std::string_view::npos;
 }
 
 // Whom the line asks something; empty: it is no request.
@@ -265,7 +271,8 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
 
 void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
   const bool follows_greeting = std::exchange(servers_[node].greets, IsGreetingOfSdk(line));
-  if (servers_[node].greets || (follows_greeting && line.empty())) {
+  const bool is_output = servers_[node].role == NodeRole::kClient && !LooksLikeMessage(line);
+  if (is_output || servers_[node].greets || (follows_greeting && line.empty())) {
     return Log(node, absl::StrCat(std::string(line), "\n"), now);
   }
   const uint32_t slot = transit_->Acquire();
@@ -301,10 +308,16 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
   Json facts = Json::ObjectOf({{"what", what}, {"how", server.death}});
   Json::Array last_lines;
   for (const std::string& line : server.last_lines) {
-    if (!line.empty()) last_lines.emplace_back(Excerpt(line));
+    if (!line.empty() && (!is_client || LooksLikeMessage(line))) last_lines.emplace_back(Excerpt(line));
   }
   if (!last_lines.empty()) facts.Set("stdout", std::move(last_lines));
-  if (!server.log_tail.empty()) facts.Set("stderr", server.log_tail);
+  const std::string& log = server.log_tail;
+  if (!log.empty()) facts.Set("stderr", log.substr(log.size() - std::min(log.size(), kLogTailBytes)));
+  if (Json failure = is_client && !death.disk_failed ? ToJson(FindTestFailure(log)) : Json(); !failure.is_null()) {
+    facts.Set("what", "client-failed");
+    facts.Set("headline", *failure.Find("headline"));
+    facts.Set("failure", std::move(failure));
+  }
   AddFinding(node, {death.by_signal ? "signal" : "exit", std::move(facts), !death.disk_failed}, now);
 }
 
@@ -524,8 +537,19 @@ void Servers::Log(uint32_t node, std::string_view bytes, Instant now) {
   if (bytes.empty()) return;
   if (hooks_->log) hooks_->log(node, now, bytes);
   std::string& tail = servers_[node].log_tail;
-  tail.append(bytes.substr(bytes.size() - std::min(bytes.size(), kLogTailBytes)));
-  if (tail.size() > kLogTailBytes) tail.erase(0, tail.size() - kLogTailBytes);
+  const size_t kept = servers_[node].role == NodeRole::kClient ? kMaxSearchedOutput : kLogTailBytes;
+  tail.append(bytes.substr(bytes.size() - std::min(bytes.size(), kept)));
+  if (tail.size() > 2 * kept) tail.erase(0, tail.size() - kept);
+}
+
+std::vector<uint32_t> Servers::UnfinishedTests() const {
+  std::vector<uint32_t> tests;
+  for (uint32_t i = 0; i < servers_.size(); ++i) {
+    if (role(i) == NodeRole::kClient && death(i).empty() && !has_sent(i) && progress(i).lines_read == 0) {
+      tests.push_back(i);
+    }
+  }
+  return tests;
 }
 
 std::pair<std::string, uint64_t> Servers::BusiestSender() const {

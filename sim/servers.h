@@ -94,6 +94,9 @@ class Servers {
   // The pairs of messages that the servers under test took.
   const DeliveryPairs& pairs() const { return pairs_; }
   const Assertions& assertions() const { return assertions_; }
+  // The clients that still run and have exchanged no message. A client that uses messages may run until the end, as a
+  // node does.
+  std::vector<uint32_t> UnfinishedTests() const;
   // Who sent the most messages, and how many: where to look when they go round and round.
   std::pair<std::string, uint64_t> BusiestSender() const;
 

@@ -1,6 +1,6 @@
 // The event loop. A run's life: every node starts and gets init from the harness (c0), then the workload's setup, and
 // its opening if it has one; the main phase, with the faults of the plan; if the workload has a final phase, all is
-// healed, a pause in which the system recovers, and then that; the end.
+// healed, a pause in which the system recovers, and then that; a wait for clients that are programs; the end.
 #include "sim/simulation.h"
 
 #include <algorithm>
@@ -170,7 +170,7 @@ class Simulation {
   absl::StatusOr<SimulationResult> Run();
 
  private:
-  enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kEnd };
+  enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kEnd };
 
   void Dispatch(Instant now, const Event& event);
   void Arrive(Instant now, uint32_t slot);
@@ -186,6 +186,8 @@ class Simulation {
   void OnHarnessProgress(Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
+  void AwaitTests(Instant now);
+  void GiveUpTests(Instant now);
   void Enter(Phase phase, Instant now);
   void End(EndReason reason, Json facts, Instant now);
   void CheckBudgets(Instant now);
@@ -213,6 +215,8 @@ class Simulation {
   AlarmId fault_alarm_ = queue_.MakeAlarm("nemesis", ApplyFault{});
   size_t next_fault_ = 0;
   AlarmId later_alarm_ = queue_.MakeAlarm("nemesis, later", ApplyFault{true});
+  AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
+  Instant tests_deadline_ = Instant::Max();
   LaterActs later_;
   const std::vector<std::string> struck_;  // names of the nodes that faults may befall
   std::set<std::string> took_place_;       // faults of nodes, as Coverage names them
@@ -288,6 +292,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   std::visit(Visitor{this, now}, event);
   // Any event may have brought the report that the setup is complete.
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
+  if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) End(EndReason::kCompleted, Json(), now);
 }
 
 void Simulation::Arrive(Instant now, uint32_t slot) {
@@ -396,14 +401,38 @@ void Simulation::StartMain(Instant now) {
 }
 
 void Simulation::OnClientsStep(Instant now) {
+  if (now >= tests_deadline_) return GiveUpTests(now);
+  if (phase_ == Phase::kAwaitTests) return;
   if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kMain && final_generator_ != nullptr) {
     Enter(Phase::kRecovery, now);
   } else {
-    End(EndReason::kCompleted, Json(), now);
+    AwaitTests(now);
   }
+}
+
+void Simulation::AwaitTests(Instant now) {
+  if (servers_.UnfinishedTests().empty()) return End(EndReason::kCompleted, Json(), now);
+  const bool is_healed = phase_ == Phase::kFinal;
+  phase_ = Phase::kAwaitTests;
+  tests_deadline_ = now + config_.client_timeout;
+  queue_.SetAlarm(tests_alarm_, tests_deadline_);
+  if (is_healed) return;
+  queue_.ClearAlarm(fault_alarm_);
+  for (const Fault& heal : Healing(config_.faults, now - main_start_)) Apply(heal, now);
+}
+
+void Simulation::GiveUpTests(Instant now) {
+  for (const uint32_t test : servers_.UnfinishedTests()) {
+    RunFinding finding{now, struck_[test], "client-unfinished",
+                       Json::ObjectOf({{"what", "client-unfinished"}, {"limit_ns", config_.client_timeout.ns()}}),
+                       false};
+    finding.casts_doubt = true;
+    findings_.Add(NodeId(test), std::move(finding));
+  }
+  End(EndReason::kCompleted, Json(), now);
 }
 
 void Simulation::Enter(Phase phase, Instant now) {
@@ -432,6 +461,7 @@ void Simulation::Enter(Phase phase, Instant now) {
                           converges_ || !config_.faults.empty() ? now + config_.recovery : now);
       break;
     case Phase::kFinal:
+    case Phase::kAwaitTests:
       record.text = "final";
       break;
     case Phase::kEnd:

@@ -35,6 +35,7 @@ struct SimulationConfig {
   // Time after the setup in which a program may still say that it is setting something up: the main phase begins when
   // one has reported that it is complete (sim/assertions.h), or after this time.
   Duration setup_report;
+  Duration client_timeout = Seconds(600);      // after the workload's end, for clients that are programs to exit
   Duration recovery = Seconds(10);             // virtual pause before the final phase
   // By time; applied while the main phase lasts. All is healed before the final phase.
   std::vector<Fault> faults;

@@ -1,4 +1,5 @@
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -20,6 +21,13 @@ void AllowManyFiles() {
   setrlimit(RLIMIT_NOFILE, &files);
 }
 
+// A pipe whose reader has left, as in `gyre journal | head`, has lost nothing that anybody wanted.
+bool HasLostOutput() {
+  struct stat status = {};
+  return (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && fstat(STDOUT_FILENO, &status) == 0 &&
+         !S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -31,5 +39,10 @@ int main(int argc, char** argv) {
   const char* terminal = std::getenv("TERM");
   const bool dumb = terminal == nullptr || std::string_view(terminal) == "dumb";
   console.colour = isatty(STDOUT_FILENO) != 0 && !dumb && std::getenv("NO_COLOR") == nullptr;
-  return static_cast<int>(gyre::RunCommand(gyre::Words(argv + 1, argv + argc), console));
+  gyre::ExitStatus status = gyre::RunCommand(gyre::Words(argv + 1, argv + argc), console);
+  if (HasLostOutput()) {
+    console.Complain("The output is incomplete: stdout cannot be written. Is the disk full?");
+    if (status == gyre::ExitStatus::kValid) status = gyre::ExitStatus::kUsage;
+  }
+  return static_cast<int>(status);
 }

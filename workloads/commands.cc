@@ -20,6 +20,7 @@
 #include <utility>
 
 #include "sim/base/check.h"
+#include "sim/test_failure.h"
 #include "workloads/registry.h"
 
 namespace gyre::commands {
@@ -81,9 +82,13 @@ std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, c
 struct Progress {
   uint64_t seed = 0;  // set by the generators: it decides the template
   uint64_t open = 0;  // commands that were started and have not ended by themselves
+  uint64_t random_key = 0;   // of the command that is about to start
   Instant drivers_until;     // when those that still run are killed
   bool is_given_up = false;  // a command that had to end still runs, so no other may start
 };
+
+// Depends only on the operation's place in its generator, so it stays when shrink removes other operations.
+uint64_t RandomKeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash() >> 16; }
 
 bool IsRepeated(Kind kind) { return kind == Kind::kParallel || kind == Kind::kSerial || kind == Kind::kAnytime; }
 
@@ -114,7 +119,10 @@ class OneGenerator : public Generator {
     const Json value = DrawOne(commands, context.seed, path_).Value();
     return Emit{context.now, context.free_threads.front(), "run", value, final_, path_, 0};
   }
-  void Taken(const GeneratorContext&, const Emit&) override { taken_ = true; }
+  void Taken(const GeneratorContext&, const Emit& emit) override {
+    taken_ = true;
+    progress_->random_key = RandomKeyOf(emit);
+  }
   GeneratorPtr Clone(std::string path) const override {
     return std::make_unique<OneGenerator>(std::move(path), templates_, kinds_, final_, progress_);
   }
@@ -152,7 +160,8 @@ class DriverGenerator : public Generator {
     return Emit{context.now, context.free_threads.front(), "run", next.Value(), false, path_, index_};
   }
 
-  void Taken(const GeneratorContext&, const Emit&) override {
+  void Taken(const GeneratorContext&, const Emit& emit) override {
+    progress_->random_key = RandomKeyOf(emit);
     ++index_;
     singleton_taken_ = true;
   }
@@ -218,7 +227,7 @@ class CommandClient : public Client {
     for (const auto& [prefix, kind] : kPrefixes) all.insert(kind);
     for (const TestCommand& command : CommandsOf(*templates_, progress_->seed, all)) {
       if (command.Value() != op.value) continue;
-      Json request = Json::ObjectOf({{"type", "run"}, {"command", command.place}});
+      Json request = Json::ObjectOf({{"type", "run"}, {"command", command.place}, {"random", progress_->random_key}});
       must_end_ = !IsRepeated(command.kind);
       if (!must_end_) request.Set("limit_ms", (progress_->drivers_until - op.time).ns() / 1'000'000);
       return Rpc{std::move(request), command.node};
@@ -228,7 +237,13 @@ class CommandClient : public Client {
   ClientAction OnReply(const Op& op, const Json&, Json reply) override {
     if (reply.Find("status") == nullptr) return ErrorCompletion(reply, op.value, false);
     if (reply.Find("stopped") != nullptr) return Completion{OpType::kInfo, op.value, kCommandStopped, Json()};
-    return Completion{OpType::kOk, Json::Array{op.value, reply.Take("status"), reply.Take("output")}, Json(), Json()};
+    Json::Array value{op.value, reply.Take("status"), reply.Take("output")};
+    if (value[1] != Json(0)) {
+      const Json* output = reply.Find("long_output");
+      Json failure = ToJson(FindTestFailure((output == nullptr ? value[2] : *output).AsString()));
+      if (!failure.is_null()) value.push_back(std::move(failure));
+    }
+    return Completion{OpType::kOk, std::move(value), Json(), Json()};
   }
   ClientAction OnTimeout(const Op& op, const Json&) override {
     if (!must_end_) return TimeoutCompletion(op.value, false);
@@ -248,10 +263,12 @@ const Protocol& CommandsProtocol() {
       "Test commands that the containers of a cluster bring along. Each must end with status 0. gyre itself answers "
       "these requests in each container.",
       {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "which one, in the order of their paths"},
+                 {"random", FieldType::kInteger, Presence::kOptional, "selects the command's own random numbers"},
                  {"limit_ms", FieldType::kInteger, Presence::kOptional, "the time after which it is killed"}}},
         {"run_ok",
          {{"status", FieldType::kInteger, Presence::kRequired, "its exit status; 128 and the signal if it was killed"},
-          {"output", FieldType::kString, Presence::kRequired, "the end of what it printed"}}},
+          {"output", FieldType::kString, Presence::kRequired, "the end of what it printed"},
+          {"long_output", FieldType::kString, Presence::kOptional, "the last 256 KiB of it, if the command failed"}}},
         "runs a command."}}};
   return *protocol;
 }

@@ -11,12 +11,12 @@
 #include <cstring>
 #include <map>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "sim/host/calls/call_filter.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/manifest.h"
 #include "sim/host/process_node.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
@@ -84,6 +84,7 @@ class ProcessHost : public Host {
     if (!spec.container.has_value()) {
       if (absl::Status program = CheckProgram(spec.program.bin); !program.ok()) return program;
     }
+    NoteProjectsOf(spec);
     const NodeFilters& filters = FiltersOf(spec);
     auto node = std::make_unique<ProcessNode>(config_, filters, watchdog_, directories_, shared_volumes_,
                                               std::move(spec), index, &observed_[index]);
@@ -106,21 +107,19 @@ class ProcessHost : public Host {
   std::vector<std::pair<std::string, std::string>> Manifest() const override {
     std::set<std::string> paths;
     for (const auto& [index, observed] : observed_) paths.insert(observed.opened.begin(), observed.opened.end());
-    std::vector<std::pair<std::string, std::string>> manifest;
-    std::map<std::pair<dev_t, ino_t>, absl::StatusOr<Digest>> digests;  // most files are opened by two names
-    for (const std::string& path : paths) {
-      if (absl::StartsWith(path, "/proc/") || absl::StartsWith(path, "/sys/") || absl::StartsWith(path, "/dev/"))
-        continue;
-      struct stat status;
-      if (IsIndex(path) || stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
-      const auto [digest, is_new] = digests.try_emplace({status.st_dev, status.st_ino});
-      if (is_new) digest->second = DigestOfFile(path);
-      if (digest->second.ok()) manifest.emplace_back(path, digest->second->Hex());
-    }
-    return manifest;
+    return MakeManifest(paths, projects_);
   }
 
  private:
+  void NoteProjectsOf(const NodeSpec& spec) {
+    projects_.insert(spec.files.begin(), spec.files.end());
+    if (spec.command.has_value()) projects_.insert(spec.command->directory);
+    if (!spec.container.has_value()) return;
+    for (const Mount& mount : spec.container->mounts) {
+      if (mount.kind == Mount::Kind::kFiles) projects_.insert(mount.source);
+    }
+  }
+
   const NodeFilters& FiltersOf(const NodeSpec& spec) {
     if (config_.trace_node == spec.name && config_.choose == nullptr) return tracing_filters_;
     const bool watch_memory = spec.limits.memory_bytes != 0;
@@ -146,6 +145,7 @@ class ProcessHost : public Host {
   RealDirectories directories_{kNodeDirectory};
   SharedVolumes shared_volumes_;
   std::map<uint32_t, ProcessNode::Observed> observed_;
+  std::set<std::string> projects_;  // for the manifest
   std::vector<ScopedFd> shift_;
 };
 

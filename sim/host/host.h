@@ -51,7 +51,7 @@ class Host {
   virtual ProcessReport Report(uint32_t index) const = 0;
   // Lets go of the nodes that live, all stopped, so that a debugger can look at them. They can only be killed then.
   virtual std::vector<StandingProcess> LeaveStanding() = 0;
-  // Files that the nodes opened read-only or mapped, with their XXH3, sorted by path. Reads the files.
+  // The files that the nodes read (manifest.h). Reads them again, to hash them.
   virtual std::vector<std::pair<std::string, std::string>> Manifest() const = 0;
 };
 

@@ -9,7 +9,7 @@ host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static
     '-fno-stack-protector', '-mbranch-protection=none', '-mgeneral-regs-only', '-mno-red-zone', '-Wframe-larger-than=768')))]
 subdir('network')
 host_lib = static_library('host', host_arch_files, host_network_files,
-  'host.cc', 'process_node.cc', 'arch/call_handler.cc',
+  'host.cc', 'manifest.cc', 'process_node.cc', 'arch/call_handler.cc',
   'calls/aio.cc', 'calls/call_filter.cc', 'calls/call_table.cc', 'calls/call_text.cc', 'calls/call_trace.cc', 'calls/closing.cc',
   'calls/disk.cc', 'calls/files.cc',
   'calls/futex.cc', 'calls/go_runtime.cc', 'calls/handled_calls.cc',

@@ -104,6 +104,7 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
       spec_(std::move(spec)),
       index_(index),
       observed_(observed) {
+  real_time_ = RealtimeStartOf(config_);
   if (HasOwnDate()) real_time_ = *spec_.command->date * kSecond + PhaseOfClock(config_.seed);
   if (config_.disk_use.changes || config_.disk_use.reads) disk_ = std::make_unique<Disk>(config_, index_);
 }
@@ -150,9 +151,11 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
-  const ScopedFd no_input(spec_.command.has_value() ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
+  // A client may send and receive messages, so it keeps the pipes of a node.
+  const bool speaks_no_protocol = spec_.command.has_value() && spec_.role != NodeRole::kClient;
+  const ScopedFd no_input(speaks_no_protocol ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
   sandbox.stdin_read = no_input.valid() ? no_input.get() : node.in.read_end();
-  sandbox.stdout_write = spec_.command.has_value() ? node.err.write_end() : node.out.write_end();
+  sandbox.stdout_write = speaks_no_protocol ? node.err.write_end() : node.out.write_end();
   sandbox.stderr_write = node.err.write_end();
   sandbox.filter = filters_.usual;
   sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
@@ -201,7 +204,9 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   if (spec_.command.has_value()) PrepareCommand();
   NoteMounts(node, sandbox.mount_sources);
   if (files == Files::kKept) return absl::OkStatus();
-  return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", node.directory));
+  const bool has_own_directory = spec_.command.has_value() && node.private_files;
+  const std::string& directory = has_own_directory ? spec_.command->directory : node.directory;
+  return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", directory));
 }
 
 void ProcessNode::StartFileClock() {
@@ -219,6 +224,7 @@ void ProcessNode::StartFileClock() {
 void ProcessNode::PrepareCommand() {
   const uint64_t project = DeviceAt(*state_, spec_.command->directory);
   if (IsLayered(*state_, project)) state_->project_devices[project] = std::nullopt;
+  if (spec_.role == NodeRole::kClient) return;
   state_->main->descriptors->stdin_moved = true;
   // Cheap clock reads and leads keep messages in place. A command sends none, and a test may measure itself.
   state_->clock.EndStart();
@@ -346,7 +352,7 @@ NodeProgress ProcessNode::progress() const {
 }
 
 void ProcessNode::SetRealTime(Duration ahead) {
-  real_time_ = kRealtimeStart + ahead.ns();
+  real_time_ = RealtimeStartOf(config_) + ahead.ns();
   if (state_ != nullptr) gyre::SetRealTime(*state_, real_time_);
 }
 
@@ -371,7 +377,9 @@ void ProcessNode::TakeFindings(StepResult* result) {
   NodeState& node = *state_;
   if (node.death.has_value() && !node.out.bytes().empty()) {
     // A line that we cut is not its fault.
-    if (!node.death->by_request) {
+    if (spec_.role == NodeRole::kClient && !node.out.bytes().starts_with("{\"")) {
+      result->lines.emplace_back(node.out.bytes());  // a client may print anything
+    } else if (!node.death->by_request) {
       Json facts = Json::ObjectOf({{"what", "partial-line"}, {"line", node.out.bytes().substr(0, 200)}});
       result->findings.push_back({"partial-line", std::move(facts), true});
     }

@@ -15,7 +15,6 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kKept = 2000;  // bytes of what a command printed
 
 [[noreturn]] void RunChild(const Orders& orders, const Words& command, int output, const Words& variables) {
   sigset_t none;
@@ -115,15 +114,15 @@ void Command::Read() {
       written += static_cast<size_t>(more);
     }
     printed_.append(bytes, size);
-    if (printed_.size() > 2 * kKept) printed_.erase(0, printed_.size() - kKept);
+    if (printed_.size() > 2 * kLongOutput) printed_.erase(0, printed_.size() - kLongOutput);
   }
   // A command may close its output and keep running. poll would then report the pipe without end.
   if (got == 0) close(std::exchange(output_, -1));
 }
 
-std::string Command::Printed() const {
-  size_t begin = printed_.size() > kKept ? printed_.find('\n', printed_.size() - kKept) : 0;
-  if (begin == std::string::npos) begin = printed_.size() - kKept;
+std::string Command::Printed(size_t bytes) const {
+  size_t begin = printed_.size() > bytes ? printed_.find('\n', printed_.size() - bytes) : 0;
+  if (begin == std::string::npos) begin = printed_.size() - bytes;
   size_t end = printed_.size();
   while (end > begin && printed_[end - 1] == '\n') --end;
   std::string text;
@@ -136,6 +135,8 @@ std::string Command::Printed() const {
       text += {'\\', byte};
     } else if (byte == '\n') {
       text += "\\n";
+    } else if (byte == '\x1b') {
+      text += "\\u001b";
     } else if (static_cast<unsigned char>(byte) < ' ') {
       text += ' ';
     } else {

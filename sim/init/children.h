@@ -17,6 +17,10 @@ pid_t StartChild(const Orders& orders, const Words& command, int output, const W
 // Its status as a shell has it: 128 and the signal for one that was killed.
 int ShellStatus(int wait_status);
 
+// Bytes at the end of a command's output: those that gyre shows, and those that it searches for a failed test.
+inline constexpr size_t kShortOutput = 2000;
+inline constexpr size_t kLongOutput = 256 << 10;
+
 // A command, and the end of its output.
 class Command {
  public:
@@ -31,7 +35,8 @@ class Command {
   int output() const { return output_; }  // to be polled; -1 once the command has closed it
   void Read();
   // The last lines that it printed, as the inside of a JSON string.
-  std::string Printed() const;
+  std::string Printed(size_t bytes = kShortOutput) const;
+  bool printed_much() const { return printed_.size() > kShortOutput; }
 
  private:
   bool is_logged_;

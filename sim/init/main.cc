@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -19,6 +20,7 @@
 #include "sim/init/children.h"
 #include "sim/init/names.h"
 #include "sim/init/orders.h"
+#include "sim/init/random_key.h"
 #include "sim/init/stop_faults.h"
 
 namespace gyre {
@@ -45,7 +47,8 @@ struct Request {
         until(Text(line, "until")),
         id(Number(line, "msg_id")),
         command(Number(line, "command")),
-        limit_ms(Number(line, "limit_ms")) {}
+        limit_ms(Number(line, "limit_ms")),
+        random(Number(line, "random")) {}
 
   static std::string Text(const std::string& line, const char* name) {
     const std::string key = std::string("\"") + name + "\":\"";
@@ -61,8 +64,10 @@ struct Request {
   }
 
   std::string source, node, type, until;
-  long id, command, limit_ms;
+  long id, command, limit_ms, random;
 };
+
+void SetRandomKeyOfNextChild(long key) { syscall(SYS_getrandom, nullptr, key, kSetRandomKeyFlags); }
 
 // `rest`: members of the body.
 void Answer(const Request& request, const std::string& rest) {
@@ -221,6 +226,7 @@ void Supervisor::Take(const Request& request) {
   } else if (request.type == "run" && static_cast<size_t>(request.command) < orders_.tests.size()) {
     const Words& test = orders_.tests[static_cast<size_t>(request.command)];
     const int64_t stop_at = request.limit_ms < 0 ? kNever : NowMs() + request.limit_ms;
+    SetRandomKeyOfNextChild(request.random);
     tests_.push_back({request, Command(orders_, test, Command::Output::kLogged, orders_.test_variables), stop_at});
   } else if (request.type == "settle") {
     sync();
@@ -249,7 +255,10 @@ void Supervisor::TakeWish() {
 
 void Supervisor::StartProgram() {
   restart_at_ = kNever;
-  if (orders_.program.empty()) return;
+  if (orders_.program.empty()) {
+    is_healthy_ = true;
+    return;
+  }
   if (access(orders_.completed.c_str(), F_OK) == 0) {
     is_completed_ = is_healthy_ = true;
     return;
@@ -302,8 +311,10 @@ void Supervisor::Reap() {
     const auto test = std::find_if(tests_.begin(), tests_.end(), [&](const Test& t) { return t.command.pid() == pid; });
     if (test == tests_.end()) continue;
     test->command.Read();
+    const bool has_long_output = status != 0 && !test->stopped && test->command.printed_much();
+    const std::string more = has_long_output ? ",\"long_output\":\"" + test->command.Printed(kLongOutput) + "\"" : "";
     Answer(test->request, "\"type\":\"run_ok\",\"status\":" + std::to_string(status) + ",\"output\":\"" +
-                              test->command.Printed() + "\"" + (test->stopped ? ",\"stopped\":true" : ""));
+                              test->command.Printed() + "\"" + more + (test->stopped ? ",\"stopped\":true" : ""));
     std::vector<Test> others;
     for (Test& other : tests_) {
       if (&other != &*test) others.push_back(std::move(other));

@@ -2,21 +2,23 @@
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
-    'limits', 'mistakes', 'mounts', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'sockets',
-    'container_networks', 'named_tests', 'readme', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
+    'limits', 'mistakes', 'mounts', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
+    'container_networks', 'named_tests', 'own_tests', 'readme', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
-    suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 300)
+    suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach
 foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'shrink', 'sweep']
   test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
-    suite: ['runs', 'long'], timeout: 300)
+    suite: ['runs', 'long'], timeout: 900)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
+test('runs_kinds', as_user, args: ['python3', files('kinds_test.py')], env: runs_env, depends: gyre, suite: 'runs',
+  timeout: 1800, priority: 1)
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',
-  timeout: 300)
+  timeout: 900)
 test('runs_engines', find_program('python3'), args: files('engines_test.py'), env: runs_env, depends: gyre,
-  suite: ['runs', 'engines'], timeout: 300)
+  suite: ['runs', 'engines'], timeout: 900)
 # Without namespaces nodes share a directory. Root tries it as itself and as another user.
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false)

@@ -151,10 +151,10 @@ class Replay(runs.RunsTestCase):
                 self.assertTrue(line, told)
                 told += line
             self.assertIn("\nStopped at 0.500s of virtual time. These processes stand still, for a debugger to look at:\n"
-                          "\n  n1  process 2, 1 thread:  gdb -p ", told)
+                          "\n  n1  process 2, 1 thread:  gdb -iex ", told)
             self.assertIn("\n\nOne that is continued leaves the simulation: its system calls fail (ENOSYS). Ctrl-C ends "
                           "all.\n", told)
-            standing = re.findall(r"  (n\d)  process (\d), 1 thread:  gdb -p (\d+)\n", told)
+            standing = re.findall(r"  (n\d)  process (\d), 1 thread:  gdb -iex 'set sysroot /proc/(\d+)/root' /proc/\3/exe -p \3\n", told)
             self.assertEqual([row[:2] for row in standing], [("n1", "2"), ("n1", "3"), ("n2", "2"), ("n2", "3")])
             for _, _, pid in standing:
                 with open(f"/proc/{pid}/status", encoding="utf-8") as file:

@@ -15,7 +15,7 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "meson.build", "meson_options.t
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
 SIM = ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/services", "sim"]
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
-NODE = ["sim/container.h", "sim/node.h", "sim/node_spec.h"]
+NODE = ["sim/container.h", "sim/init/random_key.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
 TOOLS = ["tools/cause", "tools/compose", "tools/images", "tools/libraries", "tools/options", "tools/plot", "tools/run", "tools/search",
@@ -51,7 +51,7 @@ MAY_INCLUDE = {
     "tools/store": SIM + CHECKERS + ["tools/cause", "tools/options", "tools/plot", "tools/run", "tools/story", "tools/terminal",
                                      "tools/words"],
     "tools/story": SIM + CHECKERS + ["workloads", "tools/cause", "tools/run", "tools/terminal", "tools/words"],
-    "tools/sweep": SIM + CHECKERS + ["tools/options", "tools/run", "tools/store", "tools/terminal"],
+    "tools/sweep": SIM + CHECKERS + ["tools/compose/compose.h", "tools/options", "tools/run", "tools/store", "tools/terminal"],
     "tools/terminal": SIM,
     "tools/web": SIM + CHECKERS + ["tools/plot", "tools/run", "tools/store", "tools/story", "tools/words"],
     "tools/words": SIM + CHECKERS + ["tools/terminal"],

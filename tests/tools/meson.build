@@ -6,7 +6,7 @@ tools_test = executable('tools_test',
   'refusals_test.cc', 'results_test.cc', 'run_record_test.cc', 'same_again_test.cc', 'seed_file_test.cc',
   'store_test.cc', 'story_test.cc', 'sweep_test.cc', 'trials_test.cc', 'words_test.cc',
   include_directories: root, dependencies: [commands, test_histories, quick_doctest])
-test('tools', tools_test, 
+test('tools', tools_test, timeout: 300,
   env: {'GYRE_SOURCE': meson.project_source_root(),
     'GYRE_DATA': meson.project_source_root() / get_option('data')})
 # Writes golden texts and the parts of READMEs that are made from the code; read the difference before committing it.

@@ -53,7 +53,7 @@ size_t CountOf(std::string_view text, std::string_view what) {
 }
 
 TEST_CASE("calls and fault windows") {
-  const std::vector<Call> calls = CallsOf(Small());
+  const std::vector<PlottedCall> calls = CallsOf(Small());
   REQUIRE(calls.size() == 4);
   CHECK(calls[0].f == "write");
   CHECK(ToString(calls[0].to) == "0.012s");

@@ -8,8 +8,8 @@ permissions:
   contents: read
 env:
   TEST: ci          # a test of gyre.toml
-  PROGRAM: ids.py   # its bin
-  BUILD: 'true'     # the command that builds it, such as: go build -o server .
+  PROGRAM: ids.py   # its bin, or its compose file
+  BUILD: 'true'     # the command that builds it, such as `go build -o server .` or `docker compose build`
   SEEDS: 1-100
 jobs:
   sweep:
@@ -30,14 +30,21 @@ jobs:
           echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - name: Sweep
         run: |
-          sh -c "$BUILD"
           against=()
           if [ "$GITHUB_EVENT_NAME" = pull_request ]; then
             # A pull request is checked out as a merge, whose first parent is its base.
             git worktree add --detach "$RUNNER_TEMP/base" HEAD^
             (cd "$RUNNER_TEMP/base" && sh -c "$BUILD")
             against=(--against "$RUNNER_TEMP/base/$PROGRAM")
+            if [[ $PROGRAM == *.y*ml ]]; then
+              # The next build gives its images the same names.
+              (cd "$RUNNER_TEMP/base" && docker compose -f "$PROGRAM" pull --ignore-buildable --policy missing &&
+                docker compose -f "$PROGRAM" config --images | xargs docker save -o "$RUNNER_TEMP/base.tar")
+              against[1]+=",$RUNNER_TEMP/base.tar"
+            fi
           fi
+          sh -c "$BUILD"
+          if [[ $PROGRAM == *.y*ml ]]; then docker compose -f "$PROGRAM" pull --ignore-buildable --policy missing; fi
           gyre sweep "$TEST" --seeds "$SEEDS" "${against[@]}" --ci github --junit gyre.xml --store gyre-store --keep 3
       - name: Explain the first failure
         if: failure()

@@ -38,7 +38,9 @@ class BisectRun {
   ExitStatus RunAll() {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
-    const RunConfig& config = recorded->record.config;
+    const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
+    if (!runnable.ok()) return Refuse(runnable.status());
+    const RunConfig& config = *runnable;
     if (config.command.has_value()) {
       const absl::Status told =
           TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();

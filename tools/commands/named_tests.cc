@@ -113,7 +113,11 @@ Words CommandLineOf(const NamedTest& test, const OptionSpecs& specs, const Other
   for (const TestSetting& setting : test.settings) {
     if (setting.key == kArgumentsKey && !typed.has_program_arguments) arguments = setting.values;
     const auto spec = specs.find(setting.key);
-    const auto replaces = [&](const std::string& given) { return Replaces(given, setting.key); };
+    const auto replaces = [&](const std::string& given) {
+      return Replaces(given, setting.key) || (given == "seed" && setting.key == "seeds");
+    };
+    // In the file, `seed` is for `gyre test` and `seeds` for `gyre sweep`.
+    if (setting.key == "seed" && specs.contains("seeds")) continue;
     if (spec == specs.end() || std::any_of(typed.given.begin(), typed.given.end(), replaces)) continue;
     AppendSetting(setting, spec->second, &words);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
@@ -30,6 +31,11 @@ struct ReplayOptions {
                                       .help = "Run this program instead of the recorded one"});
   bool bisect = Option(&bisect, false, {.name = "bisect",
                                         .help = "For `git bisect run`: exit with 125 if inconclusive"});
+  std::vector<std::string> images = Option(&images, {}, {.name = "images",
+                                                         .takes = "A,B",
+                                                         .help = "Archives of images to run, such as fixed ones"});
+  bool as_recorded = Option(&as_recorded, false, {.name = "as-recorded",
+                                                  .help = "Run the recorded images and services, not today's"});
   bool log_stderr = Option(&log_stderr, false, {.name = "log-stderr",
                                                 .help = "Print what nodes write to stderr, with its virtual time"});
   std::string override_file = Option(&override_file, "", {.name = "override",
@@ -58,11 +64,34 @@ absl::Status CheckProgram(const Program& program) {
                                     " runs the program with the interpreter that is installed now."));
 }
 
+absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<ReplayOptions>& line) {
+  const ReplayOptions& flags = line.options;
+  if (recorded.compose.empty() && (!flags.images.empty() || flags.as_recorded)) {
+    return absl::InvalidArgumentError("--images and --as-recorded are for runs of a compose file; this run has --bin.");
+  }
+  if (!recorded.compose.empty() && (!flags.bin.empty() || line.has_program_arguments)) {
+    return absl::InvalidArgumentError("A run of a compose file has no --bin. Rebuild the image, or use --images FILE.");
+  }
+  if (flags.as_recorded && !flags.images.empty()) {
+    return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
+  }
+  return absl::OkStatus();
+}
+
 // The run to do: the recorded one with what the command line changes.
 absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<ReplayOptions>& line,
                                   const Console& console) {
   const ReplayOptions& flags = line.options;
-  RunConfig config = recorded.config;
+  if (absl::Status status = CheckOptionsFit(recorded.config, line); !status.ok()) return status;
+  std::vector<std::string> fallbacks;
+  absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, {flags.images, flags.as_recorded}, &fallbacks);
+  if (!current.ok()) return current;
+  // The recorded containers say nothing about the commit that is checked out.
+  if (flags.bisect && !fallbacks.empty()) {
+    return absl::FailedPreconditionError("The compose project of this commit cannot be read, or lacks an image.");
+  }
+  for (const std::string& note : fallbacks) console.Complain(note);
+  RunConfig config = *std::move(current);
   if (line.has_program_arguments) config.program.args = line.program_arguments;
   if (!flags.bin.empty()) {
     absl::StatusOr<std::string> bin = ResolveBin(flags.bin);
@@ -102,8 +131,11 @@ void Stand(const std::vector<StandingProcess>& standing, Duration until, const C
   std::string text = Concat("Stopped at ", FormatSeconds(until.ns()),
                             " of virtual time. These processes stand still, for a debugger to look at:\n\n");
   for (const StandingProcess& process : standing) {
+    // A node has its own mounts, so gdb finds its program and libraries only through /proc.
+    const std::string proc = Concat("/proc/", process.pid);
     text += Concat("  ", process.node, "  process ", process.node_pid, ", ", process.threads,
-                   process.threads == 1 ? " thread:  gdb -p " : " threads:  gdb -p ", process.pid, "\n");
+                   process.threads == 1 ? " thread" : " threads", ":  gdb -iex 'set sysroot ", proc, "/root' ", proc,
+                   "/exe -p ", process.pid, "\n");
   }
   text += "\nOne that is continued leaves the simulation: its system calls fail (ENOSYS). Ctrl-C ends all.\n";
   console.Print(text);
@@ -183,6 +215,8 @@ class Replay {
   std::string AgainCommand() const {
     std::string command = Concat(ProgramName(), " replay ", ShellWord(place_));
     if (!flags_.bin.empty()) command += Concat(" --bin ", ShellWord(flags_.bin));
+    if (!flags_.images.empty()) command += Concat(" --images ", ShellWord(absl::StrJoin(flags_.images, ",")));
+    if (flags_.as_recorded) command += " --as-recorded";
     if (line_.has_program_arguments) command += " --";
     for (const std::string& arg : line_.program_arguments) command += Concat(" ", ShellWord(arg));
     return command;
@@ -258,13 +292,14 @@ bool HasRunRecord(const std::string& place) { return Exists(Concat(place, "/", k
 ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
   const ReplayOptions& options = line.options;
   if (!options.bin.empty() || !options.override_file.empty() || !options.strace.empty() || !options.store.empty() ||
-      options.until.has_value() || options.bisect || options.log_stderr || line.has_program_arguments) {
+      options.until.has_value() || options.bisect || options.log_stderr || line.has_program_arguments ||
+      options.as_recorded) {
     return Refuse(absl::InvalidArgumentError(
-                      Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --jobs and "
-                             "--strict apply to all of them; name one file to use other options.")),
+                      Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
+                             "--jobs and --strict apply to all of them; name one file to use other options.")),
                   console);
   }
-  return ReplaySeeds(line.positional[0], options.pool, options.strict, console);
+  return ReplaySeeds(line.positional[0], options.pool, options.strict, {options.images}, console);
 }
 
 ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {
@@ -281,7 +316,8 @@ const Command<ReplayOptions> kReplayCommand(
      .about = "Runs the stored run in DIR (store/latest, if it is not named), or the run of the seed file FILE, "
               "again and compares the two. The exit status is the verdict's (0, 1, 2) if both did the same, else 3; "
               "if the program or gyre's rules have changed, only the verdict counts. Of a directory of seed files it "
-              "runs all: 0 if each has its expected verdict, else 4. Arguments after -- replace the program's.",
+              "runs all: 0 if each has its expected verdict, else 4. Arguments after -- replace the program's. "
+              "A run of a compose file uses the current services, images and mounted files.",
      .example = "gyre replay\ngyre replay seeds/\n"
                 "git bisect run gyre replay --bisect seeds/lost.json --bin ./node",
      .takes_run = true,

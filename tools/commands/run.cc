@@ -34,9 +34,9 @@ struct RunCommandOptions {
   StoreOptions place;
   SearchOptions search;
   ReportOptions report;
-  std::optional<uint64_t> seed = Option(&seed, {}, {.name = "seed",
-                                                    .takes = "N",
-                                                    .help = "Run this seed alone, and show its output as it comes"});
+  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
+                                                .takes = "N",
+                                                .help = "Run this seed alone, and show its output as it comes"});
   SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "With --seed: run it twice, and compare the two runs"});
@@ -87,10 +87,10 @@ class CommandRuns {
       : config_(std::move(config)), options_(options), console_(console) {}
 
   ExitStatus RunAll() {
-    const absl::StatusOr<ExitStatus> status = options_.seed.has_value() ? RunOneSeed(*options_.seed) : Search();
+    const absl::StatusOr<ExitStatus> status = options_.seed ? RunOneSeed(options_.seed->number) : Search();
     if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
     const std::string name = config_.program.bin.substr(config_.program.bin.rfind('/') + 1);
-    if (!options_.report.ci.empty()) console_.Print(report_.GithubAnnotations(name));
+    if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(name));
     if (options_.json && last_.has_value()) console_.Print(Concat(ToJson(*last_).Dump(), "\n"));
     if (!options_.report.junit.empty()) {
       const absl::Status written = WriteFileAtomically(options_.report.junit, report_.JUnit(name));
@@ -155,7 +155,8 @@ class CommandRuns {
     PrintEnd(*run);
     if (run->result.valid != Validity::kInvalid) return run->status;
     const std::string& store = options_.place.store;
-    console_.Print(Concat(HintForCommand(run->result), "Seed ", seed, " fails. Why:  ", ProgramName(), " bisect",
+    console_.Print(HintForCommand(config_, run->result));
+    console_.Print(Concat("Seed ", seed, " fails. Why:  ", ProgramName(), " bisect",
                           store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(store))), "\n"));
     return run->status;
   }
@@ -229,7 +230,10 @@ class CommandRuns {
     const absl::StatusOr<PauseCause> cause =
         TellWhyLate(config, {options_.search, options_.place.store, passed > 0}, console_);
     if (!cause.ok()) console_.Complain(cause.status());
-    if (cause.ok() && cause->kind == PauseCause::Kind::kAlways) console_.Print(HintForCommand(again->result));
+    if (cause.ok() && cause->kind == PauseCause::Kind::kAlways) {
+      const std::string hint = HintForCommand(config_, again->result);
+      console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
+    }
     return ExitStatus::kInvalid;
   }
 

@@ -31,9 +31,11 @@ class ShrinkRun {
     const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
     if (!recorded.ok()) return Refuse(recorded.status());
     if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
-    if (const RunConfig& config = recorded->record.config; config.command.has_value()) {
+    const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
+    if (!config.ok()) return Refuse(config.status());
+    if (config->command.has_value()) {
       const absl::Status told =
-          TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
+          TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
       return told.ok() ? ExitStatus::kInvalid : Refuse(told);
     }
     // Under other rules a run need not fail as it did: the search is for today's failure.
@@ -41,7 +43,7 @@ class ShrinkRun {
     if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
-    Shrinker shrinker(recorded->record.config, &trials, [this](const std::string& text) {
+    Shrinker shrinker(*config, &trials, [this](const std::string& text) {
       progress_.Clear();
       console_.Print(Concat(text, "\n"));
     });

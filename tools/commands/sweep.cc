@@ -23,14 +23,17 @@
 #include "tools/commands/named_tests.h"
 #include "tools/run/cores.h"
 #include "tools/run/hints.h"
+#include "tools/run/stack.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/results.h"
 #include "tools/store/store.h"
 #include "tools/store/stored_run.h"
 #include "tools/sweep/db.h"
 #include "tools/sweep/engine.h"
+#include "tools/sweep/old_version.h"
 #include "tools/sweep/program_files.h"
 #include "tools/sweep/queries.h"
+#include "tools/sweep/read_files.h"
 #include "tools/sweep/record.h"
 #include "tools/sweep/report.h"
 #include "tools/sweep/sweep_options.h"
@@ -74,10 +77,12 @@ constexpr size_t kMostHeldBack = 100;  // seeds that have ended before an earlie
 
 class Sweep {
  public:
-  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs, const Console& console)
+  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs,
+        const std::optional<OldVersion>& old, const Console& console)
       : options_(options),
         words_(words),
         runs_(runs),
+        old_(old),
         console_(console),
         report_(!options.report.junit.empty()),
         pool_(options.pool.count(),
@@ -127,8 +132,8 @@ class Sweep {
     absl::StatusOr<ProgramFiles> program = ProgramFiles::Of(options_.run.config);
     if (!program.ok()) return program.status();
     program_ = *std::move(program);
-    if (const std::optional<RunConfig> old = runs_.OldAt(0)) {
-      program = ProgramFiles::Of(*old);
+    if (old_.has_value()) {
+      program = ProgramFiles::Of(old_->In(runs_.At(0)));
       if (!program.ok()) return program.status();
       old_program_ = *std::move(program);
     }
@@ -139,6 +144,7 @@ class Sweep {
       const SeedRange& seeds = *options_.seeds;
       if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
       known_.insert(outcome.seed);
+      outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
       if (IsFailure(outcome)) outcome.command = RelativeShellCommand(runs_.At(outcome.seed));
       report_.Add(outcome);
       Record(outcome);
@@ -154,15 +160,19 @@ class Sweep {
     RunConfig any = options_.run.config;
     any.seed = 0;
     Json what = Json::ObjectOf({{"config", ConfigToJson(any)},
-                                {"vary", absl::StrJoin(options_.vary, ",")},
-                                {"swarm", options_.swarm},
+                                {"vary", absl::StrJoin(options_.variation.vary, ",")},
+                                {"swarm", options_.variation.swarm},
                                 {"program", program_.digest()}});
-    if (!options_.fixed) what.Set("fixed", false);
+    if (!options_.variation.fixed) what.Set("fixed", false);
     if (options_.against.has_value()) what.Set("against", Concat(old_program_.digest(), " ", *options_.against));
-    return db_->Claim(what.Dump());
+    absl::Status status = db_->Claim(what.Dump());
+    if (status.ok()) status = db_->ForEach([&](const SweepOutcome& outcome) { read_files_.Add(outcome.files); });
+    return status.ok() ? read_files_.CheckUnchanged(options_.db) : status;
   }
 
-  bool EnoughFailures() const { return options_.stop_after.has_value() && report_.failures() >= *options_.stop_after; }
+  bool EnoughFailures() const {
+    return options_.stop_after.has_value() && report_.definite_failures() >= *options_.stop_after;
+  }
 
   absl::Status OpenOut() {
     if (options_.out.empty()) return absl::OkStatus();
@@ -220,21 +230,22 @@ class Sweep {
                            {"hint", has_passed ? "" : HintFor(config, run->result, options.surroundings.directory)},
                            {"result", ToJsonWithCoverage(run->record.result)},
                            {"difference", run->comparison.text},
+                           {"read", UsersFilesOf(run->record.manifest)},
                            {"files", std::string(run->files.message())}})
         .Dump();
   }
 
   // In the child: how the seed ends with the old program; null if there is none.
   absl::StatusOr<Json> RunOld(uint64_t seed, int core) const {
-    const std::optional<RunConfig> config = runs_.OldAt(seed);
-    if (!config.has_value()) return Json();
+    if (!old_.has_value()) return Json();
+    const RunConfig config = old_->In(runs_.At(seed));
     RunSurroundings surroundings;
     surroundings.core = core;
-    surroundings.command = ShellCommand(*config);
-    const absl::StatusOr<RunResult> result = Run(*config, surroundings);
+    surroundings.command = ShellCommand(config);
+    const absl::StatusOr<RunResult> result = Run(config, surroundings);
     if (!result.ok()) return result.status();
     SweepOutcome outcome;
-    outcome.summary = Summarize(*config, *result);
+    outcome.summary = Summarize(config, *result);
     outcome.status = StatusOf(outcome.summary);
     return ToJson(EndOf(outcome));
   }
@@ -257,6 +268,7 @@ class Sweep {
     SweepOutcome outcome;
     outcome.seed = ended.job;
     outcome.summary.seed = ended.job;
+    outcome.summary.is_varied = runs_.varies();
     const RunConfig config = runs_.At(ended.job);
     outcome.replay = ShellCommand(config);
     outcome.drawn = runs_.UnaskedFaults(ended.job);
@@ -285,6 +297,9 @@ class Sweep {
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
     for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
+    Json read = *json->Find("read");
+    std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
+    outcome->files = read_files_.Add(read);
     if (hint_.empty()) hint_ = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
@@ -327,15 +342,17 @@ class Sweep {
     other.program.bin.clear();
     other.program.args.clear();
     other.program.interpreter.clear();
-    const std::string drawn =
-        Concat(absl::StrJoin(options_.vary, ","), options_.swarm ? " swarm" : "", options_.fixed ? "" : " varied");
-    std::string command = Concat(ProgramName(), " sweep");
+    for (auto& [node, contained] : other.containers) contained.container.digest.clear();
+    const auto& [vary, fixed, swarm] = options_.variation;
+    const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
+    std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
     for (const std::string& word : words_) command += Concat(" ", ShellWord(word));
     return {.workload = other.workload,
             .program = program_.name(),
             .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
             .command = command,
-            .seeds = *options_.seeds};
+            .seeds = *options_.seeds,
+            .varies = runs_.varies() ? SettingsDigest(options_.run.config) : ""};
   }
 
   // Records the outcome for `gyre serve`. Parts of a sweep on other machines are recorded by the whole.
@@ -390,7 +407,7 @@ class Sweep {
     if (!first_stored_.has_value() || options_.batch.has_value()) return;
     if (!PointLatest(store, first_stored_->second).ok()) return;
     const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
-    const uint64_t seed = first_stored_->first;
+    const std::string seed = ToString(Seed{first_stored_->first, runs_.varies()});
     console_.Print(Concat("\nWhat happened in seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
   }
 
@@ -425,7 +442,7 @@ class Sweep {
       console_.Print(absl::StrFormat("\n%.0f seeds an hour\n", SeedsAnHour()));
     }
     if (TimeIsOver()) console_.Print("\nThe time budget is used up.\n");
-    if (!options_.report.ci.empty()) console_.Print(report_.GithubAnnotations(options_.run.config.workload));
+    if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
     if (!options_.report.junit.empty()) {
       const std::string text = report_.JUnit(options_.run.config.workload);
@@ -443,11 +460,13 @@ class Sweep {
   const SweepOptions& options_;
   const Words& words_;
   const VariedRuns& runs_;
+  const std::optional<OldVersion>& old_;
   const Console& console_;
   StatusLine progress_{console_};
   const Clock::time_point start_ = Clock::now();
   ProgramFiles program_;
   ProgramFiles old_program_;  // of --against
+  ReadFiles read_files_;
   std::unique_ptr<SweepDb> db_;
   std::unique_ptr<SweepRecord> record_;
   std::set<uint64_t> known_;  // seeds that had ended before
@@ -471,6 +490,18 @@ absl::Status TakePart(SweepOptions* options) {
   return part.status();
 }
 
+absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& options, std::vector<std::string>* notes) {
+  if (!options.against.has_value()) return std::nullopt;
+  const RunConfig& config = options.run.config;
+  absl::StatusOr<OldVersion> old = OldVersion::Of(*options.against, config);
+  if (!old.ok()) return old.status();
+  if (!config.compose.empty() && ChangesOfStack(old->In(config), config).empty()) {
+    notes->emplace_back("--against: both versions have the same images and services. If the new build replaced the old "
+                        "images, save those first with `docker save`, and add the archive: --against DIR,old.tar");
+  }
+  return *std::move(old);
+}
+
 ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   // A query names a file; without one its word may be the name of a test.
   if (!line.positional.empty() && IsQuery(line.positional[0]) &&
@@ -480,19 +511,28 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
   absl::Status status = ResolveRun(&line, &options.run, options.place.store);
+  if (options.seed.has_value() && options.seeds.has_value()) {
+    status.Update(absl::InvalidArgumentError("Give --seed or --seeds, not both."));
+  }
+  if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
   if (status.ok() && !options.seeds.has_value()) {
     status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for instance --seeds 1-1000.");
   }
   if (!status.ok()) return Refuse(status, console);
-  const absl::StatusOr<VariedRuns> runs = VariedRuns::Of(line);
+  const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);
   if (!runs.ok()) return Refuse(runs.status(), console);
+  const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(options, &line.notes);
+  if (!old.ok()) return Refuse(old.status(), console);
   if (status = TakePart(&options); !status.ok()) return Refuse(status, console);
   for (const std::string& note : line.notes) console.Complain(note);
   CatchInterrupts();
   if (options.engine != "local") {
-    if (status = SweepElsewhere(options, line.typed, console); !status.ok()) return Refuse(status, console);
+    // Jobs that start in different hours must agree on --date now.
+    const std::optional<Date>& date = options.run.config.date;
+    const Words words = date ? AppendOptions(line.typed, {"--date", ShowOption({}, *date).AsString()}) : line.typed;
+    if (status = SweepElsewhere(options, words, console); !status.ok()) return Refuse(status, console);
   }
-  return Sweep(options, line.typed, *runs, console).RunAll();
+  return Sweep(options, line.typed, *runs, *old, console).RunAll();
 }
 
 std::string OtherHelp(const CommandLine<SweepOptions>& line) {

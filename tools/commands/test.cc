@@ -16,7 +16,9 @@
 #include "tools/store/results.h"
 #include "tools/store/store.h"
 #include "tools/store/stored_run.h"
+#include "tools/sweep/record.h"
 #include "tools/sweep/report.h"
+#include "tools/sweep/varied_runs.h"
 #include "tools/terminal/interrupt.h"
 #include "tools/terminal/progress.h"
 
@@ -27,9 +29,10 @@ struct TestOptions {
   RunOptions run;
   StoreOptions place;
   ReportOptions report;
-  std::optional<uint64_t> seed = Option(&seed, {}, {.name = "seed",
-                                                    .takes = "N",
-                                                    .help = "Seed of the run; by default a random one"});
+  VariationOptions variation;
+  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
+                                                .takes = "N",
+                                                .help = "Seed, such as 7, or s7 from a sweep; by default random"});
   uint64_t test_count = Option(&test_count, 1, {.name = "test-count",
                                                 .takes = "N",
                                                 .help = "Number of runs, with consecutive seeds",
@@ -91,7 +94,9 @@ uint64_t DrawSeed() {
 
 class TestRuns {
  public:
-  TestRuns(const TestOptions& options, const Console& console) : options_(options), console_(console) {}
+  // `varied` is nullptr unless the seed is a varied one.
+  TestRuns(const TestOptions& options, const VariedRuns* varied, const Console& console)
+      : options_(options), varied_(varied), console_(console) {}
 
   // All runs; the worst status.
   ExitStatus RunAll() {
@@ -102,6 +107,7 @@ class TestRuns {
       RunConfig config = options_.run.config;
       config.seed += i;
       config.faults = FaultsOf(config);
+      if (varied_ != nullptr) config = varied_->At(config.seed);
       const absl::StatusOr<StoredRun> run = RunOne(config);
       if (!run.ok()) {
         console_.Complain(run.status());
@@ -132,7 +138,7 @@ class TestRuns {
 
   // Annotations and JUnit's report, as asked.
   ExitStatus Report(const SweepReport& report) const {
-    if (!options_.report.ci.empty()) console_.Print(report.GithubAnnotations(options_.run.config.workload));
+    if (!options_.report.ci.empty()) console_.PrintRaw(report.GithubAnnotations(options_.run.config.workload));
     if (options_.report.junit.empty()) return ExitStatus::kValid;
     const absl::Status written = WriteFileAtomically(options_.report.junit, report.JUnit(options_.run.config.workload));
     if (written.ok()) return ExitStatus::kValid;
@@ -178,7 +184,7 @@ class TestRuns {
     surroundings.progress = [progress](const Progress& now) { progress->Update(now); };
     surroundings.console = [this, progress](std::string_view text) {
       progress->Clear();
-      const std::string safe = Concat(EscapeForTerminal(text), "\n");
+      const std::string safe = WithoutWorkflowCommands(Concat(EscapeForTerminal(text), "\n"));
       std::fwrite(safe.data(), 1, safe.size(), console_.err);
     };
     surroundings.interrupted = InterruptFlag();
@@ -212,19 +218,42 @@ class TestRuns {
   }
 
   const TestOptions& options_;
+  const VariedRuns* const varied_;
   const Console& console_;
   bool is_latest_ = false;  // what the store's link leads to is the last run that was kept
 };
 
+// For a seed without the "s" of a sweep. `typed`: the options of the command line itself, without those of gyre.toml.
+void NotePlainSeed(const TestOptions& options, const std::vector<std::string>& typed, std::vector<std::string>* notes) {
+  const uint64_t seed = options.run.config.seed;
+  for (const std::string& name : typed) {
+    if (name == "vary" || name == "swarm")
+      notes->push_back(Concat("--", name, " has no effect: it needs --seed s", seed));
+  }
+  if (options.seed.has_value() && WasVariedBySweep(options.place.store, options.run.config)) {
+    notes->push_back(Concat("--seed ", seed, " is not the run of your sweep, which also drew load and delays. For that "
+                            "run: --seed s", seed));
+  }
+}
+
 ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
+  const std::vector<std::string> typed = line.given;
   if (const std::optional<ExitStatus> end = TakeNamedTest("test", &line, console)) return *end;
   TestOptions& options = line.options;
   const absl::Status resolved = ResolveRun(&line, &options.run, options.place.store);
   if (!resolved.ok()) return Refuse(resolved, console);
-  options.run.config.seed = options.seed.has_value() ? *options.seed : DrawSeed();
+  options.run.config.seed = options.seed.has_value() ? options.seed->number : DrawSeed();
+  std::optional<VariedRuns> varied;
+  if (options.seed.has_value() && options.seed->is_varied) {
+    absl::StatusOr<VariedRuns> runs = VariedRuns::Of("test", line);
+    if (!runs.ok()) return Refuse(runs.status(), console);
+    varied = *std::move(runs);
+  } else {
+    NotePlainSeed(options, typed, &line.notes);
+  }
   for (const std::string& note : line.notes) console.Complain(note);
   CatchInterrupts();
-  return TestRuns(options, console).RunAll();
+  return TestRuns(options, varied.has_value() ? &*varied : nullptr, console).RunAll();
 }
 
 const Command<TestOptions> kTestCommand(

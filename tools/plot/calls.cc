@@ -10,12 +10,12 @@ namespace gyre {
 
 Instant EndOf(const History& history) { return history.size() == 0 ? Instant() : history[history.size() - 1].time; }
 
-std::vector<Call> CallsOf(const History& history) {
-  std::vector<Call> calls;
+std::vector<PlottedCall> CallsOf(const History& history) {
+  std::vector<PlottedCall> calls;
   for (uint32_t i = 0; i < history.size(); ++i) {
     const Op& op = history[i];
     if (op.process == kNemesis || op.type != OpType::kInvoke) continue;
-    Call call;
+    PlottedCall call;
     call.invoke = i;
     call.completion = history.pair(i);
     call.process = op.process;
@@ -51,9 +51,9 @@ std::vector<FaultWindow> FaultWindowsOf(const History& history) {
   return windows;
 }
 
-std::vector<std::string_view> FunctionsOf(const std::vector<Call>& calls) {
+std::vector<std::string_view> FunctionsOf(const std::vector<PlottedCall>& calls) {
   std::vector<std::string_view> names;
-  for (const Call& call : calls) names.push_back(call.f);
+  for (const PlottedCall& call : calls) names.push_back(call.f);
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;

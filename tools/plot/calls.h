@@ -11,7 +11,7 @@
 
 namespace gyre {
 
-struct Call {
+struct PlottedCall {
   uint32_t invoke = 0;                   // position in the history
   uint32_t completion = History::kNone;  // kNone: it never ended
   OpType type = OpType::kInfo;           // of the completion; an open call is kInfo
@@ -21,7 +21,7 @@ struct Call {
   Instant to;  // of an open call: the history's last entry
 };
 // Of clients, in the order of invocation.
-std::vector<Call> CallsOf(const History& history);
+std::vector<PlottedCall> CallsOf(const History& history);
 
 struct FaultWindow {
   std::string name;  // "partition", "kill"
@@ -35,6 +35,6 @@ std::vector<FaultWindow> FaultWindowsOf(const History& history);
 Instant EndOf(const History& history);
 
 // The sorted names of the functions that were called.
-std::vector<std::string_view> FunctionsOf(const std::vector<Call>& calls);
+std::vector<std::string_view> FunctionsOf(const std::vector<PlottedCall>& calls);
 
 }  // namespace gyre

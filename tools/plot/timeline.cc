@@ -41,7 +41,7 @@ constexpr std::string_view kHead =
 // A process stays in the column it began in; one that follows a process that crashed takes over its column.
 class ThreadColumns {
  public:
-  size_t Of(const Call& call) {
+  size_t Of(const PlottedCall& call) {
     const auto found = columns_.find(call.process.value());
     size_t column = found != columns_.end() ? found->second : next_;
     if (found == columns_.end()) {
@@ -72,7 +72,7 @@ std::string Style(size_t left, size_t top, size_t height) {
   return Concat("style=\"left:", left, "px;top:", top, "px;height:", height, "px\"");
 }
 
-std::string Box(const History& history, const Call& call, size_t column, uint32_t last) {
+std::string Box(const History& history, const PlottedCall& call, size_t column, uint32_t last) {
   const Op& op = history[call.completion == History::kNone ? call.invoke : call.completion];
   const uint32_t end = std::min(call.completion == History::kNone ? last : call.completion, last);
   const std::string value = Cut(op.value.Dump(), kText);
@@ -112,7 +112,7 @@ std::string Faults(const History& history, uint32_t last, size_t width) {
 }  // namespace
 
 std::string Timeline(const History& history, size_t most) {
-  const std::vector<Call> calls = CallsOf(history);
+  const std::vector<PlottedCall> calls = CallsOf(history);
   const size_t shown = std::min(most, calls.size());
   const uint32_t last =
       shown == calls.size() ? static_cast<uint32_t>(history.size()) : calls[shown].invoke;  // rows, exclusive

@@ -9,9 +9,12 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
+#include "sim/test_failure.h"
+#include "tools/run/environment.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
@@ -63,10 +66,22 @@ std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
   if (!run.has_value()) return "The command was not run.";
   const int signal = static_cast<int>(run->status) - kStatusOfSignals;
   const char* name = signal > 0 ? sigabbrev_np(signal) : nullptr;
-  return Concat("The command ended with status ", run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
+  const std::string headline = result.anomalies.empty() ? "" : FailureField(result.anomalies[0].witness, "headline");
+  return Concat(headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command ended with status ",
+                run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
 }
 
-std::string HintForCommand(const RunResult& result) {
+std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::string_view> output) {
+  std::vector<std::string> names = WithheldSecrets(env);
+  std::erase_if(names, [&](const std::string& name) { return output && output->find(name) == std::string_view::npos; });
+  if (names.empty()) return "";
+  return EscapeLines(
+      Concat("Hint: gyre does not pass on environment variables that look like secrets. If the test needs "
+             "them, add: --env ",
+             absl::StrJoin(names, " --env "), "\n"));
+}
+
+std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   constexpr std::string_view kAdvice = "Start what it needs within the command, or let it out with --allow-network.\n";
   for (const std::string& address : result.nodes[0].connects) {
     if (!IsServiceOfMachine(address)) continue;
@@ -81,7 +96,10 @@ std::string HintForCommand(const RunResult& result) {
   }
   const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
   const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
-  if (printed == nullptr || std::none_of(std::begin(kUnknownHost), std::end(kUnknownHost), is_printed)) return "";
+  if (printed == nullptr) return "";
+  if (std::none_of(std::begin(kUnknownHost), std::end(kUnknownHost), is_printed)) {
+    return HintOfWithheldSecrets(config.program.env, printed->AsString());
+  }
   return Concat("Hint: it did not find a host by its name, and the simulation has no other machine. ", kAdvice);
 }
 

@@ -17,6 +17,7 @@
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
+#include "tools/run/stack.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
@@ -48,14 +49,14 @@ std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) 
 }
 
 // A node for each container that is asked, which runs the adapter.
-absl::Status AddAdapters(const std::vector<std::string>& adapters, OtherWords* words, RunConfig* run) {
-  const std::vector<std::string> containers = run->nodes;
-  for (std::string adapter : adapters) {
+absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig* run) {
+  for (std::string adapter : options.adapter) {
     const std::vector<std::string> services = ServicesOf(*run, &adapter);
     for (const std::string& service : services) {
       const std::string node = service + kAdapterEnding;
       absl::StatusOr<NodeCommand> command = ParseNodeCommand("--adapter", Concat(node, "=", adapter));
       if (!command.ok()) return command.status();
+      command->variables.insert(command->variables.begin(), options.env.begin(), options.env.end());
       command->variables.push_back("GYRE_SERVICE=" + service);
       command->variables.push_back("GYRE_SERVICES=" + absl::StrJoin(services, ","));
       absl::StatusOr<Environment> environment = NodeEnvironment(command->variables);
@@ -75,6 +76,19 @@ absl::Status AddAdapters(const std::vector<std::string>& adapters, OtherWords* w
 }
 
 bool HasCommands(const ContainerNode& node) { return !node.container.test_commands.empty(); }
+
+// A service with a name such as "tests" or "api-e2e", on which no other service depends.
+bool LooksLikeTest(const ContainerNode& node, const std::vector<ContainerNode>& all) {
+  constexpr std::string_view kWords[] = {"acceptance", "cypress", "e2e",  "integration", "playwright",
+                                         "pytest",     "sut",     "test", "tester",      "tests"};
+  const std::vector<std::string> words = absl::StrSplit(node.name, absl::ByAnyChar("-_"));
+  const auto depends_on_it = [&](const ContainerNode& other) {
+    const std::vector<Dependency>& after = other.container.after;
+    return std::any_of(after.begin(), after.end(), [&](const Dependency& each) { return each.node == node.name; });
+  };
+  return std::find_first_of(words.begin(), words.end(), std::begin(kWords), std::end(kWords)) != words.end() &&
+         std::none_of(all.begin(), all.end(), depends_on_it);
+}
 
 Duration TimeForSetup(const std::vector<ContainerNode>& nodes) {
   const auto reports = [](const ContainerNode& node) { return node.reports_setup; };
@@ -98,11 +112,15 @@ void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* r
 
 absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
-  for (const char* name : {"bin", "env", "node", "node-count", "nodes", "nodes-file"}) {
+  for (const char* name : {"bin", "node", "node-count", "nodes", "nodes-file"}) {
     if (!IsGiven(words->given, name)) continue;
     return absl::InvalidArgumentError(
         Concat("--", name, " and --compose do not go together: the compose file says which nodes there are, and what "
                "they run."));
+  }
+  if (!options->env.empty() && options->adapter.empty() && options->client.empty()) {
+    return absl::InvalidArgumentError("--env applies to --client and --adapter. Services get their environment "
+                                      "variables from the compose file.");
   }
   if (words->has_program_arguments) {
     return absl::InvalidArgumentError(
@@ -115,6 +133,7 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   for (const std::string& archive : options->images) {
     const auto added = store.Add(archive);
     if (!added.ok()) return added.status();
+    run.stack.archives.push_back(WholePath(archive));
   }
   absl::StatusOr<ComposeCluster> cluster =
       ReadCompose(options->compose, [&](const std::string& reference) { return store.Find(reference); });
@@ -127,12 +146,15 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
       std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
     words->notes.emplace_back("No container has test commands, so this is a smoke test: services must start, and not "
                               "fail within --time-limit. --client runs a test of yours to its end.");
+    for (const ContainerNode& node : cluster->nodes) {
+      if (!LooksLikeTest(node, cluster->nodes)) continue;
+      words->notes.push_back(Concat("If the service ", node.name, " is your test, add --client ", node.name,
+                                    ". Otherwise it counts as a server, and faults affect it."));
+    }
   }
   run.nodes.clear();
-  for (ContainerNode& node : cluster->nodes) {
-    run.nodes.push_back(node.name);
-    run.containers[node.name] = {std::move(node.program), std::move(node.container)};
-  }
+  for (const ContainerNode& node : cluster->nodes) run.nodes.push_back(node.name);
+  SetStack(*cluster, &run);
   SetDefaultsOfContainers(words->given, &run);
   if (options->adapter.empty() != (run.workload == kUsualOfContainers)) {
     return absl::InvalidArgumentError(
@@ -141,7 +163,7 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
                      " also needs --adapter PROGRAM, which asks them.")
             : "--adapter asks for the clients of a workload: name it with -w, such as -w lin-kv.");
   }
-  return AddAdapters(options->adapter, words, &run);
+  return AddAdapters(*options, words, &run);
 }
 
 }  // namespace gyre

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
@@ -245,6 +246,45 @@ absl::StatusOr<std::vector<Decision>> OverridesFromJson(const Json& json) {
   return overrides;
 }
 
+// Makes the container idle, and its program the test that runs in it.
+void RunProgramAsTest(NodeSpec* node) {
+  std::vector<std::string>& words = node->container->own_test.words;
+  words = std::exchange(node->program.args, {});
+  words.insert(words.begin(), std::exchange(node->program.bin, ""));
+  node->container->health = {};
+}
+
+// The fields of run.json's config that say where its inputs came from.
+void WriteInputs(const RunConfig& config, Json* json) {
+  const auto list = [](const Texts& texts) { return Json::Array(texts.begin(), texts.end()); };
+  if (config.is_varied) json->Set("varied", true);
+  if (const std::optional<ClientPlace>& place = config.client_place; place.has_value()) {
+    json->Set("client-place", Json::ObjectOf({{"typed", list(place->typed)},
+                                              {"directory", place->command.directory},
+                                              {"hidden", list(place->command.hidden)}}));
+  }
+  if (const StackInputs& stack = config.stack; !stack.files.empty()) {
+    json->Set("stack", Json::ObjectOf({{"archives", list(stack.archives)},
+                                       {"files", list(stack.files)},
+                                       {"variables", list(stack.variables)}}));
+  }
+  HideSecrets(config.secrets, json);
+}
+
+absl::Status ReadInputs(const Json& json, RunConfig* config) {
+  config->is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
+  if (const Json* place = json.Find("client-place")) {
+    const Texts directory = TextsIn(*place, "directory");
+    if (directory.size() != 1) return WrongConfig("has a wrong 'client-place': it needs a directory");
+    config->client_place = {TextsIn(*place, "typed"), {directory[0], TextsIn(*place, "hidden")}};
+  }
+  if (const Json* stack = json.Find("stack")) {
+    config->stack = {TextsIn(*stack, "archives"), TextsIn(*stack, "files"), TextsIn(*stack, "variables")};
+  }
+  config->secrets = SecretsIn(json);
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 RunConfig::RunConfig() = default;
@@ -329,6 +369,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   }
   for (const auto& [name, program] : config.clients) {
     nodes.push_back({name, NodeRole::kClient, program, config.limits});
+    if (config.client_place.has_value()) nodes.back().command = config.client_place->command;
   }
   for (NodeSpec& node : nodes) {
     if (!node.container.has_value()) node.files = config.files;
@@ -336,6 +377,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
     if (!config.test.has_value() || config.test->node != node.name) continue;
     if (node.container.has_value()) {
       node.container->own_test = {config.test->variables, config.test->words};
+      if (config.test->is_service) RunProgramAsTest(&node);
     } else {
       node.command = UserCommand{config.test->directory, config.test->hidden};
     }
@@ -391,6 +433,16 @@ absl::Status CheckRun(const RunConfig& run) {
   return status;
 }
 
+RunConfig WithoutNode(RunConfig config, const std::string& node) {
+  if (config.test.has_value() && config.test->node == node) config.test.reset();
+  std::erase(config.nodes, node);
+  config.own_programs.erase(node);
+  for (const Fault& fault : std::exchange(config.faults, {})) {
+    if (std::optional<Fault> rest = WithoutNode(node, fault)) config.faults.push_back(*std::move(rest));
+  }
+  return config;
+}
+
 Json ConfigToJson(const RunConfig& config) {
   Described<RunConfig> described;
   described.value = config;
@@ -418,14 +470,19 @@ Json ConfigToJson(const RunConfig& config) {
   Json::Array faults;
   for (const Fault& fault : config.faults) faults.push_back(ToJson(fault));
   json.Set("faults", std::move(faults));
+  WriteInputs(config, &json);
   return json;
 }
 
 absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   Described<RunConfig> described;
-  const absl::Status read = ReadMembers(json, described.entries(), {"bin", "seed", "workload"},
-                                        {"args", "clients", "command", "compose", "containers", "faults", "files",
-                                         "interpreter", "overrides", "programs", "test"});
+  // Seed files leave out what is at its default, and a run of containers has no bin.
+  const Names needed =
+      json.Find("containers") == nullptr ? Names{"bin", "seed", "workload"} : Names{"seed", "workload"};
+  const absl::Status read =
+      ReadMembers(json, described.entries(), needed,
+                  {"args", "client-place", "clients", "command", "compose", "containers", "faults", "files",
+                   "interpreter", "overrides", "programs", "secrets", "stack", "test", "varied"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};
@@ -439,6 +496,7 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   absl::Status programs = ReadPrograms("programs", json, config.program.env, &config.own_programs);
   if (programs.ok()) programs = ReadPrograms("clients", json, config.program.env, &config.clients);
   if (programs.ok()) programs = ReadContainers(json, &config.containers);
+  if (programs.ok()) programs = ReadInputs(json, &config);
   if (!programs.ok()) return programs;
   if (const Json* member = json.Find("command")) {
     absl::StatusOr<CommandConfig> command = CommandFromJson(*member);
@@ -459,6 +517,17 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   if (const absl::Status status = CheckRun(config); !status.ok()) {
     return WrongConfig(Concat("cannot be run: ", absl::StripSuffix(status.message(), ".")));
   }
+  return config;
+}
+
+absl::StatusOr<RunConfig> WithSecrets(const RunConfig& stored) {
+  if (stored.secrets.empty()) return stored;
+  absl::StatusOr<std::vector<Secret>> secrets = FindSecrets(stored.secrets);
+  if (!secrets.ok()) return secrets.status();
+  Json json = ConfigToJson(stored);
+  RevealSecrets(*secrets, &json);
+  absl::StatusOr<RunConfig> config = ConfigFromJson(json);
+  if (config.ok()) config->secrets = *std::move(secrets);
   return config;
 }
 

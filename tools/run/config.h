@@ -18,6 +18,9 @@
 #include "sim/net/network.h"
 #include "sim/node_spec.h"
 #include "tools/options/option.h"
+#include "tools/run/date.h"
+#include "tools/run/secrets.h"
+#include "tools/run/seed_range.h"
 #include "workloads/txn_generator.h"
 
 namespace gyre {
@@ -221,6 +224,21 @@ struct ExistingTest {
   std::vector<std::string> words = {};
   std::string directory = {};            // on this machine, as in UserCommand
   std::vector<std::string> hidden = {};  // likewise
+  bool is_service = false;               // the test is the program of the service `node`
+};
+
+// The clients of --client that run in addition to a workload's own. Runs of earlier releases lack this: their clients
+// run as nodes do.
+struct ClientPlace {
+  std::vector<std::string> typed = {};  // after each --client
+  UserCommand command = {};
+};
+
+// The inputs from which the containers were read, other than RunConfig::compose.
+struct StackInputs {
+  std::vector<std::string> archives = {};   // of --images: absolute paths
+  std::vector<std::string> files = {};      // compose files, included files, and env files without secrets
+  std::vector<std::string> variables = {};  // looked up in the shell, except secrets: "MODE=bad", or "MODE" if unset
 };
 
 // A run, whole: after parsing nothing is looked up elsewhere.
@@ -229,6 +247,7 @@ struct RunConfig {
 
   // What these are on the command line is in run_options.h.
   uint64_t seed = Option(&seed, 0, {.name = "seed", .typed = false});
+  bool is_varied = false;  // as in Seed; the options below have the values that were drawn
   std::vector<std::string> nodes =
       Option(&nodes, {"n1", "n2", "n3", "n4", "n5"}, {.name = "nodes", .typed = false});
   uint32_t concurrency = Option(&concurrency, 5, {.name = "concurrency", .min = 1, .typed = false});
@@ -246,7 +265,14 @@ struct RunConfig {
   std::optional<CommandConfig> command;         // that the only node runs
   std::optional<ExistingTest> test;             // that runs instead of the containers' test commands
   std::map<std::string, Program> clients;       // that run in the cluster beside those of the workload, by name
+  std::optional<ClientPlace> client_place;
+  StackInputs stack;
+  std::vector<Secret> secrets;
 
+  std::optional<Date> date = Option(&date, {}, {.name = "date",
+                                                .takes = "DATE",
+                                                .help = "Start of the clocks in UTC, or now (default: 2030-01-01)",
+                                                .page = HelpPage::kLimits});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
                                             .help = "maelstrom: give the verdicts that Maelstrom gives",
@@ -361,6 +387,8 @@ struct RunConfig {
   std::vector<Decision> overrides;
 };
 
+inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_varied}; }
+
 // All nodes that are programs: those under test in order, then the clients.
 std::vector<NodeSpec> NodesOf(const RunConfig& config);
 std::vector<std::string> NodeNames(const RunConfig& config);
@@ -387,9 +415,14 @@ absl::Status CheckIsNode(std::string_view option, const std::string& name, const
 // Whether such a run can be done, whoever wrote down what it is. Errors are one sentence.
 absl::Status CheckRun(const RunConfig& run);
 
-// run.json's config member.
+// The run without that node. Faults that affected only that node are dropped.
+RunConfig WithoutNode(RunConfig config, const std::string& node);
+
+// run.json's config member. It has placeholders instead of the values of secrets.
 Json ConfigToJson(const RunConfig& config);
 // Members that are missing are at their defaults, except bin, seed and workload; unknown ones are an error.
 absl::StatusOr<RunConfig> ConfigFromJson(const Json& json);
+// A stored configuration, ready to run: with today's values of its secrets. An error names a missing secret.
+absl::StatusOr<RunConfig> WithSecrets(const RunConfig& stored);
 
 }  // namespace gyre

@@ -121,6 +121,14 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
   return setup;
 }
 
+void DisableTestCommands(RunConfig* config) {
+  for (auto& [node, contained] : config->containers) {
+    // Faults exclude a container that holds test commands, also while these do not run.
+    if (!contained.container.test_commands.empty()) contained.container.spared_from = {"all"};
+    contained.container.test_commands.clear();
+  }
+}
+
 bool IsTested(const RunConfig& config, const std::string& node) {
   const auto found = config.containers.find(node);
   if (found == config.containers.end()) return config.containers.empty() && !config.clients.contains(node);

@@ -27,4 +27,7 @@ bool IsTested(const RunConfig& config, const std::string& node);
 // --fault-targets names.
 std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config);
 
+// For a run whose only client is the test of --client.
+void DisableTestCommands(RunConfig* config);
+
 }  // namespace gyre

@@ -7,9 +7,9 @@
 #include <map>
 #include <string_view>
 
-#include "absl/strings/ascii.h"
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
+#include "tools/run/secrets.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
@@ -26,20 +26,22 @@ constexpr std::string_view kOfSession[] = {
     "INVOCATION_ID=", "JOURNAL_STREAM=", "LINES=", "LS_COLORS=", "OLDPWD=", "RUNNER_", "SHLVL=", "SSH_", "STY=",
     "SUDO_", "SYSTEMD_EXEC_PID=", "TERM=", "TERM_", "TMPDIR=", "TMUX", "VSCODE_", "WAYLAND_", "WINDOWID=",
     "XAUTHORITY=", "XDG_RUNTIME_DIR=", "XDG_SEAT", "XDG_SESSION_", "XDG_VTNR="};
-// Parts of the names of secrets. A stored run has all of its variables, and CI passes stores on.
-constexpr std::string_view kOfSecret[] = {"AUTH", "COOKIE", "CREDENTIAL", "KEY", "PASS", "PRIVATE", "PWD_", "_PWD",
-                                          "SECRET", "TOKEN"};
 
-bool IsPassedOn(std::string_view variable) {
-  const size_t equals = variable.find('=');
-  if (equals == 0 || equals == std::string_view::npos) return false;
-  const std::string name = absl::AsciiStrToUpper(ToAbsl(variable.substr(0, equals)));
-  const size_t host = variable.find("://");
-  const bool has_login = host != std::string_view::npos && variable.find('@', host) != std::string_view::npos;
-  const auto begins = [&](std::string_view beginning) { return variable.starts_with(beginning); };
-  const auto is_part = [&](std::string_view part) { return name.find(part) != std::string::npos; };
-  return !has_login && std::none_of(std::begin(kOfSession), std::end(kOfSession), begins) &&
-         std::none_of(std::begin(kOfSecret), std::end(kOfSecret), is_part);
+bool IsOfSession(std::string_view variable) {
+  return std::any_of(std::begin(kOfSession), std::end(kOfSession),
+                     [&](std::string_view beginning) { return variable.starts_with(beginning); });
+}
+
+// The caller's environment, without the variables of the session.
+std::map<std::string, std::string> CallersVariables() {
+  std::map<std::string, std::string> variables;
+  for (char** each = environ; *each != nullptr; ++each) {
+    const std::string_view variable = *each;
+    const size_t equals = variable.find('=');
+    if (equals == 0 || equals == std::string_view::npos || IsOfSession(variable)) continue;
+    variables.emplace(variable.substr(0, equals), variable.substr(equals + 1));
+  }
+  return variables;
 }
 
 // `given`: the texts of --env.
@@ -77,17 +79,23 @@ absl::StatusOr<Environment> NodeEnvironment(const std::vector<std::string>& give
 }
 
 absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& given, const std::string& directory) {
-  std::map<std::string, std::string> variables;
-  for (char** each = environ; *each != nullptr; ++each) {
-    const std::string_view variable = *each;
-    const size_t equals = variable.find('=');
-    if (IsPassedOn(variable)) variables.emplace(variable.substr(0, equals), variable.substr(equals + 1));
-  }
+  std::map<std::string, std::string> variables = CallersVariables();
+  // Every replay would need all of them, whether or not the command reads them.
+  std::erase_if(variables, [](const auto& variable) { return LooksSecret(variable.first, variable.second); });
   variables["PWD"] = directory;
   // `go test` would print the result that it has cached, and run nothing. Other commands of Go ignore the flag.
   std::string& go_flags = variables["GOFLAGS"];
   go_flags.insert(0, go_flags.empty() ? "-count=1" : "-count=1 ");
   return WithGiven(std::move(variables), given);
+}
+
+std::vector<std::string> WithheldSecrets(const Environment& passed) {
+  std::vector<std::string> names;
+  for (const auto& [name, value] : CallersVariables()) {
+    const auto is_this = [&name = name](const auto& variable) { return variable.first == name; };
+    if (LooksSecret(name, value) && std::none_of(passed.begin(), passed.end(), is_this)) names.push_back(name);
+  }
+  return names;
 }
 
 }  // namespace gyre

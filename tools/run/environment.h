@@ -17,4 +17,7 @@ absl::StatusOr<Environment> NodeEnvironment(const std::vector<std::string>& give
 // That of a user's command in `directory`: the caller's, without secrets and without what belongs to the terminal.
 absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& given, const std::string& directory);
 
+// The names of the caller's secrets that a command with the environment `passed` does not get.
+std::vector<std::string> WithheldSecrets(const Environment& passed);
+
 }  // namespace gyre

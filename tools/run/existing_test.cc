@@ -8,6 +8,8 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/host/host.h"
+#include "tools/run/containers.h"
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
@@ -16,37 +18,51 @@
 namespace gyre {
 namespace {
 
-// "db=psql" names a node; "pytest --db=x" and "LEVEL=debug pytest", with its capitals, do not.
+// "db=psql" names a node, and "pytest --db=x" does not. A name in capitals is an environment variable if a program
+// follows its value: "LEVEL=debug pytest", but not "A=./client --fast".
 bool NamesANode(const std::string& typed, const RunConfig& run) {
   const size_t equals = typed.find('=');
   if (equals == std::string::npos) return false;
   const std::string name = typed.substr(0, equals);
   if (run.containers.contains(name)) return true;
-  const auto is_small = [](char c) { return c >= 'a' && c <= 'z'; };
-  return name.find_first_of(" /") == std::string::npos && std::any_of(name.begin(), name.end(), is_small);
+  if (name.find_first_of(" /") != std::string::npos) return false;
+  if (std::any_of(name.begin(), name.end(), [](char c) { return c >= 'a' && c <= 'z'; })) return true;
+  const absl::StatusOr<NodeCommand> named = ParseNodeCommand("--client", typed);
+  const absl::StatusOr<NodeCommand> unnamed = ParseNodeCommand("--client", Concat("=", typed));
+  return named.ok() && ResolveBin(named->words[0]).ok() && (!unnamed.ok() || !ResolveBin(unnamed->words[0]).ok());
 }
 
 std::string FreeName(const RunConfig& run) {
+  const std::vector<std::string> taken = NodeNames(run);
   std::string name = "test";
-  while (run.containers.contains(name)) name.insert(0, "own-");
+  while (std::find(taken.begin(), taken.end(), name) != taken.end()) name.insert(0, "own-");
   return name;
 }
 
-absl::Status AddOwnNode(const NodeCommand& command, const std::string& store, OtherWords* words, RunConfig* run) {
-  ExistingTest& test = *run->test;
+absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfig& run) {
+  return ParseNodeCommand("--client", NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed));
+}
+
+// The current directory, in which the store looks empty.
+absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store) {
   std::error_code error;
-  test.directory = std::filesystem::current_path(error);
+  const std::string directory = std::filesystem::current_path(error);
   if (error) return FileError("find", "the current directory", error.value());
-  test.hidden = {std::filesystem::absolute(store, error).lexically_normal()};
-  absl::StatusOr<Environment> env = CommandEnvironment(command.variables, test.directory);
+  return UserCommand{directory, {std::filesystem::absolute(store, error).lexically_normal()}};
+}
+
+// `variables`: texts of --env, to which those in front of the command are added.
+absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<std::string> variables,
+                                        const std::string& directory, OtherWords* words) {
+  variables.insert(variables.begin(), Concat(kAssertionsVariable, "=", kAssertionsFile));
+  variables.insert(variables.end(), command.variables.begin(), command.variables.end());
+  absl::StatusOr<Environment> env = CommandEnvironment(variables, directory);
   if (!env.ok()) return env.status();
   const absl::StatusOr<std::string> bin = ResolveBin(command.words[0], "--client");
   if (!bin.ok()) return bin.status();
-  run->own_programs[test.node] = {.bin = BehindShim(*bin, &words->notes),
-                                  .args = {command.words.begin() + 1, command.words.end()},
-                                  .env = *std::move(env)};
-  run->nodes.push_back(test.node);
-  return absl::OkStatus();
+  Program program{BehindShim(*bin, &words->notes), {command.words.begin() + 1, command.words.end()}, *std::move(env)};
+  program.interpreter = InterpreterOf(program.bin, &words->notes);
+  return program;
 }
 
 Json ListOf(const std::vector<std::string>& texts) { return Json::Array(texts.begin(), texts.end()); }
@@ -59,19 +75,55 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
     return absl::InvalidArgumentError("--client takes one test for a compose file; let a script start several.");
   }
   const std::string& typed = options->client[0];
-  const absl::StatusOr<NodeCommand> command =
-      ParseNodeCommand("--client", NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed));
+  if (run.containers.contains(typed)) {
+    DisableTestCommands(&run);
+    run.test = {.typed = typed, .node = typed, .words = {typed}, .is_service = true};
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
   if (!command.ok()) return command.status();
   if (command->nodes.size() > 1) {
     return absl::InvalidArgumentError("--client: the test runs in one place; name one service.");
   }
-  for (auto& [node, contained] : run.containers) {
-    // Faults spare a container that holds test commands, also while these do not run.
-    if (!contained.container.test_commands.empty()) contained.container.spared_from = {"all"};
-    contained.container.test_commands.clear();
+  DisableTestCommands(&run);
+  ExistingTest& test = run.test.emplace();
+  test = {.typed = typed, .node = command->nodes[0], .variables = command->variables, .words = command->words};
+  if (run.containers.contains(test.node)) {
+    if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
+    return absl::OkStatus();
   }
-  run.test = {.typed = typed, .node = command->nodes[0], .variables = command->variables, .words = command->words};
-  return run.containers.contains(run.test->node) ? absl::OkStatus() : AddOwnNode(*command, store, words, &run);
+  const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
+  if (!place.ok()) return place.status();
+  test.directory = place->directory;
+  test.hidden = place->hidden;
+  absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, test.directory, words);
+  if (!program.ok()) return program.status();
+  run.own_programs[test.node] = *std::move(program);
+  run.nodes.push_back(test.node);
+  return absl::OkStatus();
+}
+
+absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOptions* options) {
+  RunConfig& run = options->config;
+  if (options->client.empty()) return absl::OkStatus();
+  const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
+  if (!place.ok()) return place.status();
+  run.client_place = {options->client, *place};
+  for (const std::string& typed : options->client) {
+    const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
+    if (!command.ok()) return command.status();
+    const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
+    if (!program.ok()) return program.status();
+    for (const std::string& name : command->nodes) {
+      if (run.containers.contains(name)) {
+        return absl::InvalidArgumentError(Concat("--client: ", name, " is a service of the compose file; give the "
+                                                 "client, which runs on this machine, another name."));
+      }
+      if (run.clients.emplace(name, *program).second) continue;
+      return absl::InvalidArgumentError(Concat("--client: ", EscapeForTerminal(name), " is given two programs."));
+    }
+  }
+  return absl::OkStatus();
 }
 
 std::string NameOf(const ExistingTest& test) { return test.words[0].substr(test.words[0].rfind('/') + 1); }
@@ -82,7 +134,8 @@ Json ToJson(const ExistingTest& test) {
                          {"variables", ListOf(test.variables)},
                          {"words", ListOf(test.words)},
                          {"directory", test.directory},
-                         {"hidden", ListOf(test.hidden)}});
+                         {"hidden", ListOf(test.hidden)},
+                         {"service", test.is_service}});
 }
 
 absl::StatusOr<ExistingTest> ExistingTestFromJson(const Json& json) {
@@ -92,7 +145,7 @@ absl::StatusOr<ExistingTest> ExistingTestFromJson(const Json& json) {
   };
   const auto text = [&](const char* name) { return texts(name).size() == 1 ? texts(name)[0] : ""; };
   ExistingTest test{text("typed"), text("node"), texts("variables"), texts("words"), text("directory"),
-                    texts("hidden")};
+                    texts("hidden"), json.Find("service") != nullptr && *json.Find("service") == Json(true)};
   if (test.node.empty() || test.words.empty()) return absl::InvalidArgumentError("it needs a node and words");
   return test;
 }

@@ -12,6 +12,8 @@ namespace gyre {
 // has the current directory. There it finds `store` empty, so that earlier seeds do not change what it does.
 // REQUIRES: the containers are resolved, and --client was given.
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options);
+// Adds the clients of --client to a run that has a workload. Errors are one sentence.
+absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOptions* options);
 
 // The command's name in histories, without its node: "pytest".
 std::string NameOf(const ExistingTest& test);

@@ -7,6 +7,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/options/decimal.h"
+#include "tools/run/command_hints.h"
 #include "tools/run/containers.h"
 #include "tools/run/run_files.h"
 #include "tools/terminal/console.h"
@@ -105,6 +106,20 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
                 " did not end by itself.\n");
 }
 
+// Causes of a failure that are gyre's doing, by what the nodes logged.
+std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
+  for (const NodeSpec& node : NodesOf(config)) {
+    const std::string log = LogOfNode(node, directory);
+    if (!config.date.has_value() && MentionsExpiredCertificate(log)) {
+      return Concat("Hint: ", node.name, " logged an expired certificate. The clocks of a run start on 2030-01-01; use "
+                    "--date now for certificates that are valid today.\n");
+    }
+    std::string hint = node.command.has_value() ? HintOfWithheldSecrets(node.program.env, log) : "";
+    if (!hint.empty()) return hint;
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
@@ -112,9 +127,10 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
   if (result.valid == Validity::kValid) {
     return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
   }
+  if (std::string hint = HintOfLogs(config, directory); !hint.empty()) return hint;
   const std::string refusal = RefusalIn(result);
   for (const NodeSpec& node : NodesOf(config)) {
-    if (node.container.has_value()) continue;
+    if (node.container.has_value() || (node.command.has_value() && node.role == NodeRole::kClient)) continue;
     std::string hint = HintOfNode(node, config, result.simulation, directory);
     if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
     if (hint.empty() && config.nodes.size() > 1) hint = WhyPeersRefuse(refusal);

@@ -12,6 +12,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/command_node.h"
+#include "sim/error_line.h"
 #include "sim/faults/crash_point.h"
 #include "sim/host/host.h"
 #include "sim/services/services.h"
@@ -88,6 +89,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.seed = config.seed;
   host.nodes = NodeNames(config);
   for (const std::string& node : host.nodes) AddToNetwork(config, node, &host);
+  if (config.date.has_value()) host.date = config.date->seconds;
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;
@@ -126,6 +128,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   for (const ServiceRow& service : Services()) {
     simulation.others.push_back({.name = service.name, .role = NodeRole::kService});
   }
+  simulation.client_timeout = std::max(simulation.client_timeout, config.rpc_timeout);
   simulation.init_timeout = config.init_timeout;
   simulation.setup_report = config.setup_timeout.value_or(Duration());
   simulation.max_messages = config.max_messages;
@@ -239,6 +242,19 @@ Validity ValidityOf(const SimulationResult& simulation) {
     if (finding.invalidates) valid = Validity::kInvalid;
   }
   return valid;
+}
+
+// A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
+void RemoveInitFrom(Json* facts) {
+  std::erase_if(facts->AsObject(), [](const auto& member) { return member.first == "stdout"; });
+  const Json* log = facts->Find("stderr");
+  if (log == nullptr || *facts->Find("what") != Json("ended")) return;
+  const std::string own = log->AsString().substr(0, log->AsString().rfind("gyre: the program ended"));
+  facts->Set("stderr", own);
+  if (const std::string_view error = ErrorLineOf(own); !error.empty()) {
+    facts->Set("what", "service-ended");
+    facts->Set("error", error);
+  }
 }
 
 Json AnomaliesOf(const Verdict& verdict, const History& history, const CheckOptions& options) {
@@ -356,11 +372,11 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   if (!host.ok()) return host.status();
   std::vector<std::unique_ptr<Node>> nodes;
   for (NodeSpec& spec : specs) {
-    const bool is_command = spec.command.has_value();
+    const std::optional<UserCommand> command = spec.role == NodeRole::kServer ? spec.command : std::nullopt;
     absl::StatusOr<std::unique_ptr<Node>> node =
         (*host)->MakeNode(std::move(spec), static_cast<uint32_t>(nodes.size()));
     if (!node.ok()) return node.status();
-    nodes.push_back(is_command ? MakeCommandNode(*std::move(node)) : *std::move(node));
+    nodes.push_back(command.has_value() ? MakeCommandNode(*std::move(node), command->directory) : *std::move(node));
   }
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
@@ -392,9 +408,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   result.simulation = *std::move(simulation);
   WordExceptions(WordingOf(config), &result.simulation.history);
   for (RunFinding& finding : result.simulation.findings) {
-    // What a container wrote to stdout are answers of its first program, which is gyre's.
-    if (!config.containers.contains(finding.node) || !finding.facts.is_object()) continue;
-    std::erase_if(finding.facts.AsObject(), [](const auto& member) { return member.first == "stdout"; });
+    if (config.containers.contains(finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   result.files = files.Close();
   Verdict verdict = JudgeRun(config, *row, *goal, result.simulation);
@@ -402,6 +416,10 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   if (ValidityOf(result.simulation) == Validity::kUnknown) verdict.valid = Validity::kUnknown;
   if (ValidityOf(result.simulation) == Validity::kInvalid && verdict.valid == Validity::kUnknown) {
     // What a node did wrong comes first: that no operation succeeded is a consequence.
+    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
+  }
+  if (config.workload == kUsualOfContainers && verdict.valid == Validity::kUnknown) {
+    // Its checker says why no command has ended.
     std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
   }
   // That no operation succeeded is explained by what was found at the nodes, if anything was.

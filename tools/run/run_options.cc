@@ -163,9 +163,7 @@ absl::Status ReadCommands(std::string_view option, const std::vector<std::string
 absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
   std::vector<std::string> commands;
   std::copy_if(options.node.begin(), options.node.end(), std::back_inserter(commands), HasCommand);
-  absl::Status status = ReadCommands("--node", commands, options, &run->own_programs);
-  if (status.ok()) status = ReadCommands("--client", options.client, options, &run->clients);
-  if (!status.ok()) return status;
+  if (absl::Status status = ReadCommands("--node", commands, options, &run->own_programs); !status.ok()) return status;
   // Where each node has its own, no --bin is needed.
   const auto first = run->own_programs.find(run->nodes[0]);
   const bool all_have = run->own_programs.size() == run->nodes.size() && first != run->own_programs.end();
@@ -182,13 +180,6 @@ absl::Status FindProgram(std::string_view option, Program* program, std::vector<
   program->bin = BehindShim(*bin, notes);
   program->interpreter = InterpreterOf(program->bin, notes);
   return absl::OkStatus();
-}
-
-// A client that runs beside containers has a name of its own.
-absl::Status CheckIsFree(const std::string& client, const RunConfig& run) {
-  if (std::find(run.nodes.begin(), run.nodes.end(), client) == run.nodes.end()) return absl::OkStatus();
-  return absl::InvalidArgumentError(Concat("--client: ", client, " is a service of the compose file; give the client, "
-                                           "which runs on this machine, another name."));
 }
 
 // Notes each option that was given and belongs to other workloads.
@@ -262,47 +253,6 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
   }
 }
 
-// " --node n2,n3=/x/server", for each program that is not that of --bin, and the same of clients.
-std::string NodeWords(const RunConfig& config) {
-  std::string words;
-  std::map<std::string, Program> left = config.own_programs;
-  while (!left.empty()) {
-    const Program program = left.begin()->second;
-    std::vector<std::string> nodes;
-    for (const auto& [node, own] : left) {
-      if (own == program) nodes.push_back(node);
-    }
-    for (const std::string& node : nodes) left.erase(node);
-    words += Concat(" --node ", ShellWord(ShowNodeCommand(nodes, program, config.program.env)));
-  }
-  for (const auto& [client, program] : config.clients) {
-    words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, config.program.env)));
-  }
-  return words;
-}
-
-// " --adapter db='./kv.py --fast'", for each, and the same of clients.
-std::string AdapterWords(const RunConfig& config) {
-  if (config.test.has_value()) return Concat(" --client ", ShellWord(config.test->typed));
-  std::string words;
-  for (const auto& [client, program] : config.clients) {
-    words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, program.env)));
-  }
-  for (const auto& [node, program] : config.own_programs) {
-    const std::string service(node.substr(0, node.rfind(kAdapterEnding)));
-    words += Concat(" --adapter ", ShellWord(ShowNodeCommand({service}, program, program.env)));
-  }
-  return words;
-}
-
-// n0, n1 and so on, as --node-count names them.
-bool AreCounted(const std::vector<std::string>& nodes) {
-  for (size_t i = 0; i < nodes.size(); ++i) {
-    if (nodes[i] != Concat("n", i)) return false;
-  }
-  return true;
-}
-
 }  // namespace
 
 absl::Status CheckConcurrencyText(const std::string& text) {
@@ -311,6 +261,24 @@ absl::Status CheckConcurrencyText(const std::string& text) {
   if (ParseWhole(number, 1, kMostClientsAsked).ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(
       Concat("'", text, "' is not a number of clients, such as 10, or 4n for four per node"));
+}
+
+absl::Status SetOptions(const Words& words, RunConfig* config) {
+  Described<RunConfig> described;
+  described.value = *config;
+  for (size_t i = 0; i + 1 < words.size(); i += 2) {
+    const std::string name = words[i].substr(2);
+    if (name == "concurrency") {
+      described.value.concurrency = static_cast<uint32_t>(ClientsOf(words[i + 1], CountedNodes(*config)));
+      continue;
+    }
+    const auto entry = std::find_if(described.entries().begin(), described.entries().end(),
+                                    [&](const OptionEntry& each) { return each.spec.name == name; });
+    CHECK_THAT(entry != described.entries().end(), name);
+    if (absl::Status status = entry->read({words[i + 1]}); !status.ok()) return status;
+  }
+  *config = std::move(described.value);
+  return absl::OkStatus();
 }
 
 RunConfig DefaultsOf(const RunConfig& run) {
@@ -366,12 +334,15 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   }
   const uint64_t clients = ClientsOf(options->concurrency, CountedNodes(run));
   run.concurrency = static_cast<uint32_t>(std::min<uint64_t>(clients, UINT32_MAX));
-  if (!has_containers) {
+  if (!has_containers || !options->env.empty()) {
     absl::StatusOr<Environment> environment = NodeEnvironment(options->env);
     if (!environment.ok()) return environment.status();
     run.program.env = *std::move(environment);
-    if (absl::Status status = ReadNodeCommands(*options, &run); !status.ok()) return status;
+    AddPassedSecrets(options->env, &run.secrets);
   }
+  absl::Status programs = has_containers ? absl::OkStatus() : ReadNodeCommands(*options, &run);
+  if (programs.ok() && !has_test) programs = ResolveClients(store, words, options);
+  if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   SetDefaultsFor(run, words->given, &run);
@@ -381,20 +352,11 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
     if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run)); !status.ok()) return status;
   }
   if (has_containers) {
-    absl::Status clients;
-    if (!has_test) clients = ReadCommands("--client", options->client, *options, &run.clients);
-    for (auto& [client, program] : run.clients) {
-      if (clients.ok()) clients = CheckIsFree(client, run);
-      if (clients.ok()) clients = FindProgram("--client " + client, &program, &words->notes);
-    }
     NoteIdleFaults(run, words);
-    return clients;
+    return absl::OkStatus();
   }
-  for (const auto& [option, programs] : {std::pair("--node ", &run.own_programs), {"--client ", &run.clients}}) {
-    for (auto& [node, program] : *programs) {
-      const absl::Status status = FindProgram(Concat(option, node), &program, &words->notes);
-      if (!status.ok()) return status;
-    }
+  for (auto& [node, program] : run.own_programs) {
+    if (absl::Status status = FindProgram("--node " + node, &program, &words->notes); !status.ok()) return status;
   }
   if (absl::Status status = FindProgram("--bin", &run.program, &words->notes); !status.ok()) return status;
   std::erase_if(run.own_programs, [&](const auto& own) { return own.second == run.program; });
@@ -410,80 +372,6 @@ std::string WorkloadHelp(std::string_view command, std::string_view workload) {
   return Concat("Usage: gyre ", command, " -w ", workload, " [options]\n\nThis workload has the options of `gyre ",
                 command, " --help`, and these:\n\n",
                 OptionsHelp(described.entries(), absl::StrSplit(row->options, ' ')));
-}
-
-bool HasShellCommand(const RunConfig& config) {
-  if (!config.overrides.empty() || config.faults != FaultsOf(config)) return false;
-  if (!config.compose.empty() || config.command.has_value()) return true;
-  const auto has = [&](const auto& usual) {
-    const Environment& env = config.program.env;
-    return std::any_of(env.begin(), env.end(), [&](const auto& own) { return own.first == usual.first; });
-  };
-  const RunConfig usual = DefaultsOf(config);
-  return std::all_of(usual.program.env.begin(), usual.program.env.end(), has);
-}
-
-std::string ShellCommand(const RunConfig& config) {
-  if (config.command.has_value()) return ShellLineOfCommand(config);
-  Described<RunConfig> given, otherwise;
-  given.value = config;
-  otherwise.value = DefaultsOf(config);
-  std::string command = Concat(ProgramName(), " test");
-  for (const std::string& file : config.compose) command += Concat(" --compose ", ShellWord(file));
-  if (config.compose.empty() || config.workload != kUsualOfContainers) {
-    command += Concat(" -w ", ShellWord(config.workload));
-  }
-  if (config.compose.empty()) command += Concat(" --bin ", ShellWord(config.program.bin));
-  for (size_t i = 0; i < given.entries().size(); ++i) {
-    const std::string_view name = given.entries()[i].spec.name;
-    if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
-    if (name == "nodes" && !config.compose.empty()) continue;
-    const Json value = given.entries()[i].show();
-    if (value == otherwise.entries()[i].show()) continue;
-    if (name == "nodes" && AreCounted(config.nodes)) {
-      command += Concat(" --node-count ", config.nodes.size());
-      continue;
-    }
-    command += Concat(" --", name);
-    if (!value.is_bool()) command += Concat(" ", ShellWord(absl::StrJoin(TextsOf(value), ",")));
-  }
-  const Environment& usual = otherwise.value.program.env;
-  for (const auto& variable : config.compose.empty() ? config.program.env : Environment()) {
-    if (std::find(usual.begin(), usual.end(), variable) != usual.end()) continue;
-    const std::string text = Concat(variable.first, "=", variable.second);
-    // What begins with a dash would be taken for an option.
-    command += text[0] == '-' ? Concat(" ", ShellWord(Concat("--env=", text))) : Concat(" --env ", ShellWord(text));
-  }
-  command += config.compose.empty() ? NodeWords(config) : AdapterWords(config);
-  if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
-  if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
-  command += Concat(" --seed ", config.seed);
-  const std::vector<std::string> args = config.compose.empty() ? config.program.args : std::vector<std::string>();
-  if (!args.empty()) command += " --";
-  for (const std::string& arg : args) command += Concat(" ", ShellWord(arg));
-  return command;
-}
-
-std::string RelativeShellCommand(RunConfig config) {
-  std::error_code error;
-  const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
-  if (error || config.command.has_value()) return ShellCommand(config);
-  const auto shorten = [&](std::string& path) {
-    if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
-  };
-  for (Program* program : ProgramsOf(config)) shorten(program->bin);
-  for (std::string& path : config.compose) shorten(path);
-  for (std::string& path : config.files) shorten(path);
-  shorten(config.faults_file);
-  if (!config.compose.empty() || config.program.args.empty()) return ShellCommand(config);
-  // Nodes begin elsewhere, so the shell must make the paths among their arguments whole again.
-  std::string arguments;
-  for (const std::string& arg : config.program.args) {
-    arguments += arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size())))
-                                       : Concat(" ", ShellWord(arg));
-  }
-  config.program.args.clear();
-  return Concat(ShellCommand(config), " --", arguments);
 }
 
 }  // namespace gyre

@@ -102,6 +102,10 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
 // What `gyre COMMAND -w WORKLOAD --help` prints of a workload that has options of its own; empty when it has none.
 std::string WorkloadHelp(std::string_view command, std::string_view workload);
 
+// Changes a resolved run as if `words` had been typed last. REQUIRES: they are pairs such as "--latency", "5", and each
+// is --concurrency or an option of RunConfig that nothing else is derived from.
+absl::Status SetOptions(const Words& words, RunConfig* config);
+
 // A run of which a command line like that of `run` names no option that has a default.
 RunConfig DefaultsOf(const RunConfig& run);
 

@@ -1,11 +1,19 @@
-// SeedRange: the seeds from one to another, as options take them: 1-1000. Plain values.
+// Seeds as options take them: 7, s7, 1-1000. Plain values.
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "tools/options/option.h"
 
 namespace gyre {
+
+struct Seed {
+  uint64_t number = 0;
+  // The seed also draws options, as in a sweep (tools/sweep/variation.h). Written as "s7".
+  bool is_varied = false;
+};
+std::string ToString(const Seed& seed);
 
 // Inclusive.
 struct SeedRange {
@@ -13,6 +21,9 @@ struct SeedRange {
   uint64_t last = 0;
 };
 
+absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Seed* value);
+Json ShowOption(const OptionSpec& spec, const Seed& value);
+// Both ends may have the "s" of a varied seed.
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, SeedRange* value);
 Json ShowOption(const OptionSpec& spec, const SeedRange& value);
 

@@ -10,7 +10,8 @@
 #include "sim/base/concat.h"
 #include "tools/terminal/console.h"
 #include "tools/words/anomaly.h"
-#include "tools/words/error_line.h"
+#include "sim/error_line.h"
+#include "sim/test_failure.h"
 
 namespace gyre {
 namespace {
@@ -43,7 +44,19 @@ std::string SiteOf(const std::string& how, std::string_view line) {
 std::string SiteOf(const RunFinding& finding, std::string_view (*line_of)(std::string_view log)) {
   if (finding.kind == "assertion") return Shortened(TextIn(finding.facts, "message"), kSiteColumns);
   if (finding.kind != "exit" && finding.kind != "signal") return "";
+  if (const std::string identity = FailureField(finding.facts, "identity"); !identity.empty()) {
+    return Concat(finding.node, ": ", identity);
+  }
   return SiteOf(TextIn(finding.facts, "how"), line_of(TextIn(finding.facts, "stderr")));
+}
+
+// The command's name with its failed test and assertion, or with its exit status if its output names neither.
+std::string SiteOfCommand(const Json& witness) {
+  const std::string& command = TextIn(witness, "command");
+  const std::string identity = FailureField(witness, "identity");
+  // Without the container's name: replicas hold the same commands.
+  return Concat(command.substr(command.find('/') + 1), ": ",
+                identity.empty() ? Concat("exit ", witness.Find("status")->AsInt()) : identity);
 }
 
 // What to look at first: an anomaly that a checker found, else what a node did wrong, else why nothing is known.
@@ -54,8 +67,10 @@ void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* sum
     summary->anomaly = result.anomalies[0].kind;
     text = LineOf(result.anomalies[0], result.simulation.history, CheckOptionsOf(config));
     const Json& witness = result.anomalies[0].witness;
-    if (config.command.has_value() && summary->anomaly == "command-failed") {
-      summary->site = SiteOf(Concat("exit ", witness.Find("status")->AsInt()), ErrorLineOf(TextIn(witness, "printed")));
+    if (summary->anomaly == "command-failed") {
+      summary->site = SiteOfCommand(witness);
+      const std::string headline = FailureField(witness, "headline");
+      if (!headline.empty()) text = Concat(TextIn(witness, "command"), " failed: ", headline);
     }
   } else if (result.simulation.reason != EndReason::kCompleted) {
     summary->anomaly = summary->reason;
@@ -71,6 +86,8 @@ void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* sum
     summary->site = SiteOf(*named, ErrorLineOf);
     summary->site_by_last_line = SiteOf(*named, LastLineOf);
     text = Concat(named->node, ": ", InWords(*named, WordingOf(config)));
+    const std::string headline = FailureField(named->facts, "headline");
+    if (!headline.empty()) text = Concat(named->node, " failed: ", headline);
   }
   if (summary->anomaly.empty() && result.valid != Validity::kValid) {
     summary->anomaly = std::string(ToString(result.valid));
@@ -170,6 +187,7 @@ std::vector<int64_t> NamedOperations(const Json& witness) {
 RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   RunSummary summary;
   summary.seed = config.seed;
+  summary.is_varied = config.is_varied;
   summary.valid = result.valid;
   summary.reason = std::string(ToString(result.simulation.reason));
   summary.grade = result.grade;
@@ -195,6 +213,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
 Json ToJson(const RunSummary& summary) {
   return Json::ObjectOf({{"valid", ToJson(summary.valid)},
                          {"seed", summary.seed},
+                         {"varied", summary.is_varied},
                          {"grade", summary.grade},
                          {"digest", TextOrNull(summary.digest)},
                          {"call_digest", TextOrNull(summary.call_digest)},
@@ -233,6 +252,7 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
       !Read(json, "text", &summary.text) || (json.Find("site") != nullptr && !Read(json, "site", &summary.site))) {
     return absl::InvalidArgumentError("not the result of a run of this version of gyre");
   }
+  summary.is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
   constexpr double kLongest = 1e9;
   if (virtual_seconds < 0 || virtual_seconds > kLongest) return absl::InvalidArgumentError("its virtual time is wrong");
   summary.virtual_time = Duration(static_cast<int64_t>(virtual_seconds * 1e9 + 0.5));
@@ -242,6 +262,14 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
     summary.coverage = *std::move(coverage);
   }
   return summary;
+}
+
+std::string NameOfFailure(const RunSummary& summary) {
+  return summary.site.empty() ? summary.anomaly : Concat(summary.anomaly, " (", summary.site, ")");
+}
+
+bool IsSameFailure(const RunSummary& failure, const RunSummary& run) {
+  return run.valid == Validity::kInvalid && NameOfFailure(run) == NameOfFailure(failure);
 }
 
 ExitStatus StatusOf(const RunSummary& summary) {

@@ -14,6 +14,7 @@ namespace gyre {
 
 struct RunSummary {
   uint64_t seed = 0;
+  bool is_varied = false;  // as in Seed
   Validity valid = Validity::kUnknown;
   std::string reason = "completed";  // why it ended, a word of EndReason
   std::string grade = "exact";
@@ -27,7 +28,8 @@ struct RunSummary {
   uint64_t packets = 0;     // between sockets
   std::string store;        // the run's directory; empty: not stored
   std::string doublecheck;  // "equal", "different", "impossible" (no digest); empty: not done
-  // Where the first node crashed, without what varies, or the assertion that was false, if that is what is wrong.
+  // With `anomaly`, the identity of the failure: the failed test and its assertion, the false assertion of an SDK, or
+  // the place where the first node crashed. Values that vary between runs are masked.
   std::string site;
   std::string site_by_last_line;  // as earlier releases recorded it; not in JSON
   std::string anomaly;      // the first thing that is wrong: its kind; empty: nothing is
@@ -50,6 +52,11 @@ Json ToJson(const RunSummary& summary);
 Json ToJsonWithCoverage(const RunSummary& summary);
 // Of either: a summary without coverage has none.
 absl::StatusOr<RunSummary> SummaryFromJson(const Json& json);
+
+// The identity of the failure as text: "lost", "exit (exit 2: no quorum)".
+std::string NameOfFailure(const RunSummary& summary);
+// Whether `run` is invalid, with the identity that `failure` has.
+bool IsSameFailure(const RunSummary& failure, const RunSummary& run);
 
 // 0, 1 or 2; 130 when it was interrupted.
 ExitStatus StatusOf(const RunSummary& summary);

@@ -5,7 +5,6 @@
 
 #include <cstdio>
 #include <cstdlib>
-#include <ctime>
 #include <filesystem>
 
 #include "sim/base/concat.h"
@@ -19,10 +18,6 @@ namespace gyre {
 namespace {
 
 constexpr char kCommandNode[] = "test";
-constexpr char kDateFormat[] = "%Y-%m-%dT%H:%M";
-constexpr int64_t kHourSeconds = 3600;
-// 2200: the clock counts nanoseconds in 63 bits.
-constexpr int64_t kLatestDate = 7'258'118'400;
 
 // The options that are not at their defaults, as they could be typed.
 Words WordsOf(const UserCommandOptions& options) {
@@ -61,28 +56,6 @@ absl::StatusOr<std::string> FindCommand(const std::string& name, const Environme
 
 }  // namespace
 
-absl::Status ReadOption(const OptionSpec& /*spec*/, const Texts& texts, Date* value) {
-  const std::string& typed = texts.back();
-  std::string text = typed.find(':') == std::string::npos ? typed + "T00:00" : typed;
-  std::replace(text.begin(), text.end(), ' ', 'T');
-  std::tm parts{};
-  const char* end = strptime(text.c_str(), kDateFormat, &parts);
-  const int day = parts.tm_mday;
-  value->seconds = timegm(&parts);  // makes March 3 of February 31
-  if (end != nullptr && *end == '\0' && parts.tm_mday == day && value->seconds >= 0 && value->seconds < kLatestDate) {
-    return absl::OkStatus();
-  }
-  return absl::InvalidArgumentError(
-      Concat("'", typed, "' is no date from 1970 to 2199, such as 2031-05-17 or 2031-05-17T09:30"));
-}
-
-Json ShowOption(const OptionSpec& /*spec*/, const Date& value) {
-  std::tm parts{};
-  gmtime_r(&value.seconds, &parts);
-  char text[32];
-  return std::string(text, std::strftime(text, sizeof text, kDateFormat, &parts));
-}
-
 absl::Status Prepare(const UserCommandOptions& options) {
   if (options.prepare.empty()) return absl::OkStatus();
   std::fflush(nullptr);
@@ -107,10 +80,10 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   config.program.bin = BehindShim(*bin, &ignored);
   config.program.args.assign(command.begin() + 1, command.end());
   config.program.env = *std::move(env);
+  AddPassedSecrets(options.env, &config.secrets);
 
-  // Not earlier than now: files and certificates that were just made must not be of the future.
   UserCommandOptions dated = options;
-  dated.date = options.date.value_or(Date{(std::time(nullptr) / kHourSeconds + 1) * kHourSeconds});
+  dated.date = options.date.value_or(DateOfNow());
   CommandConfig& place = config.command.emplace();
   place.directory = directory;
   place.hidden = {std::filesystem::absolute(store, error).lexically_normal()};

@@ -12,13 +12,6 @@
 
 namespace gyre {
 
-// An instant, typed in UTC as 2031-05-17 or 2031-05-17T09:30.
-struct Date {
-  int64_t seconds = 0;  // since 1970
-};
-absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Date* value);
-Json ShowOption(const OptionSpec& spec, const Date& value);
-
 // The options that decide such a run, beside its seed.
 struct UserCommandOptions {
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",

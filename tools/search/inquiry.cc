@@ -36,9 +36,11 @@ constexpr Duration kMildLatency = Milliseconds(2);
 std::vector<Peer> FirstPeers(Instant from, Instant to, int64_t rounds) {
   std::vector<Peer> peers;
   Duration before = (to - from) / rounds;
+  // Coprime with `rounds`, so that every branch point is used.
+  const int64_t stride = rounds % 3 != 0 ? 3 : rounds - 1;
   for (int64_t round = 0; round < rounds; ++round) {
     before = before * 2 / 5;
-    peers.push_back({Peer::Group::kNearest, from + (to - from) * (round * 3 % rounds) / rounds, false, {}});
+    peers.push_back({Peer::Group::kNearest, from + (to - from) * (round * stride % rounds) / rounds, false, {}});
     peers.push_back({Peer::Group::kOtherSeed, Instant(), false, {}});
     peers.push_back({Peer::Group::kNearest, to - before, false, {}});
     peers.push_back({Peer::Group::kMild, Instant(), false, {}});
@@ -146,7 +148,7 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
 }
 
 bool Inquiry::FailsAlike(const RunSummary& run) const {
-  return run.valid == Validity::kInvalid && run.anomaly == trial_.summary.anomaly && run.site == trial_.summary.site;
+  return IsSameFailure(trial_.summary, run);
 }
 
 // Whether the run passes, or at least lacks this failure. Keys are few, so a run that is merely stirred up often fails

@@ -15,11 +15,16 @@
 // An operation that is kept is invoked at the time at which it was, although those that held it up may be gone. So a
 // failure that depends on that time remains.
 //
+// A user's own test fails for many reasons, and its message does not tell them apart: "the server does not answer" is
+// also true of a server that was removed, never restarted, or never set up. So a run with such a test keeps all its
+// nodes and its setup commands, and each remaining fault keeps its end.
+//
 // Left out: smaller values of operations, other times of faults, and moving what is left together in time. The run
 // would be no shorter to read, and each would cost as many runs again.
 #include "tools/search/shrinker.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -39,13 +44,17 @@ constexpr Duration kAfterFailure = Milliseconds(100);  // of time that is left w
 constexpr size_t kGuessVariations = 8;                 // of chance, for each guess of operations
 constexpr size_t kVariations = 3;                      // for single faults and operations
 constexpr uint64_t kFewRuns = 50;                      // that there is time for: then each guess comes before the rest
-constexpr size_t kLast = 5;  // operations before the failure: a test command draws its own random numbers, which depend
-                             // on how many ran before it, so that one alone may ask for something else
+constexpr size_t kLast = 5;                            // operations before the failure
 constexpr size_t kFew = 3;                             // operations and faults that are few enough
 
 bool IsListed(const std::vector<Decision>& overrides, const Decision& decision) {
   return std::any_of(overrides.begin(), overrides.end(),
                      [&](const Decision& each) { return each.key == decision.key; });
+}
+
+// A first_ command, which runs before the main phase.
+bool IsOfSetup(const NamedDecision& named, const Trial& trial) {
+  return named.decision.kind == kOperation && Instant(named.decision.at) < trial.main_start;
 }
 
 // The decisions of a kind that `config` can do without: those it lists, if all others are otherwise; else all that the
@@ -57,6 +66,7 @@ std::vector<NamedDecision> ItemsOf(const RunConfig& config, const Trial& trial, 
   std::vector<NamedDecision> items;
   for (const NamedDecision& named : trial.decisions) {
     if (named.decision.kind != kind || (kind == kOperation && named.decision.value == 0)) continue;
+    if (IsOfSetup(named, trial)) continue;
     if (narrowed && !IsListed(overrides, named.decision)) continue;
     items.push_back(named);
     // Those at the end are asked when all is well, whenever that is.
@@ -66,9 +76,12 @@ std::vector<NamedDecision> ItemsOf(const RunConfig& config, const Trial& trial, 
   return items;
 }
 
-std::vector<Decision> Kept(int64_t otherwise, std::string_view kind, const std::vector<Decision>& items,
-                           const Remaining& remaining) {
+std::vector<Decision> Kept(const Trial& trial, int64_t otherwise, std::string_view kind,
+                           const std::vector<Decision>& items, const Remaining& remaining) {
   std::vector<Decision> overrides = {{std::string(kind), kAny, otherwise, 0}};
+  for (const NamedDecision& named : trial.decisions) {
+    if (kind == kOperation && IsOfSetup(named, trial)) overrides.push_back(named.decision);
+  }
   for (const size_t i : remaining) overrides.push_back(items[i]);
   return overrides;
 }
@@ -79,23 +92,46 @@ Remaining AllOf(size_t count) {
   return all;
 }
 
-RunConfig WithoutNode(const RunConfig& config, size_t node) {
-  RunConfig smaller = config;
-  const std::string name = config.nodes[node];
-  if (config.test.has_value() && config.test->node == name) smaller.test.reset();
-  smaller.nodes.erase(smaller.nodes.begin() + static_cast<std::ptrdiff_t>(node));
-  smaller.own_programs.erase(name);
-  smaller.faults.clear();
-  for (const Fault& fault : config.faults) {
-    if (std::optional<Fault> rest = WithoutNode(name, fault)) smaller.faults.push_back(*std::move(rest));
+bool HasUsersTest(const RunConfig& config) { return config.workload == kUsualOfContainers || !config.clients.empty(); }
+
+// The faults that can be removed one by one: all, or only the beginnings if each must keep its end.
+std::vector<size_t> RemovableFaults(const RunConfig& config) {
+  std::vector<size_t> removable;
+  for (size_t i = 0; i < config.faults.size(); ++i) {
+    if (!HasUsersTest(config) || !config.faults[i].kind.empty()) removable.push_back(i);
   }
-  return smaller;
+  return removable;
+}
+
+// The faults of `config` that are in `kept`, which is sorted, and those that end them if they must.
+std::vector<Fault> FaultsAt(const RunConfig& config, const std::vector<size_t>& kept) {
+  struct Episode {
+    bool is_kept = false;
+    const Fault* last_end = nullptr;
+  };
+  std::map<const Nemesis*, Episode> episodes;
+  std::vector<Fault> faults;
+  for (size_t i = 0; i < config.faults.size(); ++i) {
+    const Fault& fault = config.faults[i];
+    bool is_kept = std::binary_search(kept.begin(), kept.end(), i);
+    Episode& episode = episodes[&NemesisOf(*FindNemesisAct(fault.f))];
+    if (!fault.kind.empty()) {
+      episode = {is_kept || (episode.is_kept && episode.last_end == nullptr), nullptr};
+    } else if (HasUsersTest(config)) {
+      is_kept = episode.is_kept && (episode.last_end == nullptr || episode.last_end->details != fault.details);
+      episode.last_end = &fault;
+    }
+    if (is_kept) faults.push_back(fault);
+  }
+  return faults;
 }
 
 RunConfig WithTime(const RunConfig& config, Duration limit) {
+  std::vector<size_t> kept = RemovableFaults(config);
+  std::erase_if(kept, [&](size_t i) { return config.faults[i].at > limit; });
   RunConfig shorter = config;
   shorter.time_limit = limit;
-  std::erase_if(shorter.faults, [&](const Fault& fault) { return fault.at > limit; });
+  shorter.faults = FaultsAt(config, kept);
   return shorter;
 }
 
@@ -299,15 +335,17 @@ bool Shrinker::MinimizeThings(size_t count, size_t variations,
 }
 
 void Shrinker::ShrinkFaults(size_t variations) {
-  const std::vector<Fault> faults = best_.faults;
-  if (faults.empty()) return;
-  MinimizeThings(faults.size(), variations, [&](const RunConfig& base, const Remaining& remaining) {
+  const RunConfig before = best_;
+  const std::vector<size_t> removable = RemovableFaults(before);
+  if (removable.empty()) return;
+  MinimizeThings(removable.size(), variations, [&](const RunConfig& base, const Remaining& remaining) {
+    std::vector<size_t> kept;
+    for (const size_t i : remaining) kept.push_back(removable[i]);
     RunConfig config = base;
-    config.faults.clear();
-    for (const size_t i : remaining) config.faults.push_back(faults[i]);
+    config.faults = FaultsAt(before, kept);
     return config;
   });
-  Print("faults", faults.size(), best_.faults.size());
+  Print("faults", before.faults.size(), best_.faults.size());
 }
 
 // Each guess without faults and with them, over and over with other chance, as long as one of them fails.
@@ -330,7 +368,7 @@ void Shrinker::GuessOperations(bool thoroughly) {
       }
       RunConfig config = variation == 0 ? base : Anew(base, drawn_anew_ + variation);
       if (ways == 2 && i % ways == 0) config.faults.clear();
-      return WithOverrides(config, kOperation, Kept(0, kOperation, operations, AllOf(operations.size())));
+      return WithOverrides(config, kOperation, Kept(trial_, 0, kOperation, operations, AllOf(operations.size())));
     };
     if (count == 0) break;
     // Where a run takes seconds, there is no time to repeat the guesses.
@@ -356,15 +394,15 @@ void Shrinker::ShrinkOperations(size_t variations) {
 void Shrinker::MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations) {
   if (items.empty()) return;
   MinimizeThings(items.size(), variations, [&](const RunConfig& base, const Remaining& remaining) {
-    return WithOverrides(base, kind.kind, Kept(kind.otherwise, kind.kind, items, remaining));
+    return WithOverrides(base, kind.kind, Kept(trial_, kind.otherwise, kind.kind, items, remaining));
   });
 }
 
 void Shrinker::ShrinkNodes() {
   const size_t before = best_.nodes.size();
-  while (best_.nodes.size() > 1) {
+  while (best_.nodes.size() > 1 && !HasUsersTest(best_)) {
     const size_t count = best_.nodes.size();
-    if (!Take(count, [&](size_t i) { return WithoutNode(best_, count - 1 - i); })) break;
+    if (!Take(count, [&](size_t i) { return WithoutNode(best_, best_.nodes[count - 1 - i]); })) break;
   }
   Print("nodes", before, best_.nodes.size());
 }

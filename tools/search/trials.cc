@@ -189,11 +189,6 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   return trial;
 }
 
-// "exit (exit 2: no quorum)"
-std::string NameOfFailure(const RunSummary& summary) {
-  return summary.site.empty() ? summary.anomaly : Concat(summary.anomaly, " (", summary.site, ")");
-}
-
 }  // namespace
 
 const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind) {
@@ -209,8 +204,7 @@ const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::stri
 }
 
 bool FailsLike(const RunSummary& failure, const RunSummary& run) {
-  return run.valid == Validity::kInvalid && run.anomaly == failure.anomaly && run.site == failure.site &&
-         (run.at_end || !failure.at_end);
+  return IsSameFailure(failure, run) && (run.at_end || !failure.at_end);
 }
 
 absl::Status CheckFailsAsRecorded(const RunSummary& recorded, const RunSummary& now) {

@@ -1,9 +1,11 @@
 #include "tools/store/replay_judgement.h"
 
 #include <algorithm>
+#include <map>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/run/stack.h"
 #include "tools/store/comparison.h"
 #include "tools/terminal/console.h"
 
@@ -12,13 +14,19 @@ namespace {
 
 constexpr size_t kChangedShown = 5;
 
-// The files that both runs used and that differ now, and those that only the recorded run used and that are gone.
-std::vector<std::string> ChangedFiles(const RunRecord& recorded, const RunRecord& again) {
-  std::vector<std::string> changed;
+// The inputs of the recorded run that differ now: files, images, the configuration of services, and secrets.
+std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecord& again) {
+  std::vector<std::string> changed = ChangesOfStack(recorded.config, again.config);
+  const std::map<std::string, std::string> hashes(again.manifest.begin(), again.manifest.end());
   for (const auto& [path, hash] : recorded.manifest) {
-    const auto same_path = [&path = path](const auto& entry) { return entry.first == path; };
-    const auto now = std::find_if(again.manifest.begin(), again.manifest.end(), same_path);
-    if (now == again.manifest.end() ? !Exists(path) : now->second != hash) changed.push_back(path);
+    const auto now = hashes.find(path);
+    if (now == hashes.end() ? !Exists(path) : now->second != hash) changed.push_back(path);
+  }
+  for (const Secret& secret : recorded.config.secrets) {
+    const auto is_same = [&](const Secret& now) { return now.name == secret.name && now.checksum == secret.checksum; };
+    if (std::none_of(again.config.secrets.begin(), again.config.secrets.end(), is_same)) {
+      changed.push_back(Concat("the environment variable ", secret.name));
+    }
   }
   return changed;
 }
@@ -47,7 +55,12 @@ std::string NewlyRead(const RunRecord& recorded, const RunRecord& again) {
 
 // Whether programs have other arguments, or are others' where nodes have their own.
 bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
-  return again.program.args != recorded.program.args || again.own_programs != recorded.own_programs;
+  const auto is_same = [](const auto& a, const auto& b) {
+    return a.first == b.first && a.second.bin == b.second.bin && a.second.args == b.second.args;
+  };
+  return again.program.args != recorded.program.args ||
+         !std::equal(again.own_programs.begin(), again.own_programs.end(), recorded.own_programs.begin(),
+                     recorded.own_programs.end(), is_same);
 }
 
 }  // namespace
@@ -55,7 +68,7 @@ bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
 ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
                             const std::string& again_directory, bool forced) {
   ReplayJudgement judgement;
-  judgement.changed = ChangedFiles(recorded, again);
+  judgement.changed = ChangedInputs(recorded, again);
   judgement.text = Named(judgement.changed);
   if (recorded.rules != again.rules) {
     judgement.reproduction = Reproduction::kOtherRules;

@@ -287,9 +287,9 @@ std::string FormatStart(const RunConfig& config) {
     return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
                   ShellWord(config.command->directory), "\n");
   }
-  return Concat("Seed ", config.seed, ": ", config.workload, ", ", Count(config.nodes.size(), "node"), ", ",
-                Count(config.concurrency, "client"), ", ", FormatDuration(config.time_limit, Seconds(1)), " s at ",
-                FormatDecimal(config.rate), "/s\n",
+  return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ", Count(config.nodes.size(), "node"),
+                ", ", Count(config.concurrency, "client"), ", ", FormatDuration(config.time_limit, Seconds(1)),
+                " s at ", FormatDecimal(config.rate), "/s\n",
                 HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
 }
 
@@ -344,7 +344,7 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
     out += Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
   }
   const std::string replay = EscapeForTerminal(names.again.empty() ? HowToReplay(config, summary) : names.again);
-  out += Concat("Seed ", config.seed, ". Replay: ", Painted(Paint::kStrong, replay, colour), "\n");
+  out += Concat("Seed ", ToString(SeedOf(config)), ". Replay: ", Painted(Paint::kStrong, replay, colour), "\n");
   return out;
 }
 

@@ -1,9 +1,12 @@
 #include "tools/store/run_record.h"
 
+#include <map>
+
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/history/edn_json.h"
 #include "sim/history/history_files.h"
+#include "sim/host/manifest.h"
 #include "tools/plot/cycle_picture.h"
 #include "tools/run/run_options.h"
 #include "tools/run/version.h"
@@ -66,7 +69,9 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   for (const NodeReport& node : result.nodes) {
     record.nodes.push_back({node.name, node.call_digest.Hex(), node.stops, node.calls});
   }
-  record.manifest = result.manifest;
+  std::map<std::string, std::string> files(result.manifest.begin(), result.manifest.end());
+  for (const std::string& path : config.stack.files) files[path] = HashOfInput(path);
+  record.manifest.assign(files.begin(), files.end());
   return record;
 }
 

@@ -1,104 +1,21 @@
 #include "tools/store/seed_file.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
-#include "tools/run/interpreter.h"
 #include "tools/run/run_options.h"
 #include "tools/run/version.h"
+#include "tools/store/seed_paths.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {
 
 namespace fs = std::filesystem;
-
-// In front of a program's argument that names a file: the directory of the seed file.
-constexpr std::string_view kHere = "{here}/";
-// What belongs to the machine and lies at the same place on others.
-constexpr std::string_view kSystem[] = {"/bin/", "/etc/", "/lib", "/opt/", "/proc/", "/sys/", "/usr/"};
-// What a node has from its caller (sim/semantics.md): another machine's would not do. The first release left out PATH,
-// too.
-constexpr const char* kCallers[] = {"LD_LIBRARY_PATH"};
-constexpr char kPath[] = "PATH";
-
-// The absolute directory that the file at `path` is in.
-fs::path DirectoryOf(const std::string& path) {
-  std::error_code failed;
-  const fs::path whole = fs::weakly_canonical(fs::absolute(path, failed), failed);
-  return failed ? fs::path(path).parent_path() : whole.parent_path();
-}
-
-// The path as the file has it, and back.
-std::string Relative(const std::string& path, const fs::path& directory) {
-  if (path.empty() || path[0] != '/' || IsSystem(path)) return path;
-  return fs::path(path).lexically_relative(directory).string();
-}
-std::string Absolute(const std::string& path, const fs::path& directory) {
-  if (path.empty() || path[0] == '/') return path;
-  return (directory / path).lexically_normal().string();
-}
-
-bool IsCallers(std::string_view name) {
-  return std::find(std::begin(kCallers), std::end(kCallers), name) != std::end(kCallers);
-}
-
-// The paths in a run that are no part of a program.
-std::vector<std::string*> OtherPaths(RunConfig* config) {
-  std::vector<std::string*> paths;
-  for (std::string& path : config->files) paths.push_back(&path);
-  if (!config->command.has_value()) return paths;
-  paths.push_back(&config->command->directory);
-  for (std::string& path : config->command->hidden) paths.push_back(&path);
-  return paths;
-}
-
-void WithoutPlaces(const fs::path& directory, RunRecord* record) {
-  for (Program* program : ProgramsOf(record->config)) {
-    program->bin = Relative(program->bin, directory);
-    program->interpreter.clear();
-    for (std::string& arg : program->args) {
-      if (!arg.empty() && arg[0] == '/' && !IsSystem(arg) && Exists(arg)) arg = Concat(kHere, Relative(arg, directory));
-    }
-    std::erase_if(program->env, [](const auto& variable) { return IsCallers(variable.first); });
-  }
-  for (std::string* path : OtherPaths(&record->config)) *path = Relative(*path, directory);
-  for (auto& [path, hash] : record->manifest) path = Relative(path, directory);
-  std::sort(record->manifest.begin(), record->manifest.end());
-  record->result.store.clear();
-}
-
-void AddCallersVariables(Environment* env) {
-  for (const char* name : kCallers) {
-    if (const char* value = std::getenv(name)) env->emplace_back(name, value);
-  }
-  const bool has_path =
-      std::any_of(env->begin(), env->end(), [](const auto& variable) { return variable.first == kPath; });
-  const char* path_here = std::getenv(kPath);
-  if (!has_path && path_here != nullptr) env->emplace_back(kPath, path_here);
-  std::sort(env->begin(), env->end());
-}
-
-void WithPlaces(const fs::path& directory, RunRecord* record) {
-  for (Program* program : ProgramsOf(record->config)) {
-    // A bare word is a name on PATH, as on the command line; what save writes has a '/' unless it lies beside the file.
-    program->bin = Absolute(program->bin, directory);
-    std::vector<std::string> ignored;
-    program->interpreter = InterpreterOf(program->bin, &ignored);
-    for (std::string& arg : program->args) {
-      if (absl::StartsWith(arg, ToAbsl(kHere))) arg = Absolute(arg.substr(kHere.size()), directory);
-    }
-    AddCallersVariables(&program->env);
-  }
-  for (std::string* path : OtherPaths(&record->config)) *path = Absolute(*path, directory);
-  for (auto& [path, hash] : record->manifest) path = Absolute(path, directory);
-  std::sort(record->manifest.begin(), record->manifest.end());
-}
 
 // Objects and lists down to `depth` with a line for each member, what is below on one line.
 void AppendPretty(const Json& json, int depth, const std::string& indent, std::string* out) {
@@ -163,11 +80,6 @@ bool ReadExpectation(const Json* json, SeedExpectation* expect) {
 
 }  // namespace
 
-bool IsSystem(const std::string& path) {
-  return std::any_of(std::begin(kSystem), std::end(kSystem),
-                     [&](std::string_view place) { return absl::StartsWith(path, ToAbsl(place)); });
-}
-
 SeedExpectation ExpectationOf(const RunSummary& summary) { return {summary.valid, summary.anomaly}; }
 
 std::string ToString(const SeedExpectation& expectation) {
@@ -182,7 +94,7 @@ bool MustHold(const SeedExpectation& expectation, const RunRecord& recorded) {
 
 std::string ToText(const SeedFile& seed, const std::string& path) {
   RunRecord record = seed.record;
-  WithoutPlaces(DirectoryOf(path), &record);
+  MakePathsRelative(path, &record);
   const std::string& anomaly = seed.expect.anomaly;
   Json json = Json::ObjectOf({{"story", seed.story},
                               {"expect", Json::ObjectOf({{"valid", ToJson(seed.expect.valid)},
@@ -212,7 +124,7 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
   if (!record.ok()) return NotASeed(path, ToStd(record.status().message()));
   seed.record = *std::move(record);
-  WithPlaces(DirectoryOf(path), &seed.record);
+  MakePathsAbsolute(path, &seed.record);
   return seed;
 }
 

@@ -67,7 +67,8 @@ std::string FilesChangedSince(const timespec& start, const RunResult& first, con
     const bool is_newer =
         stat(path.c_str(), &status) != 0 ||
         std::pair(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) > std::pair(start.tv_sec, start.tv_nsec);
-    if (is_newer || seen.size() > 1) text += Concat("Changed during the two runs: ", EscapeForTerminal(path), "\n");
+    if ((is_newer && !S_ISDIR(status.st_mode)) || seen.size() > 1)
+      text += Concat("Changed during the two runs: ", EscapeForTerminal(path), "\n");
   }
   return text;
 }

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "sim/base/concat.h"
+#include "sim/test_failure.h"
 #include "tools/story/phrases.h"
 #include "tools/story/tellers.h"
 #include "tools/terminal/console.h"
@@ -98,6 +99,9 @@ bool TellCommand(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   const Deed deed = DeedIn(evidence, anomaly.witness, "ops");
   if (deed.command.empty() || status == nullptr || printed == nullptr || !printed->is_string()) return false;
   story->headline = Marked(deed.node, "/", deed.command, " ", MarkWrong("ended with status ", Brief(*status)), ".");
+  if (const std::string headline = FailureField(anomaly.witness, "headline"); !headline.empty()) {
+    story->headline = Marked(deed.node, "/", deed.command, " failed: ", MarkWrong(EscapeForTerminal(headline)));
+  }
   story->subject = deed.command;
   story->printed = printed->AsString();
   if (evidence.index() != nullptr) TellRequests(evidence.RequestsOf(deed), evidence, story);

@@ -137,7 +137,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
   if (!story.why.empty() && cause.remedy.empty()) text += Concat(story.why, "\n\n");
   text += Concat("Workload ", config.workload, ", ", config.nodes.size(), config.nodes.size() == 1 ? " node" : " nodes",
-                 ", seed ", config.seed, ": ", story.kind, ".\n\n");
+                 ", seed ", ToString(SeedOf(config)), ": ", story.kind, ".\n\n");
   for (size_t i = 0; i < story.moments.size() && story.moments.size() > 1; ++i) {
     const Moment& moment = story.moments[i];
     text += absl::StrFormat("%d. **%.3f s**  %s\n", i + 1, static_cast<double>(moment.time.ns()) / 1e9, moment.text);

@@ -11,7 +11,7 @@
 #include "tools/story/tellers.h"
 #include "tools/story/traffic.h"
 #include "tools/terminal/console.h"
-#include "tools/words/error_line.h"
+#include "sim/error_line.h"
 #include "tools/words/log_line.h"
 
 namespace gyre {

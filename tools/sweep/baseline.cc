@@ -39,12 +39,13 @@ const char* NameOf(SeedChange change) {
   return "";
 }
 
-void ChangedSeeds::Add(uint64_t seed, const SeedEnd& old_end, const SeedEnd& new_end) {
+void ChangedSeeds::Add(Seed seed, const SeedEnd& old_end, const SeedEnd& new_end) {
   constexpr size_t kMostNamed = 10;
   if (old_end.status != ExitStatus::kValid) old_groups_.insert(old_end.group);
   Row& row = rows_[ChangeBetween(old_end, new_end)];
   ++row.count;
-  row.first_seeds.insert(seed);
+  is_varied_ = seed.is_varied;
+  row.first_seeds.insert(seed.number);
   if (row.first_seeds.size() > kMostNamed) row.first_seeds.erase(std::prev(row.first_seeds.end()));
 }
 
@@ -54,7 +55,9 @@ std::string ChangedSeeds::Summary() const {
   for (const auto& [change, row] : rows_) {
     absl::StrAppendFormat(&text, "  %-17s  %d %s", NameOf(change), row.count, row.count == 1 ? "seed" : "seeds");
     if (change != SeedChange::kStaysValid) {
-      text += Concat(": ", absl::StrJoin(row.first_seeds, ", "), row.count > row.first_seeds.size() ? ", ..." : "");
+      const auto spell = [&](std::string* out, uint64_t seed) { *out += ToString(Seed{seed, is_varied_}); };
+      text += Concat(": ", absl::StrJoin(row.first_seeds, ", ", spell),
+                     row.count > row.first_seeds.size() ? ", ..." : "");
     }
     text += "\n";
   }

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "sim/base/json.h"
+#include "tools/run/seed_range.h"
 #include "tools/terminal/exit_status.h"
 
 namespace gyre {
@@ -31,7 +32,7 @@ const char* NameOf(SeedChange change);
 
 class ChangedSeeds {
  public:
-  void Add(uint64_t seed, const SeedEnd& old_end, const SeedEnd& new_end);
+  void Add(Seed seed, const SeedEnd& old_end, const SeedEnd& new_end);
   // Whether there are seeds, and each fails alike with both programs, as when neither can start.
   bool SayNothing() const { return rows_.size() == 1 && rows_.contains(SeedChange::kFailsAlike); }
   // A line for each sort of change; empty without seeds.
@@ -42,6 +43,7 @@ class ChangedSeeds {
     uint64_t count = 0;
     std::set<uint64_t> first_seeds;
   };
+  bool is_varied_ = false;
   std::map<SeedChange, Row> rows_;
   std::set<std::string> old_groups_;  // of the old program's failures
 };

@@ -1,5 +1,6 @@
 #include "tools/sweep/claim.h"
 
+#include <algorithm>
 #include <map>
 
 #include "sim/base/concat.h"
@@ -52,6 +53,15 @@ std::map<std::string, std::string> VariablesOf(const Json& config) {
   return variables;
 }
 
+// Programs without their environments, where these may be the caller's: a sweep must resume in another shell.
+Json WithoutEnvironments(Json programs) {
+  if (!programs.is_object()) return programs;
+  for (auto& [node, program] : programs.AsObject()) {
+    program = Json::ObjectOf({{"bin", MemberOf(program, "bin")}, {"args", MemberOf(program, "args")}});
+  }
+  return programs;
+}
+
 void CompareConfigs(const Json& there, const Json& here, std::vector<std::string>* differences) {
   const Json defaults_there = DefaultsFor(there);
   const Json defaults_here = DefaultsFor(here);
@@ -63,8 +73,25 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     if (was == usual_there && is == usual_here) continue;
     if (name != "env" || VariablesOf(there) != VariablesOf(here)) Compare(name, was, is, differences);
   }
-  for (const char* name : {"programs", "clients", "files"}) {
-    Compare(name, MemberOf(there, name), MemberOf(here, name), differences);
+  for (const std::string_view name : {"programs", "clients", "files"}) {
+    const bool is_callers = name == "clients" || (name == "programs" && here.Find("test") != nullptr);
+    const Json &was = MemberOf(there, name), &is = MemberOf(here, name);
+    Compare(name, is_callers ? WithoutEnvironments(was) : was, is_callers ? WithoutEnvironments(is) : is, differences);
+  }
+  Compare("client", MemberOf(MemberOf(there, "test"), "typed"), MemberOf(MemberOf(here, "test"), "typed"), differences);
+  // Earlier releases did not record these.
+  if (there.Find("stack") != nullptr) {
+    const Texts was = TextsOf(MemberOf(MemberOf(there, "stack"), "variables"));
+    for (const std::string& variable : TextsOf(MemberOf(MemberOf(here, "stack"), "variables"))) {
+      if (std::find(was.begin(), was.end(), variable) != was.end()) continue;
+      const bool is_set = variable.find('=') != std::string::npos;
+      differences->push_back(Concat(Told(variable), is_set ? " is set" : " is unset", " only here"));
+    }
+    Compare("secrets", MemberOf(there, "secrets"), MemberOf(here, "secrets"), differences);
+  }
+  if (there.Find("client-place") != nullptr) {
+    Compare("client", MemberOf(MemberOf(there, "client-place"), "typed"),
+            MemberOf(MemberOf(here, "client-place"), "typed"), differences);
   }
   // Follows from the program, and the first release did not write it down.
   const Json& was = MemberOf(there, "interpreter");

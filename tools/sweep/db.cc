@@ -70,6 +70,7 @@ absl::StatusOr<SweepOutcome> OutcomeFromLine(std::string_view line) {
   const Json* replay = json->Find("replay");
   if (replay != nullptr && replay->is_string()) outcome.replay = replay->AsString();
   outcome.against = SeedEndFromJson(json->Find("against"));
+  if (const Json* files = json->Find("files")) outcome.files = *files;
   return outcome;
 }
 
@@ -166,8 +167,8 @@ absl::Status SweepDb::Claim(const std::string& config) {
   if (AreOfOneProgram(*there, *here)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       Concat(EscapeForTerminal(path_),
-             " holds the seeds of another program: its file has changed since, or the script that it is given; name "
-             "another file."));
+             " holds the seeds of another program: its file has changed since, or the script that it is given, or an "
+             "image; name another file."));
 }
 
 absl::StatusOr<bool> SweepDb::Add(const SweepOutcome& outcome) {

@@ -1,11 +1,13 @@
 #include "tools/sweep/program_files.h"
 
+#include <algorithm>
+
 #include <sys/stat.h>
 
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
-#include "tools/store/seed_file.h"
+#include "tools/store/seed_paths.h"
 #include "tools/terminal/console.h"
 
 namespace gyre {
@@ -51,6 +53,11 @@ absl::StatusOr<ProgramFiles> ProgramFiles::Of(const RunConfig& config) {
   }
   program.digest_ = DigestOf(digests).Hex();
   return program;
+}
+
+bool ProgramFiles::Has(const std::string& path) const {
+  const std::string stamp = StampOf(path);
+  return std::any_of(files_.begin(), files_.end(), [&](const auto& file) { return file.second == stamp; });
 }
 
 absl::Status ProgramFiles::Unchanged() const {

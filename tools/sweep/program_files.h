@@ -23,6 +23,9 @@ class ProgramFiles {
   // The file name of the first that is no interpreter: "raft", or "raft.py" where python3 runs it.
   const std::string& name() const { return name_; }
 
+  // Whether `path`, which may be relative, is one of them.
+  bool Has(const std::string& path) const;
+
   // An error when one of them is another file than it was, or was written to. One that is gone is none: the next run
   // says so.
   absl::Status Unchanged() const;

@@ -4,7 +4,6 @@
 #include <iterator>
 #include <string>
 
-#include "absl/strings/numbers.h"
 #include "sim/base/concat.h"
 #include "tools/run/config.h"
 #include "tools/sweep/db.h"
@@ -71,19 +70,19 @@ ExitStatus Failures(SweepDb& db, const Console& console) {
 }
 
 ExitStatus Show(SweepDb& db, const std::vector<std::string>& words, const Console& console) {
-  uint64_t seed = 0;
-  if (words.size() > 2 && !absl::SimpleAtoi(words[2], &seed)) {
+  Seed seed;
+  if (words.size() > 2 && !ReadOption({}, {words[2]}, &seed).ok()) {
     return Refuse(absl::InvalidArgumentError(Concat("'", EscapeForTerminal(words[2]), "' is no seed.")), console);
   }
   bool found = false;
   const absl::Status read = db.ForEach([&](const SweepOutcome& outcome) {
-    if (words.size() > 2 && outcome.seed != seed) return;
+    if (words.size() > 2 && outcome.seed != seed.number) return;
     found = true;
     console.Print(ToJsonLine(outcome));
   });
   if (!read.ok()) return Refuse(read, console);
   if (found || words.size() == 2) return ExitStatus::kValid;
-  return Refuse(absl::NotFoundError(Concat("Seed ", seed, " has not ended.")), console);
+  return Refuse(absl::NotFoundError(Concat("Seed ", ToString(seed), " has not ended.")), console);
 }
 
 }  // namespace

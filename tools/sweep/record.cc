@@ -1,10 +1,14 @@
 #include "tools/sweep/record.h"
 
+#include <algorithm>
+#include <fstream>
 #include <utility>
 
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
+#include "sim/base/digest.h"
 #include "sim/base/json.h"
+#include "tools/run/run_files.h"
 #include "tools/store/store.h"
 
 namespace gyre {
@@ -23,6 +27,28 @@ const char* StateOf(ExitStatus status) {
 
 }  // namespace
 
+std::string SettingsDigest(RunConfig config) {
+  config.seed = 0;
+  return DigestOf(ConfigToJson(config).Dump()).Hex();
+}
+
+bool WasVariedBySweep(const std::string& store, const RunConfig& config) {
+  constexpr size_t kMaxSweeps = 20;
+  const std::string directory = Concat(store, "/", kSweepsDirectory);
+  const std::vector<std::string> names = ListDirectory(directory).value_or(std::vector<std::string>());
+  const Json settings = SettingsDigest(config);
+  const auto last = static_cast<ptrdiff_t>(std::min(names.size(), kMaxSweeps));
+  return std::any_of(names.end() - last, names.end(), [&](const std::string& name) {
+    std::ifstream file(Concat(directory, "/", name));
+    std::string line;
+    std::getline(file, line);
+    const Json head = ParseJson(line).value_or(Json());
+    const Json *varies = head.Find("varies"), *first = head.Find("first"), *end = head.Find("last");
+    return varies != nullptr && *varies == settings && first != nullptr && IsCount(*first) && end != nullptr &&
+           IsCount(*end) && first->AsUint() <= config.seed && config.seed <= end->AsUint();
+  });
+}
+
 absl::StatusOr<std::unique_ptr<SweepRecord>> SweepRecord::Create(const std::string& store,
                                                                  const SweepSubject& subject) {
   absl::StatusOr<std::unique_ptr<AppendFile>> file = CreateSweepFile(store, subject.workload);
@@ -33,7 +59,8 @@ absl::StatusOr<std::unique_ptr<SweepRecord>> SweepRecord::Create(const std::stri
                                      {"settings", subject.settings},
                                      {"first", subject.seeds.first},
                                      {"last", subject.seeds.last},
-                                     {"command", subject.command}});
+                                     {"command", subject.command},
+                                     {"varies", subject.varies}});
   (*file)->Append(first.Dump() + "\n");
   if (absl::Status status = (*file)->Flush(); !status.ok()) return status;
   return std::unique_ptr<SweepRecord>(new SweepRecord(store, *std::move(file)));

@@ -1,6 +1,6 @@
 // SweepRecord: how each seed of a sweep ended, in the store, for `gyre serve` to draw as a grid: a file of JSON lines,
 // STORE/sweeps/<time>-<workload>.jsonl. Its first line is {"gyre-sweep": 1, "workload", "program", "settings", "first",
-// "last", "command"};
+// "last", "command", "varies"};
 // each other {"seed", "state"} and, unless the state is "valid", "group", "text", "replay" and, if it was stored,
 // "run". It grows as seeds end, so a reader finds whole lines and perhaps the beginning of one. One thread.
 #pragma once
@@ -23,7 +23,13 @@ struct SweepSubject {
   std::string settings;  // equal where the same seed means the same run but for the program; any text
   std::string command;
   SeedRange seeds;
+  std::string varies = {};  // SettingsDigest of the run before seeds draw options; empty: they draw none
 };
+
+// Identifies a configuration, but for its seed.
+std::string SettingsDigest(RunConfig config);
+// Whether one of the last sweeps in the store ran this run's seed with drawn options.
+bool WasVariedBySweep(const std::string& store, const RunConfig& config);
 
 class SweepRecord {
  public:

@@ -32,7 +32,7 @@ struct Outcome {
 std::string Names(const std::vector<std::string>& changed) {
   std::vector<std::string> names;
   for (size_t i = 0; i < std::min(changed.size(), kChangedNamed); ++i) {
-    names.push_back(EscapeForTerminal(changed[i].substr(changed[i].rfind('/') + 1)));
+    names.push_back(EscapeForTerminal(changed[i].substr(changed[i].starts_with('/') ? changed[i].rfind('/') + 1 : 0)));
   }
   std::string text = absl::StrJoin(names, ", ");
   if (changed.size() > kChangedNamed) text += Concat(" and ", changed.size() - kChangedNamed, " more");
@@ -58,10 +58,13 @@ std::string Describe(const ReplayJudgement& judgement) {
   return "";
 }
 
-Outcome Replayed(const std::string& path, int core, bool strict) {
+Outcome Replayed(const std::string& path, int core, bool strict, const StackOfReplay& stack) {
   absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
   if (!seed.ok()) return {ExitStatus::kUsage, Reproduction::kIncomparable, std::string(seed.status().message())};
-  RunConfig config = seed->record.config;
+  std::vector<std::string> notes;
+  const absl::StatusOr<RunConfig> current = ConfigOfReplay(seed->record.config, stack, &notes);
+  if (!current.ok()) return {ExitStatus::kUsage, Reproduction::kIncomparable, std::string(current.status().message())};
+  const RunConfig& config = *current;
   for (const Program* program : ProgramsOf(config)) {
     if (Exists(program->bin)) continue;
     return {ExitStatus::kUsage, Reproduction::kIncomparable,
@@ -81,6 +84,7 @@ Outcome Replayed(const std::string& path, int core, bool strict) {
   outcome.outdated = !as_expected && !MustHold(seed->expect, seed->record);
   const std::string other = Concat(outcome.outdated ? ", formerly " : ", NOT AS EXPECTED: ", ToString(seed->expect));
   outcome.text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", Describe(judgement));
+  for (const std::string& note : notes) outcome.text += Concat(". ", note);
   if (judgement.reproduction == Reproduction::kNotReproduced ||
       (judgement.reproduction == Reproduction::kOtherCalls && strict)) {
     outcome.status = ExitStatus::kNotReproduced;
@@ -145,7 +149,8 @@ std::string Summary(const std::map<size_t, Outcome>& outcomes) {
 
 }  // namespace
 
-ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const Console& console) {
+ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const StackOfReplay& stack,
+                       const Console& console) {
   const absl::StatusOr<std::vector<std::string>> paths = SeedFilesIn(directory);
   absl::Status status = paths.status();
   if (!status.ok()) {
@@ -153,7 +158,7 @@ ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, boo
     return ExitStatus::kUsage;
   }
   WorkerPool pool(jobs.count(),
-                 [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, strict)); });
+                 [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, strict, stack)); });
   std::map<size_t, Outcome> outcomes;
   size_t started = 0;
   size_t told = 0;

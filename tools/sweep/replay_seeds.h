@@ -4,6 +4,7 @@
 #include <string>
 
 #include "tools/run/worker_pool.h"
+#include "tools/store/recorded.h"
 #include "tools/terminal/console.h"
 #include "tools/terminal/exit_status.h"
 
@@ -12,6 +13,7 @@ namespace gyre {
 // Prints a line for each file, in their order, and one that counts them. The status is 0 when all are as expected, else
 // the worst: 254 a file or a program that cannot be used, 3 the same program did something else, 4 not as expected.
 // `strict`: a run with other system calls did something else.
-ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const Console& console);
+ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const StackOfReplay& stack,
+                       const Console& console);
 
 }  // namespace gyre

@@ -33,7 +33,9 @@ const char* Word(ExitStatus status) {
 }
 
 std::string Xml(std::string_view text) {
-  return absl::StrReplaceAll(EscapeLines(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"}});
+  // XML 1.0 does not allow U+FFFE and U+FFFF, not even as character references.
+  return absl::StrReplaceAll(EscapeLines(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"},
+                                                 {"\xef\xbf\xbe", "\\ufffe"}, {"\xef\xbf\xbf", "\\uffff"}});
 }
 
 // As GitHub reads the data of a workflow command; a property's value has ':' and ',' escaped too.
@@ -54,7 +56,7 @@ std::string GroupOf(const SweepOutcome& outcome) {
   if (outcome.status == ExitStatus::kNotReproduced) return "not-reproduced";
   const RunSummary& summary = outcome.summary;
   if (summary.anomaly.empty()) return std::string(ToString(summary.valid));
-  return summary.site.empty() ? summary.anomaly : Concat(summary.anomaly, " (", summary.site, ")");
+  return NameOfFailure(summary);
 }
 
 SeedEnd EndOf(const SweepOutcome& outcome) { return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""}; }
@@ -64,20 +66,21 @@ bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && ou
 void SweepReport::Add(const SweepOutcome& outcome) {
   ++count_;
   ++by_status_[outcome.status];
-  if (outcome.against.has_value()) changes_.Add(outcome.seed, *outcome.against, EndOf(outcome));
+  if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);
   const bool is_new = IsNewFailure(outcome);
   if (is_new) {
     ++failures_;
+    if (outcome.status == ExitStatus::kUnknown) ++unknown_;
     status_ = Worst(status_, outcome.status);
   }
   if (failed) {
     Group& group = (is_new ? groups_ : old_groups_)[GroupOf(outcome)];
     // Seeds end in any order; the smallest one speaks for its group, so that the summary does not depend on it.
-    if (group.count++ == 0 || outcome.seed < group.first_seed) {
-      group.first_seed = outcome.seed;
+    if (group.count++ == 0 || outcome.seed < group.first_seed.number) {
+      group.first_seed = SeedOf(outcome);
       group.status = outcome.status;
       group.text = outcome.text;
       group.replay = outcome.replay;
@@ -86,7 +89,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
     }
   }
   if (!keep_all_) return;
-  cases_.push_back({outcome.seed, outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
+  cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
                     failed ? outcome.text : "", failed ? outcome.command : "", is_new});
 }
 
@@ -121,8 +124,8 @@ std::string SweepReport::Summary() const {
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
-      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for instance seed %d%s: %s\n    %s\n", EscapeForTerminal(name),
-                            since, group.count, group.count == 1 ? "seed" : "seeds", group.first_seed,
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for instance seed %s%s: %s\n    %s\n", EscapeForTerminal(name),
+                            since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
                             With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
     }
   }
@@ -134,7 +137,8 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
   for (const auto& [name, group] : groups_) {
     const std::string title =
         Concat("gyre ", workload, ": ", name, group.count > 1 ? Concat(" in ", group.count, " seeds") : "");
-    const std::string text = Concat("seed ", group.first_seed, ": ", group.text, "\nReplay: ", group.command);
+    const std::string text =
+        Concat("seed ", ToString(group.first_seed), ": ", group.text, "\nReplay: ", group.command);
     out += Concat(group.status == ExitStatus::kUnknown ? "::warning" : "::error", " title=", WorkflowData(title, true),
                   "::", WorkflowData(text, false), "\n");
   }
@@ -144,13 +148,13 @@ std::string SweepReport::GithubAnnotations(const std::string& workload) const {
 std::string SweepReport::JUnit(const std::string& workload) const {
   CHECK(keep_all_);
   std::vector<Case> cases = cases_;
-  std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed < b.seed; });
+  std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed.number < b.seed.number; });
   std::string out = absl::StrFormat(
       "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n",
       Xml(workload), count_, failures_);
   for (const Case& each : cases) {
-    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %d\" time=\"%.3f\"", Xml(workload),
-                          each.seed, each.wall_seconds);
+    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", Xml(workload),
+                          ToString(each.seed), each.wall_seconds);
     if (each.status == ExitStatus::kValid) {
       out += Concat("/>\n");
       continue;
@@ -168,8 +172,8 @@ std::string SweepReport::JUnit(const std::string& workload) const {
 std::string FormatFailure(const SweepOutcome& outcome) {
   const char* const word =
       outcome.against.has_value() ? NameOf(ChangeBetween(*outcome.against, EndOf(outcome))) : Word(outcome.status);
-  return absl::StrFormat("seed %d  %s  %s%s: %s\n  %s\n", outcome.seed, word, EscapeForTerminal(GroupOf(outcome)),
-                         With(outcome.drawn),
+  return absl::StrFormat("seed %s  %s  %s%s: %s\n  %s\n", ToString(SeedOf(outcome)), word,
+                         EscapeForTerminal(GroupOf(outcome)), With(outcome.drawn),
                          Shortened(EscapeForTerminal(outcome.text), kColumns), outcome.replay);
 }
 
@@ -180,6 +184,7 @@ std::string ToJsonLine(const SweepOutcome& outcome) {
   if (IsFailure(outcome)) json.Set("replay", outcome.replay);
   if (outcome.status == ExitStatus::kBug) json.Set("text", outcome.text);
   if (outcome.against.has_value()) json.Set("against", ToJson(*outcome.against));
+  if (!outcome.files.is_null()) json.Set("files", outcome.files);
   return json.Dump() + "\n";
 }
 

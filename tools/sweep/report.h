@@ -42,7 +42,9 @@ struct SweepOutcome {
   bool killed = false;  // from outside: it says nothing of the seed, which is still to be done
   int64_t rules = kRules;  // by which the run was done
   std::optional<SeedEnd> against;  // with the old program
+  Json files = {};                 // that no earlier seed has read (read_files.h), or null
 };
+inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.summary.is_varied}; }
 
 // The group of a failure: its anomaly's kind with the site of the crash if it is one, "not-reproduced" or
 // "internal-error".
@@ -63,6 +65,8 @@ class SweepReport {
   uint64_t count() const { return count_; }
   // New ones.
   uint64_t failures() const { return failures_; }
+  // The same without the seeds whose verdict is unknown.
+  uint64_t definite_failures() const { return failures_ - unknown_; }
   // New failures so far of the group that `outcome` is of.
   uint64_t GroupSize(const SweepOutcome& outcome) const;
   // The worst of the new failures; kValid at first.
@@ -80,7 +84,7 @@ class SweepReport {
  private:
   struct Group {
     uint64_t count = 0;
-    uint64_t first_seed = 0;
+    Seed first_seed;
     ExitStatus status = ExitStatus::kUnknown;
     std::string text;
     std::string replay;
@@ -88,7 +92,7 @@ class SweepReport {
     std::string drawn;
   };
   struct Case {
-    uint64_t seed;
+    Seed seed;
     ExitStatus status;
     double wall_seconds;
     std::string group;  // of failures
@@ -100,6 +104,7 @@ class SweepReport {
   const bool keep_all_;
   uint64_t count_ = 0;
   uint64_t failures_ = 0;
+  uint64_t unknown_ = 0;  // among those
   uint64_t doublechecked_ = 0;
   ExitStatus status_ = ExitStatus::kValid;
   SweepCoverage coverage_;

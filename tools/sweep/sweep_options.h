@@ -20,13 +20,18 @@ struct SweepOptions {
   JobOptions pool;
   StoreOptions place;
   ReportOptions report;
+  VariationOptions variation;
+  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
+                                                .takes = "N",
+                                                .help = "Run this seed alone",
+                                                .page = HelpPage::kSweeps});
   std::optional<SeedRange> seeds = Option(&seeds, {}, {.name = "seeds",
                                                        .takes = "A-B",
                                                        .help = "Seeds to run, both ends included"});
   std::optional<std::string> against =
       Option(&against, {}, {.name = "against",
-                            .takes = "PROGRAM",
-                            .help = "Run each seed with this older program too; fail only on what broke"});
+                            .takes = "OLD",
+                            .help = "Run each seed with this older program or stack too; fail on what broke"});
   std::string out = Option(&out, "", {.name = "out",
                                       .takes = "FILE",
                                       .help = "Write a JSON line for each seed",
@@ -51,17 +56,6 @@ struct SweepOptions {
                                                                   .takes = "SECONDS",
                                                                   .help = "Start no seed after this much real time",
                                                                   .page = HelpPage::kSweeps});
-  std::vector<std::string> vary = Option(&vary, {}, {.name = "vary",
-                                                     .takes = "RANGES",
-                                                     .help = "Draw options by seed: node-count=1..7,latency=0..200",
-                                                     .page = HelpPage::kSweeps,
-                                                     .check = CheckRange});
-  bool fixed = Option(&fixed, false, {.name = "fixed",
-                                      .help = "Do not vary rate, clients, delays and losses by seed",
-                                      .page = HelpPage::kSweeps});
-  bool swarm = Option(&swarm, false, {.name = "swarm",
-                                      .help = "Disable a random subset of faults and delays in each run",
-                                      .page = HelpPage::kSweeps});
   Ratio doublecheck_ratio = Option(&doublecheck_ratio, {5, 100}, {.name = "doublecheck-ratio",
                                                                   .takes = "RATIO",
                                                                   .help = "Fraction of seeds to run twice and compare",

@@ -24,6 +24,21 @@ struct OptionRange {
 absl::StatusOr<std::vector<OptionRange>> ParseRanges(const std::vector<std::string>& texts);
 absl::Status CheckRange(const std::string& text);
 
+// The options that say what a varied seed draws, in `gyre sweep` and in `gyre test --seed s7`.
+struct VariationOptions {
+  std::vector<std::string> vary = Option(&vary, {}, {.name = "vary",
+                                                     .takes = "RANGES",
+                                                     .help = "Draw options by seed: node-count=1..7,latency=0..200",
+                                                     .page = HelpPage::kSweeps,
+                                                     .check = CheckRange});
+  bool fixed = Option(&fixed, false, {.name = "fixed",
+                                      .help = "Do not vary rate, clients, delays and losses by seed",
+                                      .page = HelpPage::kSweeps});
+  bool swarm = Option(&swarm, false, {.name = "swarm",
+                                      .help = "Disable a random subset of faults and delays in each run",
+                                      .page = HelpPage::kSweeps});
+};
+
 // The words of the command line that `seed` draws: {"--latency", "57"}.
 std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, uint64_t seed);
 

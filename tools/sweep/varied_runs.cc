@@ -5,73 +5,25 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/base/file.h"
-#include "tools/run/interpreter.h"
-#include "tools/run/node_command.h"
-#include "tools/run/run_options.h"
-#include "tools/terminal/console.h"
+#include "tools/sweep/sweep_options.h"
 
 namespace gyre {
-namespace {
 
-// The configuration that `words` ask for, with `drawn` as if it had been typed last.
-absl::StatusOr<RunConfig> ConfigOf(const Words& words, const Words& drawn) {
-  absl::StatusOr<CommandLine<SweepOptions>> line =
-      ParseCommandLine<SweepOptions>("sweep", AppendOptions(words, drawn));
-  if (!line.ok()) return line.status();
-  const absl::Status resolved = ResolveRun(&*line, &line->options.run, line->options.place.store);
-  if (!resolved.ok()) return resolved;
-  return std::move(line->options.run.config);
-}
-
-// The program of --against, with the new one's arguments unless `text` has its own: "java -jar /old/app.jar".
-absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& config) {
-  if (!config.compose.empty()) {
-    return absl::InvalidArgumentError("--against takes the place of --bin, which a run with --compose does not have.");
-  }
-  Words words = {text};
-  if (!Exists(text)) {
-    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--against", Concat("=", text));
-    if (!command.ok() || !command->variables.empty()) {
-      return absl::InvalidArgumentError("--against takes a program, such as ./old or 'java -jar /old/app.jar'.");
-    }
-    words = command->words;
-  }
-  const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
-  if (!bin.ok() && text.starts_with("HEAD")) {
-    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: `git worktree add /tmp/old ",
-                                             ShellWord(text), "`, build it there, and name its program."));
-  }
-  if (!bin.ok()) return bin.status();
-  Program old = config.program;
-  std::vector<std::string> notes;  // which --bin has had, too
-  old.bin = BehindShim(*bin, &notes);
-  old.interpreter = InterpreterOf(old.bin, &notes);
-  if (words.size() > 1) old.args.assign(words.begin() + 1, words.end());
-  return old;
-}
-
-}  // namespace
-
-absl::StatusOr<VariedRuns> VariedRuns::Of(const CommandLine<SweepOptions>& line) {
-  const SweepOptions& options = line.options;
+absl::StatusOr<VariedRuns> VariedRuns::Make(const RunConfig& config, const VariationOptions& options,
+                                            const std::vector<std::string>& given, Resolver resolve) {
   VariedRuns runs;
-  runs.words_ = line.typed;
-  runs.config_ = options.run.config;
+  runs.resolve_ = std::move(resolve);
+  runs.config_ = config;
   runs.ranges_ = *ParseRanges(options.vary);
   runs.swarm_ = options.swarm;
-  if (!options.fixed) runs.choices_ = UsualChoices(options.run.config, line.given, runs.ranges_);
-  if (options.against.has_value()) {
-    absl::StatusOr<Program> old = OldProgram(*options.against, options.run.config);
-    if (!old.ok()) return old.status();
-    runs.old_ = *std::move(old);
-  }
+  if (!options.fixed) runs.choices_ = UsualChoices(config, given, runs.ranges_);
+  if (runs.ranges_.empty()) return runs;
   // Whether the options take the ends of all ranges.
   for (const bool high : {false, true}) {
     std::vector<OptionRange> ranges = runs.ranges_;
     for (OptionRange& range : ranges) (high ? range.low : range.high) = high ? range.high : range.low;
-    const absl::StatusOr<RunConfig> config = ConfigOf(runs.words_, VaryWords(ranges, 0));
-    if (!config.ok()) return config.status();
+    const absl::StatusOr<RunConfig> end = runs.resolve_(VaryWords(ranges, 0));
+    if (!end.ok()) return end.status();
   }
   return runs;
 }
@@ -81,7 +33,7 @@ absl::StatusOr<VariedRuns> VariedRuns::Parse(const Words& words) {
   if (!line.ok()) return line.status();
   const absl::Status resolved = ResolveRun(&*line, &line->options.run, line->options.place.store);
   if (!resolved.ok()) return resolved;
-  return Of(*line);
+  return Of("sweep", *line);
 }
 
 std::string VariedRuns::UnaskedFaults(uint64_t seed) const {
@@ -96,21 +48,19 @@ RunConfig VariedRuns::At(uint64_t seed) const {
   Words drawn = ChosenWords(choices_, seed);
   const Words ranged = VaryWords(ranges_, seed);
   drawn.insert(drawn.end(), ranged.begin(), ranged.end());
-  if (!drawn.empty()) {
-    absl::StatusOr<RunConfig> varied = ConfigOf(words_, drawn);
+  // Only the number of nodes needs the command line again. Resolving it anew would also pick up an image that was
+  // rebuilt in the middle of a sweep.
+  if (std::find(drawn.begin(), drawn.end(), "--node-count") == drawn.end()) {
+    CHECK(SetOptions(drawn, &config).ok());
+  } else {
+    absl::StatusOr<RunConfig> varied = resolve_(drawn);
     CHECK_THAT(varied.ok(), "a range whose ends are fine has a value that is not");
     config = *std::move(varied);
   }
   config.seed = seed;
+  config.is_varied = varies();
   if (swarm_) TurnOffSome(seed, &config);
   config.faults = FaultsOf(config);
-  return config;
-}
-
-std::optional<RunConfig> VariedRuns::OldAt(uint64_t seed) const {
-  if (!old_.has_value()) return std::nullopt;
-  RunConfig config = At(seed);
-  static_cast<Program&>(config.program) = *old_;
   return config;
 }
 

@@ -45,13 +45,34 @@ std::string Escape(std::string_view text, bool keep_lines) {
 
 }  // namespace
 
-void Console::Print(std::string_view text) const {
+std::string WithoutWorkflowCommands(std::string_view text) {
+  std::string out;
+  out.reserve(text.size());
+  bool is_indentation = true;
+  for (size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (c == ':' && is_indentation && text.substr(i, 2) == "::" && !text.substr(i).starts_with("::1")) {
+      out += "\\u003a";
+    } else if (c == '#' && text.substr(i, 3) == "##[") {
+      out += "\\u0023";
+    } else {
+      out.push_back(c);
+    }
+    // The runner also trims Unicode's spaces, so any byte outside ASCII counts as one.
+    is_indentation = c == '\n' || (is_indentation && !absl::ascii_isgraph(static_cast<unsigned char>(c)));
+  }
+  return out;
+}
+
+void Console::Print(std::string_view text) const { PrintRaw(WithoutWorkflowCommands(text)); }
+
+void Console::PrintRaw(std::string_view text) const {
   std::fwrite(text.data(), 1, text.size(), out);
   std::fflush(out);
 }
 
 void Console::Complain(std::string_view sentence) const {
-  const std::string line = Concat("gyre: ", sentence, "\n");
+  const std::string line = WithoutWorkflowCommands(Concat("gyre: ", sentence, "\n"));
   std::fwrite(line.data(), 1, line.size(), err);
   std::fflush(err);
 }

@@ -18,7 +18,9 @@ struct Console {
   bool terminal = false;
   bool colour = false;  // out is a terminal that shows colours
 
+  // Print and Complain apply WithoutWorkflowCommands.
   void Print(std::string_view text) const;
+  void PrintRaw(std::string_view text) const;
   // "gyre: <the sentence>" on err.
   void Complain(std::string_view sentence) const;
   void Complain(const absl::Status& status) const { Complain(ToStd(status.message())); }
@@ -34,6 +36,10 @@ std::string Painted(Paint paint, std::string_view text, bool colour);
 std::string EscapeForTerminal(std::string_view text);
 // The same, but line feeds and tabs remain: for text of several lines that is ours but quotes a node's.
 std::string EscapeLines(std::string_view text);
+
+// Escapes what GitHub's runner would obey in a job's output: "::error::" after a line's indentation, and "##["
+// anywhere. The escapes are those of JSON, so a JSON string keeps its value.
+std::string WithoutWorkflowCommands(std::string_view text);
 
 // `text` as one word of a shell, to be printed: quoted only where it must be, control characters and bytes that are not
 // UTF-8 as $'\012', which bash, zsh and POSIX know.

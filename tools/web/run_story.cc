@@ -135,7 +135,7 @@ std::string StoryJson(const std::string& directory, const std::string& id) {
 }
 
 std::string CallsJson(const History& history) {
-  const std::vector<Call> calls = CallsOf(history);
+  const std::vector<PlottedCall> calls = CallsOf(history);
   const std::vector<std::string_view> functions = FunctionsOf(calls);
   size_t stride = 1;
   while (calls.size() / stride > kMostCalls) stride *= 2;
@@ -143,7 +143,7 @@ std::string CallsJson(const History& history) {
   for (size_t i = 0; i < functions.size(); ++i) out += Concat(i == 0 ? "" : ",", Json(functions[i]).Dump());
   out += Concat("],\"total\":", calls.size(), ",\"stride\":", stride, ",\"calls\":[");
   for (size_t i = 0; i < calls.size(); i += stride) {
-    const Call& call = calls[i];
+    const PlottedCall& call = calls[i];
     const auto f = std::lower_bound(functions.begin(), functions.end(), call.f) - functions.begin();
     const int64_t completion = call.completion == History::kNone ? -1 : int64_t{call.completion};
     absl::StrAppend(&out, i == 0 ? "" : ",", call.invoke, ",", completion, ",", call.process.value(), ",");

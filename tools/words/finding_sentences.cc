@@ -116,11 +116,16 @@ constexpr Sentence kSentences[] = {
      "asked $polls times whether there is input, which makes the run slow.\n"
      "Let it wait: read without O_NONBLOCK, or poll with a time-out."},
     {"client-ended", Subject::kName, "*ended with* $how$at: a client must end with exit 0." LAST_LINES},
+    {"client-failed", Subject::kName, "*failed:* $headline\nIt ended with $how$at." LAST_LINES},
+    {"client-unfinished", Subject::kName,
+     "*was still running* $limit_ns after the workload had finished, so its result is unknown.\n"
+     "Make it exit when it is done, or raise --rpc-timeout to wait longer."},
     {"ended", Subject::kName, "*ended with* $how$at: a node must run until the end of the test." LAST_LINES},
     {"ended-by-disk", Subject::kName,
      "*ended with* $how$at, after its disk had failed. It starts again when that is repaired." LAST_LINES},
     {"more-findings", Subject::kName,
      "was found at fault $count times ($kind); the first $listed are listed, the journal has all."},
+    {"service-ended", Subject::kName, "*ended with* $how$at: $error" LAST_LINES},
     {"unread-line", Subject::kName, "has read nothing since $read_ns; 1 line of its stdin is unread<; $why>"},
     {"unread-lines", Subject::kName, "has read nothing since $read_ns; $lines lines of its stdin are unread<; $why>"},
     {"awaits-answer", Subject::kNone,

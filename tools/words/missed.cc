@@ -14,7 +14,7 @@
 #include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/terminal/console.h"
-#include "tools/words/error_line.h"
+#include "sim/error_line.h"
 
 namespace gyre {
 namespace {
@@ -118,6 +118,11 @@ std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log) {
   log.remove_prefix(line);
   return Concat("the adapter's prepare() never succeeded; are its port and its request the server's? It logged: ",
                 Shortened(log.substr(0, log.find('\n')), 160));
+}
+
+bool MentionsExpiredCertificate(std::string_view log) {
+  return MentionsAny(log, {"certificate has expired", "certificate expired", "expired certificate", "CERT_HAS_EXPIRED",
+                           "CertificateExpiredException", "certificate: Expired"});
 }
 
 }  // namespace gyre

@@ -17,4 +17,7 @@ std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log);
 // The same for a cluster in which no operation succeeded, if `refusal` speaks of a refused connection.
 std::string WhyPeersRefuse(std::string_view refusal);
 
+// In the words of OpenSSL, GnuTLS, Go, Java, Node.js or rustls.
+bool MentionsExpiredCertificate(std::string_view log);
+
 }  // namespace gyre

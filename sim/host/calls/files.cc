@@ -25,6 +25,7 @@
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/sealed_files.h"
 #include "sim/host/tracee/descriptors.h"
+#include "sim/init/random_key.h"
 
 namespace gyre {
 namespace {
@@ -38,11 +39,9 @@ constexpr char kReveals[] = "revealing-file";
 
 namespace {
 
-uint64_t RandomKey(const NodeState& node) { return Key("node").Add(node.index).Add(node.incarnation).hash(); }
-
-std::string RandomFile(NodeState& node) {
+std::string RandomFile(const NodeState& node, RandomStream& stream) {
   std::string bytes(kRandomFileBytes, '\0');
-  const uint64_t key = Key("open").Add(RandomKey(node)).Add(node.random_files++).hash();
+  const uint64_t key = Key("open").Add(stream.key).Add(stream.files_opened++).hash();
   FillRandomBytes(node.config->seed, "urandom", key, 0, bytes.data(), bytes.size());
   return bytes;
 }
@@ -131,6 +130,21 @@ void StampMade(Call& call) {
   if (!call.node.has_inotify) StampTimes(call.node, file.get(), status);
 }
 
+void NoteInManifest(Call& call, const Opening& opening, const struct stat& status) {
+  const NodeSpec& spec = *call.node.spec;
+  if (spec.container.has_value()) {
+    // By its real path, since a symbolic link of the image may lead into a mount.
+    const bool may_be_mounted = S_ISREG(status.st_mode) && !spec.container->mounts.empty();
+    if (may_be_mounted) call.node.NoteOpened(PathOfDescriptor(opening.opened.file.get()));
+  } else if ((opening.flags & O_ACCMODE) != O_RDONLY) {
+    return;
+  } else if (opening.path.starts_with('/')) {
+    call.node.NoteOpened(call.thread.process->changed_root ? opening.opened.name : opening.path);
+  } else if (spec.command.has_value()) {
+    call.node.NoteOpened(PathOfDescriptor(opening.opened.file.get()));
+  }
+}
+
 // An open of what is as it is for every node: a file, a FIFO, a directory.
 Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   const bool valid = opening.opened.file.valid();
@@ -140,11 +154,8 @@ Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   const bool device = valid && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode));
   const char* why = device && (opening.flags & O_PATH) == 0 ? WhyTelling(status.st_rdev) : nullptr;
   if (why != nullptr) NoteTelling(call, opening.opened.name, why);
-  const bool reads = (opening.flags & O_ACCMODE) == O_RDONLY;
-  if (reads && valid && !opening.path.empty() && opening.path[0] == '/') {
-    call.node.NoteOpened(call.thread.process->changed_root ? opening.opened.name : opening.path);
-  }
-  if (!reads && valid) ApplyOwner(call.node, opening.opened.file.get(), status);
+  if (valid) NoteInManifest(call, opening, status);
+  if (valid && (opening.flags & O_ACCMODE) != O_RDONLY) ApplyOwner(call.node, opening.opened.file.get(), status);
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {
     return *fault;
   }
@@ -181,7 +192,9 @@ Outcome OnOpen(Call& call) {
   const std::string path = AbsolutePath(call.node, process, directory, opening.path);
   opening.opened = FollowPath(call.node, process, path, (opening.flags & O_NOFOLLOW) == 0);
   const struct stat& status = opening.opened.status;
-  if (IsRandomDevice(opening.opened.name, status)) return OpenInstead(call, opening, RandomFile(call.node));
+  if (IsRandomDevice(opening.opened.name, status)) {
+    return OpenInstead(call, opening, RandomFile(call.node, *process.random));
+  }
   if (const auto copied = OpenCopy(call, opening)) return *copied;
   if (const auto stream = OpenProgramStream(call, opening)) return *stream;
   if (call.node.assertions.IsAt(opening.opened.name) && (opening.flags & O_ACCMODE) != O_RDONLY) {
@@ -201,14 +214,20 @@ Outcome OnOpen(Call& call) {
 
 Outcome OnGetrandom(Call& call) {
   constexpr uint64_t kRandom = 2, kInsecure = 4, kAll = 7;  // GRND_*
+  Process& process = *call.thread.process;
+  if (call.args[2] == kSetRandomKeyFlags) {
+    process.random_of_next_child = std::make_shared<RandomStream>();
+    process.random_of_next_child->key = Key("command").Add(call.args[1]).hash();
+    return Return(0);
+  }
   if ((call.args[2] & ~kAll) != 0 || (call.args[2] & (kRandom | kInsecure)) == (kRandom | kInsecure)) {
     return Return(-EINVAL);
   }
   const size_t size = std::min<uint64_t>(call.args[1], 1 << 20);
   std::string bytes(size, '\0');
-  FillRandomBytes(call.node.config->seed, "getrandom", RandomKey(call.node), call.node.random_offset, bytes.data(),
-                  size);
-  call.node.random_offset += size;
+  RandomStream& stream = *process.random;
+  FillRandomBytes(call.node.config->seed, "getrandom", stream.key, stream.getrandom_offset, bytes.data(), size);
+  stream.getrandom_offset += size;
   if (!WriteMemory(call.pid(), call.args[0], bytes.data(), size)) return Return(-EFAULT);
   return Return(static_cast<int64_t>(size));
 }

@@ -92,7 +92,7 @@ Outcome OnShmctl(Call& call) {
     shmid_ds segment;
     if (call.result() < 0 || !ReadValue(call.pid(), call.args[2], &segment)) return;
     for (time_t* time : {&segment.shm_atime, &segment.shm_dtime, &segment.shm_ctime}) {
-      if (*time != 0) *time = kRealtimeStart / kSecond;
+      if (*time != 0) *time = RealtimeStartOf(*call.node.config) / kSecond;
     }
     WriteValue(call.pid(), call.args[2], segment);
   });

@@ -52,11 +52,10 @@ TrapSite Unpack(uint32_t packed) {
   return site;
 }
 
-uint64_t NextRandomWord(NodeState& node) {
+uint64_t NextRandomWord(const NodeState& node, RandomStream& stream) {
   uint64_t word;
-  const uint64_t key = Key("node").Add(node.index).Add(node.incarnation).hash();
-  FillRandomBytes(node.config->seed, "instruction", key, node.instruction_offset, &word, sizeof word);
-  node.instruction_offset += sizeof word;
+  FillRandomBytes(node.config->seed, "instruction", stream.key, stream.instruction_offset, &word, sizeof word);
+  stream.instruction_offset += sizeof word;
   return word;
 }
 
@@ -138,7 +137,8 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
     if (entry.a_type == AT_SYSINFO_EHDR) {
       PrepareVdso(node, thread, at, entry.a_un.a_val);
     } else if (entry.a_type == AT_RANDOM) {
-      const uint64_t words[2] = {NextRandomWord(node), NextRandomWord(node)};
+      RandomStream& stream = *thread.process->random;
+      const uint64_t words[2] = {NextRandomWord(node, stream), NextRandomWord(node, stream)};
       WriteMemory(pid, entry.a_un.a_val, words, sizeof words);
     } else if (HideProcessor(&entry)) {
       WriteValue(pid, at, entry);
@@ -184,7 +184,7 @@ bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offs
   const uint64_t pages = (length + PageSize() - 1) / PageSize() * PageSize();
   const auto sites = FindTrapSitesInFile(absl::StrCat("/proc/self/fd/", file.get()), status, offset, pages);
   if (!sites.ok() || !sites->empty()) return false;
-  if (!node.spec->container.has_value()) node.NoteOpened(PathOfDescriptor(file.get()));
+  node.NoteOpened(PathOfDescriptor(file.get()));
   node.plain_code[{status.st_dev, status.st_ino}] = {FromTimespec(status.st_ctim), offset, length};
   return true;
 }
@@ -217,7 +217,8 @@ bool EmulateInstruction(NodeState& node, Thread& thread, int signal) {
   const bool random = site->kind == TrappedKind::kRandom || site->kind == TrappedKind::kRandomSeed;
   if (IsCounter(*site)) node.clock.TickForRead();
   const uint64_t value =
-      random ? NextRandomWord(node) : static_cast<uint64_t>(node.clock.Value(CLOCK_MONOTONIC));
+      random ? NextRandomWord(node, *thread.process->random)
+             : static_cast<uint64_t>(node.clock.Value(CLOCK_MONOTONIC));
   Emulate(*site, value, FirstProcessor(thread.processors), &thread.regs);
   return true;
 }

@@ -52,10 +52,10 @@ void SealTimes(NodeState& node, const Process& process, const FileStatus& real, 
 }
 
 // A file of /proc is as old as the node. The root's links count the machine's processes.
-void SealProcFile(const std::string& name, FileStatus* sealed) {
+void SealProcFile(const NodeState& node, const std::string& name, FileStatus* sealed) {
   struct stat& status = sealed->fields;
   status.st_ino = NumberInProc(name);
-  status.st_atim = status.st_mtim = status.st_ctim = sealed->birth = ToTimespec(kRealtimeStart);
+  status.st_atim = status.st_mtim = status.st_ctim = sealed->birth = ToTimespec(RealtimeStartOf(*node.config));
   if (name == "/proc") status.st_nlink = 1;
 }
 
@@ -67,7 +67,7 @@ std::optional<FileStatus> SealedStatus(NodeState& node, const Process& process, 
   FileStatus sealed = status;
   struct stat& fields = sealed.fields;
   if (real.st_dev == node.proc_device && !proc_name.empty()) {
-    SealProcFile(proc_name, &sealed);
+    SealProcFile(node, proc_name, &sealed);
   } else if (IsPrivate(node, real)) {
     fields.st_ino = FileOf(node, real).number;
     SealTimes(node, process, status, &sealed);

@@ -51,7 +51,9 @@ int CopyTree(NodeState& node, const std::string& from, const std::string& to) {
 
 absl::Status CopyGivenFiles(NodeState& node, const std::string& directory) {
   for (const std::string& path : node.spec->files) {
-    const int error = CopyTree(node, path, Concat(directory, "/", path.substr(path.rfind('/') + 1)));
+    const std::string copy = Concat(directory, "/", path.substr(path.rfind('/') + 1));
+    // A command runs in the user's directory, which often has the original.
+    const int error = node.spec->command.has_value() && Exists(copy) ? 0 : CopyTree(node, path, copy);
     if (error == 0) continue;
     return absl::FailedPreconditionError(Concat("--files: ", FileError("copy", path, error).message(),
                                                 error == ENOSPC ? "; --max-files gives nodes more space." : "."));

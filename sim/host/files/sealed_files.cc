@@ -43,6 +43,7 @@ struct Subject {
   int id = 0;              // of the process, or of one of its threads, as the node sees it
   std::string directory;   // as we reach it from the node's root
   bool ours = false;       // it is the stub's, for which the node's first process stands in
+  const Process* reader = nullptr;
 };
 constexpr int kStubId = 1;
 constexpr char kStubStat[] = "1 (init) S 0 1 1 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1";
@@ -91,9 +92,10 @@ std::string CpuMask(NodeState& node, const Subject&) {
   return ProcessorMask(AllProcessors(node.spec->limits.cpus), node.spec->limits.cpus) + "\n";
 }
 
-std::string Uuid(NodeState& node, const Subject&) {
+std::string Uuid(NodeState& node, const Subject& subject) {
+  RandomStream& stream = *subject.reader->random;
   uint64_t bits[2];
-  const uint64_t key = Key("uuid").Add(node.index).Add(node.incarnation).Add(node.random_files++).hash();
+  const uint64_t key = Key("uuid").Add(stream.key).Add(stream.files_opened++).hash();
   FillRandomBytes(node.config->seed, "uuid", key, 0, bits, sizeof bits);
   return absl::StrFormat("%08x-%04x-4%03x-%04x-%012x\n", bits[0] & 0xffffffff, (bits[0] >> 32) & 0xffff,
                          (bits[0] >> 48) & 0xfff, 0x8000 | (bits[1] & 0x3fff), bits[1] >> 16);
@@ -561,6 +563,7 @@ Seal SealedContent(NodeState& node, const Thread& thread, const std::string& pat
     *content = *std::move(own);
     return Seal::kReplaced;
   }
+  subject.reader = thread.process;
   for (const SealedFile& file : kSealedFiles) {
     if (fnmatch(file.path, name.c_str(), FNM_PATHNAME) != 0) continue;
     *content = file.content(node, subject);

@@ -55,7 +55,7 @@ Program ContainerInit(const NodeSpec& spec) {
   if (!container.own_test.words.empty()) AddCommand("test", container.own_test.words, &init.args);
   Words program = {spec.program.bin};
   program.insert(program.end(), spec.program.args.begin(), spec.program.args.end());
-  AddCommand("program", program, &init.args);
+  if (!spec.program.bin.empty()) AddCommand("program", program, &init.args);
   return init;
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "absl/functional/function_ref.h"
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
+#include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/thread_event.h"
 #include "sim/node.h"
 #include "sim/node_spec.h"
@@ -80,6 +82,7 @@ struct HostConfig {
   std::vector<Attachment> attachments;        // of these nodes; empty: all have IPv4 and IPv6
   std::map<uint16_t, PortOfNode> published_tcp;  // by the port on localhost
   std::map<uint16_t, PortOfNode> published_udp;
+  std::optional<int64_t> date;                // at which clocks start, in seconds since 1970; unset: 2030-01-01
   Duration service_time = Microseconds(50);   // busy time of each line read
   Duration step_wall_limit = Seconds(10);     // wall time
   bool allow_network = false;                 // nodes may reach outside: such a run is leaky
@@ -100,5 +103,10 @@ struct HostConfig {
   std::function<void(std::string_view line)> trace;
   std::string keep_files;                     // directory for what the nodes wrote; empty: dropped
 };
+
+// In nanoseconds since 1970.
+inline int64_t RealtimeStartOf(const HostConfig& config) {
+  return config.date.has_value() ? *config.date * kSecond : kRealtimeStart;
+}
 
 }  // namespace gyre

@@ -6,6 +6,20 @@
 #include "sim/host/tracee/place.h"
 
 namespace gyre {
+namespace {
+
+// The file of this machine that a container has at `path`; empty if that is not in a bind mount.
+std::string MountedFileAt(const Container& container, const std::string& path) {
+  std::string file;
+  for (const Mount& mount : container.mounts) {  // sorted by target, so the innermost comes last
+    const size_t size = mount.target.size();
+    if (!path.starts_with(mount.target) || (path.size() > size && path[size] != '/')) continue;
+    file = mount.kind == Mount::Kind::kFiles ? mount.source + path.substr(size) : "";
+  }
+  return file;
+}
+
+}  // namespace
 
 void NodeState::SetClockRate() {
   clock.next_signal = NextSignal(*this);
@@ -32,9 +46,11 @@ void NodeState::FindLeak(const char* kind, const char* what, Json::Object about,
 }
 
 void NodeState::NoteOpened(const std::string& path) {
-  if (spec->container.has_value()) return;  // the digest of its image names them all
+  // The digest of a container's image covers all files but the mounted ones.
+  const std::string file = spec->container.has_value() ? MountedFileAt(*spec->container, path) : path;
   struct stat status;
-  if (opened.count(path) == 0 && stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) opened.insert(path);
+  if (file.empty() || opened.contains(file)) return;
+  if (stat(file.c_str(), &status) == 0 && S_ISREG(status.st_mode)) opened.insert(file);
 }
 
 ReportedFindings::Answer ReportedFindings::Add(const NodeFinding& finding) {

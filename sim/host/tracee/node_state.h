@@ -36,6 +36,7 @@
 #include "sim/host/tracee/lateness.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/host/tracee/pipes.h"
+#include "sim/host/tracee/random_stream.h"
 #include "sim/host/tracee/remote.h"
 #include "sim/host/tracee/reserved_range.h"
 #include "sim/host/tracee/resource_limits.h"
@@ -131,6 +132,8 @@ struct Process {
   bool counter_missed = false;  // reading the counter is no fault then (counter_fault.h) in some thread
   std::shared_ptr<ClockPage> clock_page;  // that its vDSO reads; nullptr: each read of a clock stops
   absl::flat_hash_map<uint64_t, uint32_t> trap_sites;  // patched address -> kind and registers (looked up only)
+  std::shared_ptr<RandomStream> random;
+  std::shared_ptr<RandomStream> random_of_next_child;  // nullptr: the child shares `random`
   ProcessLateness pauses;
   BytecodeCounter bytecodes;
   std::set<std::string> scanned;                       // executable mappings seen
@@ -331,9 +334,6 @@ struct NodeState {
   OutputPipe out;
   OutputPipe err;
   AssertionFiles assertions;
-  uint64_t random_offset = 0;    // getrandom's position
-  uint64_t instruction_offset = 0;  // RDRAND's and AT_RANDOM's position
-  uint64_t random_files = 0;     // opens of /dev/urandom
   bool has_inotify = false;      // made an inotify descriptor at some time
   RenameCookies cookies;
 

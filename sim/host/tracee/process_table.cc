@@ -37,6 +37,14 @@ Process& AddProcess(NodeState& node, pid_t pid, Process* parent) {
   process->parent = parent;
   process->limits = parent == nullptr ? InitialLimits(node.spec->container) : parent->limits;
   process->is_build_tool = parent != nullptr && parent->is_build_tool;
+  if (parent == nullptr && node.main != nullptr) {
+    process->random = node.main->random;  // CLONE_PARENT
+  } else if (parent == nullptr) {
+    process->random = std::make_shared<RandomStream>();
+    process->random->key = Key("node").Add(node.index).Add(node.incarnation).hash();
+  } else {
+    process->random = parent->random_of_next_child ? std::move(parent->random_of_next_child) : parent->random;
+  }
   process->pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
   process->address_space = ++node.address_spaces;
   // The second run of a double check does without: they must make no difference.

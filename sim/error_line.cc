@@ -1,4 +1,4 @@
-#include "tools/words/error_line.h"
+#include "sim/error_line.h"
 
 #include <algorithm>
 #include <vector>

@@ -1,0 +1,171 @@
+"""The kinds of run that kinds_test.py crosses with every command: a small project for each, with a bug and its fix.
+
+Most projects hand out ids from a counter. The bug is that a restart resets the counter.
+"""
+
+import dataclasses
+import os
+
+import runs
+
+KILLS = "--faults faults.jsonl --time-limit 1 --latency 1"
+LOAD = "--rate 10 --concurrency 2"
+# The pause has nothing to do with the bug, so that shrink and bisect have a fault to rule out.
+FAULTS = """{"at": "400ms", "f": "kill", "nodes": ["NODE"]}
+{"at": "410ms", "f": "start", "files": "kept"}
+{"at": "900ms", "f": "pause", "nodes": ["NODE"]}
+{"at": "910ms", "f": "resume"}
+"""
+PYTHON = "#!/usr/bin/python3 -BS\n"
+
+PROTOCOL = PYTHON + """import json, os, sys
+SETUP
+for line in sys.stdin:
+    message = json.loads(line)
+    request = message["body"]
+    body = {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"], "echo": request.get("echo")}
+    if request["type"] == "generate":
+        try:
+            body["id"] = next_id(message["dest"])
+        except OSError:
+            body.update(type="error", code=13)
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
+COUNTER = """open("count", "w").close()  # the bug
+def next_id(node):
+    with open("count", "a") as file:
+        file.write(".")
+    return f"{node}-{os.path.getsize('count')}"
+"""
+NODE = PROTOCOL.replace("SETUP", COUNTER)
+SERVER = PYTHON + "import os, socket\n" + COUNTER + """
+listener = socket.create_server(("", 80), reuse_port=True)
+print("ready", flush=True)
+while True:
+    with listener.accept()[0] as connection:
+        connection.recv(100)
+        connection.sendall(next_id(socket.gethostname()).encode())
+"""
+ASK = """import socket
+def ask(host):
+    with socket.create_connection((host, 80), timeout=0.3) as connection:
+        connection.sendall(b"GET /cgi-bin/next HTTP/1.0\\r\\n\\r\\n")
+        words = connection.makefile("rb").read().split()
+    if not words or b"-" not in words[-1]:
+        raise ConnectionError("no id")
+    return words[-1].decode()
+"""
+ADAPTER = PROTOCOL.replace("SETUP", ASK + """import subprocess
+server = subprocess.Popen([os.path.dirname(__file__) + "/server.py"], stdout=subprocess.PIPE)
+server.stdout.readline()
+def next_id(node):
+    return ask("127.0.0.1")
+""")
+CONTAINER_ADAPTER = PROTOCOL.replace("SETUP", ASK + "def next_id(node):\n    return ask(os.environ['GYRE_SERVICE'])\n")
+CHECK = PYTHON + ASK + """import sys, time
+print("checking", open("expected.txt").read())
+seen = set()
+for _ in range(12):
+    time.sleep(0.1)
+    try:
+        new = ask(sys.argv[1])
+    except OSError:
+        continue
+    assert new not in seen, f"the id {new} was given twice"
+    seen.add(new)
+"""
+SHELL_CHECK = """#!/bin/sh
+for i in $(seq ${1:-1}); do
+    sleep 0.1
+    id=$(wget -qO- http://ids/cgi-bin/next) && [ -n "$id" ] || continue
+    if grep -qsx "$id" /tmp/seen; then echo "the id $id was given twice"; echo FAIL; exit 1; fi
+    echo "$id" >> /tmp/seen
+done
+"""
+START = """#!/bin/sh
+mkdir -p /data /srv/cgi-bin
+: > /data/count  # the bug
+printf '#!/bin/sh\\necho\\necho $$ >> /data/count\\necho ids-$(sed -n "/^$$\\\\$/=" /data/count | tail -1)\\n' > /srv/cgi-bin/next
+chmod +x /srv/cgi-bin/next
+exec httpd -f -h /srv
+"""
+LOCKING_START = """#!/bin/sh
+if [ -e /data/lock ]; then echo "cannot take the lock" >&2; exit 3; fi  # the bug
+touch /data/lock
+exec sleep infinity
+"""
+BUILD = f"""#!/usr/bin/python3 -B
+import sys
+sys.path.insert(0, {os.path.join(os.path.dirname(runs.HERE), "images")!r})
+from make_image import Image, Layer, busybox, save
+shell = busybox()
+start = Layer({{"/start": open("start.sh", "rb").read()}})
+save("images.tar", Image("ids:1", [shell, start], {{"Cmd": ["/start"]}}), Image("tools:1", [shell], {{"Cmd": ["sleep", "infinity"]}}))
+"""
+FLAKY = """import threading, time, unittest
+class Pool(unittest.TestCase):
+    def test_starts(self):
+        started = []
+        worker = threading.Thread(target=lambda: (time.sleep(0.001), started.append(1)))
+        worker.start()
+        time.sleep(0.02); worker.join = lambda: None  # the bug
+        worker.join()
+        self.assertTrue(started, "the worker has not started")
+"""
+
+
+@dataclasses.dataclass
+class Kind:
+    files: dict  # the line that ends with "# the bug" is all that the fix removes
+    options: str
+    failure: str  # a pattern for the headline
+    against: str = ""  # the old version, within its checkout
+
+    def __post_init__(self):
+        self.files["faults.jsonl"] = FAULTS.replace("NODE", "ids" if self.has_images else "n0")
+
+    @property
+    def has_images(self):
+        return "build.py" in self.files
+
+
+def stack(more="", start=START, **files):
+    compose = "services:\n  ids: {image: 'ids:1', volumes: ['data:/data']}\n" + more + "volumes: {data: {}}\n"
+    return {"compose.yaml": compose, "build.py": BUILD, "start.sh": start, **files}
+
+
+COMPOSE = f"--compose compose.yaml --images images.tar {KILLS}"
+TWICE = r"id \S+ was given twice"
+HOST_TEST = {"check.py": CHECK, "expected.txt": "unique ids"}
+
+KINDS = {
+    "nodes": Kind({"ids.py": NODE}, f"-w unique-ids --bin ./ids.py --node-count 1 {KILLS} {LOAD}", TWICE, "ids.py"),
+    "mixed_programs": Kind(
+        {"ids.py": NODE, "other.py": NODE.replace('open("count", "w").close()  # the bug\n', "")},
+        f"-w unique-ids --bin ./ids.py --node-count 2 --node n1=./other.py {KILLS} {LOAD}", TWICE, "ids.py"),
+    "server_behind_adapter": Kind(
+        {"adapter.py": ADAPTER, "server.py": SERVER},
+        f"-w unique-ids --bin ./adapter.py --node-count 1 {KILLS} {LOAD}", TWICE, "adapter.py"),
+    "nodes_with_client": Kind(
+        {"adapter.py": ADAPTER, "server.py": SERVER, **HOST_TEST},
+        f"-w echo --bin ./adapter.py --node-count 1 --client './check.py n0' {KILLS} {LOAD}", TWICE, "adapter.py"),
+    "compose_smoke_test": Kind(stack(start=LOCKING_START), COMPOSE, "cannot take the lock"),
+    "compose_mounted_program": Kind(
+        {**stack(start="#!/bin/sh\nexec sh /app/run.sh\n"), "app/run.sh": LOCKING_START,
+         "compose.yaml": "services:\n  ids: {image: 'ids:1', volumes: ['data:/data', './app:/app']}\nvolumes: {data: {}}\n"},
+        COMPOSE, "cannot take the lock"),
+    "compose_test_commands": Kind(
+        stack("  tests: {image: 'tools:1', volumes: ['./t:/opt/antithesis/test/v1/t']}\n", **{"t/serial_driver_ask.sh": SHELL_CHECK}),
+        f"{COMPOSE} --setup-timeout 0 {LOAD}", TWICE),
+    "compose_client_on_host": Kind(stack(**HOST_TEST), f"{COMPOSE} --client './check.py ids'", TWICE),
+    "compose_client_in_container": Kind(
+        stack("  tests: {image: 'tools:1', volumes: ['./check.sh:/check.sh']}\n", **{"check.sh": SHELL_CHECK}),
+        f"{COMPOSE} --client 'tests=/check.sh 10'", TWICE),
+    "compose_service_as_test": Kind(
+        stack("  tests: {image: 'tools:1', command: /check.sh 10, volumes: ['./check.sh:/check.sh']}\n", **{"check.sh": SHELL_CHECK}),
+        f"{COMPOSE} --client tests", TWICE),
+    "compose_adapter": Kind(
+        stack(**{"adapter.py": CONTAINER_ADAPTER}), f"{COMPOSE} -w unique-ids --adapter ./adapter.py {LOAD}", TWICE),
+    "gyre_run": Kind({"test_pool.py": FLAKY}, "--date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_pool",
+                     r"Pool\.test_starts: .*the worker has not started"),
+}

@@ -1,0 +1,206 @@
+#!/usr/bin/env python3
+"""Every kind of run (kinds.py) with every command. README.md has the table; a new kind of run must join it."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import unittest
+import urllib.request
+import xml.etree.ElementTree
+
+import runs
+from kinds import KINDS
+
+# Cells that do not apply, with the reason.
+EXCEPTIONS = {
+    ("gyre_run", "db_after_a_change"): "gyre run stops at the first failure, and keeps no database",
+    ("gyre_run", "against"): "gyre run has no --against: run it in both checkouts",
+}
+SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
+# Far more than a search needs, so that a busy machine gets the same result.
+SEARCH = "--jobs 1 --time-budget 600"
+
+
+class Project:
+    """A git repository with four commits, of which the third adds the bug."""
+
+    def __init__(self, case, kind):
+        self.case, self.kind = case, kind
+        self.is_command = " -- " in kind.options
+        self.home = case.path("projects/shop")
+        self.env = {"PATH": os.environ["PATH"], "HOME": case.path("home"), "GYRE_IMAGES": case.path("images"),
+                    "USER": os.environ.get("USER", "root"), "GIT_CONFIG_NOSYSTEM": "1"}
+        os.makedirs(case.path("home"))
+        os.makedirs(self.home)
+        self.sh("git init -q . && git config user.name test && git config user.email test@example.com")
+        for subject, has_bug in (("first", False), ("second", False), ("add the bug", True), ("last", True)):
+            self.write_sources(self.home, has_bug)
+            self.sh(f"git add -A && git commit -q --allow-empty -m '{subject}'")
+        self.build(self.home)
+
+    def write_sources(self, directory, has_bug):
+        for name, text in self.kind.files.items():
+            path = os.path.join(directory, name)
+            os.makedirs(os.path.dirname(path), exist_ok=True)
+            with open(path, "w", encoding="utf-8") as file:
+                file.write(text if has_bug else re.sub(r"(?m)^.*# the bug\n", "", text))
+            os.chmod(path, 0o755)
+
+    def build(self, directory):
+        if self.kind.has_images:
+            self.sh("./build.py", directory)
+
+    def sh(self, line, directory=None, status=0):
+        done = subprocess.run(["bash", "-c", line], cwd=directory or self.home, env=self.env, text=True, check=False,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=900)
+        self.case.assertEqual(done.returncode, status, f"{line}\n{done.stdout}")
+        return done.stdout
+
+    def copy(self, name, has_bug):
+        """Another checkout, at another depth, with new modification times and without the store."""
+        directory = self.case.path(name)
+        self.write_sources(directory, has_bug)
+        shutil.copytree(os.path.join(self.home, "seeds"), os.path.join(directory, "seeds"), copy_function=shutil.copy)
+        self.build(directory)
+        return directory
+
+    def record(self, run):
+        with open(os.path.join(self.home, run, "run.json"), encoding="utf-8") as file:
+            return json.load(file)
+
+    def assert_names_failure(self, text):
+        self.case.assertRegex(text, self.kind.failure)
+
+    def assert_same_run(self, line, directory=None):
+        self.sh(line, directory, status=1)
+        again = self.record(os.path.join(directory or self.home, "store/latest"))["result"]
+        self.case.assertEqual(again["digest"], self.failure["digest"], line)
+
+    # The cells, in the order in which they run.
+
+    def sweep(self):
+        reports = "--ci github --junit ../junit.xml"
+        line = f"run --jobs 1 --time-budget 600 {reports}" if self.is_command else f"sweep {SEEDS} --db ../sweep.db {reports}"
+        self.printed = self.sh(f"gyre {line} {self.kind.options}", status=1)
+        self.seed = re.search(r"(?mi)^seed (s?\d+) +(?:invalid|fails)", self.printed).group(1)
+        self.assert_names_failure(re.search(r"(?m)^(?:seed s\d+  invalid|Failed:).*", self.printed).group(0))
+        # store/latest is the smallest run by now.
+        runs_of_seed = sorted(os.scandir(f"{self.home}/store/commands"), key=lambda entry: entry.stat().st_mtime_ns) if self.is_command else []
+        self.run = runs_of_seed[0].path if self.is_command else os.path.realpath(f"{self.home}/store/latest")
+        self.failure = self.record(self.run)["result"]
+        self.case.assertEqual(self.failure["grade"], "exact")
+
+    def printed_seed(self):
+        self.assert_same_run(f"gyre {'run' if self.is_command else 'test'} --seed {self.seed} {self.kind.options}")
+
+    def save(self):
+        self.sh(f"gyre save {self.run} seeds/bug.json")
+        with open(f"{self.home}/seeds/bug.json", encoding="utf-8") as file:
+            self.case.assertNotIn(self.case.scratch, file.read().replace(self.env["GYRE_IMAGES"], ""))
+
+    def printed_command(self):
+        self.elsewhere = self.copy("a/deeper/checkout", has_bug=True)
+        self.assert_same_run(re.search(r"(?m)^::error .*%0AReplay: (.*)$", self.printed).group(1), self.elsewhere)
+
+    def replay_elsewhere(self):
+        shutil.move(self.home, self.home + ".away")
+        try:
+            printed = self.sh("gyre replay seeds/bug.json", self.elsewhere, status=1)
+            self.case.assertIn("1 as expected", self.sh("gyre replay seeds", self.elsewhere))
+        finally:
+            shutil.move(self.home + ".away", self.home)
+        self.case.assertRegex(printed, r"(?m)^Reproduced")
+        self.case.assertNotIn("Changed since", printed)
+
+    def replay_with_the_fix(self):
+        self.fixed = self.copy("fixed", has_bug=False)
+        printed = self.sh("gyre replay seeds/bug.json", self.fixed)
+        self.case.assertRegex(printed, r"Changed since the run was recorded: (the image ids:1|\S*/fixed/)")
+
+    def git_bisect(self):
+        build = "./build.py && " if self.kind.has_images else ""
+        try:
+            printed = self.sh(f"git bisect start HEAD HEAD~3 && git bisect run sh -c '{build}gyre replay --bisect seeds/bug.json'")
+        finally:
+            self.sh("git bisect reset")
+            self.build(self.home)
+        self.case.assertRegex(printed, r"is the first bad commit\n(?:.*\n){3}\n +add the bug\n")
+
+    def shrink(self):
+        self.sh(f"gyre shrink {self.run} {SEARCH}", status=1)
+        small, large = self.record("store/latest"), self.record(self.run)
+        self.case.assertEqual([small["result"][name] for name in ("anomaly", "site")], [self.failure[name] for name in ("anomaly", "site")])
+        self.case.assertLessEqual(len(small["config"]["faults"]), min(2, len(large["config"]["faults"])))
+        self.case.assertLessEqual(small["result"]["operations"], 2)
+        # The small run still shows this bug, and nothing else.
+        self.sh("gyre save store/latest seeds/small.json")
+        shutil.copy(f"{self.home}/seeds/small.json", f"{self.fixed}/seeds")
+        fixed = subprocess.run([runs.GYRE, "replay", "seeds/small.json"], cwd=self.fixed, env=self.env, text=True,
+                               capture_output=True, check=False)
+        # Without any operation, a workload's checker has no verdict.
+        self.case.assertIn(fixed.returncode, (0, 2) if small["result"]["operations"] == 0 else (0,), fixed.stdout)
+
+    def bisect(self):
+        printed = self.sh(f"gyre bisect {self.run} {SEARCH}")
+        if self.is_command:
+            return self.case.assertRegex(printed, r"fails only if .* is late by ")
+        self.assert_names_failure(printed.splitlines()[0])
+        passing = re.search(r"(?m)^The run (?:that passes|without it): +(\S+)", printed).group(1)
+        return self.case.assertIsNot(self.record(passing)["result"]["valid"], False)
+
+    def explain(self):
+        self.assert_names_failure(self.sh(f"gyre explain {self.run}").splitlines()[0])
+
+    def page(self):
+        with subprocess.Popen([runs.GYRE, "serve", "--port", "0"], cwd=self.home, env=self.env, text=True,
+                              stdout=subprocess.PIPE) as server:
+            try:
+                address = re.search(r"http://127\.0\.0\.1:\d+/", server.stdout.readline()).group(0)
+                run = "/".join(self.run.split("/")[-2:])
+                status = 202  # the journal is still being indexed
+                while status == 202:
+                    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{address}api/story/{run}") as answer:
+                        status, page = answer.status, json.load(answer)
+                self.assert_names_failure(json.dumps(page["stories"][0]["headline"]))
+            finally:
+                server.terminate()
+
+    def junit(self):
+        case = xml.etree.ElementTree.parse(f"{self.home}/../junit.xml").find("testcase[failure]")
+        self.case.assertEqual(case.get("name"), f"seed {self.seed}")
+        self.assert_names_failure(case.find("failure").get("message"))
+
+    def against(self):
+        printed = self.sh(f"gyre sweep --seed {self.seed} --against {self.fixed}/{self.kind.against} {self.kind.options}", status=1)
+        self.case.assertRegex(printed, rf"broke +1 seed: {self.seed}\n")
+
+    def db_after_a_change(self):
+        line = f"gyre sweep {SEEDS} --db ../sweep.db {self.kind.options}"
+        self.write_sources(self.home, has_bug=True)
+        self.case.assertIn("3 of these were done before", self.sh(line, status=1))
+        self.write_sources(self.home, has_bug=False)
+        self.build(self.home)
+        self.case.assertIn("holds the seeds of another program", self.sh(line, status=254))
+
+
+CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",
+         "bisect", "explain", "page", "junit", "against", "db_after_a_change")
+
+
+class Kinds(runs.RunsTestCase):
+    def cross(self, name):
+        project = Project(self, KINDS[name])
+        project.sweep()
+        for cell in CELLS[1:]:
+            if (name, cell) not in EXCEPTIONS:
+                with self.subTest(cell):
+                    getattr(project, cell)()
+
+
+for kind_name in KINDS:
+    setattr(Kinds, f"test_{kind_name}", lambda self, name=kind_name: self.cross(name))
+
+if __name__ == "__main__":
+    unittest.main()

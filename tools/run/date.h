@@ -1,0 +1,22 @@
+// Date: the instant at which the clocks of a run start. Plain values.
+#pragma once
+
+#include <cstdint>
+
+#include "tools/options/option.h"
+
+namespace gyre {
+
+// Typed in UTC as 2031-05-17 or 2031-05-17T09:30, or as "now".
+struct Date {
+  int64_t seconds = 0;  // since 1970
+};
+
+// The next full hour, so that files and certificates that were just made are not from the future. The first result
+// holds for the life of the process.
+Date DateOfNow();
+
+absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Date* value);
+Json ShowOption(const OptionSpec& spec, const Date& value);
+
+}  // namespace gyre

@@ -1,0 +1,184 @@
+#include "tools/run/secrets.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "tools/compose/variables.h"
+#include "tools/terminal/console.h"
+
+namespace gyre {
+namespace {
+
+// A name is split into words at "_". So KEYSPACE and AUTHOR are not secrets, and APIKEY is.
+constexpr std::string_view kSecretWordEndings[] = {"AUTH", "AUTHORIZATION", "COOKIE", "DSN", "KEY",  "KEYS",  "PASS",
+                                                   "PAT",  "PRIVATE",       "PW",     "PWD", "SALT", "TOKEN", "TOKENS"};
+constexpr std::string_view kSecretWordParts[] = {"CREDENTIAL", "PASSPHRASE", "PASSWD", "PASSWORD", "SECRET"};
+constexpr std::string_view kOrdinaryWords[] = {"BYPASS", "COMPAT", "MONKEY", "OLDPWD", "VALKEY"};
+constexpr std::string_view kTokenPrefixes[] = {"-----BEGIN", "AKIA", "eyJ", "ghp_", "github_pat_",
+                                               "glpat-",     "sk-",  "sk_", "xox"};
+// The values of switches such as AUTH_ENABLED.
+constexpr std::string_view kSwitchValues[] = {"false", "none", "true", "trust"};
+constexpr size_t kMinSecretBytes = 4;
+
+// The fields of run.json's config that have commands and environments, and the fields in those that gyre itself fills.
+constexpr std::string_view kFieldsWithSecrets[] = {"clients", "containers", "env", "programs"};
+constexpr std::string_view kFieldsWithoutSecrets[] = {"after",  "digest", "home",   "image",        "kind",
+                                                      "names",  "source", "target", "test-commands"};
+
+template <typename Words, typename Predicate>
+bool AnyOf(const Words& words, Predicate matches) {
+  return std::any_of(std::begin(words), std::end(words), matches);
+}
+
+bool IsSecretWord(std::string_view word) {
+  return !AnyOf(kOrdinaryWords, [&](std::string_view ordinary) { return word == ordinary; }) &&
+         (AnyOf(kSecretWordEndings, [&](std::string_view ending) { return word.ends_with(ending); }) ||
+          AnyOf(kSecretWordParts, [&](std::string_view part) { return word.find(part) != std::string_view::npos; }));
+}
+
+std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
+
+void EditTexts(Json* json, absl::FunctionRef<std::string(const std::string&)> edit) {
+  if (json->is_string()) *json = edit(json->AsString());
+  if (json->is_array()) {
+    for (Json& element : json->AsArray()) EditTexts(&element, edit);
+  }
+  if (!json->is_object()) return;
+  for (auto& [name, value] : json->AsObject()) {
+    const auto is_this = [&name = name](std::string_view field) { return field == name; };
+    // The fields of "containers" are named by the user, and are objects.
+    if (value.is_object() || !AnyOf(kFieldsWithoutSecrets, is_this)) EditTexts(&value, edit);
+  }
+}
+
+void EditConfig(Json* config, absl::FunctionRef<std::string(const std::string&)> edit) {
+  for (auto& [name, value] : config->AsObject()) {
+    const auto is_this = [&name = name](std::string_view field) { return field == name; };
+    if (AnyOf(kFieldsWithSecrets, is_this)) EditTexts(&value, edit);
+  }
+}
+
+// A password that is an ordinary word, such as "postgres", is not replaced within a longer word, such as "postgresql".
+bool IsSecretAt(const std::string& text, size_t at, const std::string& value) {
+  const auto is_letter = [](char c) { return absl::ascii_islower(static_cast<unsigned char>(c)); };
+  if (value.empty() || text.compare(at, value.size(), value) != 0) return false;
+  return !std::all_of(value.begin(), value.end(), is_letter) ||
+         ((at == 0 || !is_letter(text[at - 1])) && !is_letter(text[at + value.size()]));
+}
+
+std::string WithPlaceholders(const std::string& text, const std::vector<Secret>& secrets) {
+  std::string hidden;
+  for (size_t at = 0; at < text.size();) {
+    // The longest wins, since a URL may contain a password. Among equal values, the one that NAME= announces.
+    const Secret* found = nullptr;
+    for (const Secret& secret : secrets) {
+      if (!IsSecretAt(text, at, secret.value)) continue;
+      const bool is_named = text.starts_with(Concat(secret.name, "="));
+      if (found == nullptr || secret.value.size() + (is_named ? 1 : 0) > found->value.size()) found = &secret;
+    }
+    hidden += found == nullptr ? text.substr(at, 1) : PlaceholderOf(*found);
+    at += found == nullptr ? 1 : found->value.size();
+  }
+  return hidden;
+}
+
+std::optional<std::string> ValueInFile(const Secret& secret) {
+  compose::Variables scope;
+  compose::Remarks remarks;
+  std::optional<std::string> found;
+  for (auto& [name, value] : compose::ReadVariables(secret.file, ComposeVariable::Source::kEnvFile, &scope, &remarks)) {
+    if (name == secret.name) found = std::move(value);
+  }
+  return found;
+}
+
+}  // namespace
+
+Secret MakeSecret(std::string name, std::string value, std::string file) {
+  std::string checksum = DigestOf(value).Hex().substr(0, 2);
+  return {std::move(name), std::move(value), std::move(file), std::move(checksum)};
+}
+
+bool LooksSecret(std::string_view name, std::string_view value) {
+  const std::string lower = absl::AsciiStrToLower(ToAbsl(value));
+  if (value.size() < kMinSecretBytes || AnyOf(kSwitchValues, [&](std::string_view word) { return word == lower; })) {
+    return false;
+  }
+  const size_t host = value.find("://");
+  if (host != std::string_view::npos && value.find('@', host) != std::string_view::npos) return true;
+  if (AnyOf(kTokenPrefixes, [&](std::string_view prefix) { return value.starts_with(prefix); })) return true;
+  const std::vector<std::string> words = absl::StrSplit(absl::AsciiStrToUpper(ToAbsl(name)), absl::ByAnyChar("_.-"));
+  // DB_PASSWORD_FILE holds a path.
+  return name != "PWD" && words.back() != "FILE" && AnyOf(words, IsSecretWord);
+}
+
+void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets) {
+  for (const std::string& name : env_options) {
+    const char* const value = name.find('=') == std::string::npos ? std::getenv(name.c_str()) : nullptr;
+    if (value != nullptr && LooksSecret(name, value)) secrets->push_back(MakeSecret(name, value));
+  }
+}
+
+void HideSecrets(const std::vector<Secret>& secrets, Json* config) {
+  if (secrets.empty()) return;
+  EditConfig(config, [&](const std::string& text) { return WithPlaceholders(text, secrets); });
+  Json::Array list;
+  for (const Secret& secret : secrets) {
+    list.push_back(Json::ObjectOf({{"name", secret.name}, {"file", secret.file}, {"checksum", secret.checksum}}));
+  }
+  config->Set("secrets", std::move(list));
+}
+
+void RevealSecrets(const std::vector<Secret>& secrets, Json* config) {
+  const std::vector<Secret> stored = SecretsIn(*config);
+  std::vector<std::pair<std::string, std::string>> values;
+  for (size_t i = 0; i < std::min(stored.size(), secrets.size()); ++i) {
+    values.emplace_back(PlaceholderOf(stored[i]), secrets[i].value);
+  }
+  EditConfig(config, [&](const std::string& text) { return absl::StrReplaceAll(text, values); });
+}
+
+std::vector<Secret> SecretsIn(const Json& config) {
+  const Json* list = config.Find("secrets");
+  std::vector<Secret> secrets;
+  if (list == nullptr || !list->is_array()) return secrets;
+  for (const Json& each : list->AsArray()) {
+    const auto text = [&](std::string_view name) {
+      const Json* value = each.Find(name);
+      return value != nullptr && value->is_string() ? value->AsString() : "";
+    };
+    secrets.push_back({text("name"), "", text("file"), text("checksum")});
+  }
+  return secrets;
+}
+
+absl::StatusOr<std::vector<Secret>> FindSecrets(const std::vector<Secret>& stored) {
+  std::vector<Secret> secrets;
+  std::vector<std::string> missing;
+  for (const Secret& secret : stored) {
+    std::optional<std::string> value = secret.file.empty() ? std::nullopt : ValueInFile(secret);
+    const char* const of_shell = std::getenv(secret.name.c_str());
+    if (of_shell != nullptr && (!value.has_value() || MakeSecret("", of_shell).checksum == secret.checksum)) {
+      value = of_shell;
+    }
+    if (!value.has_value()) {
+      missing.push_back(Concat(secret.name, secret.file.empty() ? "" : Concat(" (from ", secret.file, ")")));
+    }
+    secrets.push_back(MakeSecret(secret.name, value.value_or(""), secret.file));
+  }
+  if (missing.empty()) return secrets;
+  return absl::FailedPreconditionError(Concat("This run needs ", EscapeForTerminal(absl::StrJoin(missing, ", ")),
+                                              ": gyre does not store secrets. Set ",
+                                              missing.size() == 1 ? "it" : "them", " in the environment."));
+}
+
+}  // namespace gyre

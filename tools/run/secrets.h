@@ -1,0 +1,37 @@
+// Secrets: environment variables whose values gyre does not store, because stores and seed files get uploaded and
+// committed. A stored configuration has a placeholder wherever the value was. One thread.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/base/json.h"
+
+namespace gyre {
+
+struct Secret {
+  std::string name = {};
+  std::string value = {};  // empty in a configuration that was read from a file
+  std::string file = {};   // the .env or env_file that defines it; empty: the shell does
+  // Two hexadecimal digits of the value's hash: enough to notice most changes, too few to recover the value.
+  std::string checksum = {};
+};
+Secret MakeSecret(std::string name, std::string value, std::string file = "");
+
+// Decides by the words of the name (API_TOKEN, PGPASSWORD) and by the value (a URL with a login, a known token format).
+bool LooksSecret(std::string_view name, std::string_view value);
+
+// Adds the secrets that --env NAME copies from the shell. A value that is typed as --env NAME=VALUE is stored as typed.
+void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets);
+
+// These work on run.json's config. HideSecrets also lists the secrets in it, which SecretsIn reads.
+void HideSecrets(const std::vector<Secret>& secrets, Json* config);
+void RevealSecrets(const std::vector<Secret>& secrets, Json* config);
+std::vector<Secret> SecretsIn(const Json& config);
+
+// The same secrets with today's values, from the shell or from their files. An error names those that are missing.
+absl::StatusOr<std::vector<Secret>> FindSecrets(const std::vector<Secret>& stored);
+
+}  // namespace gyre

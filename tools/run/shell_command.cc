@@ -1,0 +1,166 @@
+// The way back from a RunConfig to a command line (run_options.h).
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "tools/run/containers.h"
+#include "tools/run/node_command.h"
+#include "tools/run/run.h"
+#include "tools/run/run_options.h"
+#include "tools/run/stack.h"
+#include "tools/run/user_command.h"
+#include "tools/terminal/console.h"
+#include "tools/terminal/program_name.h"
+
+namespace gyre {
+namespace {
+
+// " --node n2,n3=/x/server", for each program that is not that of --bin.
+std::string NodeWords(const RunConfig& config) {
+  std::string words;
+  std::map<std::string, Program> left = config.own_programs;
+  while (!left.empty()) {
+    const Program program = left.begin()->second;
+    std::vector<std::string> nodes;
+    for (const auto& [node, own] : left) {
+      if (own == program) nodes.push_back(node);
+    }
+    for (const std::string& node : nodes) left.erase(node);
+    words += Concat(" --node ", ShellWord(ShowNodeCommand(nodes, program, config.program.env)));
+  }
+  return words;
+}
+
+// " --adapter db='./kv.py --fast'", for each.
+std::string AdapterWords(const RunConfig& config, const Environment& usual) {
+  std::string words;
+  // Adapters with one program are named together, since each gets the list in GYRE_SERVICES.
+  std::set<std::string> shown;
+  for (auto [node, program] : config.own_programs) {
+    const auto services = std::find_if(program.env.begin(), program.env.end(),
+                                       [](const auto& variable) { return variable.first == "GYRE_SERVICES"; });
+    if (services == program.env.end() || !shown.insert(services->second).second) continue;
+    const std::string names = services->second;
+    std::erase_if(program.env, [](const auto& variable) { return variable.first.starts_with("GYRE_SERVICE"); });
+    words += Concat(" --adapter ", ShellWord(ShowNodeCommand({names}, program, usual)));
+  }
+  return words;
+}
+
+std::string ClientWords(const RunConfig& config) {
+  if (config.test.has_value()) return Concat(" --client ", ShellWord(config.test->typed));
+  std::string words;
+  if (config.client_place.has_value()) {
+    for (const std::string& typed : config.client_place->typed) words += Concat(" --client ", ShellWord(typed));
+    return words;
+  }
+  for (const auto& [client, program] : config.clients) {
+    const Environment& usual = config.compose.empty() ? config.program.env : program.env;
+    words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, usual)));
+  }
+  return words;
+}
+
+// n0, n1 and so on, as --node-count names them.
+bool AreCounted(const std::vector<std::string>& nodes) {
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    if (nodes[i] != Concat("n", i)) return false;
+  }
+  return true;
+}
+
+// " --env LEVEL=debug" for each variable that nodes do not have by default. A secret has only its name.
+std::string EnvironmentWords(const RunConfig& config, const Environment& usual) {
+  std::string words;
+  for (const auto& variable : config.program.env) {
+    if (std::find(usual.begin(), usual.end(), variable) != usual.end()) continue;
+    const auto is_this = [&](const Secret& secret) { return secret.name == variable.first; };
+    const bool is_secret = std::any_of(config.secrets.begin(), config.secrets.end(), is_this);
+    const std::string text = is_secret ? variable.first : Concat(variable.first, "=", variable.second);
+    // A word that begins with a dash would be taken for an option.
+    words += text[0] == '-' ? Concat(" ", ShellWord(Concat("--env=", text))) : Concat(" --env ", ShellWord(text));
+  }
+  return words;
+}
+
+}  // namespace
+
+bool HasShellCommand(const RunConfig& config) {
+  if (!config.overrides.empty() || config.faults != FaultsOf(config)) return false;
+  if (!config.compose.empty() || config.command.has_value()) return true;
+  const auto has = [&](const auto& usual) {
+    const Environment& env = config.program.env;
+    return std::any_of(env.begin(), env.end(), [&](const auto& own) { return own.first == usual.first; });
+  };
+  const RunConfig usual = DefaultsOf(config);
+  return std::all_of(usual.program.env.begin(), usual.program.env.end(), has);
+}
+
+std::string ShellCommand(const RunConfig& config) {
+  if (config.command.has_value()) return ShellLineOfCommand(config);
+  Described<RunConfig> given, otherwise;
+  given.value = config;
+  otherwise.value = DefaultsOf(config);
+  std::string command = Concat(VariableWords(config), ProgramName(), " test");
+  for (const std::string& file : config.compose) command += Concat(" --compose ", ShellWord(file));
+  if (!config.stack.archives.empty()) {
+    command += Concat(" --images ", ShellWord(absl::StrJoin(config.stack.archives, ",")));
+  }
+  if (config.compose.empty() || config.workload != kUsualOfContainers) {
+    command += Concat(" -w ", ShellWord(config.workload));
+  }
+  if (config.compose.empty()) command += Concat(" --bin ", ShellWord(config.program.bin));
+  for (size_t i = 0; i < given.entries().size(); ++i) {
+    const std::string_view name = given.entries()[i].spec.name;
+    if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
+    if (name == "nodes" && !config.compose.empty()) continue;
+    const Json value = given.entries()[i].show();
+    if (value == otherwise.entries()[i].show()) continue;
+    if (name == "nodes" && AreCounted(config.nodes)) {
+      command += Concat(" --node-count ", config.nodes.size());
+      continue;
+    }
+    command += Concat(" --", name);
+    if (!value.is_bool()) command += Concat(" ", ShellWord(absl::StrJoin(TextsOf(value), ",")));
+  }
+  const Environment& usual = otherwise.value.program.env;
+  command += EnvironmentWords(config, usual);
+  command += config.compose.empty() ? NodeWords(config)
+                                    : AdapterWords(config, config.program.env.empty() ? usual : config.program.env);
+  command += ClientWords(config);
+  if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
+  if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
+  command += Concat(" --seed ", config.seed);
+  const std::vector<std::string> args = config.compose.empty() ? config.program.args : std::vector<std::string>();
+  if (!args.empty()) command += " --";
+  for (const std::string& arg : args) command += Concat(" ", ShellWord(arg));
+  return command;
+}
+
+std::string RelativeShellCommand(RunConfig config) {
+  std::error_code error;
+  const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
+  if (error || config.command.has_value()) return ShellCommand(config);
+  const auto shorten = [&](std::string& path) {
+    if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
+  };
+  for (Program* program : ProgramsOf(config)) shorten(program->bin);
+  for (std::string& path : config.compose) shorten(path);
+  for (std::string& path : config.stack.archives) shorten(path);
+  for (std::string& path : config.files) shorten(path);
+  shorten(config.faults_file);
+  if (!config.compose.empty() || config.program.args.empty()) return ShellCommand(config);
+  // Nodes begin elsewhere, so the shell must make the paths among their arguments whole again.
+  std::string arguments;
+  for (const std::string& arg : config.program.args) {
+    arguments += arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size())))
+                                       : Concat(" ", ShellWord(arg));
+  }
+  config.program.args.clear();
+  return Concat(ShellCommand(config), " --", arguments);
+}
+
+}  // namespace gyre

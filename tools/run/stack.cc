@@ -1,0 +1,198 @@
+#include "tools/run/stack.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/host/host.h"
+#include "tools/images/image_store.h"
+#include "tools/images/reference.h"
+#include "tools/run/compose_options.h"
+#include "tools/run/containers.h"
+#include "tools/terminal/console.h"
+
+namespace gyre {
+namespace {
+
+// Gives this process the environment variables that a run recorded, for the life of the object.
+class RecordedEnvironment {
+ public:
+  explicit RecordedEnvironment(const RunConfig& config) {
+    for (const std::string& variable : config.stack.variables) {
+      const size_t equals = variable.find('=');
+      Replace(variable.substr(0, equals),
+              equals == std::string::npos ? std::nullopt : std::optional(variable.substr(equals + 1)));
+    }
+  }
+  ~RecordedEnvironment() {
+    for (const auto& [name, value] : before_) Set(name, value);
+  }
+  RecordedEnvironment(const RecordedEnvironment&) = delete;
+  RecordedEnvironment& operator=(const RecordedEnvironment&) = delete;
+
+ private:
+  static void Set(const std::string& name, const std::optional<std::string>& value) {
+    if (value.has_value()) {
+      setenv(name.c_str(), value->c_str(), 1);
+    } else {
+      unsetenv(name.c_str());
+    }
+  }
+  void Replace(const std::string& name, const std::optional<std::string>& value) {
+    const char* const now = std::getenv(name.c_str());
+    before_.try_emplace(name, now == nullptr ? std::nullopt : std::optional<std::string>(now));
+    Set(name, value);
+  }
+
+  std::map<std::string, std::optional<std::string>> before_;
+};
+
+// Whether an entry of the compose file's `secrets` has the value.
+bool IsMountedSecret(const ComposeCluster& cluster, const std::string& value) {
+  const auto holds_it = [&](const Mount& mount) {
+    return mount.target.starts_with("/run/secrets/") && !value.empty() && mount.content == value;
+  };
+  return std::any_of(cluster.nodes.begin(), cluster.nodes.end(), [&](const ContainerNode& node) {
+    return std::any_of(node.container.mounts.begin(), node.container.mounts.end(), holds_it);
+  });
+}
+
+void RecordInputs(const ComposeCluster& cluster, RunConfig* config) {
+  std::set<std::string> variables;
+  std::set<std::string> files(cluster.files.begin(), cluster.files.end());
+  for (const auto& [name, value, source, file] : cluster.variables) {
+    if (value.has_value() && (LooksSecret(name, *value) || IsMountedSecret(cluster, *value))) {
+      const auto is_this = [&name = name, &value = value](const Secret& known) {
+        return known.name == name && known.value == *value;
+      };
+      if (std::none_of(config->secrets.begin(), config->secrets.end(), is_this)) {
+        config->secrets.push_back(MakeSecret(name, *value, file));
+      }
+      files.erase(file);  // the hash of a short file would give a weak password away
+    } else if (name == "PWD" || name == "HOME") {
+      continue;  // each checkout and each user has its own
+    } else if (source == ComposeVariable::Source::kShell) {
+      variables.insert(Concat(name, "=", value.value_or("")));
+    } else if (source != ComposeVariable::Source::kEnvFile) {
+      variables.insert(name);
+    }
+  }
+  config->stack.files.assign(files.begin(), files.end());
+  config->stack.variables.assign(variables.begin(), variables.end());
+}
+
+// Docker names a project after its directory, and that name is part of host names and of the names of built images.
+void KeepNamesOfProject(const std::string& project, const Container& before, Container* after) {
+  const auto without_project = [&](std::vector<std::string> names) {
+    std::erase_if(names, [&](const std::string& name) { return name.find(project) != std::string::npos; });
+    return names;
+  };
+  const auto is_known = [&](const std::string& name) {
+    return std::find(before.names.begin(), before.names.end(), name) != before.names.end();
+  };
+  const std::vector<std::string> others = without_project(after->names);
+  if (after->names.size() == before.names.size() && std::all_of(others.begin(), others.end(), is_known)) {
+    after->names = before.names;
+  }
+}
+
+}  // namespace
+
+void SetStack(const ComposeCluster& cluster, RunConfig* config) {
+  config->containers.clear();
+  for (const ContainerNode& node : cluster.nodes) config->containers[node.name] = {node.program, node.container};
+  RecordInputs(cluster, config);
+}
+
+absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVersion& version) {
+  EnterUserNamespace();
+  const Console console;
+  ImageStore store(ImageStore::UsualDirectory(), console);
+  std::map<std::string, Image> of_archives;
+  for (const std::string& archive : version.archives) {
+    const absl::StatusOr<std::map<std::string, Image>> images = store.Borrow(archive);
+    if (!images.ok()) return images.status();
+    for (const auto& [name, image] : *images) of_archives[name] = image;
+  }
+  const RecordedEnvironment environment(config);
+  return ReadCompose(version.compose, [&](const std::string& reference) -> absl::StatusOr<Image> {
+    if (const auto found = of_archives.find(WholeName(reference)); found != of_archives.end()) return found->second;
+    absl::StatusOr<Image> image = store.Find(reference);
+    // A copy of the project in another directory has other names for its built images, which nobody may have built.
+    for (const auto& [node, contained] : config.containers) {
+      const std::string& name = contained.container.image;
+      const std::string ending = Concat("-", node);
+      if (!absl::IsNotFound(image.status()) || !reference.ends_with(ending) || !name.ends_with(ending)) continue;
+      const auto found = of_archives.find(WholeName(name));
+      if (found != of_archives.end() || version.is_same_project) {
+        image = found == of_archives.end() ? store.Find(name) : found->second;
+      }
+    }
+    return image;
+  });
+}
+
+absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& cluster) {
+  const std::map<std::string, ContainerConfig> before = config.containers;
+  SetStack(cluster, &config);
+  for (const auto& [node, contained] : before) {
+    if (const auto now = config.containers.find(node); now != config.containers.end()) {
+      KeepNamesOfProject(cluster.project, contained.container, &now->second.container);
+      continue;
+    }
+    if (config.test.has_value() && config.test->node == node) {
+      return absl::FailedPreconditionError(
+          Concat("The test runs in the service ", node, ", which the compose file lacks."));
+    }
+    config = WithoutNode(WithoutNode(std::move(config), node), node + kAdapterEnding);
+  }
+  for (const ContainerNode& node : cluster.nodes) {
+    if (!before.contains(node.name)) config.nodes.push_back(node.name);
+  }
+  if (config.test.has_value()) DisableTestCommands(&config);
+  if (absl::Status status = CheckRun(config); !status.ok()) return status;
+  return config;
+}
+
+std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig& after) {
+  std::set<std::string> changes;
+  const Json was = ConfigToJson(before), is = ConfigToJson(after);
+  for (const auto& [node, contained] : after.containers) {
+    const auto old = before.containers.find(node);
+    if (old == before.containers.end()) {
+      changes.insert(Concat("the new service ", node));
+    } else if (old->second.container.digest != contained.container.digest) {
+      changes.insert(Concat("the image ", contained.container.image));
+    } else {
+      // As stored, so that the values of secrets do not count. An image is identified by its digest.
+      Json old_json = *was.Find("containers")->Find(node);
+      old_json.Set("image", contained.container.image);
+      if (old_json != *is.Find("containers")->Find(node)) changes.insert(Concat("the configuration of ", node));
+    }
+  }
+  for (const auto& [node, contained] : before.containers) {
+    if (!after.containers.contains(node)) changes.insert(Concat("the removed service ", node));
+  }
+  return {changes.begin(), changes.end()};
+}
+
+std::string VariableWords(const RunConfig& config) {
+  std::string words;
+  for (const std::string& variable : config.stack.variables) {
+    const size_t equals = variable.find('=');
+    if (equals == std::string::npos) continue;
+    words += Concat(EscapeForTerminal(variable.substr(0, equals + 1)), ShellWord(variable.substr(equals + 1)), " ");
+  }
+  for (const Secret& secret : config.secrets) {
+    if (!config.compose.empty() && secret.file.empty()) {
+      words += EscapeForTerminal(Concat(secret.name, "=\"${", secret.name, ":?}\" "));
+    }
+  }
+  return words;
+}
+
+}  // namespace gyre

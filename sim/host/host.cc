@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 #include <map>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
@@ -123,12 +124,14 @@ class ProcessHost : public Host {
   const NodeFilters& FiltersOf(const NodeSpec& spec) {
     if (config_.trace_node == spec.name && config_.choose == nullptr) return tracing_filters_;
     const bool watch_memory = spec.limits.memory_bytes != 0;
-    const auto [made, is_new] = filters_.try_emplace({watch_memory, spec.command.has_value()});
+    const bool published = config_.PublishesPortsTo(spec);
+    const auto [made, is_new] = filters_.try_emplace({watch_memory, spec.command.has_value(), published});
     FilterOptions options{.watch_memory = watch_memory,
                           .file_changes = config_.disk_use.changes,
                           .file_reads = config_.disk_use.reads,
                           .closing = true,
-                          .owners = spec.command.has_value()};
+                          .owners = spec.command.has_value(),
+                          .published = published};
     if (is_new) {
       made->second.usual = MakeFilter(options);
       options.virtual_pids = true;
@@ -138,7 +141,8 @@ class ProcessHost : public Host {
   }
 
   const HostConfig config_;
-  std::map<std::pair<bool, bool>, NodeFilters> filters_;  // by whether they watch memory, and are a user's command's
+  // By whether they watch memory, are a user's command's, and are of a node that sees published ports.
+  std::map<std::tuple<bool, bool, bool>, NodeFilters> filters_;
   const NodeFilters tracing_filters_;
   std::vector<ProcessNode*> nodes_;  // made; they outlive all calls but the destructor
   Watchdog watchdog_;

@@ -112,10 +112,14 @@ show(*(get(host) for host in ("127.0.0.1", "::1", "::ffff:127.0.0.1", "0.0.0.0",
 show(*(attempt(get, "127.0.0.1", port) for port in (8081, 80, 5353)))
 show(echo("127.0.0.1"), echo("::1"), echo("127.0.0.1", connects=True), attempt(echo, "127.0.0.1", 8080, True), sep="\\n")
 show(attempt(socket.create_server, ("127.0.0.1", 8080)), get("127.0.0.1", 32768))
+for host in ("127.0.0.1", "::1", "::ffff:127.0.0.1", "web"):
+    connection = socket.create_connection((host, 80 if host == "web" else 8080))
+    show(connection.getsockname()[0][:7], *connection.getpeername()[:2])
 """)
         self.assertEqual(seen, ["hello hello hello hello hello hello", "ECONNREFUSED ECONNREFUSED ECONNREFUSED",
                                 "PING from 127.0.0.1 5353", "PING from ::1 5353", "PING from 127.0.0.1 5353", "ECONNREFUSED",
-                                "EADDRINUSE hello"])
+                                "EADDRINUSE hello", "127.0.0 127.0.0.1 8080", "::1 ::1 8080", "::ffff: ::ffff:127.0.0.1 8080",
+                                "10.0.0. 10.0.0.1 80"])
         self.assertIn("Connection refused", self.log("other"))  # a container's localhost is its own
         journal = self.gyre("journal").out
         self.assertRegex(journal, r"test:32769 > web:80 +syn")
@@ -135,14 +139,14 @@ for pause in (0, 1, 1.5, 1.5):
     def test_names_and_one_address_as_under_docker(self):
         own = "hostname; hostname -f; tail -1 /etc/hosts | cut -f1; ip -o addr | awk '{print $$2, $$4}'"
         db = own + "; " + FIND.format("db1")
-        app = "hostname -f; " + FIND.format("db shop-db-1 db.shop_default db1.example.test db1 alone")
+        app = "hostname -f; cat /proc/sys/kernel/domainname; " + FIND.format("db shop-db-1 db.shop_default db1.example.test db1 alone")
         alone = "ip -o link | wc -l; nc 10.0.0.3 80; nc db 80; httpd -p 80; nc localhost 80 -e true && echo loopback"
         self.compose(NAMES.format(db=db, app=app, alone=alone, ipv6="false"), "--time-limit", 1)
         addresses = self.log("db").splitlines()
         address = addresses[2]
         self.assertEqual(addresses, ["db1.example.test", "db1.example.test", address, "lo 127.0.0.1/8", "lo ::1/128",
                                      f"eth0 {address}/24", f"db1 {address}"])
-        self.assertEqual(self.log("app").splitlines(), ["app.example.org", f"db {address}", f"shop-db-1 {address}",
+        self.assertEqual(self.log("app").splitlines(), ["app.example.org", "example.org", f"db {address}", f"shop-db-1 {address}",
                                                         f"db.shop_default {address}", f"db1.example.test {address}", "db1", "alone"])
         self.assertEqual(self.log("alone").splitlines(), ["1", "nc: can't connect to remote host (10.0.0.3): Network is unreachable",
                                                           "nc: bad address 'db'", "loopback"])

@@ -65,6 +65,8 @@ bool IsNeeded(const CallRow& row, const FilterOptions& options) {
       return options.closing;
     case StopsFor::kCommands:
       return options.owners;
+    case StopsFor::kPublishedPorts:
+      return options.published;
   }
   CHECK(false);
 }

@@ -16,6 +16,7 @@ struct FilterOptions {
   bool file_reads = false;      // the same of calls that read files
   bool closing = false;         // calls that close descriptors stop too (closing.h)
   bool owners = false;          // calls that name users and groups stop too: the node is a user's command
+  bool published = false;       // calls that return a socket's addresses stop too: the node sees published ports
 };
 std::vector<sock_filter> MakeFilter(const FilterOptions& options);
 // The program under which every call stops; and whether a call would stop under the other.

@@ -27,6 +27,7 @@ enum class StopsFor : uint8_t {
   kFileReads,     // faults that strike at reads of files
   kCopies,        // our copies of descriptors, which go before the node's own
   kCommands,      // a user's command, whose ids are not root's
+  kPublishedPorts,  // a program on the host that reaches containers on localhost
 };
 enum class ArgTest : uint8_t { kNone, kEqual, kAtMost, kAbove, kHasBits };
 

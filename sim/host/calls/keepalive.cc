@@ -18,14 +18,6 @@ int Option(int socket, int level, int name) {
   return getsockopt(socket, level, name, &value, &size) == 0 ? value : 0;
 }
 
-// A count of the kernel's, by which no two sockets are the same.
-uint64_t CookieOf(int socket) {
-  uint64_t cookie = 0;
-  socklen_t size = sizeof cookie;
-  getsockopt(socket, SOL_SOCKET, SO_COOKIE, &cookie, &size);
-  return cookie;
-}
-
 // How often the peer is asked. With TCP_USER_TIMEOUT that decides in place of the count, looked at when the next probe
 // is due (tcp_keepalive_timer).
 int64_t ProbesBeforeEnd(const Keepalive& keepalive, int count) {

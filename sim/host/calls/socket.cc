@@ -516,6 +516,24 @@ Outcome OnShutdown(Call& call) {
   return Pass();
 }
 
+// getsockname and getpeername. A connection to a published port is on localhost, as far as its program can tell.
+Outcome OnGetName(Call& call) {
+  const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
+  const std::optional<PublishedEnds> ends = FindPublishedEnds(call.node, socket.get());
+  int room = 0;
+  if (!ends.has_value() || !ReadValue(call.pid(), call.args[2], &room) || room < 0) return Pass();
+  const sockaddr_storage& name = call.nr == SYS_getpeername ? ends->peer : ends->own;
+  const socklen_t size = name.ss_family == AF_INET6 ? sizeof(sockaddr_in6) : sizeof(sockaddr_in);
+  const bool is_written = WriteMemory(call.pid(), call.args[1], &name, std::min(size, static_cast<socklen_t>(room))) &&
+                          WriteValue(call.pid(), call.args[2], size);
+  return Return(is_written ? 0 : -EFAULT);
+}
+
+constexpr CallRow GetsName(int nr, const char* name) {
+  return {nr, name, CallRule::kAllow, OnGetName, 0, 0, ArgTest::kNone, 0, false, "concerns only the node itself",
+          StopsFor::kPublishedPorts};
+}
+
 constexpr char kFamily[] = "leaves the node, or reveals the kernel's chance and clock";
 
 }  // namespace
@@ -524,6 +542,8 @@ absl::Span<const CallRow> SocketCalls() {
   static constexpr CallRow kRows[] = {
       TRAP(bind, OnBind, "only within the node"),
       TRAP(connect, OnConnect, "only within the node"),
+      GetsName(SYS_getpeername, "getpeername"),
+      GetsName(SYS_getsockname, "getsockname"),
       TRAP(listen, OnListen, "a port of the node's own counting; no connect waits"),
       TRAP(shutdown, OnShutdown, "may wake a reader"),
       TRAP(socket, OnSocket, kFamily),

@@ -85,6 +85,8 @@ class NodeNetwork {
   std::map<uint64_t, int> lost;
   // Of sockets that have set any, by the kernel's count of sockets (SO_COOKIE).
   std::map<uint64_t, SocketTimers> timers;
+  // The address on localhost that a socket has connected to in place of a container's, by SO_COOKIE.
+  std::map<uint64_t, sockaddr_storage> published_peers;
   UdpRelay relay;
   // Asks the peers of silent connections for a sign of life, where it is time to. The next time is at NextProbe, kNever
   // for none. Times are instants of the node's own clock, without what it runs ahead in a step.

@@ -2,12 +2,12 @@
 
 #include <netinet/in.h>
 
-#include <algorithm>
 #include <array>
 #include <cstring>
 #include <optional>
 
 #include "sim/host/network/node_network.h"
+#include "sim/host/network/socket_ends.h"
 #include "sim/host/network/tap.h"
 #include "sim/host/tracee/node_addresses.h"
 
@@ -59,6 +59,22 @@ void SetTarget(int socket, const PortOfNode& target, sockaddr_storage* address) 
   in.sin6_port = htons(target.port);
 }
 
+// The loopback address of the same kind, with the port.
+sockaddr_storage LoopbackLike(const sockaddr_storage& address, uint16_t port) {
+  sockaddr_storage loopback{};
+  loopback.ss_family = address.ss_family;
+  auto& four = reinterpret_cast<sockaddr_in&>(loopback);
+  in6_addr& six = reinterpret_cast<sockaddr_in6&>(loopback).sin6_addr;
+  four.sin_port = htons(port);  // at the same offset in both families
+  if (address.ss_family == AF_INET) {
+    four.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    return loopback;
+  }
+  six = reinterpret_cast<const sockaddr_in6&>(address).sin6_addr;
+  six.s6_addr32[3] = htonl(IN6_IS_ADDR_V4MAPPED(&six) ? INADDR_LOOPBACK : 1);
+  return loopback;
+}
+
 }  // namespace
 
 bool SeesPublishedPorts(const NodeState& node) { return node.config->PublishesPortsTo(*node.spec); }
@@ -78,12 +94,25 @@ bool ReachPublished(NodeState& node, int socket, sockaddr_storage* address) {
   const PortOfNode* const target = Find(node, protocol, port);
   if (target == nullptr || node.network == nullptr) return false;
   if (protocol == IPPROTO_TCP) {
+    node.network->published_peers[CookieOf(socket)] = *address;
     SetTarget(socket, *target, address);
     return true;
   }
   UdpRelay& relay = node.network->relay;
   if (!relay.Has(port)) relay.Add(port, *target, OpenUdpSocket(node.stub));
   return false;
+}
+
+std::optional<PublishedEnds> FindPublishedEnds(const NodeState& node, int socket) {
+  if (node.network == nullptr) return std::nullopt;
+  const auto named = node.network->published_peers.find(CookieOf(socket));
+  ConnectionEnds ends;
+  if (named == node.network->published_peers.end() || !ReadEnds(socket, nullptr, &ends)) return std::nullopt;
+  const uint16_t port = LocalPort(named->second);
+  const PortOfNode& target = node.config->published_tcp.at(port);
+  // After a refusal the socket may have connected elsewhere.
+  if (ends.address != AddressOfNode(target.node) || ends.port != target.port) return std::nullopt;
+  return PublishedEnds{LoopbackLike(named->second, ends.own_port), LoopbackLike(named->second, port)};
 }
 
 }  // namespace gyre

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include <cstdint>
+#include <optional>
 
 #include "sim/host/tracee/node_state.h"
 
@@ -23,5 +24,12 @@ bool MayBePublished(const NodeState& node, const sockaddr_storage& address);
 // To be called before the socket connects or sends to the address. True for a published TCP port: `address` is then
 // that of the container. For a published UDP port it opens the relay.
 bool ReachPublished(NodeState& node, int socket, sockaddr_storage* address);
+
+// The addresses that the program sees of a socket that is connected to a published port. Nothing for other sockets.
+struct PublishedEnds {
+  sockaddr_storage own;
+  sockaddr_storage peer;
+};
+std::optional<PublishedEnds> FindPublishedEnds(const NodeState& node, int socket);
 
 }  // namespace gyre

@@ -54,6 +54,13 @@ bool HasConnection(int socket, const ConnectionEnds& ends) {
 
 }  // namespace
 
+uint64_t CookieOf(int socket) {
+  uint64_t cookie = 0;
+  socklen_t size = sizeof cookie;
+  getsockopt(socket, SOL_SOCKET, SO_COOKIE, &cookie, &size);
+  return cookie;
+}
+
 bool ReadEnds(int socket, const sockaddr_storage* peer, ConnectionEnds* ends) {
   sockaddr_storage other{};
   socklen_t size = sizeof other;

@@ -8,6 +8,9 @@
 
 namespace gyre {
 
+// A count of the kernel's, by which no two sockets are the same.
+uint64_t CookieOf(int socket);
+
 // The ends of the socket's connection, or of one to `peer` that is about to begin (null: the one there is). False if
 // there is none.
 bool ReadEnds(int socket, const sockaddr_storage* peer, ConnectionEnds* ends);

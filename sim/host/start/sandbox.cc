@@ -447,6 +447,9 @@ StubPlan PlanStub(const SandboxConfig& config) {
   plan.shifted = config.shifted;
   plan.memory_bytes = config.limits.memory_bytes;
   plan.host_name = config.host_name.substr(0, HOST_NAME_MAX);
+  if (config.container.has_value() && !config.container->network.domain_name.empty()) {
+    plan.domain_name = config.container->network.domain_name.substr(0, HOST_NAME_MAX);
+  }
   plan.has_volume = config.volume >= 0;
   plan.processor_files = ProcessorFiles(config.limits.cpus);
   plan.limits = InitialLimits(config.container);

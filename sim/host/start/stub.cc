@@ -168,7 +168,10 @@ void RunStub(const StubPlan& plan, const StubDescriptors& descriptors) {
   if (plan.mount_namespace) plan.image.has_value() ? MountImage(plan) : MountMachineFiles(plan);
   if (plan.network_namespace) SetUpNetwork(plan);
   if (plan.mount_namespace) ProtectMachine();
-  if (plan.uts_namespace && sethostname(plan.host_name.data(), plan.host_name.size()) != 0) Lose(SetupStep::kHostName);
+  if (plan.uts_namespace && (sethostname(plan.host_name.data(), plan.host_name.size()) != 0 ||
+                             setdomainname(plan.domain_name.data(), plan.domain_name.size()) != 0)) {
+    Lose(SetupStep::kHostName);
+  }
   if (!plan.image.has_value() && mkdir(plan.node_directory.c_str(), 0755) != 0 && errno != EEXIST) {
     Fail(SetupStep::kNodeDirectory);
   }

@@ -78,6 +78,7 @@ struct StubPlan {
   bool network_namespace = false;
   bool uts_namespace = false;
   std::string host_name;
+  std::string domain_name = "(none)";  // as on a machine that has set none
   bool shifted = false;
   uint64_t memory_bytes = 0;
   ResourceLimits limits;

@@ -134,7 +134,8 @@ class Runner {
     return {.virtual_pids = !node_.pid_namespace,
             .file_changes = use.changes,
             .file_reads = use.reads,
-            .owners = node_.spec->command.has_value()};
+            .owners = node_.spec->command.has_value(),
+            .published = node_.config->PublishesPortsTo(*node_.spec)};
   }
   bool SeesAll() const { return node_.trace != nullptr && node_.trace->sees_all(); }
   // The watchdog's questions, asked only now and then: is the step to be given up?

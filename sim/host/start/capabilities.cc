@@ -69,7 +69,7 @@ int WriteText(const char* path, const std::string& text) {
 
 // New namespaces for the calling process, in the way in which a sandbox gets them: with a user namespace for all
 // but root.
-int Enter(int namespaces) {
+int EnterNamespaces(int namespaces) {
   const uid_t uid = geteuid();
   const gid_t gid = getegid();
   if (uid == 0 && (namespaces & CLONE_NEWUSER) == 0) return ErrorOf(unshare(namespaces));
@@ -81,7 +81,7 @@ int Enter(int namespaces) {
 }
 
 int EnterMounts() {
-  if (const int error = Enter(CLONE_NEWNS)) return error;
+  if (const int error = EnterNamespaces(CLONE_NEWNS)) return error;
   return ErrorOf(mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr));
 }
 
@@ -122,13 +122,13 @@ int ProbeReadMemory() {
   return ErrorOf(process_vm_readv(bystander.pid(), &local, 1, &remote, 1, 0));
 }
 
-int ProbeUserNamespace() { return Enter(CLONE_NEWUSER | CLONE_NEWNS); }
+int ProbeUserNamespace() { return EnterNamespaces(CLONE_NEWUSER | CLONE_NEWNS); }
 int ProbeSubordinateIds() { return EnterUserNamespace().ids > 1 ? 0 : EPERM; }
-int ProbePidNamespace() { return Enter(CLONE_NEWPID); }
-int ProbeNetworkNamespace() { return Enter(CLONE_NEWNET); }
+int ProbePidNamespace() { return EnterNamespaces(CLONE_NEWPID); }
+int ProbeNetworkNamespace() { return EnterNamespaces(CLONE_NEWNET); }
 
 int ProbeTap() {
-  if (const int error = Enter(CLONE_NEWNET)) return error;
+  if (const int error = EnterNamespaces(CLONE_NEWNET)) return error;
   return MakeTapHere(AddressOfNode(0)).error;
 }
 

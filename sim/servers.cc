@@ -254,11 +254,14 @@ void Servers::Step(uint32_t node, Instant now) {
 
 void Servers::Publish(uint32_t node, StepResult result, Instant now) {
   Server& server = servers_[node];
-  TakeLogs(node, result, now);
+  // A client's stdout and stderr share its log. The error comes last there, as on a terminal.
+  const bool is_client = server.role == NodeRole::kClient;
+  if (!is_client) TakeLogs(node, result, now);
   for (const std::string& line : result.lines) {
     if (transit_->sent() >= config_->max_messages) break;
     PublishLine(node, line, now);
   }
+  if (is_client) TakeLogs(node, result, now);
   SendAll(std::move(result.packets), now);
   const size_t last = std::min(result.lines.size(), server.last_lines.size());
   for (size_t i = result.lines.size() - last; i < result.lines.size(); ++i) {

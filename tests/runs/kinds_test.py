@@ -163,7 +163,7 @@ class Project:
                 while status == 202:
                     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"{address}api/story/{run}") as answer:
                         status, page = answer.status, json.load(answer)
-                self.assert_names_failure(json.dumps(page["stories"][0]["headline"]))
+                self.assert_names_failure("".join(part["text"] for part in page["stories"][0]["headline"]))
             finally:
                 server.terminate()
 

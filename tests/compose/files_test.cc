@@ -63,7 +63,8 @@ TEST_CASE("keys that have their own rule for merging") {
       {"environment: {A: 1}", "environment: [!reset A, C=3]", "  env A=1\n  env C=3\n"},
       {"volumes: [./no.conf:/a]", "volumes: [{type: bind, source: yes.conf, target: /a}]",
        "  mount files yes.conf:/a\n"},
-      {"dns: 1.1.1.1, build: {args: {A: 1}}", "dns: [8.8.8.8], build: {args: [B=2]}", ""},
+      {"dns: 1.1.1.1, build: {args: {A: 1}}", "dns: [8.8.8.8], build: {args: [B=2]}",
+       "a.yaml:3:19: gyre ignores dns: only the names of services resolve.\n"},
       {"build: ., deploy: {labels: [a=1]}", "build: {target: x}, deploy: {labels: {b: 2}}", ""},
   };
   for (const auto& row : rows) {
@@ -196,7 +197,7 @@ TEST_CASE("secrets and configs are files") {
   const compose_test::Project project;
   project.Write("password.txt", "");
   const std::string shared =
-      "secrets: {password: {file: password.txt}, gone: {file: gone.txt}, text: {environment: HOME}}\nconfigs: {c: "
+      "secrets: {password: {file: password.txt}, gone: {file: gone.txt}, text: {external: true}}\nconfigs: {c: "
       "{file: ./password.txt}}\n"
       "services:\n  s:\n    image: app\n    ";
   const Row rows[] = {
@@ -208,7 +209,8 @@ TEST_CASE("secrets and configs are files") {
        "docker-compose.yaml:6:15: there is no secret \"c\": name its file below secrets at the end of the file."},
       {"secrets: [gone]", "docker-compose.yaml:6:15: there is no gone.txt; create it first."},
       {"secrets: [text]",
-       "docker-compose.yaml:6:15: the secret \"text\" is no file: write it into one, and name that with file: ./text."},
+       "docker-compose.yaml:6:15: the secret \"text\" is not a file: write it into one, and name that with file: "
+       "./text."},
   };
   for (const Row& row : rows) {
     CAPTURE(row.over);

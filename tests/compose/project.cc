@@ -20,7 +20,7 @@ constexpr std::string_view kPasswd = "root:x:0:0:root:/root:/bin/sh\npostgres:x:
 constexpr std::string_view kGroup = "root:x:0:\ndaemon:x:1:\nssl:x:101:postgres\npostgres:x:999:\n";
 
 std::string ShowMount(const Mount& mount) {
-  const std::string_view kinds[] = {"files", "volume", "memory"};
+  const std::string_view kinds[] = {"files", "volume", "memory", "text"};
   return Concat(kinds[static_cast<size_t>(mount.kind)], " ", mount.source, ":", mount.target,
                 mount.read_only ? " read-only" : "");
 }

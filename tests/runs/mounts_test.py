@@ -182,6 +182,12 @@ class Containers(Project):
         self.assertEqual(self.log("app").split(), "268435456 50000 100000 4 1 63677270 100 200 1 3 1048576 1 2".split())
         self.assertIn("does not kill a container", done.err)
 
+    def test_sockets_get_the_keepalive_time_of_the_container(self):
+        save(self.path("images.tar"), Image("box:1", [busybox(), with_libraries("perl")], {}))
+        script = """/perl -e 'socket(S, 2, 1, 0); print unpack("i", getsockopt(S, 6, 4))'"""  # TCP_KEEPIDLE
+        self.compose({"app": (script, "sysctls: {net.ipv4.tcp_keepalive_time: 5}")})
+        self.assertEqual(self.log("app").strip(), "5")
+
     def test_the_limit_of_open_files_does_not_follow_the_machine(self):
         script = "ulimit -n; ulimit -Sn 30000; sh -c 'ulimit -n; ulimit -Hn'"
         done = subprocess.run([runs.GYRE, "run", "--seed", "1", "--", "sh", "-c", script], cwd=self.scratch, capture_output=True,

@@ -31,7 +31,7 @@ void ReadPostStart(const ServicePart& part);
 void ReadReplicas(const ServicePart& part);
 void ReadRestart(const ServicePart& part);
 
-// service.cc
+// service_limits.cc
 // "256m" or "1.5gb", in bytes.
 uint64_t ReadBytes(std::string_view name, const Yaml& value, Remarks* remarks);
 void ReadCpus(const ServicePart& part);

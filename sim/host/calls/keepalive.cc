@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/numbers.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/network/socket_ends.h"
 #include "sim/host/tracee/descriptors.h"
@@ -42,12 +43,24 @@ const SocketTimers* FindTimers(const NodeState& node, int socket) {
   return found == node.network->timers.end() ? nullptr : &found->second;
 }
 
-SocketTimers& TimersOf(NodeState& node, int socket) { return node.network->timers[CookieOf(socket)]; }
+SocketTimers DefaultTimers(const NodeState& node) {
+  SocketTimers timers;
+  if (!node.spec->container.has_value()) return timers;
+  const auto& sysctls = node.spec->container->limits.sysctls;
+  const auto found = sysctls.find(kKeepaliveTimeSysctl);
+  int seconds = 0;
+  if (found != sysctls.end() && absl::SimpleAtoi(found->second, &seconds)) timers.keep_idle = std::max(seconds, 1);
+  return timers;
+}
+
+SocketTimers& TimersOf(NodeState& node, int socket) {
+  return node.network->timers.try_emplace(CookieOf(socket), DefaultTimers(node)).first->second;
+}
 
 void NoteKeepalive(NodeState& node, int socket, const sockaddr_storage* peer) {
   if (node.network == nullptr || Option(socket, SOL_SOCKET, SO_PROTOCOL) != IPPROTO_TCP) return;
   const SocketTimers* set = FindTimers(node, socket);
-  const SocketTimers timers = set == nullptr ? SocketTimers() : *set;
+  const SocketTimers timers = set == nullptr ? DefaultTimers(node) : *set;
   Keepalive keepalive;
   keepalive.unheard = Milliseconds(timers.user_timeout);
   keepalive.unanswered = keepalive.unheard;
@@ -71,7 +84,7 @@ Outcome AcceptWithOptions(Call& call, int listener) {
   const ScopedFd socket = BorrowDescriptor(call.thread, listener);
   const SocketTimers* timers = FindTimers(call.node, socket.get());
   if (timers == nullptr && Option(socket.get(), SOL_SOCKET, SO_KEEPALIVE) == 0) return Pass();
-  return PassThen(call, [taken = timers == nullptr ? SocketTimers() : *timers](Call& call) {
+  return PassThen(call, [taken = timers == nullptr ? DefaultTimers(call.node) : *timers](Call& call) {
     const ScopedFd accepted = SeeDescriptor(*call.thread.process, static_cast<int>(call.result()));
     if (!accepted.valid()) return;
     TimersOf(call.node, accepted.get()) = taken;

@@ -18,6 +18,8 @@ void NoteKeepalive(NodeState& node, int socket, const sockaddr_storage* peer);
 const SocketTimers* FindTimers(const NodeState& node, int socket);
 // To be changed, and noted then. REQUIRES: node.network.
 SocketTimers& TimersOf(NodeState& node, int socket);
+// The timers of a socket that has set none, with the sysctls of the node's container.
+SocketTimers DefaultTimers(const NodeState& node);
 
 // An accept that does not wait. The new connection takes the options over from its listener.
 Outcome AcceptWithOptions(Call& call, int listener);

@@ -200,7 +200,7 @@ template <int SocketTimers::*kOption>
 Outcome TellTimer(OptionCall& option) {
   if (option.call.node.network == nullptr || !IsTcp(option.socket)) return Pass();
   const SocketTimers* timers = FindTimers(option.call.node, option.socket);
-  const int value = (timers == nullptr ? SocketTimers() : *timers).*kOption;
+  const int value = (timers == nullptr ? DefaultTimers(option.call.node) : *timers).*kOption;
   return Answer(option, &value, sizeof value);
 }
 

@@ -199,7 +199,9 @@ class Kinds(runs.RunsTestCase):
                     getattr(project, cell)()
 
 
-for kind_name in KINDS:
+# meson runs the kinds in parts, side by side.
+PART, PARTS = map(int, os.environ.get("GYRE_PART", "1/1").split("/"))
+for kind_name in list(KINDS)[PART - 1::PARTS]:
     setattr(Kinds, f"test_{kind_name}", lambda self, name=kind_name: self.cross(name))
 
 if __name__ == "__main__":

@@ -12,8 +12,10 @@ foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'sh
     suite: ['runs', 'long'], timeout: 900)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
-test('runs_kinds', as_user, args: ['python3', files('kinds_test.py')], env: runs_env, depends: gyre, suite: 'runs',
-  timeout: 1800, priority: 1)
+foreach part : ['1', '2', '3', '4']
+  test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
+    depends: gyre, suite: 'runs', timeout: 1800)
+endforeach
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',
   timeout: 900)

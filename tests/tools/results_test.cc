@@ -151,7 +151,8 @@ TEST_CASE("the summary names what to look at first") {
   CHECK(SummaryFromJson(ToJson(summary)).ok());
   CHECK(ToJson(*SummaryFromJson(ToJson(summary))).Dump() == ToJson(summary).Dump());
   CHECK(ToJson(summary).Dump() ==
-        R"({"valid":false,"seed":42,"grade":"exact","digest":"0123456789abcdeffedcba9876543210",)"
+        R"({"valid":false,"seed":42,"varied":false,"grade":"exact",)"
+        R"("digest":"0123456789abcdeffedcba9876543210",)"
         R"("call_digest":"00000000000000000000000000000001","virtual_s":30.25,"wall_s":1.25,"operations":3,)"
         R"("messages":60,"packets":0,"store":null,"reason":"completed","leak":null,"doublecheck":null,"site":null,)"
         R"("anomaly":"not-of-the-model",)"

@@ -51,6 +51,7 @@ const std::map<std::string, std::vector<std::string>> kTyped = {
     {"availability", {"total", "0", "0.999", "1"}},
     {"concurrency", {"1", "3", "5", "7", "1n", "2n", "10n"}},
     {"consistency-models", {"serializable", "read-atomic,PL-2.99", "strict-serializable", " causal , 1SR"}},
+    {"date", {"2031-05-17", "2027-01-02T09:30"}},
     {"env",
      {"TZ=Europe/Berlin", "TZ=UTC", "HOME", "HOME=/tmp/gyre-node", "LANG=", "PATH=/bin", "PATH", "-odd=1", "A=b=c",
       "GYRE_TEST_SAME_AGAIN", "a.b=1"}},

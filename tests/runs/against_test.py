@@ -31,7 +31,7 @@ class Against(runs.RunsTestCase):
             self.write(name, NODE.replace("ACT", act), 0o755)
 
     def test_each_sort_of_change(self) -> None:
-        seeds = re.findall(r"^seed (\d)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out, re.M)
+        seeds = re.findall(r"^seed (s\d)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out, re.M)
         self.assertIn(len(seeds), range(2, 6))
         shutil.copy(self.path("wrong"), self.path("copy of wrong"))
         for new, old, change, status in (("wrong", "right", "broke", 1), ("right", "wrong", "mended", 0),

@@ -58,7 +58,7 @@ What the nodes did:
     and 4 more like it in results.json"""),
     ("other-src", 1, 0, """\
 What the nodes did:
-  Ts n1 bad-line: wrote a line whose "src" is "n2": {"src": "n2", "dest": "n1", "body": {"type": "gossip"}}
+  Ts n1 bad-line: wrote a line whose "src" is "n9": {"src": "n9", "dest": "n1", "body": {"type": "gossip"}}
     It must be the node's own name, "n1" (or a client's, to forward a request).
     and 4 more like it in results.json"""),
     ("no-type", 1, 5, """\

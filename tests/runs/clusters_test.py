@@ -58,7 +58,7 @@ class Clusters(runs.RunsTestCase):
         self.assertEqual(self.read("store/latest/node-logs/probe.log"), "got from probe\n")
         self.assertEqual(self.gyre("replay", "store/latest", "--strict", status=0).digest(), first.digest())
         failed = self.gyre(*run, "--client", f"probe={client} 3", status=1)
-        self.assertIn("probe exit: ended with exit 3", failed.out)
+        self.assertIn("probe exit: failed: got from probe\n    It ended with exit 3", failed.out)
         # No fault befalls it unless it is named.
         for targets, struck in ((), {"n0", "n1"}), (("--fault-targets", "probe"), {"probe"}):
             self.gyre(*run, "--client", f"probe={client} 0", "--nemesis", "pause", "--nemesis-interval", "0.1", *targets)

@@ -183,7 +183,7 @@ class Failures(CommandTestCase):
     def test_a_sleep_is_caught_repeated_and_explained(self):
         self.write("sleeps.py", SLEEPS)
         done = self.search(PYTHON, "sleeps.py", options=("--seeds", "1-400", "--json", "--junit", "junit.xml", "--ci", "github"))
-        self.assertIn("AssertionError: not done\n\nThe command ended with status 1.\n", done.out)
+        self.assertIn("AssertionError: not done\n\nFailed: not done\nThe command ended with status 1.\n", done.out)
         # The worker has 80 ms to spare before its sleep, and 90 ms once that has begun.
         late = re.search(r"This run fails only if (?:the process of )?thread \d \(python3\) is late by (\d+) ms at \S+\.py:\d+\.", done.out)
         self.assertTrue(late and 79 <= int(late.group(1)) <= 91, done.out)
@@ -254,7 +254,7 @@ class BadInput(CommandTestCase):
                 (("--", "echo hi"), r"The command cannot be run: .*; for a line of the shell write: -- sh -c 'echo hi'"),
                 (("--", "./plain"), r"The command cannot be run: .*plain.* not executable.*"),
                 (("--prepare", "exit 3", "true"), r"--prepare: 'exit 3' ended with status 3, so nothing was run\."),
-                (("--date", "2031-02-31", "true"), r"--date: '2031-02-31' is no date from 1970 to 2199, such as .*"),
+                (("--date", "2031-02-31", "true"), r"--date: '2031-02-31' is not a date from 1970 to 2199, such as .*"),
                 (("--seed", 1, "--seeds", "1-2", "true"), r"Give --seed or --seeds, not both\.")):
             with self.subTest(words):
                 self.assertRegex(self.gyre("run", *words, status=254).err, rf"\Agyre: {sentence}\n\Z")

@@ -108,12 +108,12 @@ class Containers(runs.RunsTestCase):
                      "parallel_driver_read.sh": "wget -qO- http://db/cgi-bin/get | grep 1 || { echo lost; exit 3; }",
                      "parallel_driver_spoil.sh": "wget -qO- 'http://db/cgi-bin/set?2'"})
         done = self.compose("--seed", 1, "--time-limit", 10, status=1)
-        self.assertIn("  command-failed: tests/parallel_driver_read.sh ended with status 3. The end of its output: lost",
+        self.assertIn("  command-failed: tests/parallel_driver_read.sh failed: lost\n    It exited with status 3.",
                       done.out)
         env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
         self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1, env=env).out)
         shrunk = self.gyre("shrink", "store/latest", "--time-budget", 20, env=env, status=1).out
-        self.assertRegex(shrunk, r"\n1 operation, 0 faults, 1 node")
+        self.assertRegex(shrunk, r"\n3 operations, 0 faults, 2 nodes")  # fill, spoil, read
 
     def test_a_container_that_ends_by_itself_convicts(self):
         self.images({}, dying="sleep 3; echo gone; exit 7", ready="exit 0")
@@ -176,7 +176,7 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
         for expected, status in ((4, 0), (3, 1)):
             done = self.compose("--seed", 1, "--client", f"python3 test.py {expected}", "--doublecheck", status=status)
             self.assertIn("determinism exact", done.out)
-        self.assertIn("test/python3 ended with status 1. The end of its output: collected 1 item", done.out)
+        self.assertIn("test/python3 failed: collected 1 item\n    It exited with status 1.", done.out)
         self.assertFalse(os.path.exists(self.path("report")))
         env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
         self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1, env=env).out)

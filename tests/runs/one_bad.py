@@ -59,7 +59,7 @@ BEFORE_ECHO = {
     "killed": lambda: os.kill(os.getpid(), signal.SIGSEGV),
     "no-body": lambda: send({"src": "n1", "dest": "n2"}),
     "no-dest": lambda: send({"src": "n1", "body": {"type": "gossip"}}),
-    "other-src": lambda: send({"src": "n2", "dest": "n1", "body": {"type": "gossip"}}),
+    "other-src": lambda: send({"src": "n9", "dest": "n1", "body": {"type": "gossip"}}),
     "prints": lambda: print({"src": "n1"}, flush=True),
     "socket": open_socket,
     "spins": spin,

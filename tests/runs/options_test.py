@@ -84,9 +84,9 @@ class Sweep(runs.RunsTestCase):
         told, summary = done.out.split("\n\n", 1)
         # A failure is two lines: what it is, and the command that repeats it.
         self.assertEqual(len(told.splitlines()), 12)
-        self.assertRegex(summary, rf"^6 seeds: 6 invalid; 0 run twice\n{runs.COVERED}\n  lost, 6 seeds, for instance seed 1: "
+        self.assertRegex(summary, rf"^6 seeds: 6 invalid; 0 run twice\n{runs.COVERED}\n  lost, 6 seeds, for instance seed s1: "
                                   r"Element \d+ was stored at n\d\. .*\n    gyre (replay|test) .*\n\n"
-                                  r"What happened in seed 1: gyre explain\n$")
+                                  r"What happened in seed s1: gyre explain\n$")
         lines = [json.loads(line) for line in self.read("out.jsonl").splitlines()]
         self.assertEqual(sorted(line["seed"] for line in lines), [1, 2, 3, 4, 5, 6])
         for line in lines:
@@ -100,7 +100,7 @@ class Sweep(runs.RunsTestCase):
         self.assertTrue(os.path.samefile(self.path("store/latest"), self.path(first)))
         suite = xml.etree.ElementTree.parse(self.path("junit.xml")).getroot()
         self.assertEqual((suite.get("tests"), suite.get("failures")), ("6", "6"))
-        self.assertEqual([case.get("name") for case in suite], [f"seed {seed}" for seed in range(1, 7)])
+        self.assertEqual([case.get("name") for case in suite], [f"seed s{seed}" for seed in range(1, 7)])
 
         # The command of each kind, pasted into a shell.
         commands = [line.strip() for line in told.splitlines() if line.startswith("  gyre ")]
@@ -130,7 +130,7 @@ class Sweep(runs.RunsTestCase):
         done = self.gyre("sweep", *ECHO[1:3], *ECHO[5:], "--seeds", "1-2", "--doublecheck", "--bin", runs.READS_FILE,
                          "--", self.changing_file(), status=3)
         self.assertRegex(done.out, rf"\n2 seeds: 2 not reproduced; 2 run twice\n{runs.COVERED}\n  not-reproduced, 2 seeds, for "
-                                   r"instance seed 1: Changed during the two runs: SCRATCH/changing "
+                                   r"instance seed s1: Changed during the two runs: SCRATCH/changing "
                                    r"The first difference is record \d+ of the journal:")
 
     def test_program_that_cannot_start(self):

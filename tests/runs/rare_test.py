@@ -47,7 +47,7 @@ class Rare(runs.RunsTestCase):
                 program, *arguments = command.split()
                 done = self.gyre("sweep", "--bin", os.path.join(ROOT, program), "--seeds", f"{seed}-{seed}", *options[group],
                                  "--doublecheck-ratio", "0", "--", *arguments, status=1)
-                self.assertRegex(done.out, rf"^seed {seed}  invalid  ({anomalies}): ")
+                self.assertRegex(done.out, rf"^seed s?{seed}  invalid  ({anomalies}): ")
 
 
 if __name__ == "__main__":

@@ -164,7 +164,7 @@ class Seeds(runs.RunsTestCase):
         self.gyre("replay", "seeds", status=3)
         refused = self.gyre("replay", "seeds", "--bin", "./right", status=254)
         self.assertEqual(refused.err,
-                         "gyre: seeds is a directory of seed files. Only --jobs and --strict apply to all of them; "
+                         "gyre: seeds is a directory of seed files. Only --images, --jobs and --strict apply to all of them; "
                          "name one file to use other options.\n")
 
     def test_a_run_that_was_cut_short_is_not_kept(self):

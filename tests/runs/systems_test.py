@@ -132,7 +132,7 @@ class Systems(runs.RunsTestCase):
                  "--rate", "60", "--concurrency", "10n", "--latency", "5", "--time-limit", "14", "--doublecheck-ratio", "0",
                  "--faults", os.path.join(SYSTEMS, "zookeeper-pause-leader.jsonl"), "--seeds")
         done = self.gyre(*sweep, "1-20", *runs.FIRST_FAILURE, status=1, timeout=580)
-        seed = re.search(r"seed (\d+)  invalid  nonlinearizable: ", done.out).group(1)
+        seed = re.search(r"seed (s?\d+)  invalid  nonlinearizable: ", done.out).group(1)
         self.gyre(*sweep, seed, "--", "--write-first", status=0, timeout=280)
 
     @runs.wide

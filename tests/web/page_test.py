@@ -321,7 +321,7 @@ class Page(unittest.TestCase):
         browser.mouse("mouseMoved", box[0] + 30, box[1])
         self.assertRegex(browser.text(".program .sum"), r"^seed 2 (valid|fails: lost)$")
         browser.click_at(box[0] + 30, box[1])
-        browser.wait("document.querySelector('#seed')?.innerText.includes('Seed 2: ')")
+        browser.wait("document.querySelector('#seed')?.innerText.match(/Seed s?2: /)")
         browser.open(server.address)
         browser.wait("document.querySelector('.bug')")
         browser.click(".bug")

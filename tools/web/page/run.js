@@ -107,7 +107,7 @@ function top(run) {
   const state = result ? verdictOf(result.valid) : "broken";
   const program = record?.config?.bin?.split("/").at(-1);
   return el("header", {class: "top"}, el("a", {href: "/", title: "All runs"}, "gyre"),
-    result ? el("span", {}, program ? el("b", {}, visible(program)) : null, ` ${visible(record.config.workload)}, seed ${result.seed}`) : visible(run.id),
+    result ? el("span", {}, program ? el("b", {}, visible(program)) : null, ` ${visible(record.config.workload)}, seed ${result.varied ? "s" : ""}${result.seed}`) : visible(run.id),
     el("span", {class: `verdict ${state}`, id: "run-verdict"}, state), result?.anomaly ? el("span", {class: "quiet"}, visible(result.anomaly)) : null);
 }
 

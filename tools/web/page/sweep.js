@@ -60,8 +60,13 @@ class Sweep {
       ? el("button", {onclick: () => { this.limit += SQUARES * 4; this.draw(); }}, `${shown.length - this.limit} more`) : null);
   }
 
+  // As `gyre test --seed` takes it.
+  seedOf(outcome) {
+    return `${this.head.varies ? "s" : ""}${outcome.seed}`;
+  }
+
   square(outcome) {
-    const title = `seed ${outcome.seed}, ${outcome.state}${outcome.text ? `: ${visible(outcome.text)}` : ""}`;
+    const title = `seed ${this.seedOf(outcome)}, ${outcome.state}${outcome.text ? `: ${visible(outcome.text)}` : ""}`;
     return el("button", {class: `square ${outcome.state}`, title, "data-seed": outcome.seed, onclick: () => this.choose(outcome)},
       outcome.seed);
   }
@@ -69,7 +74,7 @@ class Sweep {
   choose(outcome) {
     this.chosen = outcome;
     replace(this.detail, el("div", {class: "card"},
-      el("p", {}, `Seed ${outcome.seed}: `, el("span", {class: `verdict ${outcome.state}`}, outcome.state),
+      el("p", {}, `Seed ${this.seedOf(outcome)}: `, el("span", {class: `verdict ${outcome.state}`}, outcome.state),
         outcome.group ? `, ${visible(outcome.group)}` : ""),
       outcome.text ? el("p", {class: "words"}, visible(outcome.text)) : null,
       outcome.run ? el("p", {}, el("a", {href: link({id: outcome.run})}, "Look at the run")) : null,
@@ -88,8 +93,8 @@ class Sweep {
     const sorted = [...groups.entries()].sort(([, a], [, b]) => b.count - a.count);
     return sorted.map(([name, {first, count}]) => el("div", {class: "anomaly"},
       el("h3", {}, `${visible(name)}, ${count} ${count === 1 ? "seed" : "seeds"}`),
-      el("p", {class: "words"}, `Seed ${first.seed}: ${visible(first.text)}`),
-      el("button", {onclick: () => this.choose(first)}, `seed ${first.seed}`)));
+      el("p", {class: "words"}, `Seed ${this.seedOf(first)}: ${visible(first.text)}`),
+      el("button", {onclick: () => this.choose(first)}, `seed ${this.seedOf(first)}`)));
   }
 }
 

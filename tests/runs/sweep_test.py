@@ -194,7 +194,7 @@ class Sweep(runs.RunsTestCase):
         self.write("node.sh", f"#!/bin/sh\n# mended\nexec {PROGRAM[1]}\n", 0o755)
         refused = self.gyre(*words, "--out", "x.jsonl", status=254)
         self.assertEqual(refused.err, "gyre: x.db holds the seeds of another program: its file has changed since, or the "
-                                      "script that it is given; name another file.\n")
+                                      "script that it is given, or an image; name another file.\n")
         # A script that an interpreter is given.
         script = ("sweep", *FLOOD, "--bin", "/bin/sh", "--seeds", "1-2", "--db", "z.db", "--", node)
         self.gyre(*script)

@@ -108,7 +108,7 @@ class Sweep(runs.RunsTestCase):
         for kind in ("gyre replay ", "gyre test "):
             with self.subTest(kind):
                 place = next(i for i, command in enumerate(commands) if command.startswith(kind))
-                seed = int(told.splitlines()[2 * place].split()[1])
+                seed = int(told.splitlines()[2 * place].split()[1].removeprefix("s"))
                 pasted = subprocess.run(["sh", "-c", commands[place].replace("gyre", shlex.quote(runs.GYRE), 1)],
                                         cwd=self.scratch, capture_output=True, text=True, check=False)
                 self.assertEqual(pasted.returncode, 1)

@@ -4,6 +4,6 @@
 namespace gyre {
 
 // Every commit that changes what a seed does raises it by one: digests, times, drawing, the models of network and disk.
-inline constexpr int kRules = 34;
+inline constexpr int kRules = 35;
 
 }  // namespace gyre

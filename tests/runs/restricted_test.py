@@ -100,6 +100,13 @@ class Restricted(runs.RunsTestCase):
         done = self.without(CONTAINER, 1, ["run", "--seeds", "1-300", "--time-budget", "100", "/usr/bin/python3", "-c", script])
         self.assertIn("The run is leaky, and may differ next time: ", done.out)
 
+    @unittest.skipUnless(os.geteuid() == 0, "needs a file of another user")
+    def test_outside_change_next_to_another_users_program_is_no_leak(self):
+        os.chmod(self.scratch, 0o777)
+        changing = self.changing_file()
+        program = self.write("node", f'#!/bin/sh\nfor i in $(seq 20); do stat {changing} >&2; done\nexec {runs.built("cpp-echo")}\n', 0o755)
+        self.assertIn("\n  determinism exact, digest ", self.without((), 0, [program], 65534).out)
+
     def test_ptrace(self):
         done = self.without(PTRACE, 254)
         self.assertEqual(done.err, "gyre: starting n1: cannot trace node processes (PTRACE_SEIZE: Operation not "

@@ -97,6 +97,8 @@ ScopedFd WritableTwin(const NodeState& node, int file, uint64_t device) {
 // False if the file keeps its real times.
 bool WriteTimes(NodeState& node, int file, const struct stat& status, const timespec* times) {
   if (SetTimes(file, S_ISLNK(status.st_mode), times)) return true;
+  // A node cannot copy up another user's file, so the change came from outside, as when gyre makes its store there.
+  if (errno == EPERM && !node.spec->container.has_value() && IsLayered(node, status.st_dev)) return false;
   if (errno != EROFS) {
     node.FindLeak("unsealed-file", "real-file-times", {{"error", std::strerror(errno)}});
     return false;

@@ -123,7 +123,7 @@ TEST_CASE("the shell can replace or disable .env, and a directory of that name i
   project.Write(".env", "GYRE_A=dot");
   const auto told_with = [&](const char* name, const std::string& value) {
     setenv(name, value.c_str(), 1);
-    const std::string told = project.ToldOfService("command: ${GYRE_A:-none}");
+    std::string told = project.ToldOfService("command: ${GYRE_A:-none}");
     unsetenv(name);
     return told;
   };

@@ -351,7 +351,8 @@ bool IsSummary(std::string_view line) {
     return true;
   }
   std::string letters = absl::AsciiStrToLower(ToAbsl(line));
-  std::replace_if(letters.begin(), letters.end(), [](char c) { return c >= 0 && (c < 'a' || c > 'z'); }, ' ');
+  std::replace_if(
+      letters.begin(), letters.end(), [](char c) { return absl::ascii_isascii(c) && (c < 'a' || c > 'z'); }, ' ');
   const std::vector<std::string> words = absl::StrSplit(letters, ' ', absl::SkipEmpty());
   return std::all_of(words.begin(), words.end(), [&](const std::string& word) {
     return std::find(std::begin(kWords), std::end(kWords), word) != std::end(kWords);

@@ -8,7 +8,7 @@
 #include "sim/history/message.h"
 #include "tools/compose/build_context.h"
 #include "tools/compose/compose_file.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 #include "tools/compose/node.h"
 #include "tools/compose/project_files.h"
 #include "tools/compose/relations.h"

@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/file.h"
 #include "tools/compose/fields.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 #include "tools/compose/merge.h"
 #include "tools/compose/project_files.h"
 #include "tools/terminal/console.h"

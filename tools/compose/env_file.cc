@@ -1,7 +1,7 @@
 // The lines of .env and env_file, as Docker reads them: NAME=value, quotes over several lines, `export`, comments.
 
 #include "absl/strings/ascii.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 

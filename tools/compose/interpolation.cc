@@ -1,5 +1,5 @@
 #include "absl/strings/ascii.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 #include "tools/compose/variables.h"
 #include "tools/terminal/console.h"
 

@@ -10,7 +10,7 @@
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
 #include "sim/base/text_file.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 
 namespace gyre::compose {
 

@@ -11,7 +11,7 @@
 #include "absl/container/flat_hash_set.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
-#include "tools/compose/limits.h"
+#include "tools/compose/project_limits.h"
 #include "tools/terminal/console.h"
 
 namespace gyre::compose {

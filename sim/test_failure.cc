@@ -167,7 +167,7 @@ FoundFailure ReadPytest(OutputLines lines) {
   const size_t end = FindLine(lines, heading + 1, [&](std::string_view line) {
     return is_heading(line) || line.starts_with("===") || (line.starts_with("---") && Contains(line, " Captured "));
   });
-  // Of chained exceptions, the last is the one that failed the test.
+  // The last of several chained exceptions is the one that failed the test.
   const auto is_error = [&](size_t i) { return lines[i].starts_with("E "); };
   size_t error = end - 1;
   while (error > heading && !(is_error(error) && !is_error(error - 1))) --error;

@@ -28,7 +28,7 @@ absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVer
 // The same run on other containers. Services that `cluster` lacks leave the run, and new services join it.
 absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& cluster);
 
-// What differs between the containers of two runs: "the image db:1", "the configuration of db".
+// The differences between the containers of two runs: "the image db:1", "the configuration of db".
 std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig& after);
 
 // The variables of the shell that the compose files read, as the beginning of a shell line: "MODE=bad ".

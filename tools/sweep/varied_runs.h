@@ -16,7 +16,7 @@ namespace gyre {
 
 class VariedRuns {
  public:
-  // Those that a command line asks for. `Options` has the fields `run`, `place` and `variation`. REQUIRES: its run is
+  // The runs of a command line. `Options` has the fields `run`, `place` and `variation`. REQUIRES: its run is
   // resolved. An error is that an option does not take what may be drawn for it.
   template <typename Options>
   static absl::StatusOr<VariedRuns> Of(const char* command, const CommandLine<Options>& line) {

@@ -80,9 +80,10 @@ subdir('sim/services')
 subdir('sim')
 subdir('checkers')
 subdir('workloads')
+subdir('workloads/sdk')
 subdir('tools')
 # Here and not in tools/, so that it is build/gyre, as all texts call it.
-gyre = executable('gyre', 'tools/main.cc', include_directories: root, dependencies: commands, install: not meson.is_subproject(),
+gyre = executable('gyre', 'tools/cli/main.cc', include_directories: root, dependencies: cli, install: not meson.is_subproject(),
   link_args: '-Wl,-z,now')  # Functions are looked up once, and not again in each process that is forked for a run.
 meson.override_find_program('gyre', gyre)
 if meson.is_subproject()
@@ -93,8 +94,10 @@ custom_target('man_page', output: 'gyre.1', command: [gyre, 'help', 'man'], capt
 custom_target('bash_completion', output: 'gyre.bash', command: [gyre, 'completion', 'bash'], capture: true,
   install: true, install_dir: get_option('datadir') / 'bash-completion/completions')
 # Adapters of real servers: /usr/local/share/gyre/systems.
-install_subdir('tests/systems', install_dir: get_option('datadir') / 'gyre', exclude_directories: '__pycache__')
+install_subdir('workloads/adapters', install_dir: get_option('datadir') / 'gyre/systems', strip_directory: true,
+  exclude_directories: '__pycache__')
 install_data('tools/install-packages', install_dir: get_option('datadir') / 'gyre/systems')
+install_data('tools/containers/make_image.py', install_dir: get_option('datadir') / 'gyre')
 subdir('tests')
 executable('bench', bench_sources, override_options: separate_files, include_directories: root, dependencies: [run, workloads],
   cpp_args: '-DGYRE_SOURCE="' + meson.project_source_root() + '"')

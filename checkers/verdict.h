@@ -16,7 +16,7 @@ std::string_view ToString(Validity validity);     // "valid", "unknown", "invali
 Json ToJson(Validity validity);                   // true, "unknown", false
 inline Validity Merge(Validity a, Validity b) { return a < b ? b : a; }
 
-// One thing that is wrong, with the smallest witness found: facts, which tools/words puts in words.
+// One thing that is wrong, with the smallest witness found: facts, which tools/explain/words puts in words.
 struct Anomaly {
   std::string kind;  // a stable word: "lost", "stale", "duplicated", "G-single", ...
   Json witness;

@@ -78,7 +78,8 @@ const ErrorCode* FindErrorCode(int64_t code);
 // Maelstrom's mapping of an error reply: kFail if the code is definite or f is idempotent, else kInfo;
 // error is [name, text]. `value` is the invocation's.
 Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent);
-// An answer that does not fit: kInfo, with an exception that has the fault's facts. tools/words makes its message.
+// An answer that does not fit: kInfo, with an exception that has the fault's facts. tools/explain/words makes its
+// message.
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault);
 // kFail if f is idempotent, else kInfo; error is "net-timeout".
 Completion TimeoutCompletion(const Json& value, bool idempotent);

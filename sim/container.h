@@ -1,5 +1,5 @@
 // Container: what a node is that runs in the files of an image instead of this machine's. Plain values; who reads a
-// compose file makes them (tools/compose), and the host builds the node's surroundings from them.
+// compose file makes them (tools/containers/compose), and the host builds the node's surroundings from them.
 #pragma once
 
 #include <cstdint>

@@ -21,7 +21,7 @@ struct RunFinding {
   Instant time;       // true virtual time
   std::string node;
   std::string kind;   // stable word: "exit", "signal", "bad-line", "missing-field", "second-reply", ...
-  Json facts;         // an object, as of NodeFinding; the words are tools/words's
+  Json facts;         // an object, as of NodeFinding; the words are tools/explain/words's
   bool invalidates = true;
   // What tells it from others of its kind in every exact run, such as Fingerprint of a refused line. Digests cover
   // time, node, kind and this, and no other facts.

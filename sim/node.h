@@ -45,8 +45,8 @@ struct DiskUse {
 struct NodeFinding {
   // A stable word for grouping: "output-limit", "partial-line", "refused-call", "limit-threads", ...
   std::string kind;
-  // An object. Its member "what" names a sentence of tools/words, and the others are what that is about: text, numbers,
-  // times in nanoseconds (their names end in _ns), lists of lines, and facts within facts.
+  // An object. Its member "what" names a sentence of tools/explain/words, and the others are what that is about: text,
+  // numbers, times in nanoseconds (their names end in _ns), lists of lines, and facts within facts.
   Json facts;
   // A finding that makes the run invalid; others are only reported.
   bool invalidates = false;

@@ -18,7 +18,7 @@ namespace gyre {
 // An option of `gyre test` that a workload brings along in its row.
 struct OwnOption {
   const char* name;
-  const char* takes;  // as in tools/options/option.h
+  const char* takes;  // as in tools/base/option.h
   const char* help;
   const char* otherwise;
   std::vector<std::string> (*choices)() = nullptr;  // nullptr: any text

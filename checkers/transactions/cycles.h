@@ -21,7 +21,7 @@ namespace gyre {
 // Why one transaction comes before another.
 struct StepReason {
   Json step;                   // Elle's: {type, key, value, ...}
-  const char* why;             // a stable word that tools/words/transactions.cc knows
+  const char* why;             // a stable word that tools/explain/words/transactions.cc knows
   uint32_t third = kNoVertex;  // a transaction that the reason names beside the two
 };
 // By a relation of data. Nothing if they do not relate so.

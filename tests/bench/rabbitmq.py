@@ -2,7 +2,7 @@
 """Measures the start of three nodes of RabbitMQ, in seconds of processor time: under gyre, and right before without it.
 
 A node is up when it accepts a connection. The native ones start one after the other in the root of the same image. That
-needs `tests/systems/install clusters` and user namespaces, and no root.
+needs `workloads/adapters/install clusters` and user namespaces, and no root.
 """
 
 from __future__ import annotations

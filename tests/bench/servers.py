@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What gyre costs with real servers: a cluster of three by itself, on a network of namespaces, and the same under gyre, with
 the same adapter and the same requests. Everything is processor time, of all processes. It needs root, and
-`tests/systems/install SYSTEM...`.
+`workloads/adapters/install SYSTEM...`.
 """
 
 from __future__ import annotations

@@ -18,7 +18,7 @@
 #include "sim/history/history_files.h"
 #include "tests/checkers/naive.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/verdict.h"
+#include "tools/explain/words/verdict.h"
 
 namespace gyre::agreement_test {
 namespace {

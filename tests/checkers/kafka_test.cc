@@ -17,8 +17,8 @@
 #include "tests/checkers/kafka_naive.h"
 #include "tests/checkers/naive.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/anomaly.h"
-#include "tools/words/verdict.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/verdict.h"
 
 namespace gyre::kafka_test {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "sim/base/rng.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/anomaly.h"
-#include "tools/words/verdict.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/verdict.h"
 
 namespace gyre::lock_test {
 namespace {

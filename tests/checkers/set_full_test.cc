@@ -6,7 +6,7 @@
 #include <string>
 
 #include "tests/checkers/notation.h"
-#include "tools/words/anomaly.h"
+#include "tools/explain/words/anomaly.h"
 
 namespace gyre::set_full_test {
 namespace {

@@ -9,8 +9,8 @@
 #include "checkers/queue.h"
 #include "checkers/set.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/anomaly.h"
-#include "tools/words/verdict.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/verdict.h"
 
 namespace gyre::small_objects_test {
 namespace {

@@ -14,7 +14,7 @@
 #include "tests/checkers/txn_naive.h"
 #include "tests/checkers/txn_notation.h"
 #include "tests/checkers/txn_random.h"
-#include "tools/words/anomaly.h"
+#include "tools/explain/words/anomaly.h"
 
 namespace gyre::transactions_test {
 namespace {

@@ -17,9 +17,9 @@
 #include "checkers/witness.h"
 #include "sim/base/float64.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/anomaly.h"
-#include "tools/words/sentence.h"
-#include "tools/words/verdict.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/sentence.h"
+#include "tools/explain/words/verdict.h"
 
 namespace gyre::verdicts_test {
 namespace {

@@ -1,6 +1,6 @@
 // Files as a container sees them.
 
-#include "tools/compose/container_files.h"
+#include "tools/containers/compose/container_files.h"
 
 #include <doctest/doctest.h>
 #include <unistd.h>

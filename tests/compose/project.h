@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/compose/compose.h"
+#include "tools/containers/compose/compose.h"
 
 namespace gyre::compose_test {
 

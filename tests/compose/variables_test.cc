@@ -1,6 +1,6 @@
 // ${NAME} and the files that define variables.
 
-#include "tools/compose/variables.h"
+#include "tools/containers/compose/variables.h"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Files as people save them, and what is said of those that are no YAML.
 
-#include "tools/compose/yaml.h"
+#include "tools/containers/compose/yaml.h"
 
 #include <doctest/doctest.h>
 

@@ -22,8 +22,8 @@
 #include "tests/fuzz/bytes.h"
 #include "tests/fuzz/made_history.h"
 #include "tests/fuzz/sample_histories.h"
-#include "tools/compose/compose.h"
-#include "tools/words/anomaly.h"
+#include "tools/containers/compose/compose.h"
+#include "tools/explain/words/anomaly.h"
 #include "workloads/judges.h"
 
 namespace gyre {

@@ -8,7 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/labelled.h"
 #include "tests/fuzz/sample_histories.h"
-#include "tools/words/anomaly.h"
+#include "tools/explain/words/anomaly.h"
 #include "workloads/judges.h"
 
 namespace gyre {

@@ -170,9 +170,9 @@ def test_of(name):
     def test(self):
         chapter = Chapter(name)
         self.addCleanup(shutil.rmtree, chapter.scratch)
-        for server in re.findall(r"tests/systems/install (\w+)", chapter.text):
+        for server in re.findall(r"workloads/adapters/install (\w+)", chapter.text):
             if not shutil.which(server):
-                self.skipTest(f"SKIPPED: {server} is not installed: tests/systems/install {server}")
+                self.skipTest(f"SKIPPED: {server} is not installed: workloads/adapters/install {server}")
         if "busybox-static" in chapter.text and not os.path.exists("/bin/busybox"):
             self.skipTest("SKIPPED: busybox is not installed: tools/install-packages busybox-static")
         if "golang-go" in chapter.text and not shutil.which("go"):

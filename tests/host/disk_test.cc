@@ -16,7 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/host/host.h"
 #include "tests/host/file_model.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::disk_test {
 namespace {

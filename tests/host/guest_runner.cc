@@ -26,7 +26,7 @@
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/host.h"
 #include "sim/host/threads/watchdog.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre {
 namespace {

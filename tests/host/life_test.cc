@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/host.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::life_test {
 namespace {

@@ -4,8 +4,8 @@
 #include <span>
 
 #include "sim/host/host.h"
-#include "tools/images/image_store.h"
-#include "tools/images/reference.h"
+#include "tools/containers/images/image_store.h"
+#include "tools/containers/images/reference.h"
 
 namespace gyre {
 namespace {

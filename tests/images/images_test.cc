@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/host/host.h"
-#include "tools/images/image_config.h"
-#include "tools/images/reference.h"
+#include "tools/containers/images/image_config.h"
+#include "tools/containers/images/reference.h"
 
 namespace gyre::images_test {
 namespace {

@@ -10,7 +10,7 @@ import unittest
 import runs
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
-SERVERS = "tests/systems/seeds"
+SERVERS = "workloads/adapters/seeds"
 WHOLE = "\n## The same run again"  # The heading behind what happened.
 # A broadcast whose gossip ends by a mistake in its first round.
 DYING_GOSSIP = """#!/usr/bin/env python3
@@ -36,7 +36,7 @@ class Explain(runs.RunsTestCase):
         self.addCleanup(os.chdir, self.scratch)
         done = runs.subprocess.run([runs.GYRE, "replay", seed, "--store", self.scratch], capture_output=True, text=True,
                                    check=False)
-        if "tests/systems/install" in done.stdout + done.stderr:
+        if "adapters/install" in done.stdout + done.stderr:
             print(f"SKIPPED: {seed} needs a server that is not installed")
             return None
         is_another = done.returncode == 3 or "digests are not compared" in done.stdout + done.stderr

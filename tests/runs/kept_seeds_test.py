@@ -37,7 +37,7 @@ class KeptSeeds(runs.RunsTestCase):
         self.assertEqual(kept, zoo)
 
     def test_nothing_of_the_machine_is_in_them(self):
-        for folder in (SEEDS, os.path.join(ROOT, "tests/systems/seeds")):
+        for folder in (SEEDS, os.path.join(ROOT, "workloads/adapters/seeds")):
             for name in os.listdir(folder):
                 with self.subTest(name), open(os.path.join(folder, name), encoding="utf-8") as file:
                     text = file.read()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The libraries of nodes (tools/libraries): requests to others within handlers, and messages that get lost."""
+"""The libraries of nodes (workloads/sdk): requests to others within handlers, and messages that get lost."""
 
 import unittest
 

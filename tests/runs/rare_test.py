@@ -39,7 +39,7 @@ class Rare(runs.RunsTestCase):
         self.assertGreaterEqual(len(bugs), 25)
         commands = kept()
         for _, group, command, anomalies, _, what in bugs:
-            if command.startswith("tests/systems/") or command in commands:
+            if command.startswith("workloads/adapters/") or command in commands:
                 continue
             with self.subTest(command):
                 self.assertRegex(what, r"; seed \d+$", "neither a seed nor a run in seeds/")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Real servers as nodes (tests/systems): short runs with faults, each made twice; what is not installed is named.
+"""Real servers as nodes (workloads/adapters): short runs with faults, each made twice; what is not installed is named.
 
 The quick version partitions etcd and Redis; with --all the known weaknesses of seven servers are shown, too."""
 
@@ -10,7 +10,7 @@ import unittest
 
 import runs
 
-SYSTEMS = os.path.join(os.path.dirname(runs.HERE), "systems")
+SYSTEMS = os.path.join(os.path.dirname(os.path.dirname(runs.HERE)), "workloads/adapters")
 CLUSTER = ("--node-count", "3", "--rate", "20", "--latency", "5", "--time-limit", "10", "--nemesis-interval", "3")
 
 # Stops a node for longer than a lease. In which seeds its client has the lock then, and is about to write, depends on how often
@@ -26,7 +26,7 @@ def system(name, program):
     """An adapter; the test is skipped, loudly, where its server is not installed: a program in PATH, or a file."""
     # Debian has servers in /usr/sbin, where ordinary users do not look for programs, but nodes do.
     if not shutil.which(program, path=os.environ["PATH"] + ":/usr/sbin") and not os.path.exists(program):
-        raise unittest.SkipTest(f"SKIPPED: {program} is not installed: tests/systems/install {name}")
+        raise unittest.SkipTest(f"SKIPPED: {program} is not installed: workloads/adapters/install {name}")
     return os.path.join(SYSTEMS, f"{name}.py")
 
 
@@ -181,7 +181,7 @@ class Systems(runs.RunsTestCase):
     @runs.wide
     def test_pysyncobj_loses_elements_because_it_forgets_its_votes(self):
         if not os.path.exists("/usr/lib/python3/dist-packages/pysyncobj"):
-            self.skipTest("SKIPPED: PySyncObj is not installed: tests/systems/install pysyncobj")
+            self.skipTest("SKIPPED: PySyncObj is not installed: workloads/adapters/install pysyncobj")
         sweep = ("sweep", "--fixed", "-w", "g-set", "--bin", os.path.join(SYSTEMS, "pysyncobj_set.py"), "--node-count", "3", "--rate", "10",
                  "--latency", "5", "--time-limit", "20", "--seeds", "7-9", *runs.FIRST_FAILURE, "--doublecheck-ratio", "0",
                  "--nemesis", "kill,partition", "--nemesis-interval", "2")

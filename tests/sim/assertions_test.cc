@@ -5,7 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::assertions_test {
 namespace {

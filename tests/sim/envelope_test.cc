@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/base/rng.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::envelope_test {
 namespace {

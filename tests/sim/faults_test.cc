@@ -9,7 +9,7 @@
 
 #include "sim/fault_plan.h"
 #include "tests/sim/tiny_run.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::faults_test {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "tests/sim/test_nodes.h"
 #include "tests/sim/tiny_run.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::harness_test {
 namespace {

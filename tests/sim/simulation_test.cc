@@ -9,7 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "tests/sim/test_nodes.h"
 #include "tests/sim/tiny_run.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::simulation_test {
 namespace {

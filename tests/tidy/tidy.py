@@ -9,7 +9,7 @@ import os
 import re
 import sys
 
-TOP_LEVEL = {"LICENSE", "README.md", "checkers", "meson.build", "meson_options.txt", "seeds", "sim", "tests", "tools",
+TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_options.txt", "seeds", "sim", "tests", "tools",
              "workloads"}
 
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
@@ -18,8 +18,10 @@ CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/tra
 NODE = ["sim/container.h", "sim/init/random_key.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
-TOOLS = ["tools/cause", "tools/compose", "tools/images", "tools/libraries", "tools/options", "tools/plot", "tools/run", "tools/search",
-         "tools/store", "tools/story", "tools/sweep", "tools/terminal", "tools/web", "tools/words"]
+# The directories of tools/, each of which may include those before it.
+TOOLS = [f"tools/{name}" for name in (
+    "base", "explain/words", "containers/images", "containers/compose", "run", "web/plot", "search/cause", "explain/story",
+    "run/store", "run/histories", "search/sweep", "search", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
@@ -34,27 +36,8 @@ MAY_INCLUDE = {
     "sim/init": [],
     "sim/net": ["sim/base", "sim/history"],
     "sim/services": ["sim/base", "sim/history", "sim/node.h"],
-    "tools": ["tools/commands", "tools/terminal", "tools/run"],
-    "tools/cause": SIM + ["tools/run", "tools/words"],
-    "tools/commands": SIM + CHECKERS + ["workloads", "tools/histories"] + TOOLS,
-    "tools/compose": SIM + ["tools/images", "tools/terminal"],
-    "tools/histories": SIM + CHECKERS + ["workloads", "tools/run", "tools/store", "tools/words"],
-    "tools/images": SIM + ["tools/terminal"],
-    "tools/libraries": SIM + ["workloads", "tools/terminal"],
-    "tools/options": SIM + ["tools/terminal"],
-    "tools/plot": SIM + CHECKERS + ["tools/run", "tools/words"],
-    "tools/run": SIM + CHECKERS + ["workloads", "tools/compose", "tools/images", "tools/options", "tools/terminal",
-                                   "tools/words"],
-    "tools/search": SIM + CHECKERS + ["tools/options", "tools/run", "tools/store", "tools/sweep", "tools/terminal",
-                                      "tools/words", "tools/cause", "tools/story"],
-    "tools/static": [],
-    "tools/store": SIM + CHECKERS + ["tools/cause", "tools/options", "tools/plot", "tools/run", "tools/story", "tools/terminal",
-                                     "tools/words"],
-    "tools/story": SIM + CHECKERS + ["workloads", "tools/cause", "tools/run", "tools/terminal", "tools/words"],
-    "tools/sweep": SIM + CHECKERS + ["tools/compose/compose.h", "tools/options", "tools/run", "tools/store", "tools/terminal"],
-    "tools/terminal": SIM,
-    "tools/web": SIM + CHECKERS + ["tools/plot", "tools/run", "tools/store", "tools/story", "tools/words"],
-    "tools/words": SIM + CHECKERS + ["tools/terminal"],
+    "tools": [],
+    **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
     "workloads": SIM + CHECKERS,
 }
 
@@ -69,12 +52,12 @@ BANS = [
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
-     "tools/cause tools/run tools/search tools/store tools/story tools/sweep tools/web", "",
-     "a text is not searched for what it says: ask tools/words for the part, or whoever wrote it for the fact"),
+     "tools/explain/story tools/run tools/search tools/web", "tools/run/histories tools/web/plot",
+     "a text is not searched for what it says: ask tools/explain/words for the part, or whoever wrote it for the fact"),
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
      "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
-    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc tools/web/vendor",
+    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/run/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]
 
@@ -191,7 +174,7 @@ def check_chapters(paths):
         # The chapter of a folder of tests, of a library or of an architecture may be that of the folder above:
         # tests/README.md tells of tests/base.
         above = {"/".join(parts[:n]) for n in range(len(parts), 1 if parts[0] != "tests" else 0, -1)}
-        shared = parts[0] == "tests" or within(folder, "tools/libraries") or within(folder, "sim/host/arch")
+        shared = parts[0] == "tests" or within(folder, "workloads/sdk") or within(folder, "sim/host/arch")
         choices = above if shared else {folder}
         if not any(f"{choice}/README.md" in paths for choice in choices):
             yield f"{folder}: has no README.md, the folder's chapter"
@@ -235,8 +218,8 @@ def self_test():
         "sim/net/e.cc": ["const auto now = std::chrono::steady_clock::now();"],
         "sim/net/f.cc": ["absl::flat_hash_map<int, std::vector<int>> seen;", "for (const auto& [k, v] : seen) {"],
         "sim/net/g.cc": ["// TODO: later"],
-        "tools/story/s.cc": ["const size_t at = anomaly.text.find(kPhrase);"],
-        "tools/story/t.cc": ['if (said.find(" ended with ") != std::string::npos) return;'],
+        "tools/explain/story/s.cc": ["const size_t at = anomaly.text.find(kPhrase);"],
+        "tools/explain/story/t.cc": ['if (said.find(" ended with ") != std::string::npos) return;'],
         "tools/web/page/u.js": ['const says = !message.label.endsWith(" ok");'],
         "tools/web/page/v.js": ['const name = fault.text.split(":")[0];'],
         "sim/net/h.cc": ["x" * 121],
@@ -246,7 +229,7 @@ def self_test():
         "checkers/j.cc": ['#include "sim/simulation.h"'],
         "workloads/k.cc": ['#include "tools/run/run.h"'],
         "workloads/l.cc": ['#include "workload.h"'],
-        "docs/m.md": [],
+        "notes/m.md": [],
     }
     fine = {
         "sim/host/n.cc": ['#include "sim/node.h"', "std::chrono::steady_clock::now();"],

@@ -12,9 +12,9 @@
 #include "sim/base/concat.h"
 #include "tests/checkers/notation.h"
 #include "tests/checkers/txn_notation.h"
-#include "tools/plot/cycle_picture.h"
-#include "tools/plot/witness_picture.h"
-#include "tools/words/anomaly.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/web/plot/cycle_picture.h"
+#include "tools/web/plot/witness_picture.h"
 #include "workloads/judges.h"
 #include "workloads/registry.h"
 

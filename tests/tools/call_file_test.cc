@@ -8,9 +8,9 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/store/call_file.h"
-#include "tools/store/comparison.h"
-#include "tools/store/store.h"
+#include "tools/run/store/call_file.h"
+#include "tools/run/store/comparison.h"
+#include "tools/run/store/store.h"
 
 namespace gyre::call_file_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/cause/cause.h"
+#include "tools/search/cause/cause.h"
 
 #include <doctest/doctest.h>
 
@@ -8,9 +8,9 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/cause/blame.h"
-#include "tools/story/cause_words.h"
-#include "tools/words/log_line.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/words/log_line.h"
+#include "tools/search/cause/blame.h"
 
 namespace gyre::cause_test {
 namespace {

@@ -1,10 +1,10 @@
-#include "tools/terminal/console.h"
+#include "tools/base/console.h"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "tools/terminal/exit_status.h"
+#include "tools/base/exit_status.h"
 
 namespace gyre::console_test {
 namespace {

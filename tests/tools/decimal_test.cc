@@ -1,4 +1,4 @@
-#include "tools/options/decimal.h"
+#include "tools/base/decimal.h"
 
 #include <doctest/doctest.h>
 

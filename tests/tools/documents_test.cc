@@ -10,7 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tests/tools/golden.h"
-#include "tools/commands/all_options.h"
+#include "tools/cli/all_options.h"
 #include "workloads/registry.h"
 
 namespace gyre::documents_test {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/commands/command.h"
+#include "tools/cli/command.h"
 
 namespace gyre {
 

@@ -1,4 +1,4 @@
-#include "tools/store/journal_text.h"
+#include "tools/run/store/journal_text.h"
 
 #include <doctest/doctest.h>
 

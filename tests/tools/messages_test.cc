@@ -6,7 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "tests/tools/golden.h"
-#include "tools/commands/command.h"
+#include "tools/cli/command.h"
 #include "workloads/registry.h"
 
 namespace gyre::messages_test {

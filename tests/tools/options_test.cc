@@ -1,4 +1,4 @@
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 
 #include <doctest/doctest.h>
 

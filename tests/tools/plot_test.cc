@@ -10,12 +10,12 @@
 #include "sim/history/history_files.h"
 #include "sim/history/journal.h"
 #include "tests/tools/golden.h"
-#include "tools/plot/calls.h"
-#include "tools/plot/chart.h"
-#include "tools/plot/performance.h"
-#include "tools/plot/plots.h"
-#include "tools/plot/timeline.h"
-#include "tools/plot/witness_picture.h"
+#include "tools/web/plot/calls.h"
+#include "tools/web/plot/chart.h"
+#include "tools/web/plot/performance.h"
+#include "tools/web/plot/plots.h"
+#include "tools/web/plot/timeline.h"
+#include "tools/web/plot/witness_picture.h"
 
 namespace gyre::plot_test {
 namespace {

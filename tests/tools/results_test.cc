@@ -1,4 +1,4 @@
-#include "tools/store/results.h"
+#include "tools/run/store/results.h"
 
 #include <doctest/doctest.h>
 
@@ -7,11 +7,11 @@
 
 #include "sim/base/file.h"
 #include "tests/tools/golden.h"
+#include "tools/base/progress.h"
+#include "tools/cli/doctor.h"
 #include "tools/run/run_options.h"
-#include "tools/commands/doctor.h"
-#include "tools/store/run_record.h"
-#include "tools/store/told_run.h"
-#include "tools/terminal/progress.h"
+#include "tools/run/store/run_record.h"
+#include "tools/run/store/told_run.h"
 
 namespace gyre::results_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/store/run_record.h"
+#include "tools/run/store/run_record.h"
 
 #include <doctest/doctest.h>
 

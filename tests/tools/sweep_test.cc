@@ -10,10 +10,10 @@
 #include "sim/base/file.h"
 #include "tests/tools/golden.h"
 #include "tools/run/cores.h"
-#include "tools/sweep/coverage.h"
 #include "tools/run/worker_pool.h"
-#include "tools/sweep/record.h"
-#include "tools/sweep/report.h"
+#include "tools/search/sweep/coverage.h"
+#include "tools/search/sweep/record.h"
+#include "tools/search/sweep/report.h"
 
 namespace gyre::sweep_test {
 namespace {

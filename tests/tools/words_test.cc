@@ -1,5 +1,5 @@
 // What nodes did wrong, in words. That each sort of facts has its sentence is tested where the facts arise.
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 #include <doctest/doctest.h>
 
@@ -9,8 +9,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tests/tools/golden.h"
-#include "tools/libraries/first_program.h"
-#include "tools/words/finding_sentences.h"
+#include "tools/cli/first_program.h"
+#include "tools/explain/words/finding_sentences.h"
 
 namespace gyre::words_test {
 namespace {

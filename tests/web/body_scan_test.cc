@@ -1,4 +1,4 @@
-#include "tools/story/body_scan.h"
+#include "tools/explain/story/body_scan.h"
 
 #include <doctest/doctest.h>
 

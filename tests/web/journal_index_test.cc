@@ -1,6 +1,6 @@
 // The index of a journal against what a look at every record says, on drawn journals; windows, chains and what is under
 // way likewise.
-#include "tools/story/journal_index.h"
+#include "tools/explain/story/journal_index.h"
 
 #include <doctest/doctest.h>
 #include <fcntl.h>
@@ -17,8 +17,8 @@
 #include "sim/base/file.h"
 #include "sim/base/json.h"
 #include "sim/base/rng.h"
-#include "tools/story/chains.h"
-#include "tools/story/traffic.h"
+#include "tools/explain/story/chains.h"
+#include "tools/explain/story/traffic.h"
 #include "tools/web/windows.h"
 
 namespace gyre::journal_index_test {

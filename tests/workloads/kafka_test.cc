@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "tests/checkers/notation.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 #include "workloads/kafka_generator.h"
 
 namespace gyre::kafka_test {

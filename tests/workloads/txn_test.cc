@@ -11,7 +11,7 @@
 #include <variant>
 
 #include "tests/checkers/notation.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 
 namespace gyre::txn_test {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "sim/base/file.h"
 #include "tests/checkers/notation.h"
-#include "tools/words/findings.h"
+#include "tools/explain/words/findings.h"
 #include "workloads/registry.h"
 #include "workloads/rpc.h"
 #include "workloads/topologies.h"

@@ -14,8 +14,8 @@
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "sim/test_failure.h"
+#include "tools/base/console.h"
 #include "tools/run/environment.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

@@ -11,14 +11,14 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
-#include "tools/compose/compose.h"
-#include "tools/images/image_store.h"
+#include "tools/base/console.h"
+#include "tools/containers/compose/compose.h"
+#include "tools/containers/images/image_store.h"
 #include "tools/run/containers.h"
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
 #include "tools/run/stack.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

@@ -14,11 +14,11 @@
 #include "sim/history/message.h"
 #include "sim/net/partition.h"
 #include "sim/services/services.h"
-#include "tools/options/decimal.h"
+#include "tools/base/console.h"
+#include "tools/base/decimal.h"
 #include "tools/run/container_json.h"
 #include "tools/run/existing_test.h"
 #include "tools/run/user_command.h"
-#include "tools/terminal/console.h"
 #include "workloads/registry.h"
 
 namespace gyre {

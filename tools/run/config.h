@@ -17,7 +17,7 @@
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
 #include "sim/node_spec.h"
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 #include "tools/run/date.h"
 #include "tools/run/secrets.h"
 #include "tools/run/seed_range.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 
 namespace gyre {
 namespace {

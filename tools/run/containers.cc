@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/host.h"
-#include "tools/images/image_store.h"
+#include "tools/containers/images/image_store.h"
 
 namespace gyre {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 
 namespace gyre {
 

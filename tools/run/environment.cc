@@ -9,8 +9,8 @@
 
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
+#include "tools/base/console.h"
 #include "tools/run/secrets.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

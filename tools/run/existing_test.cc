@@ -9,11 +9,11 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/host.h"
+#include "tools/base/console.h"
 #include "tools/run/containers.h"
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

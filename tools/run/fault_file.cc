@@ -8,7 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/json_values.h"
 #include "sim/base/spelling.h"
-#include "tools/options/decimal.h"
+#include "tools/base/decimal.h"
 
 namespace gyre {
 namespace {

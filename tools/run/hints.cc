@@ -6,13 +6,13 @@
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/options/decimal.h"
+#include "tools/base/console.h"
+#include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
+#include "tools/explain/words/missed.h"
 #include "tools/run/command_hints.h"
 #include "tools/run/containers.h"
 #include "tools/run/run_files.h"
-#include "tools/terminal/console.h"
-#include "tools/terminal/program_name.h"
-#include "tools/words/missed.h"
 
 namespace gyre {
 namespace {

@@ -12,7 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/terminal/console.h"
+#include "tools/base/console.h"
 
 namespace gyre {
 namespace {

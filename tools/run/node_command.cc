@@ -6,7 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/terminal/console.h"
+#include "tools/base/console.h"
 
 namespace gyre {
 namespace {

@@ -16,12 +16,12 @@
 #include "sim/faults/crash_point.h"
 #include "sim/host/host.h"
 #include "sim/services/services.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/verdict.h"
 #include "tools/run/causes.h"
 #include "tools/run/containers.h"
 #include "tools/run/existing_test.h"
 #include "tools/run/run_files.h"
-#include "tools/words/anomaly.h"
-#include "tools/words/verdict.h"
 #include "workloads/registry.h"
 
 namespace gyre {

@@ -13,8 +13,8 @@
 #include "checkers/verdict.h"
 #include "sim/host/host.h"
 #include "sim/simulation.h"
+#include "tools/explain/words/findings.h"
 #include "tools/run/config.h"
-#include "tools/words/findings.h"
 
 namespace gyre {
 

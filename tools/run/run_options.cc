@@ -22,7 +22,9 @@
 #include "sim/base/text_file.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/net/partition.h"
-#include "tools/options/decimal.h"
+#include "tools/base/console.h"
+#include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
 #include "tools/run/compose_options.h"
 #include "tools/run/containers.h"
 #include "tools/run/environment.h"
@@ -32,8 +34,6 @@
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/user_command.h"
-#include "tools/terminal/console.h"
-#include "tools/terminal/program_name.h"
 #include "workloads/registry.h"
 
 namespace gyre {

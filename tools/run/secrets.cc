@@ -12,8 +12,8 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
-#include "tools/compose/variables.h"
-#include "tools/terminal/console.h"
+#include "tools/base/console.h"
+#include "tools/containers/compose/variables.h"
 
 namespace gyre {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/options/decimal.h"
+#include "tools/base/decimal.h"
 
 namespace gyre {
 

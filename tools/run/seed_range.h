@@ -4,13 +4,13 @@
 #include <cstdint>
 #include <string>
 
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 
 namespace gyre {
 
 struct Seed {
   uint64_t number = 0;
-  // The seed also draws options, as in a sweep (tools/sweep/variation.h). Written as "s7".
+  // The seed also draws options, as in a sweep (tools/search/sweep/variation.h). Written as "s7".
   bool is_varied = false;
 };
 std::string ToString(const Seed& seed);

@@ -6,14 +6,14 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/base/program_name.h"
 #include "tools/run/containers.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
 #include "tools/run/stack.h"
 #include "tools/run/user_command.h"
-#include "tools/terminal/console.h"
-#include "tools/terminal/program_name.h"
 
 namespace gyre {
 namespace {

@@ -9,11 +9,11 @@
 
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
-#include "tools/images/image_store.h"
-#include "tools/images/reference.h"
+#include "tools/base/console.h"
+#include "tools/containers/images/image_store.h"
+#include "tools/containers/images/reference.h"
 #include "tools/run/compose_options.h"
 #include "tools/run/containers.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

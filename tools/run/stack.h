@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/compose/compose.h"
+#include "tools/containers/compose/compose.h"
 #include "tools/run/config.h"
 
 namespace gyre {

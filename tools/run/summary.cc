@@ -8,10 +8,10 @@
 #include "checkers/commands.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
-#include "tools/terminal/console.h"
-#include "tools/words/anomaly.h"
 #include "sim/error_line.h"
 #include "sim/test_failure.h"
+#include "tools/base/console.h"
+#include "tools/explain/words/anomaly.h"
 
 namespace gyre {
 namespace {

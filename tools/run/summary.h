@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/base/exit_status.h"
 #include "tools/run/run.h"
-#include "tools/terminal/exit_status.h"
 
 namespace gyre {
 

@@ -9,10 +9,10 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/base/console.h"
+#include "tools/base/program_name.h"
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
-#include "tools/terminal/console.h"
-#include "tools/terminal/program_name.h"
 
 namespace gyre {
 namespace {

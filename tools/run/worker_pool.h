@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/options/option.h"
+#include "tools/base/option.h"
 
 namespace gyre {
 

@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "tools/base/interrupt.h"
 #include "tools/run/run.h"
-#include "tools/terminal/interrupt.h"
 
 namespace gyre {
 namespace {

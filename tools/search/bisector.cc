@@ -25,10 +25,10 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/cause_words.h"
 #include "tools/search/delta_debugging.h"
 #include "tools/search/inquiry.h"
-#include "tools/story/cause_words.h"
-#include "tools/terminal/console.h"
 
 namespace gyre {
 namespace {

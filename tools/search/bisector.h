@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/cause/cause.h"
-#include "tools/cause/census.h"
+#include "tools/search/cause/cause.h"
+#include "tools/search/cause/census.h"
 #include "tools/search/changes.h"
 #include "tools/search/trials.h"
 

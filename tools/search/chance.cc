@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/str_format.h"
-#include "tools/sweep/varied_runs.h"
+#include "tools/search/sweep/varied_runs.h"
 
 namespace gyre {
 namespace {

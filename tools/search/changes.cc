@@ -6,7 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/nemesis.h"
-#include "tools/story/evidence.h"
+#include "tools/explain/story/evidence.h"
 
 namespace gyre {
 namespace {

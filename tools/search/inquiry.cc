@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/faults/nemesis.h"
-#include "tools/cause/blame.h"
+#include "tools/search/cause/blame.h"
 #include "tools/search/changes.h"
 
 namespace gyre {

@@ -1,13 +1,14 @@
 // Inquiry: the runs that find the cause of a failure. Runs for comparison rank the facts of the failing run
-// (tools/cause); experiments then undo one fact at a time, until the run passes and a control does not. One thread.
+// (tools/search/cause); experiments then undo one fact at a time, until the run passes and a control does not. One
+// thread.
 #pragma once
 
 #include <optional>
 #include <vector>
 
 #include "absl/types/span.h"
-#include "tools/cause/cause.h"
-#include "tools/cause/contrast.h"
+#include "tools/search/cause/cause.h"
+#include "tools/search/cause/contrast.h"
 #include "tools/search/trials.h"
 
 namespace gyre {

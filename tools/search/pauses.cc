@@ -7,9 +7,9 @@
 #include <numeric>
 #include <vector>
 
+#include "tools/base/interrupt.h"
 #include "tools/search/aim.h"
 #include "tools/search/delta_debugging.h"
-#include "tools/terminal/interrupt.h"
 
 namespace gyre {
 namespace {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "absl/status/statusor.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/search/trials.h"
-#include "tools/story/pause_story.h"
 
 namespace gyre {
 

@@ -32,7 +32,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "tools/options/decimal.h"
+#include "tools/base/decimal.h"
 #include "tools/search/changes.h"
 
 namespace gyre {

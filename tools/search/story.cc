@@ -12,10 +12,10 @@
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "sim/history/journal.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/story.h"
+#include "tools/explain/words/anomaly.h"
 #include "tools/run/summary.h"
-#include "tools/story/story.h"
-#include "tools/terminal/console.h"
-#include "tools/words/anomaly.h"
 
 namespace gyre {
 namespace {

@@ -5,11 +5,11 @@
 
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/base/interrupt.h"
+#include "tools/explain/story/story.h"
 #include "tools/run/run_options.h"
 #include "tools/search/refusals.h"
-#include "tools/story/story.h"
-#include "tools/terminal/console.h"
-#include "tools/terminal/interrupt.h"
 
 namespace gyre {
 namespace {

@@ -11,10 +11,10 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
-#include "tools/cause/trace.h"
 #include "tools/run/run.h"
 #include "tools/run/summary.h"
 #include "tools/run/worker_pool.h"
+#include "tools/search/cause/trace.h"
 
 namespace gyre {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/options/command_line.h"
+#include "tools/base/command_line.h"
 #include "tools/run/run.h"
 #include "tools/run/summary.h"
 

@@ -9,8 +9,8 @@
 #include "sim/base/concat.h"
 #include "sim/history/history_files.h"
 #include "tools/run/run_files.h"
-#include "tools/store/run_record.h"
-#include "tools/store/told_run.h"
+#include "tools/run/store/run_record.h"
+#include "tools/run/store/told_run.h"
 
 namespace gyre {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/history/op.h"
-#include "tools/story/journal_index.h"
+#include "tools/explain/story/journal_index.h"
 
 namespace gyre {
 

@@ -7,7 +7,7 @@
 
 namespace gyre {
 
-// `run`: as the server answers it to the page (tools/story/story_json.h).
+// `run`: as the server answers it to the page (tools/explain/story/story_json.h).
 std::string ReportPage(const Json& run);
 
 }  // namespace gyre

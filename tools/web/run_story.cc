@@ -14,9 +14,9 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
-#include "tools/plot/calls.h"
+#include "tools/explain/story/chains.h"
 #include "tools/run/run_files.h"
-#include "tools/story/chains.h"
+#include "tools/web/plot/calls.h"
 #include "tools/web/windows.h"
 
 namespace gyre {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "sim/history/op.h"
-#include "tools/story/journal_index.h"
+#include "tools/explain/story/journal_index.h"
 
 namespace gyre {
 

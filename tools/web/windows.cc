@@ -8,8 +8,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
 #include "sim/faults/nemesis.h"
-#include "tools/story/chains.h"
-#include "tools/story/phrases.h"
+#include "tools/explain/story/chains.h"
+#include "tools/explain/story/phrases.h"
 
 namespace gyre {
 namespace {

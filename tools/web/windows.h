@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/story/journal_index.h"
+#include "tools/explain/story/journal_index.h"
 
 namespace gyre {
 

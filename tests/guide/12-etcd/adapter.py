@@ -1,1 +1,1 @@
-../../systems/adapter.py
+../../../workloads/adapters/adapter.py

@@ -1,1 +1,1 @@
-../../images/make_image.py
+../../../tools/containers/make_image.py

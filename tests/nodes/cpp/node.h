@@ -1,1 +1,1 @@
-../../../tools/libraries/cpp/node.h
+../../../workloads/sdk/cpp/node.h

@@ -1,1 +1,1 @@
-../../../tools/libraries/java/Node.java
+../../../workloads/sdk/java/Node.java

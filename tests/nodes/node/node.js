@@ -1,1 +1,1 @@
-../../../tools/libraries/javascript/node.js
+../../../workloads/sdk/javascript/node.js

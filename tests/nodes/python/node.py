@@ -1,1 +1,1 @@
-../../../tools/libraries/python/node.py
+../../../workloads/sdk/python/node.py

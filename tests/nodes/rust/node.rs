@@ -1,1 +1,1 @@
-../../../tools/libraries/rust/node.rs
+../../../workloads/sdk/rust/node.rs

@@ -1,0 +1,118 @@
+#include "tools/base/test_file.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#define TOML_EXCEPTIONS 0
+#define TOML_ENABLE_FORMATTERS 0
+// Its parser asserts what only holds of right files, and reports the error where it may go on.
+#define TOML_ASSERT(condition) static_cast<void>(0)
+#include <toml++/toml.h>
+
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+
+namespace gyre {
+namespace {
+
+constexpr std::string_view kVariablesKey = "env";
+
+using TomlMember = std::pair<std::string, const toml::node*>;
+
+std::vector<TomlMember> InOrderOfFile(const toml::table& table) {
+  std::vector<TomlMember> members;
+  for (const auto& [key, node] : table) members.emplace_back(key.str(), &node);
+  std::stable_sort(members.begin(), members.end(), [](const TomlMember& a, const TomlMember& b) {
+    return a.second->source().begin < b.second->source().begin;
+  });
+  return members;
+}
+
+std::optional<std::string> AsTyped(const toml::node& node) {
+  if (const auto* text = node.as_string()) return text->get();
+  if (const auto* number = node.as_integer()) return Concat(number->get());
+  if (const auto* flag = node.as_boolean()) return flag->get() ? "true" : "false";
+  if (!node.is_floating_point()) return std::nullopt;
+  // The shortest decimal that means this double is the one that was written.
+  std::array<char, 400> digits = {};
+  const double number = node.as_floating_point()->get();
+  return std::string(digits.data(), std::to_chars(digits.begin(), digits.end(), number, std::chars_format::fixed).ptr);
+}
+
+absl::StatusOr<TestSetting> SettingOf(const std::string& key, const toml::node& node) {
+  TestSetting setting{key, {}, !node.is_value(), node.source().begin.line};
+  std::vector<TomlMember> parts;
+  if (node.is_value()) parts.emplace_back("", &node);
+  if (node.is_table()) parts = InOrderOfFile(*node.as_table());
+  if (node.is_array()) {
+    for (const toml::node& each : *node.as_array()) parts.emplace_back("", &each);
+  }
+  for (const auto& [name, part] : parts) {
+    const std::optional<std::string> text = AsTyped(*part);
+    if (!text.has_value()) {
+      return TestFileError(setting.line, Concat(key, " must be text, a number, true, false or a list of these; a test "
+                                                     "begins with a line such as [partitions]"));
+    }
+    setting.values.push_back(node.is_table() ? Concat(name, "=", *text) : *text);
+  }
+  return setting;
+}
+
+absl::StatusOr<NamedTest> TestOf(const std::string& name, const toml::table& table,
+                                 const std::vector<TestSetting>& shared) {
+  NamedTest test{name, shared};
+  std::vector<TestSetting> own;
+  for (const auto& [key, node] : InOrderOfFile(table)) {
+    absl::StatusOr<TestSetting> setting = SettingOf(key, *node);
+    if (!setting.ok()) return setting.status();
+    std::erase_if(test.settings, [&](const TestSetting& each) { return Replaces(setting->key, each.key); });
+    own.push_back(*std::move(setting));
+  }
+  test.settings.insert(test.settings.end(), own.begin(), own.end());
+  return test;
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<NamedTest>> ParseTestFile(std::string_view text) {
+  const toml::parse_result file = toml::parse(text);
+  if (!file) {
+    return TestFileError(file.error().source().begin.line,
+                         Concat("this is not TOML (", file.error().description(), "); a line looks like rate = 10 or, "
+                                "with text in quotes, seeds = \"1-100\""));
+  }
+  std::vector<TestSetting> shared;
+  std::vector<TomlMember> tables;
+  for (const auto& [key, node] : InOrderOfFile(file.table())) {
+    if (node->is_table() && !node->as_table()->is_inline() && key != kVariablesKey) {
+      tables.emplace_back(key, node);
+      continue;
+    }
+    absl::StatusOr<TestSetting> setting = SettingOf(key, *node);
+    if (!setting.ok()) return setting.status();
+    shared.push_back(*std::move(setting));
+  }
+  std::vector<NamedTest> tests;
+  for (const auto& [name, node] : tables) {
+    absl::StatusOr<NamedTest> test = TestOf(name, *node->as_table(), shared);
+    if (!test.ok()) return test.status();
+    tests.push_back(*std::move(test));
+  }
+  return tests;
+}
+
+bool Replaces(std::string_view later, std::string_view earlier) {
+  const auto names_nodes = [](std::string_view key) {
+    return key == "node-count" || key == "nodes" || key == "nodes-file";
+  };
+  return later != kVariablesKey && (later == earlier || (names_nodes(later) && names_nodes(earlier)));
+}
+
+absl::Status TestFileError(uint32_t line, std::string_view what) {
+  return absl::InvalidArgumentError(Concat(kTestFile, ", line ", line, ": ", EscapeForTerminal(what), "."));
+}
+
+}  // namespace gyre

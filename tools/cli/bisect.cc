@@ -1,0 +1,224 @@
+// `gyre bisect`: what made a run fail.
+#include <cstdio>
+
+#include "absl/strings/str_format.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/cli/command.h"
+#include "tools/cli/why_late.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/run/store/recorded.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/run/store/told_run.h"
+#include "tools/search/bisector.h"
+
+namespace gyre {
+namespace {
+
+struct BisectOptions {
+  SearchOptions search;
+  StoreOptions place;
+};
+
+// Reads the censuses that a sweep has left in the directory of a stored run.
+std::vector<Census> SweptBeside(const std::string& directory) {
+  if (directory.empty()) return {};
+  const std::string text = ReadFile(Concat(directory, "/", kCensusFile)).value_or("");
+  return CensusesFromJson(ParseJson(text).value_or(Json()));
+}
+
+class BisectRun {
+ public:
+  BisectRun(const CommandLine<BisectOptions>& line, const Console& console) : line_(line), console_(console) {}
+
+  ExitStatus RunAll() {
+    const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
+    if (!recorded.ok()) return Refuse(recorded.status());
+    const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
+    if (!runnable.ok()) return Refuse(runnable.status());
+    const RunConfig& config = *runnable;
+    if (config.command.has_value()) {
+      const absl::Status told =
+          TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
+      return told.ok() ? ExitStatus::kValid : Refuse(told);
+    }
+    // The search would be for nothing.
+    const absl::Status can_store = StoreEntry::Create(line_.options.place.store, config.workload).status();
+    if (!can_store.ok()) return Refuse(can_store);
+    // Under other rules a run need not fail as it did: the search is for today's failure.
+    const bool same_rules = recorded->record.rules == kRules;
+    if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
+    const auto start = Trials::Clock::now();
+    Trials trials(line_.options.search);
+    Bisector bisector(config, &trials);
+    const char* sought = "the cause";
+    trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
+    const absl::Status status =
+        bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
+    progress_.Clear();
+    if (absl::IsAborted(status)) {
+      console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",
+                               ShellWord(line_.positional[0])));
+      return ExitStatus::kNotReproduced;
+    }
+    if (!status.ok()) return Refuse(status);
+    console_.Print(Concat(bisector.failure().anomaly, ": ", bisector.headline(), "\n\n"));
+    PrintCause(bisector.cause());
+    sought = "a decision that mends the run";
+    bisector.FindDecision();
+    progress_.Clear();
+    if (!Interrupted() && !bisector.cause().is_elsewhere) PrintWhenVisible(config, bisector.failure());
+    if (!trials.failure().ok()) {
+      console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
+    } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
+      console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
+                                   : "The time budget is used up: the search is incomplete.\n");
+    }
+    const ExitStatus end = Conclude(bisector, *recorded);
+    console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
+                                   std::chrono::duration<double>(Trials::Clock::now() - start).count()));
+    return Interrupted() ? ExitStatus::kInterrupted : Worst(end, StatusOf(trials.failure()));
+  }
+
+ private:
+  ExitStatus Refuse(const absl::Status& why) const {
+    console_.Complain(why);
+    return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+  }
+
+  void PrintWhenVisible(const RunConfig& config, const RunSummary& failure) const {
+    const absl::StatusOr<RunResult> result = Run(config, {});
+    if (!result.ok()) return;
+    const SimulationResult& simulation = result->simulation;
+    if (const std::optional<size_t> seen = FirstVisible(config, simulation.history, failure.anomaly)) {
+      const Op& op = simulation.history[*seen];
+      console_.Print(Concat("Visible from     ", ToString(op.time),
+                            " on: process ", op.process.value(), " ", op.f.text(), " ",
+                            EscapeForTerminal(Shortened(op.value.Dump(), 60)), " ", ToString(op.type), "\n"));
+      return;
+    }
+    for (const RunFinding& finding : simulation.findings) {
+      if (finding.kind != failure.anomaly) continue;
+      console_.Print(
+          Concat("Visible from     ", ToString(finding.time), " on: ", finding.node, " ", finding.kind, "\n"));
+      return;
+    }
+  }
+
+  void PrintCause(const Cause& cause) const {
+    const CauseWords words = InWords(cause);
+    if (!words.label.empty()) {
+      console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
+                            std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
+    } else if (!Interrupted()) {
+      console_.Print("No cause can be named.\n");
+      console_.Print("The search goes on for a decision that mends the run; Ctrl-C ends it.\n\n");
+    }
+    std::fflush(console_.out);
+  }
+
+  // Stores the two runs, and the cause with each run that fails by it.
+  ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) const {
+    const std::optional<Flip>& flip = bisector.flip();
+    Cause cause = bisector.cause();
+    // The files of a run that does something else today say nothing about this cause.
+    const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
+    if (!flip.has_value()) {
+      console_.Print(Concat("No decision was found that makes the run pass: ", bisector.why_not(), ".\n"));
+      Keep(cause, given);
+      return ExitStatus::kUnknown;
+    }
+    if (!cause.blame.has_value()) PrintDecision(*flip);
+    const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
+    const absl::StatusOr<std::string> failing = is_given ? given : Store(flip->failing);
+    const absl::StatusOr<std::string> passing = failing.ok() ? Store(flip->passing) : failing;
+    if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
+    std::string explained = Keep(cause, given) && !cause.is_elsewhere ? given : "";
+    if (!passing.ok()) {
+      console_.Complain(passing.status());
+      return ExitStatus::kValid;
+    }
+    const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
+    if (!is_given) console_.Print(Concat("The run that fails:  ", ShellWord(*failing), "\n"));
+    console_.Print(Concat(is_clean ? "The run that passes: " : "The run without it:  ", ShellWord(*passing),
+                          "\nSide by side:        ", ProgramName(), " diff ", ShellWord(*failing), " ",
+                          ShellWord(*passing), "\n"));
+    if (flip->cut_short) cause.cut_short.reset();
+    cause.is_elsewhere = false;
+    if (!is_given && flip->away == 0 && Keep(cause, *failing) && explained.empty()) explained = *failing;
+    if (!explained.empty()) {
+      console_.Print(Concat("The whole story:     ", ProgramName(), " explain ", ShellWord(explained), "\n"));
+    }
+    return ExitStatus::kValid;
+  }
+
+  // Whether there was something to write, and it is written.
+  bool Keep(const Cause& cause, const std::string& directory) const {
+    if (directory.empty() || InWords(cause).label.empty()) return false;
+    const absl::Status written = WriteCause(directory, cause);
+    if (!written.ok()) console_.Complain(written);
+    return written.ok();
+  }
+
+  void PrintDecision(const Flip& flip) const {
+    const Change& decision = flip.decision;
+    console_.Print(Concat("\nThis decides:    ", EscapeForTerminal(decision.what), "\n  fails:   ", decision.was,
+                          "\n  passes:  ", decision.becomes, "\n"));
+    if (flip.nothing_seen) console_.Print("Without it no operation is left that could show the failure.\n");
+    const Reruns& after = flip.after_failing;
+    const Reruns& otherwise = flip.after_passing;
+    if (after.tried > 0 && otherwise.tried > 0) {
+      console_.Print(absl::StrFormat("Of reruns with fresh randomness after it %d of %d fail, otherwise %d of %d.\n",
+                                     after.failed, after.tried, otherwise.failed, otherwise.tried));
+    }
+    if (flip.away == 0) {
+      console_.Print(Concat("The two runs differ in this decision alone.",
+                            flip.cut_short ? " Both end soon after the failure." : "", "\n"));
+    } else {
+      console_.Print(Concat("The two runs, both ", flip.away, flip.away == 1 ? " decision" : " decisions",
+                            " away from this one, differ in this decision alone.\n"));
+    }
+  }
+
+  absl::StatusOr<std::string> Store(const RunConfig& config) const {
+    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
+    if (!entry.ok()) return entry.status();
+    StoredRunOptions options;
+    options.surroundings.directory = entry->path();
+    const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    if (!run.ok()) return run.status();
+    if (!run->files.ok()) return run->files;
+    return entry->Commit(config.seed);
+  }
+
+  const CommandLine<BisectOptions>& line_;
+  const Console& console_;
+  StatusLine progress_{console_};
+};
+
+ExitStatus Bisect(CommandLine<BisectOptions>& line, const Console& console) {
+  CatchInterrupts();
+  return BisectRun(line, console).RunAll();
+}
+
+const Command<BisectOptions> kBisectCommand(
+    {.name = "bisect",
+     .words = "[DIR|FILE]",
+     .summary = "Find out why a run failed",
+     .about = "Names the cause of the failure of the stored run in DIR (store/latest, if it is not named), or of the "
+              "run of the seed file FILE, and shows that the run passes without it. Where no cause can be named, it "
+              "says when chance decided, and finds one decision without which the run passes. The passing run is "
+              "stored, and `gyre explain` and `gyre serve` begin with the answer from then on. The exit status is 0 "
+              "if a cause or a decision was found, else 2.",
+     .example = "gyre bisect",
+     .takes_run = true,
+     .most = 1,
+     .question = "Which run? Name a directory of the store, or a seed file: gyre bisect store/latest"},
+    Bisect);
+
+}  // namespace
+}  // namespace gyre

@@ -1,0 +1,331 @@
+// `gyre check`: judges histories from files.
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "sim/base/concat.h"
+#include "sim/history/edn.h"
+#include "sim/history/edn_json.h"
+#include "sim/history/labelled.h"
+#include "tools/cli/command.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/run/config.h"
+#include "tools/run/expectation.h"
+#include "tools/run/histories/judgement.h"
+#include "tools/web/plot/cycle_picture.h"
+#include "workloads/judges.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kAnomaliesShown = 3;
+constexpr size_t kHelpColumns = 100;
+
+struct CheckCommandOptions {
+  std::string workload = Option(&workload, "", {.name = "workload",
+                                                .takes = "KIND",
+                                                .help = "Kind of history; by default found from its operations",
+                                                .letter = 'w'});
+  std::string format = Option(&format, "auto", {.name = "format",
+                                                .takes = "NAME",
+                                                .help = "auto, awdit, cases, csv, edn, gyre, json, log or plume",
+                                                .choices = "auto awdit cases csv edn gyre json log plume"});
+  std::string opts = Option(&opts, "", {.name = "opts",
+                                        .takes = "OBJECT",
+                                        .help = "Options of the checker, as in labelled cases"});
+  std::optional<std::string> initial = Option(&initial, {}, {.name = "initial",
+                                                             .takes = "VALUE",
+                                                             .help = "Initial value, as JSON or EDN; by default null"});
+  std::string nil_read = Option(&nil_read, "", {.name = "nil-read",
+                                                .takes = "NAME",
+                                                .help = "Meaning of a read of nil: any value, or absent",
+                                                .choices = "absent any"});
+  std::string failed_cas = Option(&failed_cas, "", {.name = "failed-cas",
+                                                    .takes = "NAME",
+                                                    .help = "Meaning of a failed cas: nothing, or a mismatch",
+                                                    .choices = "mismatch nothing"});
+  std::vector<std::string> consistency_models = Option(&consistency_models, {},
+                                                       {.name = "consistency-models",
+                                                        .takes = "A,B",
+                                                        .help = "Models that transactions must satisfy",
+                                                        .choices = ConsistencyModelChoices});
+  std::string parity = Option(&parity, "", {.name = "parity",
+                                            .takes = "NAME",
+                                            .help = "Judge by the rules of jepsen or maelstrom, or by ours",
+                                            .choices = "jepsen maelstrom ours"});
+  std::string pictures = Option(&pictures, "", {.name = "pictures",
+                                                .takes = "DIR",
+                                                .help = "Draw each cycle as an SVG file in DIR"});
+  bool keyed = Option(&keyed, false, {.name = "keyed",
+                                      .help = "Values are [key, value]; check each key as its own object"});
+  bool linearizable = Option(&linearizable, false, {.name = "linearizable",
+                                                    .help = "Sets: an element must be in every later read"});
+  bool expect = Option(&expect, false, {.name = "expect",
+                                        .help = "Compare with the results that the file expects"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print a JSON object for each history"});
+};
+
+// What the command was asked, the options of judges gathered in `opts`.
+struct Request : JudgementRequest {
+  CheckCommandOptions flags;
+  Notation notation = Notation::kAuto;
+};
+
+struct Counts {
+  size_t valid = 0;
+  size_t invalid = 0;
+  size_t unknown = 0;
+  size_t unread = 0;
+  size_t agreeing = 0;
+  size_t differing = 0;
+  PictureCounts pictures;
+};
+
+// What came of one history.
+struct Judged : Judgement {
+  explicit Judged(Judgement judgement) : Judgement(std::move(judgement)) {}
+
+  std::string name;  // for people
+  LabelledHistory history;
+  Json result;  // PlainResults of its details
+  std::vector<std::string> differences;
+  std::vector<std::string> pictures;  // paths
+  bool compared = false;
+};
+
+// All kinds, in lines of help.
+std::string Kinds() {
+  std::string text = "Kinds:";
+  size_t column = text.size();
+  for (const Judge& judge : Judges()) {
+    const std::string word = Concat(" ", judge.kind, &judge == &Judges().back() ? "" : ",");
+    if (column + word.size() > kHelpColumns) {
+      text += "\n      ";
+      column = 6;
+    }
+    text += word;
+    column += word.size();
+  }
+  return text;
+}
+
+// A value as JSON or, if it is none, as EDN: {"x": 0} or {:x 0}.
+absl::StatusOr<Json> ParseValue(const std::string& text) {
+  absl::StatusOr<Json> json = ParseJson(text);
+  if (json.ok()) return json;
+  const absl::StatusOr<Edn> edn = ParseEdn(text);
+  return edn.ok() ? ToJson(*edn) : json;
+}
+
+absl::StatusOr<Request> MakeRequest(const CheckCommandOptions& flags) {
+  Request request;
+  request.flags = flags;
+  request.kind = flags.workload;
+  if (flags.parity == "jepsen") request.parity = Parity::kJepsen;
+  if (flags.parity == "maelstrom") request.parity = Parity::kMaelstrom;
+  if (flags.parity == "ours") request.parity = Parity::kOurs;
+  const absl::StatusOr<Notation> notation = ParseNotation(flags.format);
+  if (!notation.ok()) return notation.status();
+  request.notation = *notation;
+  if (!flags.opts.empty()) {
+    const absl::StatusOr<Json> opts = ParseValue(flags.opts);
+    if (!opts.ok() || !opts->is_object()) {
+      return absl::InvalidArgumentError(Concat("--opts takes an object such as {\"init\": 0}, not '", flags.opts, "'"));
+    }
+    request.opts = *opts;
+  }
+  if (flags.initial.has_value()) {
+    const absl::StatusOr<Json> initial = ParseValue(*flags.initial);
+    if (!initial.ok()) {
+      return absl::InvalidArgumentError(
+          Concat("--initial takes a value as JSON or EDN has it, not '", *flags.initial, "'"));
+    }
+    request.opts.Set("init", *initial);
+  }
+  if (!flags.nil_read.empty()) request.opts.Set("nil-read", flags.nil_read);
+  if (!flags.failed_cas.empty()) request.opts.Set("failed-cas", flags.failed_cas);
+  if (!flags.consistency_models.empty()) {
+    request.opts.Set("consistency-models",
+                     Json::Array(flags.consistency_models.begin(), flags.consistency_models.end()));
+  }
+  if (flags.keyed) request.opts.Set("keyed", true);
+  if (flags.linearizable) request.opts.Set("linearizable?", true);
+  return request;
+}
+
+Json AnomalyTypes(const Judged& judged) {
+  if (const Json* types = judged.result.Find("anomaly-types")) return *types;
+  std::set<std::string> kinds;
+  for (const Anomaly& anomaly : judged.verdict.anomalies) kinds.insert(anomaly.kind);
+  return Json::Array(kinds.begin(), kinds.end());
+}
+
+Json ToJson(const Judged& judged) {
+  Json::Object members = {{"id", judged.history.id.empty() ? judged.name : judged.history.id},
+                          {"kind", judged.kind},
+                          {"valid", ToJson(judged.verdict.valid)},
+                          {"anomaly-types", AnomalyTypes(judged)}};
+  const Json* ruled_out = judged.result.Find("not");
+  members.emplace_back("not", ruled_out == nullptr ? Json(Json::Array()) : *ruled_out);
+  Json json(std::move(members));
+  for (const auto& [name, value] : judged.result.AsObject()) {
+    if (json.Find(name) == nullptr) json.Set(name, value);
+  }
+  if (judged.keyed) json.Set("keyed", true);
+  if (!judged.notes.empty()) json.Set("notes", Json::Array(judged.notes.begin(), judged.notes.end()));
+  if (judged.compared) {
+    json.Set("agrees", judged.differences.empty());
+    if (!judged.differences.empty()) {
+      json.Set("differences", Json::Array(judged.differences.begin(), judged.differences.end()));
+    }
+  }
+  return json;
+}
+
+std::string Indented(std::string_view text) {
+  return absl::StrReplaceAll(EscapeLines(ToStd(absl::StripTrailingAsciiWhitespace(ToAbsl(text)))), {{"\n", "\n    "}});
+}
+
+std::string ToText(const Judged& judged) {
+  std::string word = absl::AsciiStrToUpper(ToAbsl(ToString(judged.verdict.valid)));
+  word.resize(8, ' ');
+  std::string text = Concat(word, " ", EscapeForTerminal(judged.name));
+  if (judged.kind_was_found) {
+    text += Concat("  (", judged.kind, judged.keyed ? " --keyed" : "", ", by its operations)");
+  } else if (!judged.kind.empty()) {
+    text += Concat("  (", EscapeForTerminal(judged.kind), ")");
+  }
+  text += "\n";
+  if (const Json* error = judged.result.Find("error"); error != nullptr && judged.verdict.anomalies.empty()) {
+    text += Concat("  ", Indented(error->is_string() ? error->AsString() : error->Dump()), "\n");
+  }
+  const std::vector<Anomaly>& anomalies = judged.verdict.anomalies;
+  for (size_t i = 0; i < std::min(anomalies.size(), kAnomaliesShown); ++i) {
+    const std::string words = TextOf(anomalies[i], *judged.history.history, judged.options);
+    text += Concat("  ", anomalies[i].kind, ": ", Indented(words), "\n");
+  }
+  if (anomalies.size() > kAnomaliesShown) {
+    text += Concat("  and ", anomalies.size() - kAnomaliesShown, " more; --json has their kinds\n");
+  }
+  for (const std::string& note : judged.notes) text += Concat("  ", EscapeForTerminal(note), "\n");
+  if (!judged.pictures.empty()) text += Concat("  Picture: ", ShellWord(judged.pictures.front()), "\n");
+  for (const std::string& difference : judged.differences) {
+    text += Concat("  NOT AS EXPECTED: ", EscapeForTerminal(difference), "\n");
+  }
+  return text;
+}
+
+void Count(const Judged& judged, Counts* counts) {
+  if (!judged.history.history.ok()) ++counts->unread;
+  ++(judged.verdict.valid == Validity::kValid     ? counts->valid
+     : judged.verdict.valid == Validity::kInvalid ? counts->invalid
+                                                  : counts->unknown);
+  if (judged.compared) ++(judged.differences.empty() ? counts->agreeing : counts->differing);
+}
+
+// Judges all histories of a source; false when one could not be read or judged.
+bool CheckSource(const Request& request, const HistorySource& source, const Console& console, Counts* counts) {
+  bool whole = true;
+  ReadHistories(source.text, request.notation, [&](LabelledHistory labelled) {
+    Judged judged(JudgeLabelled(request, source, &labelled));
+    judged.name = source.name;
+    if (!labelled.id.empty()) {
+      judged.name = labelled.id;
+    } else if (labelled.line > 1) {
+      judged.name += Concat(":", labelled.line);
+    }
+    judged.history = std::move(labelled);
+    if (!judged.status.ok()) {
+      whole = false;
+      const std::string where = judged.history.id.empty() ? source.name : Concat(source.name, ": ", judged.name);
+      console.Complain(EscapeForTerminal(Concat(where, ": ", judged.status.message())));
+    }
+    judged.result = PlainResults(judged.verdict.details);
+    if (request.flags.expect && judged.history.expected.is_object()) {
+      const Judge* judge = FindJudge(judged.kind);
+      Json ours = judged.result;
+      ours.Set("anomaly-types", AnomalyTypes(judged));
+      judged.compared = true;
+      const std::string_view compared = judge == nullptr ? "" : judge->compared;
+      judged.differences = Differences(judged.history.expected, ours, compared);
+      ours.Set("valid?", ToJson(judged.as_others));
+      if (Differences(judged.history.expected, ours, compared).empty()) judged.differences.clear();
+    }
+    if (judged.status.ok() && !request.flags.pictures.empty()) {
+      absl::StatusOr<std::vector<std::string>> pictures = WritePictures(
+          request.flags.pictures, *judged.history.history, judged.verdict.anomalies, &counts->pictures);
+      whole = whole && pictures.ok();
+      if (pictures.ok()) judged.pictures = *std::move(pictures);
+      if (!pictures.ok()) console.Complain(pictures.status());
+    }
+    Count(judged, counts);
+    if (request.flags.json) {
+      console.Print(Concat(ToJson(judged).Dump(), "\n"));
+    } else if (judged.status.ok()) {
+      console.Print(ToText(judged));
+    }
+  });
+  return whole;
+}
+
+ExitStatus ExitStatusOf(const Counts& counts, bool whole, bool expect) {
+  if (!whole) return ExitStatus::kUsage;
+  if (expect) return counts.differing > 0 ? ExitStatus::kDisagrees : ExitStatus::kValid;
+  if (counts.invalid > 0) return ExitStatus::kInvalid;
+  return counts.unknown > 0 ? ExitStatus::kUnknown : ExitStatus::kValid;
+}
+
+std::string Totals(const Counts& counts, bool expect) {
+  const size_t all = counts.valid + counts.invalid + counts.unknown;
+  std::string text = Concat("\n", all, all == 1 ? " history: " : " histories: ", counts.valid, " valid, ",
+                            counts.invalid, " invalid, ", counts.unknown, " unknown.");
+  if (counts.unread > 0) text += Concat(" ", counts.unread, " of them could not be read.");
+  if (expect) {
+    text += Concat(" ", counts.agreeing, " as expected, ", counts.differing, " not");
+    const size_t unlabelled = all - counts.agreeing - counts.differing;
+    text += unlabelled == 0 ? "." : Concat(", ", unlabelled, " without an expectation.");
+  }
+  return text + "\n";
+}
+
+std::string KindsAndStatuses() {
+  return Concat(
+      Kinds(),
+      "\n\nExit status: 0 all valid, 1 some invalid, 2 some unknown, 4 not as expected (--expect), 254 unreadable");
+}
+
+ExitStatus Check(CommandLine<CheckCommandOptions>& line, const Console& console) {
+  const absl::StatusOr<Request> request = MakeRequest(line.options);
+  if (!request.ok()) return Refuse(request.status(), console);
+  Counts counts;
+  bool whole = true;
+  for (const std::string& word : line.positional) {
+    for (const std::string& path : HistoryPathsIn(word)) {
+      const absl::StatusOr<HistorySource> source = OpenHistorySource(path);
+      if (!source.ok()) console.Complain(source.status());
+      whole = source.ok() && CheckSource(*request, *source, console, &counts) && whole;
+    }
+  }
+  const size_t all = counts.valid + counts.invalid + counts.unknown;
+  const bool expect = request->flags.expect;
+  if (!request->flags.json && (all > 1 || expect)) console.Print(Totals(counts, expect));
+  return ExitStatusOf(counts, whole, expect);
+}
+
+const Command<CheckCommandOptions> kCheckCommand(
+    {.name = "check",
+     .words = "[-w KIND] FILE...",
+     .summary = "Check histories from files",
+     .about = "Checks histories: the folder of a run of gyre, Jepsen or etcd's robustness tests; Jepsen's history.edn, "
+              "history.txt or log; your own operations as JSON or CSV; - for standard input. Histories of other tools "
+              "are judged as Jepsen does today, ours by our rules.",
+     .example = "gyre check -w cas-register --initial 0 history.edn",
+     .least = 1,
+     .most = CommandForm::kAny,
+     .question = "Which history? Name a file, or a directory of the store: gyre check -w cas-register history.edn",
+     .more = KindsAndStatuses},
+    Check);
+
+}  // namespace
+}  // namespace gyre

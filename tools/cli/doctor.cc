@@ -1,0 +1,43 @@
+#include "absl/strings/str_format.h"
+#include "sim/base/concat.h"
+#include "sim/host/host.h"
+#include "tools/cli/command.h"
+#include "tools/cli/doctor.h"
+
+
+namespace gyre {
+
+std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
+  std::string text;
+  size_t missing = 0;
+  for (const Capability& each : capabilities) {
+    absl::StrAppendFormat(&text, "  %-3s %-24s %s\n", each.available ? "yes" : "NO", each.name,
+                          EscapeForTerminal(each.detail));
+    if (each.available) continue;
+    ++missing;
+    if (!each.loss.empty()) absl::StrAppendFormat(&text, "      %-24s lost: %s\n", "", EscapeForTerminal(each.loss));
+    if (!each.remedy.empty())
+      absl::StrAppendFormat(&text, "      %-24s remedy: %s\n", "", EscapeForTerminal(each.remedy));
+  }
+  text += Concat("\n", missing == 0 ? "This machine has everything that gyre uses.\n"
+                                    : Concat("This machine lacks ", missing, " of ", capabilities.size(),
+                                             " features that gyre uses; see above.\n"));
+  return text;
+}
+
+namespace {
+
+ExitStatus Doctor(CommandLine<NoOptions>&, const Console& console) {
+  console.Print(FormatCapabilities(ProbeCapabilities()));
+  return ExitStatus::kValid;
+}
+
+const Command<NoOptions> kDoctorCommand(
+    {.name = "doctor",
+     .summary = "Check whether this machine has everything that gyre needs",
+     .about = "Checks everything that gyre needs from the machine. For each missing feature it prints the consequence "
+              "and the remedy."},
+    Doctor);
+
+}  // namespace
+}  // namespace gyre

@@ -1,0 +1,76 @@
+// `gyre explain`: what went wrong in a stored run, from cause to effect, as Markdown.
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/program_name.h"
+#include "tools/cli/command.h"
+#include "tools/explain/story/markdown.h"
+#include "tools/explain/story/story_json.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/told_run.h"
+#include "tools/web/report.h"
+
+namespace gyre {
+namespace {
+
+struct ExplainOptions {
+  uint64_t failure = Option(&failure, 1, {.name = "failure",
+                                          .takes = "N",
+                                          .help = "Explain the Nth failure of the run",
+                                          .min = 1});
+  std::string html = Option(&html, "", {.name = "html",
+                                        .takes = "FILE",
+                                        .help = "Write it to FILE as a web page, which needs no server"});
+};
+
+ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
+  // A report outlives what store/latest is now.
+  const std::string directory = BehindLink(line.positional[0]);
+  const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory);
+  if (!told.ok()) return Refuse(told.status(), console);
+  const std::vector<Story>& stories = (*told)->stories;
+  if (stories.empty()) {
+    console.Print("Nothing is wrong in this run.\n");
+    return ExitStatus::kValid;
+  }
+  if (line.options.failure > stories.size()) {
+    return Refuse(absl::InvalidArgumentError(Concat("--failure: this run has ", stories.size(),
+                                                    stories.size() == 1 ? " failure" : " failures")),
+                  console);
+  }
+  if (!line.options.html.empty()) {
+    Json page = ToJson((*told)->stories, *(*told)->evidence, directory);
+    page.Set("shown", line.options.failure - 1);
+    const absl::Status written = WriteFileAtomically(line.options.html, ReportPage(page));
+    return written.ok() ? ExitStatus::kValid : Refuse(written, console);
+  }
+  console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
+  const bool has_cause = stories[0].cause.has_value() || (*told)->has_pauses;
+  if (!has_cause && (*told)->record.result.valid == Validity::kInvalid) {
+    console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
+  }
+  if (stories.size() > 1) {
+    console.Print(Concat("\n## Other failures of this run\n\n"));
+    for (size_t i = 0; i < stories.size(); ++i) {
+      if (i + 1 == line.options.failure) continue;
+      console.Print(Concat("- `--failure ", i + 1, "`: ", stories[i].headline.text, "\n"));
+    }
+  }
+  return ExitStatus::kValid;
+}
+
+const Command<ExplainOptions> kExplain(
+    {.name = "explain",
+     .words = "[DIR]",
+     .summary = "Explain what went wrong in a stored run",
+     .about = "Tells how the run in DIR (store/latest, if it is not named) failed: in a sentence, in the few "
+              "moments that made it come about, and with the operations, messages, faults and log lines that "
+              "matter, in the order of virtual time. It is Markdown, or with --html the page that "
+              "`gyre serve` shows. Made to be attached to a bug report.",
+     .example = "gyre explain > report.md",
+     .takes_run = true,
+     .most = 1,
+     .question = "Which run? Name one directory of the store: gyre explain store/latest"},
+    Explain);
+
+}  // namespace
+}  // namespace gyre

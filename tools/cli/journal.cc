@@ -1,0 +1,69 @@
+// `gyre journal`: the messages and events of a stored run, as text.
+#include <optional>
+
+#include "sim/base/concat.h"
+#include "tools/cli/command.h"
+#include "tools/run/run_files.h"
+#include "tools/run/store/connections.h"
+#include "tools/run/store/journal_text.h"
+#include "tools/run/store/run_record.h"
+
+namespace gyre {
+namespace {
+
+struct JournalOptions {
+  bool connections = Option(&connections, false, {.name = "connections",
+                                                  .help = "Print a table of the connections between nodes instead"});
+  Duration from = Option(&from, {}, {.name = "from",
+                                     .takes = "SECONDS",
+                                     .help = "Print records from this virtual time on"});
+  std::string node = Option(&node, "", {.name = "node",
+                                        .takes = "NAME",
+                                        .help = "Print only records that involve this node or client"});
+  std::optional<Duration> to = Option(&to, {}, {.name = "to",
+                                                .takes = "SECONDS",
+                                                .help = "Print records up to this virtual time"});
+  std::string type = Option(&type, "", {.name = "type",
+                                        .takes = "TYPE",
+                                        .help = "Print one type of message (read_ok) or of record (drop)"});
+};
+
+ExitStatus Journal(CommandLine<JournalOptions>& line, const Console& console) {
+  const JournalOptions& options = line.options;
+  const std::string path = Concat(line.positional[0], "/", kJournalFile);
+  const Instant from = Instant() + options.from;
+  const Instant to = options.to.has_value() ? Instant() + *options.to : Instant::Max();
+  const auto print = [&](std::string_view text) {
+    std::fwrite(text.data(), 1, text.size(), console.out);
+    std::fputc('\n', console.out);
+  };
+  if (options.connections && !options.type.empty()) {
+    return Refuse(absl::InvalidArgumentError("--type chooses records, and --connections prints none: leave one out"),
+                  console);
+  }
+  JournalFilter filter{options.node, options.type, from, to};
+  if (const absl::StatusOr<RunRecord> record = ReadRecord(line.positional[0]); record.ok()) {
+    filter.wording = WordingOf(record->config);
+  }
+  const absl::Status status = options.connections
+                                  ? PrintConnections(path, {options.node, from, to}, print)
+                                  : PrintJournal(path, filter, print);
+  std::fflush(console.out);
+  return status.ok() ? ExitStatus::kValid : Refuse(status, console);
+}
+
+const Command<JournalOptions> kJournalCommand(
+    {.name = "journal",
+     .words = "[DIR]",
+     .summary = "Print the messages and events of a stored run",
+     .about = "Prints the journal of the stored run in DIR (store/latest, if it is not named): a line per "
+              "record, in the order of virtual time. With --connections: who connected to whom over "
+              "TCP, who exchanged datagrams, when and how that ended, and how much was sent.",
+     .example = "gyre journal --node n1 --from 2 --to 2.5",
+     .takes_run = true,
+     .most = 1,
+     .question = "Which run? Name one directory of the store: gyre journal store/latest"},
+    Journal);
+
+}  // namespace
+}  // namespace gyre

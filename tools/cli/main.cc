@@ -1,0 +1,48 @@
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <string_view>
+
+#include "tools/base/program_name.h"
+#include "tools/cli/command.h"
+#include "tools/run/cores.h"
+
+namespace {
+
+// The usual limit of open files is meant for programs that use select(2). The log of a node's disk opens each file that
+// has changed since its last sync.
+void AllowManyFiles() {
+  rlimit files;
+  if (getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &files);
+}
+
+// A pipe whose reader has left, as in `gyre journal | head`, has lost nothing that anybody wanted.
+bool HasLostOutput() {
+  struct stat status = {};
+  return (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) && fstat(STDOUT_FILENO, &status) == 0 &&
+         !S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  gyre::AllowedCores();  // before anything pins this process
+  AllowManyFiles();
+  gyre::SetProgramName(argc > 0 ? argv[0] : "");
+  gyre::Console console;
+  console.terminal = isatty(STDERR_FILENO) != 0;
+  const char* terminal = std::getenv("TERM");
+  const bool dumb = terminal == nullptr || std::string_view(terminal) == "dumb";
+  console.colour = isatty(STDOUT_FILENO) != 0 && !dumb && std::getenv("NO_COLOR") == nullptr;
+  gyre::ExitStatus status = gyre::RunCommand(gyre::Words(argv + 1, argv + argc), console);
+  if (HasLostOutput()) {
+    console.Complain("The output is incomplete: stdout cannot be written. Is the disk full?");
+    if (status == gyre::ExitStatus::kValid) status = gyre::ExitStatus::kUsage;
+  }
+  return static_cast<int>(status);
+}

@@ -1,0 +1,205 @@
+#include "tools/cli/named_tests.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <system_error>
+#include <vector>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/base/spelling.h"
+#include "sim/base/text_file.h"
+#include "tools/base/program_name.h"
+#include "tools/base/test_file.h"
+
+namespace gyre {
+namespace {
+
+constexpr char kArgumentsKey[] = "args";  // what follows -- on a command line
+
+using OptionSpecs = std::map<std::string, OptionSpec>;
+
+void ForEachOption(std::string_view command, absl::FunctionRef<void(const OptionEntry&)> use) {
+  for (const AnyCommand* each : Commands()) {
+    if (each->form().name != command) continue;
+    each->Describe([&](const std::vector<OptionEntry>& entries) {
+      for (const OptionEntry& entry : entries) {
+        if (entry.spec.typed) use(entry);
+      }
+    });
+  }
+}
+
+OptionSpecs SpecsOf(std::string_view command) {
+  OptionSpecs specs;
+  ForEachOption(command, [&](const OptionEntry& entry) { specs.emplace(entry.spec.name, entry.spec); });
+  return specs;
+}
+
+absl::Status CheckValues(const TestSetting& setting, const OptionEntry& entry) {
+  const bool takes_list = entry.show().is_array() || entry.spec.form == ListForm::kOneText;
+  if (setting.is_list && !takes_list) {
+    return TestFileError(setting.line, Concat(setting.key, " takes one value, not a list"));
+  }
+  const absl::Status read = entry.read(setting.values);
+  return read.ok() ? read : TestFileError(setting.line, Concat(setting.key, ": ", read.message()));
+}
+
+absl::Status CheckSetting(const TestSetting& setting) {
+  if (setting.key == kArgumentsKey) {
+    if (setting.is_list) return absl::OkStatus();
+    return TestFileError(setting.line, R"(args is a list, such as ["--level", "3"])");
+  }
+  std::optional<absl::Status> status;
+  std::vector<std::string> names = {kArgumentsKey};
+  std::string meant;
+  for (const char* command : {"test", "sweep"}) {
+    ForEachOption(command, [&](const OptionEntry& entry) {
+      names.emplace_back(entry.spec.name);
+      if (setting.key == entry.spec.name) status = CheckValues(setting, entry);
+      if (setting.key == std::string(1, entry.spec.letter)) meant = entry.spec.name;
+    });
+  }
+  if (status.has_value()) return *status;
+  const std::vector<std::string> nearest = NearestNames(setting.key, names);
+  if (meant.empty() && !nearest.empty()) meant = nearest[0];
+  return TestFileError(setting.line,
+                       Concat("there is no option '", setting.key, "'; ",
+                              meant.empty() ? "a test is a line [NAME], and below it options of `gyre sweep --help`"
+                                            : Concat("the nearest is ", meant)));
+}
+
+absl::StatusOr<std::vector<NamedTest>> ReadNamedTests() {
+  const absl::StatusOr<std::string> bytes = ReadFile(kTestFile);
+  if (!bytes.ok()) return bytes.status();
+  const absl::StatusOr<std::string> text = DecodeText(*bytes);
+  if (!text.ok()) return absl::InvalidArgumentError(Concat(kTestFile, ": ", text.status().message(), "."));
+  absl::StatusOr<std::vector<NamedTest>> tests = ParseTestFile(*text);
+  if (!tests.ok()) return tests;
+  if (tests->empty()) {
+    return absl::InvalidArgumentError(Concat(kTestFile, " has no test; each begins with a line such as [partitions]."));
+  }
+  for (const NamedTest& test : *tests) {
+    for (const TestSetting& setting : test.settings) {
+      if (absl::Status status = CheckSetting(setting); !status.ok()) return status;
+    }
+  }
+  return tests;
+}
+
+void AppendSetting(const TestSetting& setting, const OptionSpec& spec, Words* words) {
+  const std::string option = Concat("--", setting.key);
+  if (spec.takes == nullptr) {
+    if (setting.values[0] == "true") words->push_back(option);
+    return;
+  }
+  const bool is_joined = spec.form != ListForm::kRepeated && !setting.values.empty();
+  for (const std::string& value : is_joined ? Texts{absl::StrJoin(setting.values, ",")} : setting.values) {
+    if (value.starts_with('-')) {  // which would be taken for an option
+      words->push_back(Concat(option, "=", value));
+    } else {
+      words->insert(words->end(), {option, value});
+    }
+  }
+}
+
+// The test as a command line, without what `typed` says otherwise.
+Words CommandLineOf(const NamedTest& test, const OptionSpecs& specs, const OtherWords& typed) {
+  Words words;
+  Words arguments;
+  for (const TestSetting& setting : test.settings) {
+    if (setting.key == kArgumentsKey && !typed.has_program_arguments) arguments = setting.values;
+    const auto spec = specs.find(setting.key);
+    const auto replaces = [&](const std::string& given) {
+      return Replaces(given, setting.key) || (given == "seed" && setting.key == "seeds");
+    };
+    // In the file, `seed` is for `gyre test` and `seeds` for `gyre sweep`.
+    if (setting.key == "seed" && specs.contains("seeds")) continue;
+    if (spec == specs.end() || std::any_of(typed.given.begin(), typed.given.end(), replaces)) continue;
+    AppendSetting(setting, spec->second, &words);
+  }
+  if (!arguments.empty()) words.emplace_back("--");
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  return words;
+}
+
+// The name may be the value of an option, too: `-w echo echo`.
+Words WithoutTestName(Words typed, const std::string& name, const OptionSpecs& specs) {
+  for (size_t i = 0; i < typed.size(); ++i) {
+    if (typed[i] == name) {
+      typed.erase(typed.begin() + static_cast<ptrdiff_t>(i));
+      break;
+    }
+    const auto takes_next = [&](const auto& option) {
+      return option.second.takes != nullptr &&
+             (typed[i] == Concat("--", option.first) || typed[i] == std::string{'-', option.second.letter});
+    };
+    if (std::any_of(specs.begin(), specs.end(), takes_next)) ++i;
+  }
+  return typed;
+}
+
+// The nearest one; empty if there is none.
+std::string DirectoryAboveWithTests() {
+  std::error_code error;
+  for (std::filesystem::path at = std::filesystem::current_path(error); at.has_relative_path();) {
+    at = at.parent_path();
+    if (Exists((at / kTestFile).string())) return at.string();
+  }
+  return "";
+}
+
+}  // namespace
+
+bool AsksForNamedTest(const OtherWords& words) {
+  const bool names_program = std::any_of(words.given.begin(), words.given.end(), [](const std::string& option) {
+    return option == "bin" || option == "compose" || option == "node";
+  });
+  if (words.positional.empty()) return !names_program && Exists(kTestFile);
+  return !names_program || Exists(kTestFile);
+}
+
+absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWords& words) {
+  const std::string name = words.positional.empty() ? "" : words.positional[0];
+  const std::string missing = Concat("There is no test '", EscapeForTerminal(name), "'");
+  if (!Exists(kTestFile)) {
+    const std::string above = DirectoryAboveWithTests();
+    return absl::NotFoundError(Concat(missing, ", as this directory has no ", kTestFile, "; ",
+                                      above.empty() ? "a program is named with --bin PATH."
+                                                    : Concat("run it in ", EscapeForTerminal(above), ", which has.")));
+  }
+  const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
+  if (!tests.ok()) return tests.status();
+  const OptionSpecs specs = SpecsOf(command);
+  std::vector<std::string> names;
+  for (const NamedTest& test : *tests) {
+    if (test.name == name) {
+      return AppendOptions(CommandLineOf(test, specs, words), WithoutTestName(words.typed, name, specs));
+    }
+    names.push_back(EscapeForTerminal(test.name));
+  }
+  return absl::NotFoundError(Concat(name.empty() ? "Which test? " : Concat(missing, "; "), kTestFile, " has ",
+                                    absl::StrJoin(names, ", "), "."));
+}
+
+ExitStatus ListNamedTests(std::string_view command, const Console& console) {
+  const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
+  if (!tests.ok()) return Refuse(tests.status(), console);
+  size_t width = 0;
+  for (const NamedTest& test : *tests) width = std::max(width, ShellWord(test.name).size());
+  const OptionSpecs specs = SpecsOf(command);
+  std::string text = Concat("The tests of ", kTestFile, ":\n\n");
+  for (const NamedTest& test : *tests) {
+    absl::StrAppendFormat(&text, "  %-*s ", width, ShellWord(test.name));
+    for (const std::string& word : CommandLineOf(test, specs, {})) text += Concat(" ", ShellWord(word));
+    text += "\n";
+  }
+  console.Print(Concat(text, "\nRun one: ", ProgramName(), " ", command, " ", ShellWord(tests->front().name), "\n"));
+  // Nothing was tested, and a script that forgot the name must not pass.
+  return ExitStatus::kUsage;
+}
+
+}  // namespace gyre

@@ -1,0 +1,116 @@
+// `gyre new`: a node to start from, and the library of its language.
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/program_name.h"
+#include "tools/cli/command.h"
+#include "tools/cli/first_program.h"
+#include "workloads/registry.h"
+
+namespace gyre {
+namespace {
+
+struct NewOptions {
+  bool server = Option(&server, false, {.name = "server",
+                                        .help = "Write an adapter for a server that speaks HTTP or the like"});
+};
+
+absl::Status NoneOf(std::string_view what, const std::string& name, const std::vector<std::string>& names) {
+  return absl::NotFoundError(Concat("There is no ", what, " '", EscapeForTerminal(name), "'; choose one of ",
+                                    absl::StrJoin(names, ", "), "."));
+}
+
+// Writes what is not there yet. A file that is there with another text is an error, and nothing is written.
+absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::vector<NewFile>& files) {
+  for (const NewFile& file : files) {
+    const std::string path = directory / file.name;
+    const absl::StatusOr<std::string> there = ReadFile(path);
+    if (there.ok() ? *there != file.text : !absl::IsNotFound(there.status())) {
+      return absl::AlreadyExistsError(Concat(EscapeForTerminal(path), " exists already: choose another directory."));
+    }
+  }
+  std::error_code ignored;  // What cannot be made cannot be written to.
+  std::filesystem::create_directories(directory, ignored);
+  for (const NewFile& file : files) {
+    const std::filesystem::path path = directory / file.name;
+    if (const absl::Status status = WriteFileAtomically(path, file.text); !status.ok()) return status;
+    if (!absl::StartsWith(file.text, "#!")) continue;
+    constexpr std::filesystem::perms kAll = std::filesystem::perms::owner_exec | std::filesystem::perms::group_exec |
+                                            std::filesystem::perms::others_exec;
+    std::filesystem::permissions(path, kAll, std::filesystem::perm_options::add, ignored);
+  }
+  return absl::OkStatus();
+}
+
+// The language that a user may call otherwise.
+std::string LanguageOf(const std::string& word) {
+  static constexpr std::pair<std::string_view, std::string_view> kOtherNames[] = {
+      {"c++", "cpp"}, {"golang", "go"}, {"js", "javascript"}, {"node", "javascript"},
+      {"py", "python"}, {"python3", "python"}, {"rs", "rust"}};
+  const std::string name = absl::AsciiStrToLower(word);
+  for (const auto& [other, language] : kOtherNames) {
+    if (name == other) return std::string(language);
+  }
+  return name;
+}
+
+ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
+  const Words& words = line.positional;
+  const std::string language = LanguageOf(words[0]);
+  const std::vector<std::string> languages = ProgramLanguages();
+  if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
+    return Refuse(NoneOf("library for", words[0], languages), console);
+  }
+  const std::vector<std::string> workloads = ProgramWorkloads();
+  const bool has_program = std::find(workloads.begin(), workloads.end(), words[1]) != workloads.end();
+  if (!has_program) return Refuse(NoneOf("workload", words[1], workloads), console);
+  const bool is_adapter = line.options.server;
+  if (is_adapter && language != "python") {
+    console.Complain(Concat("Adapters are in Python, whatever the language of the server: ", ProgramName(),
+                            " new python ", words[1], " --server"));
+    return ExitStatus::kUsage;
+  }
+  const WorkloadRow* const workload = FindWorkload(words[1]);
+  const std::string directory = words.size() > 2 ? words[2] : words[1];
+  // A path, also where it begins with no directory.
+  const std::string shown = ShellWord(directory[0] == '/' || directory[0] == '.' ? directory : Concat("./", directory));
+  const FirstProgram program = is_adapter ? MakeFirstAdapter(*workload->protocol, shown)
+                                          : MakeFirstProgram(language, *workload->protocol, shown);
+  if (const absl::Status status = WriteNewFiles(directory, program.files); !status.ok()) return Refuse(status, console);
+  const std::string commands = absl::StrReplaceAll(
+      program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});
+  console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ",
+                       shown == "." ? "this directory" : shown, ". Run it:\n\n    ", commands, "\n"));
+  if (is_adapter) {
+    console.Print(Concat("\n", program.files[2].name, " takes the place of your server; ",
+                         program.files[0].name, " says where yours goes.\n"));
+  }
+  return ExitStatus::kValid;
+}
+
+const Command<NewOptions> kNewCommand(
+    {.name = "new",
+     .words = "LANGUAGE WORKLOAD [DIR]",
+     .summary = "Write a node to start from, and the library of its language",
+     .about = "Writes a program that answers every request of a workload from its own memory, and the library that it "
+              "uses, into a new directory, and prints the command that runs it. Files that exist are not changed.",
+     .example = "gyre new python lin-kv\ngyre new python lin-kv --server",
+     .least = 2,
+     .most = 3,
+     .question = "Which language, and which workload? gyre new python echo",
+     .more = [] {
+       return Wrapped(Concat("Languages: ", absl::StrJoin(ProgramLanguages(), ", "), ". Workloads: ",
+                             absl::StrJoin(ProgramWorkloads(), ", "), "."));
+     }},
+    New);
+
+}  // namespace
+}  // namespace gyre

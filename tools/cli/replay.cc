@@ -1,0 +1,329 @@
+// `gyre replay`: Run on a stored configuration, and compare with what was stored. A directory of seed files is
+// replay_seeds.cc.
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/base/text_file.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/cli/command.h"
+#include "tools/run/interpreter.h"
+#include "tools/run/run_options.h"
+#include "tools/run/store/recorded.h"
+#include "tools/run/store/replay_judgement.h"
+#include "tools/run/store/results.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/search/sweep/replay_seeds.h"
+
+namespace gyre {
+namespace {
+
+struct ReplayOptions {
+  JobOptions pool;
+  std::string bin = Option(&bin, "", {.name = "bin",
+                                      .takes = "PROGRAM",
+                                      .help = "Run this program instead of the recorded one"});
+  bool bisect = Option(&bisect, false, {.name = "bisect",
+                                        .help = "For `git bisect run`: exit with 125 if inconclusive"});
+  std::vector<std::string> images = Option(&images, {}, {.name = "images",
+                                                         .takes = "A,B",
+                                                         .help = "Archives of images to run, such as fixed ones"});
+  bool as_recorded = Option(&as_recorded, false, {.name = "as-recorded",
+                                                  .help = "Run the recorded images and services, not today's"});
+  bool log_stderr = Option(&log_stderr, false, {.name = "log-stderr",
+                                                .help = "Print what nodes write to stderr, with its virtual time"});
+  std::string override_file = Option(&override_file, "", {.name = "override",
+                                                          .takes = "FILE",
+                                                          .help = "Force these decisions, as in decisions.jsonl"});
+  std::string store = Option(&store, "", {.name = "store",
+                                          .takes = "DIR",
+                                          .help = "Store the new run in DIR, too"});
+  std::string strace = Option(&strace, "", {.name = "strace",
+                                            .takes = "NODE",
+                                            .help = "Print the system calls of this node"});
+  bool strict = Option(&strict, false, {.name = "strict", .help = "Fail if the system calls differ"});
+  std::optional<Duration> until = Option(&until, {}, {.name = "until",
+                                                      .takes = "SECONDS",
+                                                      .help = "Stop at this virtual time, for a debugger"});
+};
+
+absl::Status CheckProgram(const Program& program) {
+  if (!Exists(program.bin)) {
+    return absl::NotFoundError(Concat("The program of this run, ", EscapeForTerminal(program.bin),
+                                      ", does not exist; name its path with --bin PROGRAM."));
+  }
+  if (program.interpreter.empty() || Exists(program.interpreter[0])) return absl::OkStatus();
+  return absl::NotFoundError(Concat("The interpreter of this run, ", EscapeForTerminal(program.interpreter[0]),
+                                    ", does not exist; --bin ", EscapeForTerminal(ShellWord(program.bin)),
+                                    " runs the program with the interpreter that is installed now."));
+}
+
+absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<ReplayOptions>& line) {
+  const ReplayOptions& flags = line.options;
+  if (recorded.compose.empty() && (!flags.images.empty() || flags.as_recorded)) {
+    return absl::InvalidArgumentError("--images and --as-recorded are for runs of a compose file; this run has --bin.");
+  }
+  if (!recorded.compose.empty() && (!flags.bin.empty() || line.has_program_arguments)) {
+    return absl::InvalidArgumentError("A run of a compose file has no --bin. Rebuild the image, or use --images FILE.");
+  }
+  if (flags.as_recorded && !flags.images.empty()) {
+    return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
+  }
+  return absl::OkStatus();
+}
+
+// The run to do: the recorded one with what the command line changes.
+absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<ReplayOptions>& line,
+                                  const Console& console) {
+  const ReplayOptions& flags = line.options;
+  if (absl::Status status = CheckOptionsFit(recorded.config, line); !status.ok()) return status;
+  std::vector<std::string> fallbacks;
+  absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, {flags.images, flags.as_recorded}, &fallbacks);
+  if (!current.ok()) return current;
+  // The recorded containers say nothing about the commit that is checked out.
+  if (flags.bisect && !fallbacks.empty()) {
+    return absl::FailedPreconditionError("The compose project of this commit cannot be read, or lacks an image.");
+  }
+  for (const std::string& note : fallbacks) console.Complain(note);
+  RunConfig config = *std::move(current);
+  if (line.has_program_arguments) config.program.args = line.program_arguments;
+  if (!flags.bin.empty()) {
+    absl::StatusOr<std::string> bin = ResolveBin(flags.bin);
+    if (!bin.ok()) return bin.status();
+    std::vector<std::string> notes;
+    config.program.bin = BehindShim(*bin, &notes);
+    config.program.interpreter = InterpreterOf(config.program.bin, &notes);
+    for (const std::string& note : notes) console.Complain(note);
+  }
+  for (const Program* program : ProgramsOf(config)) {
+    if (absl::Status status = CheckProgram(*program); !status.ok()) return status;
+  }
+  if (flags.override_file.empty()) return config;
+  absl::StatusOr<std::string> text = ReadTextFile(flags.override_file);
+  if (!text.ok()) return text.status();
+  absl::StatusOr<std::vector<Decision>> overrides = ParseOverrides(*text);
+  if (!overrides.ok()) {
+    return absl::InvalidArgumentError(Concat(flags.override_file, ": ", overrides.status().message()));
+  }
+  config.overrides.insert(config.overrides.end(), overrides->begin(), overrides->end());
+  if (const absl::Status status = CheckRun(config); !status.ok()) return status;
+  return config;
+}
+
+std::string Unmatched(const RunResult& result) {
+  std::string text;
+  for (const Decision& decision : result.unmatched_overrides) {
+    // Searches write those of pauses, for points that a run may not come to.
+    if (IsOfPause(decision.kind)) continue;
+    text += Concat("This override matched nothing: ", ToJsonLine(decision), "\n");
+  }
+  return text;
+}
+
+// Prints the stopped processes, and waits for Ctrl-C.
+void Stand(const std::vector<StandingProcess>& standing, Duration until, const Console& console) {
+  std::string text = Concat("Stopped at ", FormatSeconds(until.ns()),
+                            " of virtual time. These processes stand still, for a debugger to look at:\n\n");
+  for (const StandingProcess& process : standing) {
+    // A node has its own mounts, so gdb finds its program and libraries only through /proc.
+    const std::string proc = Concat("/proc/", process.pid);
+    text += Concat("  ", process.node, "  process ", process.node_pid, ", ", process.threads,
+                   process.threads == 1 ? " thread" : " threads", ":  gdb -iex 'set sysroot ", proc, "/root' ", proc,
+                   "/exe -p ", process.pid, "\n");
+  }
+  text += "\nOne that is continued leaves the simulation: its system calls fail (ENOSYS). Ctrl-C ends all.\n";
+  console.Print(text);
+  while (!Interrupted()) usleep(50'000);
+}
+
+// What `git bisect run` needs: 125 for a program that could not be judged.
+ExitStatus ForBisect(ExitStatus status, const StoredRun& run) {
+  if (run.result.simulation.reason == EndReason::kSetupFailed) return ExitStatus::kSkip;
+  const bool nothing = status == ExitStatus::kUnknown || status == ExitStatus::kNotReproduced;
+  return nothing ? ExitStatus::kSkip : status;
+}
+
+class Replay {
+ public:
+  Replay(const CommandLine<ReplayOptions>& line, const Console& console)
+      : line_(line), flags_(line.options), place_(line.positional[0]), console_(console), progress_(console) {}
+
+  ExitStatus RunOnce() {
+    const absl::StatusOr<Recorded> recorded = ReadRecorded(place_);
+    if (!recorded.ok()) return Refuse(recorded.status(), ExitStatus::kUsage);
+    const absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
+    if (!config.ok()) return Refuse(config.status(), Cannot());
+    if (!flags_.strace.empty()) {
+      const absl::Status status = CheckIsNode("--strace", flags_.strace, config->nodes);
+      if (!status.ok()) return Refuse(status, ExitStatus::kUsage);
+    }
+    if (!flags_.store.empty()) return RunAndStore(*recorded, *config);
+    const absl::StatusOr<OwnedDirectory> scratch = OwnedDirectory::CreateTemporary("gyre-replay-");
+    if (!scratch.ok()) return Refuse(scratch.status(), ExitStatus::kUsage);
+    absl::StatusOr<StoredRun> run = RunIn(*config, scratch->path());
+    if (run.ok() && stood_) return ExitStatus::kInterrupted;
+    if (!run.ok()) return Refuse(run.status(), Cannot());
+    // The stored run is only named if this was the same run.
+    if (IsTheRecordedRun() && run->record.result.digest == recorded->record.result.digest) {
+      run->record.result.store = recorded->store;
+    }
+    return Report(*recorded, *config, *run, scratch->path());
+  }
+
+ private:
+  bool IsTheRecordedRun() const {
+    return flags_.bin.empty() && !line_.has_program_arguments && flags_.override_file.empty();
+  }
+
+  absl::StatusOr<StoredRun> RunIn(const RunConfig& config, const std::string& directory) {
+    console_.Print(FormatStart(config));
+    absl::StatusOr<StoredRun> run = RunAndWrite(config, OptionsFor(directory));
+    progress_.Clear();
+    return run;
+  }
+
+  // The new run becomes one of the store.
+  ExitStatus RunAndStore(const Recorded& recorded, const RunConfig& config) {
+    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(flags_.store, config.workload);
+    if (!entry.ok()) return Refuse(entry.status(), ExitStatus::kUsage);
+    absl::StatusOr<StoredRun> run = RunIn(config, entry->path());
+    if (run.ok() && stood_) return ExitStatus::kInterrupted;
+    const absl::Status status = !run.ok() ? run.status() : run->files;
+    if (!status.ok()) return Refuse(status, Cannot());
+    const absl::StatusOr<std::string> path = entry->Commit(config.seed);
+    if (!path.ok()) return Refuse(path.status(), ExitStatus::kUsage);
+    const absl::Status latest = PointLatest(flags_.store, *path);
+    is_latest_ = latest.ok();
+    if (!latest.ok()) console_.Complain(latest);
+    run->record.result.store = *path;
+    return Report(recorded, config, *run, *path);
+  }
+
+  ExitStatus Cannot() const { return flags_.bisect ? ExitStatus::kSkip : ExitStatus::kUsage; }
+
+  ExitStatus Refuse(const absl::Status& why, ExitStatus status) const {
+    console_.Complain(why);
+    return status;
+  }
+
+  std::string AgainCommand() const {
+    std::string command = Concat(ProgramName(), " replay ", ShellWord(place_));
+    if (!flags_.bin.empty()) command += Concat(" --bin ", ShellWord(flags_.bin));
+    if (!flags_.images.empty()) command += Concat(" --images ", ShellWord(absl::StrJoin(flags_.images, ",")));
+    if (flags_.as_recorded) command += " --as-recorded";
+    if (line_.has_program_arguments) command += " --";
+    for (const std::string& arg : line_.program_arguments) command += Concat(" ", ShellWord(arg));
+    return command;
+  }
+
+  // Without it `gyre explain` would tell of an older run.
+  std::string KeepCommand() const {
+    std::string command = Concat(ProgramName(), " replay");
+    for (const std::string& word : AppendOptions(line_.typed, {"--store", DefaultStore()})) {
+      command += Concat(" ", ShellWord(word));
+    }
+    return command;
+  }
+
+  StoredRunOptions OptionsFor(const std::string& directory) {
+    StoredRunOptions options;
+    options.surroundings.directory = directory;
+    options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(place_));
+    options.surroundings.progress = [this](const Progress& now) { progress_.Update(now); };
+    options.surroundings.interrupted = InterruptFlag();
+    options.surroundings.trace_node = flags_.strace;
+    options.surroundings.log_stderr = flags_.log_stderr;
+    options.surroundings.console = [this](std::string_view told) {
+      progress_.Clear();
+      console_.Print(Concat(EscapeForTerminal(std::string(told)), "\n"));
+    };
+    if (flags_.until.has_value()) {
+      options.surroundings.until = Instant() + *flags_.until;
+      options.surroundings.at_until = [this](const std::vector<StandingProcess>& standing) {
+        progress_.Clear();
+        stood_ = true;
+        Stand(standing, *flags_.until, console_);
+      };
+    }
+    return options;
+  }
+
+  ExitStatus Report(const Recorded& recorded, const RunConfig& config, const StoredRun& run,
+                    const std::string& directory) const {
+    const bool forced = !flags_.override_file.empty();
+    // Options cannot express the forced decisions of a seed file or a shrunk run.
+    const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty();
+    const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
+    console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
+                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand()}));
+    console_.Print(Unmatched(run.result));
+    if (run.status == ExitStatus::kInterrupted) return run.status;
+    const ReplayJudgement judgement = JudgeReplay(recorded.record, recorded.store, run.record, directory, forced);
+    console_.Print(judgement.text);
+    if (recorded.expect.has_value()) {
+      const SeedExpectation got = ExpectationOf(run.record.result);
+      const bool must_hold = MustHold(*recorded.expect, recorded.record);
+      const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: " : "Formerly: ";
+      console_.Print(Concat(got == *recorded.expect ? "As expected: " : otherwise, ToString(*recorded.expect), ".\n"));
+    }
+    const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
+                        (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);
+    const ExitStatus status = failed ? ExitStatus::kNotReproduced : run.status;
+    return flags_.bisect ? ForBisect(status, run) : status;
+  }
+
+  const CommandLine<ReplayOptions>& line_;
+  const ReplayOptions& flags_;
+  const std::string& place_;
+  const Console& console_;
+  ProgressLine progress_;
+  bool stood_ = false;
+  bool is_latest_ = false;  // the new run, of the store that it was written to
+};
+
+bool HasRunRecord(const std::string& place) { return Exists(Concat(place, "/", kRunRecordFile)); }
+
+ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
+  const ReplayOptions& options = line.options;
+  if (!options.bin.empty() || !options.override_file.empty() || !options.strace.empty() || !options.store.empty() ||
+      options.until.has_value() || options.bisect || options.log_stderr || line.has_program_arguments ||
+      options.as_recorded) {
+    return Refuse(absl::InvalidArgumentError(
+                      Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
+                             "--jobs and --strict apply to all of them; name one file to use other options.")),
+                  console);
+  }
+  return ReplaySeeds(line.positional[0], options.pool, options.strict, {options.images}, console);
+}
+
+ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {
+  CatchInterrupts();
+  const std::string& place = line.positional[0];
+  if (IsDirectory(place) && !HasRunRecord(place)) return ReplayAll(line, console);
+  return Replay(line, console).RunOnce();
+}
+
+const Command<ReplayOptions> kReplayCommand(
+    {.name = "replay",
+     .words = "[DIR|FILE] [options] [-- ARGUMENTS OF THE PROGRAM]",
+     .summary = "Run a stored run or seed files again, and compare",
+     .about = "Runs the stored run in DIR (store/latest, if it is not named), or the run of the seed file FILE, "
+              "again and compares the two. The exit status is the verdict's (0, 1, 2) if both did the same, else 3; "
+              "if the program or gyre's rules have changed, only the verdict counts. Of a directory of seed files it "
+              "runs all: 0 if each has its expected verdict, else 4. Arguments after -- replace the program's. "
+              "A run of a compose file uses the current services, images and mounted files.",
+     .example = "gyre replay\ngyre replay seeds/\n"
+                "git bisect run gyre replay --bisect seeds/lost.json --bin ./node",
+     .takes_run = true,
+     .most = 1,
+     .question = "Which run? Name a directory of the store, or a seed file: gyre replay store/latest"},
+    ReplayOneOrAll);
+
+}  // namespace
+}  // namespace gyre

@@ -1,0 +1,288 @@
+// `gyre run`: a user's command under one seed after another, until it fails.
+#include "tools/run/run.h"
+
+#include <chrono>
+#include <cstdio>
+#include <map>
+
+#include "absl/strings/str_format.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/cli/command.h"
+#include "tools/cli/why_late.h"
+#include "tools/run/command_hints.h"
+#include "tools/run/run_options.h"
+#include "tools/run/seed_range.h"
+#include "tools/run/store/results.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/run/user_command.h"
+#include "tools/search/aim.h"
+#include "tools/search/sweep/report.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kOutputLinesShown = 60;
+constexpr size_t kOutputBytesKept = 1 << 16;
+
+struct RunCommandOptions {
+  UserCommandOptions command;
+  StoreOptions place;
+  SearchOptions search;
+  ReportOptions report;
+  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
+                                                .takes = "N",
+                                                .help = "Run this seed alone, and show its output as it comes"});
+  SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
+  bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
+                                                  .help = "With --seed: run it twice, and compare the two runs"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as a JSON object, on the last line"});
+};
+
+// Prints what the command writes, line by line, or keeps the end of it.
+class CommandOutput {
+ public:
+  CommandOutput(const Console& console, bool is_live) : console_(console), is_live_(is_live) {}
+
+  void Add(std::string_view bytes) {
+    text_ += bytes;
+    if (is_live_) {
+      PrintUpTo(text_.rfind('\n') + 1);
+    } else if (text_.size() > 2 * kOutputBytesKept) {
+      text_.erase(0, text_.find('\n', text_.size() - kOutputBytesKept) + 1);
+      is_cut_ = true;
+    }
+  }
+  void Finish() {
+    if (!text_.empty() && text_.back() != '\n') text_.push_back('\n');
+    size_t begin = text_.size();
+    for (size_t lines = 0; begin > 0 && lines < kOutputLinesShown; ++lines) {
+      begin = begin < 2 ? 0 : text_.rfind('\n', begin - 2) + 1;
+    }
+    if (begin > 0 || is_cut_) console_.Print("...\n");
+    text_.erase(0, begin);
+    PrintUpTo(text_.size());
+  }
+
+ private:
+  void PrintUpTo(size_t end) {
+    console_.Print(EscapeLines(std::string_view(text_).substr(0, end)));
+    std::fflush(console_.out);
+    text_.erase(0, end);
+  }
+
+  const Console& console_;
+  const bool is_live_;
+  std::string text_;
+  bool is_cut_ = false;
+};
+
+class CommandRuns {
+ public:
+  CommandRuns(RunConfig config, const RunCommandOptions& options, const Console& console)
+      : config_(std::move(config)), options_(options), console_(console) {}
+
+  ExitStatus RunAll() {
+    const absl::StatusOr<ExitStatus> status = options_.seed ? RunOneSeed(options_.seed->number) : Search();
+    if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
+    const std::string name = config_.program.bin.substr(config_.program.bin.rfind('/') + 1);
+    if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(name));
+    if (options_.json && last_.has_value()) console_.Print(Concat(ToJson(*last_).Dump(), "\n"));
+    if (!options_.report.junit.empty()) {
+      const absl::Status written = WriteFileAtomically(options_.report.junit, report_.JUnit(name));
+      if (!written.ok()) return Refuse(written, console_);
+    }
+    return Interrupted() ? ExitStatus::kInterrupted : *status;
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  RunConfig WithSeed(uint64_t seed) const {
+    RunConfig config = config_;
+    config.seed = seed;
+    return config;
+  }
+  double seconds() const { return std::chrono::duration<double>(Clock::now() - start_).count(); }
+
+  void Count(const RunSummary& summary, ExitStatus status) {
+    const std::string again = ShellCommand(WithSeed(summary.seed));
+    report_.Add({summary.seed, status, summary, summary.text, again, again, "", false, kRules, {}});
+    last_ = summary;
+  }
+
+  // Does the run here, prints its output, and stores it.
+  absl::StatusOr<StoredRun> Show(const RunConfig& config, bool is_live) {
+    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(options_.place.store, config.workload);
+    if (!entry.ok()) return entry.status();
+    CommandOutput output(console_, is_live);
+    StoredRunOptions options;
+    options.doublecheck = options_.doublecheck;
+    options.surroundings.directory = entry->path();
+    options.surroundings.command = ShellCommand(config);
+    options.surroundings.interrupted = InterruptFlag();
+    options.surroundings.logged = [&](size_t, Instant, std::string_view bytes) { output.Add(bytes); };
+    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    output.Finish();
+    if (!run.ok()) return run;
+    const absl::StatusOr<std::string> path = run->files.ok() ? entry->Commit(config.seed) : run->files;
+    const absl::Status stored = path.ok() ? PointLatest(options_.place.store, *path) : path.status();
+    if (!stored.ok()) console_.Complain(stored);
+    run->record.result.store = path.value_or("");
+    return run;
+  }
+
+  // How the command ended, and what makes that less sure.
+  void PrintEnd(const StoredRun& run) const {
+    const RunSummary& summary = run.record.result;
+    console_.Print(Concat("\n", EscapeLines(EndOfCommand(config_, run.result)), "\n"));
+    PrintLeak(summary);
+    console_.Print(FormatDoublecheck(summary, run.comparison));
+  }
+  void PrintLeak(const RunSummary& summary) const {
+    if (summary.leak.empty()) return;
+    console_.Print(Concat("The run is leaky, and may differ next time: ", EscapeForTerminal(summary.leak), "\n"));
+  }
+
+  absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
+    const absl::StatusOr<StoredRun> run = Show(Aimed(WithSeed(seed)), true);
+    if (!run.ok()) return run.status();
+    Count(run->record.result, run->status);
+    PrintEnd(*run);
+    if (run->result.valid != Validity::kInvalid) return run->status;
+    const std::string& store = options_.place.store;
+    console_.Print(HintForCommand(config_, run->result));
+    console_.Print(Concat("Seed ", seed, " fails. Why:  ", ProgramName(), " bisect",
+                          store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(store))), "\n"));
+    return run->status;
+  }
+
+  // The seeds in order, up to the first that does not pass. One that has begun may end after the time budget.
+  absl::StatusOr<std::map<uint64_t, RunSummary>> TrySeeds() {
+    StatusLine progress(console_);
+    progress.Show(Concat("Running seed ", options_.seeds.first));
+    Trials trials(options_.search.pool, Clock::time_point::max());
+    std::map<uint64_t, RunSummary> runs;
+    const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
+    const std::optional<size_t> last = trials.First(
+        count, [&](size_t i) { return Aimed(WithSeed(options_.seeds.first + i)); },
+        [&](const RunSummary& run) {
+          runs[run.seed] = run;
+          progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
+          return run.valid != Validity::kValid ||
+                 Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
+        });
+    if (!trials.failure().ok() && !Interrupted()) return trials.failure();
+    if (last.has_value()) runs.erase(runs.upper_bound(options_.seeds.first + *last), runs.end());
+    return runs;
+  }
+
+  absl::StatusOr<ExitStatus> Search() {
+    const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = TrySeeds();
+    if (!runs.ok()) return runs.status();
+    uint64_t passed = 0;
+    const RunSummary* leaky = nullptr;
+    for (const auto& [seed, run] : *runs) {
+      if (run.valid != Validity::kValid) return TellFailure(run, passed);
+      Count(run, ExitStatus::kValid);
+      ++passed;
+      if (leaky == nullptr && !run.leak.empty()) leaky = &run;
+    }
+    const bool is_cut = passed <= options_.seeds.last - options_.seeds.first && !Interrupted();
+    console_.Print(absl::StrFormat("%d %s passed (%.1f s), with threads late by up to %s.\n", passed,
+                                   passed == 1 ? "seed" : "seeds", seconds(), LengthInWords(config_.late)));
+    if (is_cut) console_.Print("For more seeds raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
+    if (leaky != nullptr) PrintLeak(*leaky);
+    return ExitStatus::kValid;
+  }
+
+  absl::StatusOr<ExitStatus> TellFailure(const RunSummary& first, uint64_t passed) {
+    const bool fails = first.valid == Validity::kInvalid;
+    console_.Print(absl::StrFormat("Seed %d %s%s (%.1f s).\n\n", first.seed,
+                                   fails ? Painted(Paint::kInvalid, "fails", console_.colour) : "has no verdict",
+                                   passed == 0 ? "" : Concat(", after ", passed, " that passed"), seconds()));
+    std::fflush(console_.out);
+    if (!fails) {
+      Count(first, StatusOf(first));
+      console_.Print(Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", ShellCommand(WithSeed(first.seed)),
+                            "\n"));
+      return StatusOf(first);
+    }
+    const RunConfig config = Aimed(WithSeed(first.seed));
+    const absl::StatusOr<StoredRun> again = Show(config, false);
+    if (!again.ok()) return again.status();
+    if (Interrupted()) return ExitStatus::kInterrupted;
+    PrintEnd(*again);
+    if (again->record.result.digest != first.digest && first.leak.empty()) {
+      Count(first, ExitStatus::kNotReproduced);
+      console_.Print(Concat("NOT REPRODUCED: a second run of this seed went otherwise. Did a file change meanwhile? "
+                            "To compare two runs, add --doublecheck to:  ", ShellCommand(config), "\n"));
+      return ExitStatus::kNotReproduced;
+    }
+    Count(again->record.result.valid == Validity::kInvalid ? again->record.result : first, ExitStatus::kInvalid);
+    console_.Print(Concat(first.leak.empty() ? "It is the same each time:  " : "Run it again:  ", ShellCommand(config),
+                          "\n\n"));
+    std::fflush(console_.out);
+    const absl::StatusOr<PauseCause> cause =
+        TellWhyLate(config, {options_.search, options_.place.store, passed > 0}, console_);
+    if (!cause.ok()) console_.Complain(cause.status());
+    if (cause.ok() && cause->kind == PauseCause::Kind::kAlways) {
+      const std::string hint = HintForCommand(config_, again->result);
+      console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
+    }
+    return ExitStatus::kInvalid;
+  }
+
+  const RunConfig config_;
+  const RunCommandOptions& options_;
+  const Console& console_;
+  const Clock::time_point start_ = Clock::now();
+  SweepReport report_{true};
+  std::optional<RunSummary> last_;
+};
+
+absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
+  const auto is_given = [&](const char* name) { return std::count(line.given.begin(), line.given.end(), name) > 0; };
+  if (line.program_arguments.empty()) {
+    return absl::InvalidArgumentError("Which command? It comes last, after --: gyre run -- go test ./cluster");
+  }
+  if (is_given("seed") && is_given("seeds")) return absl::InvalidArgumentError("Give --seed or --seeds, not both.");
+  if (line.options.doublecheck && !is_given("seed")) {
+    return absl::InvalidArgumentError("--doublecheck needs --seed N; a seed that fails is always run twice.");
+  }
+  return absl::OkStatus();
+}
+
+ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& console) {
+  const RunCommandOptions& options = line.options;
+  absl::Status status = CheckRunWords(line);
+  // Before the first seed, so that all find the same directory.
+  if (status.ok()) status = StoreEntry::Create(options.place.store, kUsualOfContainers).status();
+  if (status.ok()) status = Prepare(options.command);
+  if (!status.ok()) return Refuse(status, console);
+  absl::StatusOr<RunConfig> config = ResolveUserCommand(options.command, line.program_arguments, options.place.store);
+  if (!config.ok()) return Refuse(config.status(), console);
+  CatchInterrupts();
+  return CommandRuns(*std::move(config), options, console).RunAll();
+}
+
+const Command<RunCommandOptions> kRunUserCommand(
+    {.name = "run",
+     .words = "[options] -- COMMAND",
+     .summary = "Catch a test that sometimes fails, and say why",
+     .about = "Runs COMMAND in virtual time, with your directory and variables, under one seed after another. Each "
+              "seed makes some threads late. At the first failure it prints the output, the command that repeats it, "
+              "and the shortest pause by which it fails. Files that it writes are dropped. Threads of CPython also "
+              "change between bytecodes, on x86-64. The exit status is 0 if all seeds pass, 1 if one fails.",
+     .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test -test.run TestFailover\n"
+                "gyre run -- pytest -x tests/test_pool.py",
+     .takes_command = true,
+     .checks_words = false},
+    RunUserCommand);
+
+}  // namespace
+}  // namespace gyre

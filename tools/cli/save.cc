@@ -1,0 +1,81 @@
+// `gyre save`: a stored run becomes a seed file.
+#include <filesystem>
+#include <system_error>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/program_name.h"
+#include "tools/cli/command.h"
+#include "tools/run/store/seed_file.h"
+
+namespace gyre {
+namespace {
+
+struct SaveOptions {
+  std::string story = Option(&story, "", {.name = "story",
+                                          .takes = "TEXT",
+                                          .help = "What is worth knowing about the run"});
+  bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, which must exist"});
+};
+
+// The story that was given, or that of the file before, or else what the run itself says.
+const std::string& StoryOf(const SaveOptions& options, const SeedFile& before, const RunRecord& record) {
+  if (!options.story.empty()) return options.story;
+  return before.story.empty() ? record.result.text : before.story;
+}
+
+ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
+  const std::string& directory = line.positional[0];
+  const std::string& path = line.positional[1];
+  absl::StatusOr<RunRecord> record = ReadRecord(directory);
+  absl::Status status = record.status();
+  if (status.ok() && record->result.digest.empty()) {
+    status =
+        absl::FailedPreconditionError(Concat("The run in ", EscapeForTerminal(directory), " was cut short (",
+                                             record->result.reason, "): it cannot be replayed, so it is not saved."));
+  }
+  if (status.ok() && Exists(path) && !line.options.update) {
+    status = absl::AlreadyExistsError(
+        Concat(EscapeForTerminal(path), " exists already: choose another name, or replace its run with --update."));
+  }
+  SeedFile before;
+  if (status.ok() && line.options.update) {
+    absl::StatusOr<SeedFile> there = ReadSeedFile(path);
+    status = there.status();
+    if (there.ok()) before = *std::move(there);
+  }
+  if (status.ok()) {
+    SeedFile seed;
+    seed.expect = ExpectationOf(record->result);
+    seed.story = StoryOf(line.options, before, *record);
+    seed.record = *std::move(record);
+    std::error_code ignored;  // what cannot be made cannot be written to
+    std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+    status = WriteFileAtomically(path, ToText(seed, path));
+    if (status.ok()) {
+      const bool changed = line.options.update && !(before.expect == seed.expect);
+      console.Print(Concat("Saved as ", EscapeForTerminal(path), ", expected ", ToString(seed.expect),
+                           changed ? Concat(", no longer ", ToString(before.expect)) : "", ". Replay: ",
+                           ProgramName(), " replay ", ShellWord(path), "\n"));
+      return ExitStatus::kValid;
+    }
+  }
+  return Refuse(status, console);
+}
+
+const Command<SaveOptions> kSaveCommand(
+    {.name = "save",
+     .words = "DIR FILE",
+     .summary = "Save a stored run as a seed file, which can be replayed at any time",
+     .about = "Saves the stored run in DIR as the seed file FILE: its configuration, faults, forced decisions and "
+              "digests, the verdict that it must have, and its story. Paths in FILE are relative to it. `gyre "
+              "replay FILE` runs it again. With --update, FILE must exist and gets this run; without --story it "
+              "keeps its story.",
+     .example = "gyre save store/latest seeds/lost-after-heal.json --story 'The leader ...'",
+     .least = 2,
+     .most = 2,
+     .question = "Which run, and into which file? gyre save store/latest seeds/a-name.json"},
+    Save);
+
+}  // namespace
+}  // namespace gyre

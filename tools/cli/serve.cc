@@ -1,0 +1,49 @@
+// `gyre serve`: a store as a web page.
+#include "sim/base/concat.h"
+#include "tools/cli/command.h"
+#include "tools/run/store/store.h"
+#include "tools/web/server.h"
+
+namespace gyre {
+namespace {
+
+struct ServeOptions {
+  std::string host = Option(&host, "127.0.0.1", {.name = "host",
+                                                 .takes = "ADDRESS",
+                                                 .help = "Address to listen on"});
+  uint64_t port = Option(&port, 8080, {.name = "port",
+                                       .takes = "N",
+                                       .help = "Port to listen on; 0 means any free one",
+                                       .max = 65535});
+};
+
+ExitStatus Serve(CommandLine<ServeOptions>& line, const Console& console) {
+  ServerOptions options;
+  options.store = line.positional.empty() ? DefaultStore() : line.positional[0];
+  options.host = line.options.host;
+  options.port = static_cast<int>(line.options.port);
+  const absl::StatusOr<std::unique_ptr<Server>> server = Server::Listen(options);
+  if (!server.ok()) {
+    console.Complain(EscapeForTerminal(ToStd(server.status().message())));
+    return ExitStatus::kUsage;
+  }
+  console.Print(
+      Concat("The runs in ", EscapeForTerminal(options.store), ": ", (*server)->address(), "\nCtrl-C ends it.\n"));
+  (*server)->Run();
+  return ExitStatus::kValid;
+}
+
+const Command<ServeOptions> kServeCommand(
+    {.name = "serve",
+     .words = "[DIR]",
+     .summary = "Show the runs of a store as a web page",
+     .about = "Shows the runs of the store in DIR (store, if it is not named) as a web page, until Ctrl-C: verdicts "
+              "and anomalies, messages over time, operations, latencies, rates and logs. It never writes to the "
+              "store. With another --host, whoever can reach this machine can read the store.",
+     .example = "gyre serve --port 8080 store",
+     .most = 1,
+     .question = "Which store? Name one directory: gyre serve store"},
+    Serve);
+
+}  // namespace
+}  // namespace gyre

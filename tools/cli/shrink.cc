@@ -1,0 +1,148 @@
+// `gyre shrink`: of a failing run a smaller one, stored like any other, and its story on one screen.
+#include <cstdio>
+
+#include "absl/strings/str_format.h"
+#include "sim/base/concat.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/cli/command.h"
+#include "tools/cli/why_late.h"
+#include "tools/run/run_files.h"
+#include "tools/run/store/recorded.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/search/shrinker.h"
+#include "tools/search/story.h"
+
+namespace gyre {
+namespace {
+
+struct ShrinkOptions {
+  SearchOptions search;
+  StoreOptions place;
+};
+
+class ShrinkRun {
+ public:
+  ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console) : line_(line), console_(console) {}
+
+  ExitStatus RunAll() {
+    const absl::StatusOr<Recorded> recorded = ReadRecorded(line_.positional[0]);
+    if (!recorded.ok()) return Refuse(recorded.status());
+    if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
+    const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
+    if (!config.ok()) return Refuse(config.status());
+    if (config->command.has_value()) {
+      const absl::Status told =
+          TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
+      return told.ok() ? ExitStatus::kInvalid : Refuse(told);
+    }
+    // Under other rules a run need not fail as it did: the search is for today's failure.
+    const bool same_rules = recorded->record.rules == kRules;
+    if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
+    const auto start = Trials::Clock::now();
+    Trials trials(line_.options.search);
+    Shrinker shrinker(*config, &trials, [this](const std::string& text) {
+      progress_.Clear();
+      console_.Print(Concat(text, "\n"));
+    });
+    trials.progress = [&] {
+      progress_.Show(Concat(ToString(shrinker.size()), "; ", trials.runs(), " runs"));
+    };
+    console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
+    const absl::Status status = shrinker.Shrink(same_rules ? &recorded->record.result : nullptr);
+    progress_.Clear();
+    if (absl::IsAborted(status)) {
+      console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",
+                               ShellWord(line_.positional[0])));
+      return ExitStatus::kNotReproduced;
+    }
+    if (!status.ok()) return Refuse(status);
+    const double seconds = std::chrono::duration<double>(Trials::Clock::now() - start).count();
+    if (!trials.failure().ok()) {
+      console_.Complain(Concat("The search ended early: ", trials.failure().message(), "; this is the best so far."));
+    } else if (trials.stopped()) {
+      console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
+                                   : "The time budget is used up: this is the best so far.\n");
+    }
+    console_.Print(absl::StrFormat("%s\nof %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
+                                   ToString(shrinker.original_size()), trials.runs(), seconds));
+    return Worst(Store(shrinker, recorded->store), StatusOf(trials.failure()));
+  }
+
+ private:
+  ExitStatus Refuse(const absl::Status& why) const {
+    console_.Complain(why);
+    return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+  }
+
+  // Asked before the search, which would be for nothing.
+  absl::Status CanStore(const std::string& workload) const {
+    return StoreEntry::Create(line_.options.place.store, workload).status();
+  }
+
+  // For the page of the larger run. That run may lie where nothing can be written, and is no worse without the pointer.
+  static void PointToSmaller(const std::string& given, const std::string& path, const RunSize& size) {
+    const std::string id = path.substr(path.rfind('/', path.rfind('/') - 1) + 1);
+    const Json pointer = Json::ObjectOf({{"id", id}, {"operations", size.operations}, {"faults", size.faults}});
+    if (Exists(Concat(given, "/../../", id))) {
+      WriteFileAtomically(Concat(given, "/smaller.json"), pointer.Dump()).IgnoreError();
+    }
+  }
+
+  // Runs the smallest run once more, stores it, and prints its story. `given`: the directory of the larger run, if any.
+  ExitStatus Store(const Shrinker& shrinker, const std::string& given) {
+    const RunConfig& config = shrinker.best();
+    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
+    if (!entry.ok()) return Refuse(entry.status());
+    StoredRunOptions options;
+    options.surroundings.directory = entry->path();
+    StoryTeller teller(config);
+    teller.Listen(&options.surroundings);
+    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    if (!run.ok()) return Refuse(run.status());
+    if (!run->files.ok()) return Refuse(run->files);
+    if (!FailsLike(shrinker.failure(), run->record.result)) {
+      console_.Complain(
+          "The smaller run does not fail again: something that gyre does not control decides; try "
+          "gyre test --doublecheck.");
+      return ExitStatus::kNotReproduced;
+    }
+    const absl::StatusOr<std::string> path = entry->Commit(config.seed);
+    if (!path.ok()) return Refuse(path.status());
+    if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
+    const absl::Status latest = PointLatest(line_.options.place.store, *path);
+    if (!latest.ok()) console_.Complain(latest);
+    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Everything is in ",
+                          ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
+                          "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
+    return ExitStatus::kInvalid;
+  }
+
+  const CommandLine<ShrinkOptions>& line_;
+  const Console& console_;
+  StatusLine progress_{console_};
+};
+
+ExitStatus Shrink(CommandLine<ShrinkOptions>& line, const Console& console) {
+  CatchInterrupts();
+  return ShrinkRun(line, console).RunAll();
+}
+
+const Command<ShrinkOptions> kShrinkCommand(
+    {.name = "shrink",
+     .words = "[DIR|FILE]",
+     .summary = "Find a smaller run that fails the same way, and explain it",
+     .about = "Searches for a smaller run that fails like the stored run in DIR (store/latest, if it is not named), "
+              "or the run of the seed file FILE: fewer faults, operations and nodes, less time, constant delays. "
+              "Stores that run and prints what happens in it. After --time-budget or Ctrl-C it keeps the smallest run "
+              "found so far.",
+     .example = "gyre shrink",
+     .takes_run = true,
+     .most = 1,
+     .question = "Which run? Name a directory of the store, or a seed file: gyre shrink store/latest"},
+    Shrink);
+
+}  // namespace
+}  // namespace gyre

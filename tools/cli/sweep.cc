@@ -1,0 +1,554 @@
+// `gyre sweep`: Run over many seeds, in child processes side by side; what fails is stored and named as it happens.
+#include <signal.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "sim/base/file.h"
+#include "sim/rules.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/cli/command.h"
+#include "tools/cli/named_tests.h"
+#include "tools/run/cores.h"
+#include "tools/run/hints.h"
+#include "tools/run/stack.h"
+#include "tools/run/store/results.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/run/worker_pool.h"
+#include "tools/search/cause/census.h"
+#include "tools/search/sweep/db.h"
+#include "tools/search/sweep/engine.h"
+#include "tools/search/sweep/old_version.h"
+#include "tools/search/sweep/program_files.h"
+#include "tools/search/sweep/queries.h"
+#include "tools/search/sweep/read_files.h"
+#include "tools/search/sweep/record.h"
+#include "tools/search/sweep/report.h"
+#include "tools/search/sweep/sweep_options.h"
+#include "tools/search/sweep/varied_runs.h"
+
+namespace gyre {
+namespace {
+
+// Chosen by the seed itself, so that the same seeds are checked in any sweep. The first of a sweep always is: a sweep
+// of a few seeds should notice a leaky program too.
+bool RunsTwice(const SweepOptions& options, uint64_t seed) {
+  if (options.run.doublecheck) return true;
+  if (options.doublecheck_ratio.num == 0) return false;
+  return seed == options.seeds->first || Draw(seed, "doublecheck", 0).Chance(options.doublecheck_ratio);
+}
+
+constexpr uint64_t kManySeeds = 1000;  // before their number an hour says something
+
+// The part of `seeds` that this job of an array is to do. Errors say what is missing.
+absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
+  for (const char* name : {"JOB_COMPLETION_INDEX", "SLURM_ARRAY_TASK_ID"}) {
+    const char* text = std::getenv(name);
+    uint64_t index = 0;
+    if (text == nullptr) continue;
+    if (!absl::SimpleAtoi(text, &index)) return absl::InvalidArgumentError(Concat("--batch: ", name, " is no number."));
+    if (index > (seeds.last - seeds.first) / batch) {
+      return absl::InvalidArgumentError(
+          Concat("--batch: there is no part ", index, " of seeds ", seeds.first, "-", seeds.last, " by ", batch, "."));
+    }
+    const uint64_t first = seeds.first + index * batch;
+    return SeedRange{first, seeds.last - first < batch ? seeds.last : first + batch - 1};
+  }
+  return absl::InvalidArgumentError(
+      "--batch: neither JOB_COMPLETION_INDEX nor SLURM_ARRAY_TASK_ID says which part of the seeds this is.");
+}
+
+constexpr size_t kMostHeldBack = 100;  // seeds that have ended before an earlier one
+
+class Sweep {
+ public:
+  Sweep(const SweepOptions& options, const Words& words, const VariedRuns& runs,
+        const std::optional<OldVersion>& old, const Console& console)
+      : options_(options),
+        words_(words),
+        runs_(runs),
+        old_(old),
+        console_(console),
+        report_(!options.report.junit.empty()),
+        pool_(options.pool.count(),
+              [this](uint64_t seed, int core) { return RunInChild(seed, core); }) {
+    report_.coverage().Expect(PossibleFaults(options.run.config));
+  }
+
+  ExitStatus RunAll() {
+    if (const absl::Status opened = OpenAll(); !opened.ok()) {
+      console_.Complain(opened);
+      return ExitStatus::kUsage;
+    }
+    uint64_t next = options_.seeds->first;
+    bool more = true;
+    absl::Status failure;
+    while (failure.ok() && (more || !pool_.idle()) && !EnoughFailures() && !Interrupted()) {
+      if (more && !pool_.full() && !TimeIsOver()) {
+        if (!known_.contains(next)) failure = StartOne(next);
+        more = next++ != options_.seeds->last;
+        continue;
+      }
+      if (pool_.idle()) break;  // no time for more, and none still runs
+      WorkerPool::Ended ended;
+      if (!pool_.WaitOne(&ended)) continue;
+      ended_[ended.job] = std::move(ended);
+      failure = FinishInOrder(kMostHeldBack);
+    }
+    if (failure.ok()) failure = FinishInOrder(0);
+    // A program that is being written cannot be started either: that it has changed is the reason.
+    if (const absl::Status changed = ProgramsUnchanged(); !failure.ok() && !changed.ok()) failure = changed;
+    return End(failure);
+  }
+
+ private:
+  bool TimeIsOver() const {
+    return options_.time_budget.has_value() &&
+           Clock::now() - start_ >= std::chrono::nanoseconds(options_.time_budget->ns());
+  }
+
+  absl::Status ProgramsUnchanged() const {
+    const absl::Status status = program_.Unchanged();
+    return status.ok() ? old_program_.Unchanged() : status;
+  }
+
+  // Opens the files. --out is truncated, so it comes last; it also gets the results of seeds that were done before.
+  absl::Status OpenAll() {
+    absl::StatusOr<ProgramFiles> program = ProgramFiles::Of(options_.run.config);
+    if (!program.ok()) return program.status();
+    program_ = *std::move(program);
+    if (old_.has_value()) {
+      program = ProgramFiles::Of(old_->In(runs_.At(0)));
+      if (!program.ok()) return program.status();
+      old_program_ = *std::move(program);
+    }
+    if (absl::Status status = OpenDb(); !status.ok()) return status;
+    if (absl::Status status = OpenOut(); !status.ok()) return status;
+    if (db_ == nullptr) return absl::OkStatus();
+    return db_->ForEach([&](SweepOutcome outcome) {
+      const SeedRange& seeds = *options_.seeds;
+      if (outcome.seed < seeds.first || outcome.seed > seeds.last) return;
+      known_.insert(outcome.seed);
+      outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
+      if (IsFailure(outcome)) outcome.command = RelativeShellCommand(runs_.At(outcome.seed));
+      report_.Add(outcome);
+      Record(outcome);
+      WriteOut(outcome);
+    });
+  }
+
+  absl::Status OpenDb() {
+    if (options_.db.empty()) return absl::OkStatus();
+    absl::StatusOr<std::unique_ptr<SweepDb>> db = SweepDb::Open(options_.db);
+    if (!db.ok()) return db.status();
+    db_ = *std::move(db);
+    RunConfig any = options_.run.config;
+    any.seed = 0;
+    Json what = Json::ObjectOf({{"config", ConfigToJson(any)},
+                                {"vary", absl::StrJoin(options_.variation.vary, ",")},
+                                {"swarm", options_.variation.swarm},
+                                {"program", program_.digest()}});
+    if (!options_.variation.fixed) what.Set("fixed", false);
+    if (options_.against.has_value()) what.Set("against", Concat(old_program_.digest(), " ", *options_.against));
+    absl::Status status = db_->Claim(what.Dump());
+    if (status.ok()) status = db_->ForEach([&](const SweepOutcome& outcome) { read_files_.Add(outcome.files); });
+    return status.ok() ? read_files_.CheckUnchanged(options_.db) : status;
+  }
+
+  bool EnoughFailures() const {
+    return options_.stop_after.has_value() && report_.definite_failures() >= *options_.stop_after;
+  }
+
+  absl::Status OpenOut() {
+    if (options_.out.empty()) return absl::OkStatus();
+    out_ = std::fopen(options_.out.c_str(), "we");
+    return out_ == nullptr ? FileError("create", options_.out, errno) : absl::OkStatus();
+  }
+
+  // The directories of a run, made before its child so that the parent can remove them when the child dies.
+  struct Place {
+    std::optional<StoreEntry> first;
+    std::optional<StoreEntry> second;
+  };
+
+  absl::Status StartOne(uint64_t seed) {
+    if (absl::Status status = ProgramsUnchanged(); !status.ok()) return status;
+    Place& place = places_[seed];
+    for (std::optional<StoreEntry>* entry : {&place.first, &place.second}) {
+      if (!storing_ || (entry == &place.second && !RunsTwice(options_, seed))) continue;
+      absl::StatusOr<StoreEntry> made = StoreEntry::Create(options_.place.store, options_.run.config.workload);
+      if (made.ok()) {
+        entry->emplace(*std::move(made));
+      } else {
+        StopStoring(made.status());
+      }
+    }
+    return pool_.Start(seed);
+  }
+
+  // In the child: the run and its line, or {"failure": sentence} when it could not be run at all.
+  std::string RunInChild(uint64_t seed, int core) {
+    const RunConfig config = runs_.At(seed);
+    const Place& place = places_[seed];
+    StoredRunOptions options;
+    options.surroundings.core = core;
+    options.surroundings.command = ShellCommand(config);
+    if (place.first.has_value()) options.surroundings.directory = place.first->path();
+    if (place.second.has_value()) options.second_directory = place.second->path();
+    options.doublecheck = RunsTwice(options_, seed);
+    options.write_valid = false;
+    const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
+    TraceRecorder recorder(kMostCountedEvents);
+    if (is_counted) recorder.Listen(&options.surroundings);
+    const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
+    const absl::StatusOr<Json> against = RunOld(seed, core);
+    if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
+    std::vector<Census> counted;
+    if (Trace trace = recorder.Take(); is_counted && trace.is_whole) {
+      counted.push_back(CensusOf(config, run->record.result, std::move(trace)));
+    }
+    const bool has_passed = run->result.valid == Validity::kValid;
+    return Json::ObjectOf({{"status", static_cast<int>(run->status)},
+                           {"against", *against},
+                           {"counted", ToJson(counted)},
+                           {"hint", has_passed ? "" : HintFor(config, run->result, options.surroundings.directory)},
+                           {"result", ToJsonWithCoverage(run->record.result)},
+                           {"difference", run->comparison.text},
+                           {"read", UsersFilesOf(run->record.manifest)},
+                           {"files", std::string(run->files.message())}})
+        .Dump();
+  }
+
+  // In the child: how the seed ends with the old program; null if there is none.
+  absl::StatusOr<Json> RunOld(uint64_t seed, int core) const {
+    if (!old_.has_value()) return Json();
+    const RunConfig config = old_->In(runs_.At(seed));
+    RunSurroundings surroundings;
+    surroundings.core = core;
+    surroundings.command = ShellCommand(config);
+    const absl::StatusOr<RunResult> result = Run(config, surroundings);
+    if (!result.ok()) return result.status();
+    SweepOutcome outcome;
+    outcome.summary = Summarize(config, *result);
+    outcome.status = StatusOf(outcome.summary);
+    return ToJson(EndOf(outcome));
+  }
+
+  // Finishes seeds in their order, so that a sweep prints and stores the same however many run at a time. One that
+  // takes long holds back so many others.
+  absl::Status FinishInOrder(size_t most_held_back) {
+    absl::Status status;
+    while (status.ok() && !ended_.empty() && !EnoughFailures() &&
+           (ended_.begin()->first == places_.begin()->first || ended_.size() > most_held_back)) {
+      status = Finish(ended_.extract(ended_.begin()).mapped());
+    }
+    return status;
+  }
+
+  // What a child that ended found. Errors end the sweep: they would meet every seed.
+  absl::Status Finish(const WorkerPool::Ended& ended) {
+    Place place = std::move(places_[ended.job]);
+    places_.erase(ended.job);
+    SweepOutcome outcome;
+    outcome.seed = ended.job;
+    outcome.summary.seed = ended.job;
+    outcome.summary.is_varied = runs_.varies();
+    const RunConfig config = runs_.At(ended.job);
+    outcome.replay = ShellCommand(config);
+    outcome.drawn = runs_.UnaskedFaults(ended.job);
+    if (ended.line.empty()) {
+      outcome.status = ExitStatus::kBug;
+      outcome.killed = WIFSIGNALED(ended.wait_status) && WTERMSIG(ended.wait_status) == SIGKILL;
+      outcome.text =
+          WIFSIGNALED(ended.wait_status)
+              ? Concat("the simulation was killed by signal ", WTERMSIG(ended.wait_status))
+              : Concat("the simulation ended with status ", WEXITSTATUS(ended.wait_status), "; its message is above");
+    } else if (absl::Status status = ReadLine(ended.line, &outcome, place); !status.ok()) {
+      return status;
+    }
+    if (IsFailure(outcome)) outcome.command = RelativeShellCommand(config);
+    Report(outcome);
+    return absl::OkStatus();
+  }
+
+  absl::Status ReadLine(const std::string& line, SweepOutcome* outcome, Place& place) {
+    const absl::StatusOr<Json> json = ParseJson(line);
+    if (!json.ok()) return absl::InternalError("a simulation sent a line that is not JSON");
+    if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
+    absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
+    if (!summary.ok()) return summary.status();
+    outcome->summary = *std::move(summary);
+    outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
+    outcome->against = SeedEndFromJson(json->Find("against"));
+    for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
+    Json read = *json->Find("read");
+    std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
+    outcome->files = read_files_.Add(read);
+    if (hint_.empty()) hint_ = json->Find("hint")->AsString();
+    const std::string& difference = json->Find("difference")->AsString();
+    outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
+    const std::string& files = json->Find("files")->AsString();
+    if (!files.empty()) {
+      StopStoring(absl::UnavailableError(files));
+    } else if (IsNewFailure(*outcome) && place.first.has_value() && report_.GroupSize(*outcome) < options_.keep) {
+      Store(*place.first, outcome);
+    }
+    return absl::OkStatus();
+  }
+
+  static std::string FirstLines(const std::string& text) {
+    std::string line = text;
+    for (char& c : line) {
+      if (c == '\n') c = ' ';
+    }
+    return line;
+  }
+
+  void Store(StoreEntry& entry, SweepOutcome* outcome) {
+    const absl::StatusOr<std::string> path = entry.Commit(outcome->seed);
+    if (!path.ok()) return StopStoring(path.status());
+    outcome->summary.store = *path;
+    stored_.push_back(*path);
+    if (!first_stored_.has_value() || outcome->seed < first_stored_->first) first_stored_ = {outcome->seed, *path};
+    outcome->replay = HowToReplay(runs_.At(outcome->seed), outcome->summary);
+  }
+
+  void StopStoring(const absl::Status& why) {
+    if (!storing_) return;
+    storing_ = false;
+    progress_.Clear();
+    console_.Complain(Concat(why.message(), " The sweep continues without storing runs."));
+  }
+
+  SweepSubject Subject() const {
+    RunConfig other = options_.run.config;  // all but the program
+    other.seed = 0;
+    other.program.bin.clear();
+    other.program.args.clear();
+    other.program.interpreter.clear();
+    for (auto& [node, contained] : other.containers) contained.container.digest.clear();
+    const auto& [vary, fixed, swarm] = options_.variation;
+    const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
+    std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
+    for (const std::string& word : words_) command += Concat(" ", ShellWord(word));
+    return {.workload = other.workload,
+            .program = program_.name(),
+            .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
+            .command = command,
+            .seeds = *options_.seeds,
+            .varies = runs_.varies() ? SettingsDigest(options_.run.config) : ""};
+  }
+
+  // Records the outcome for `gyre serve`. Parts of a sweep on other machines are recorded by the whole.
+  void Record(const SweepOutcome& outcome) {
+    const bool part = options_.batch.has_value() && options_.engine == "local";
+    if (!storing_ || part) return;
+    absl::Status status;
+    if (record_ == nullptr) {
+      absl::StatusOr<std::unique_ptr<SweepRecord>> record = SweepRecord::Create(options_.place.store, Subject());
+      status = record.status();
+      if (record.ok()) record_ = *std::move(record);
+    }
+    if (status.ok()) status = record_->Add(outcome);
+    if (!status.ok()) StopStoring(status);
+  }
+
+  void Report(const SweepOutcome& outcome) {
+    report_.Add(outcome);
+    progress_.Clear();
+    if (!outcome.killed) Record(outcome);
+    if (db_ != nullptr && !outcome.killed) {
+      if (const absl::StatusOr<bool> added = db_->Add(outcome); !added.ok()) {
+        console_.Complain(Concat(added.status().message(),
+                                 "; the sweep continues without it. The file keeps its results, and the same command "
+                                 "will resume from there."));
+        db_ = nullptr;
+      }
+    }
+    if (IsNewFailure(outcome)) console_.Print(FormatFailure(outcome));
+    WriteOut(outcome);
+    progress_.Show(absl::StrFormat("%d of %d seeds, %.0f an hour, %s", report_.count(),
+                                   options_.seeds->last - options_.seeds->first + 1, SeedsAnHour(),
+                                   report_.Progress()));
+  }
+
+  void WriteOut(const SweepOutcome& outcome) {
+    if (out_ == nullptr) return;
+    const std::string line = ToJsonLine(outcome);
+    if (std::fwrite(line.data(), 1, line.size(), out_) == line.size() && std::fflush(out_) == 0) return;
+    console_.Complain(Concat(FileError("write", options_.out, errno).message(), "; the sweep continues without it."));
+    std::fclose(std::exchange(out_, nullptr));
+  }
+
+  double SeedsAnHour() const {
+    const double seconds = std::chrono::duration<double>(Clock::now() - start_).count();
+    return seconds > 0 ? 3600 * static_cast<double>(report_.count() - known_.size()) / seconds : 0;
+  }
+
+  // The first failure is what `gyre explain` explains next.
+  void PointToFirstFailure() {
+    const std::string& store = options_.place.store;
+    if (!first_stored_.has_value() || options_.batch.has_value()) return;
+    if (!PointLatest(store, first_stored_->second).ok()) return;
+    const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
+    const std::string seed = ToString(Seed{first_stored_->first, runs_.varies()});
+    console_.Print(Concat("\nWhat happened in seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
+  }
+
+  // `gyre bisect` makes these runs itself where the file is missing, so a full disk needs no word here.
+  void ShareCounts() const {
+    if (counted_.size() < 2) return;
+    const std::string text = ToJson(counted_).Dump();
+    for (const std::string& run : stored_) WriteFileAtomically(Concat(run, "/", kCensusFile), text).IgnoreError();
+  }
+
+  ExitStatus End(const absl::Status& failure) {
+    pool_.KillAll();
+    ShareCounts();
+    places_.clear();
+    progress_.Clear();
+    ExitStatus status = report_.status();
+    if (!failure.ok()) {
+      console_.Complain(failure);
+      status = Worst(status, ExitStatus::kUsage);
+    }
+    if (Interrupted()) {
+      console_.Complain("Interrupted: the summary covers the seeds that had ended.");
+      status = Worst(status, ExitStatus::kInterrupted);
+    }
+    console_.Print(report_.Summary());
+    PointToFirstFailure();
+    console_.Print(hint_);
+    if (!known_.empty() && options_.engine == "local") {
+      console_.Print(Concat("\n", known_.size(), " of these were done before.\n"));
+    }
+    if (report_.count() - known_.size() >= kManySeeds) {
+      console_.Print(absl::StrFormat("\n%.0f seeds an hour\n", SeedsAnHour()));
+    }
+    if (TimeIsOver()) console_.Print("\nThe time budget is used up.\n");
+    if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
+    if (out_ != nullptr) std::fclose(out_);
+    if (!options_.report.junit.empty()) {
+      const std::string text = report_.JUnit(options_.run.config.workload);
+      const absl::Status written = WriteFileAtomically(options_.report.junit, text);
+      if (!written.ok()) {
+        console_.Complain(written);
+        status = Worst(status, ExitStatus::kUsage);
+      }
+    }
+    return status;
+  }
+
+  using Clock = std::chrono::steady_clock;
+
+  const SweepOptions& options_;
+  const Words& words_;
+  const VariedRuns& runs_;
+  const std::optional<OldVersion>& old_;
+  const Console& console_;
+  StatusLine progress_{console_};
+  const Clock::time_point start_ = Clock::now();
+  ProgramFiles program_;
+  ProgramFiles old_program_;  // of --against
+  ReadFiles read_files_;
+  std::unique_ptr<SweepDb> db_;
+  std::unique_ptr<SweepRecord> record_;
+  std::set<uint64_t> known_;  // seeds that had ended before
+  SweepReport report_;
+  std::optional<std::pair<uint64_t, std::string>> first_stored_;  // failure: its seed, its directory
+  std::vector<std::string> stored_;  // the directories of all failures
+  std::vector<Census> counted_;      // of the first seeds
+  std::map<uint64_t, Place> places_;  // of the runs under way, by seed
+  std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
+  std::string hint_;  // of the first failure that has one
+  bool storing_ = true;
+  FILE* out_ = nullptr;
+  WorkerPool pool_;
+};
+
+// The seeds of this job, of an array of jobs.
+absl::Status TakePart(SweepOptions* options) {
+  if (!options->batch.has_value() || options->engine != "local") return absl::OkStatus();
+  const absl::StatusOr<SeedRange> part = PartOf(*options->seeds, *options->batch);
+  if (part.ok()) options->seeds = *part;
+  return part.status();
+}
+
+absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& options, std::vector<std::string>* notes) {
+  if (!options.against.has_value()) return std::nullopt;
+  const RunConfig& config = options.run.config;
+  absl::StatusOr<OldVersion> old = OldVersion::Of(*options.against, config);
+  if (!old.ok()) return old.status();
+  if (!config.compose.empty() && ChangesOfStack(old->In(config), config).empty()) {
+    notes->emplace_back("--against: both versions have the same images and services. If the new build replaced the old "
+                        "images, save those first with `docker save`, and add the archive: --against DIR,old.tar");
+  }
+  return *std::move(old);
+}
+
+ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
+  // A query names a file; without one its word may be the name of a test.
+  if (!line.positional.empty() && IsQuery(line.positional[0]) &&
+      (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line).ok())) {
+    return QueryResults(line.positional, console);
+  }
+  if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
+  SweepOptions& options = line.options;
+  absl::Status status = ResolveRun(&line, &options.run, options.place.store);
+  if (options.seed.has_value() && options.seeds.has_value()) {
+    status.Update(absl::InvalidArgumentError("Give --seed or --seeds, not both."));
+  }
+  if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
+  if (status.ok() && !options.seeds.has_value()) {
+    status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for instance --seeds 1-1000.");
+  }
+  if (!status.ok()) return Refuse(status, console);
+  const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);
+  if (!runs.ok()) return Refuse(runs.status(), console);
+  const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(options, &line.notes);
+  if (!old.ok()) return Refuse(old.status(), console);
+  if (status = TakePart(&options); !status.ok()) return Refuse(status, console);
+  for (const std::string& note : line.notes) console.Complain(note);
+  CatchInterrupts();
+  if (options.engine != "local") {
+    // Jobs that start in different hours must agree on --date now.
+    const std::optional<Date>& date = options.run.config.date;
+    const Words words = date ? AppendOptions(line.typed, {"--date", ShowOption({}, *date).AsString()}) : line.typed;
+    if (status = SweepElsewhere(options, words, console); !status.ok()) return Refuse(status, console);
+  }
+  return Sweep(options, line.typed, *runs, *old, console).RunAll();
+}
+
+std::string OtherHelp(const CommandLine<SweepOptions>& line) {
+  if (!line.positional.empty() && IsQuery(line.positional[0])) return QueryHelp();
+  return WorkloadHelp("sweep", line.options.run.config.workload);
+}
+
+const Command<SweepOptions> kSweepCommand(
+    {.name = "sweep",
+     .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGUMENTS OF THE PROGRAM]",
+     .summary = "Test many seeds in parallel",
+     .about = "Tests many seeds, one simulation per core, and prints and stores each failure at once. "
+              "`gyre sweep NAME` takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
+     .example = "gyre sweep -w broadcast --bin ./flood --seeds 1-1000 --jobs 4 --out seeds.jsonl",
+     .checks_words = false},
+    RunSweep, OtherHelp);
+
+}  // namespace
+}  // namespace gyre

@@ -1,0 +1,51 @@
+#include "tools/cli/why_late.h"
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/base/progress.h"
+#include "tools/run/store/store.h"
+#include "tools/run/store/stored_run.h"
+#include "tools/search/pauses.h"
+
+namespace gyre {
+namespace {
+
+absl::Status StoreWithCause(const FoundPauses& found, const std::string& store, StoreEntry* entry) {
+  StoredRunOptions options;
+  options.surroundings.directory = entry->path();
+  options.surroundings.interrupted = InterruptFlag();
+  const absl::StatusOr<StoredRun> run = RunAndWrite(found.smallest, options);
+  if (!run.ok() || !run->files.ok()) return run.ok() ? run->files : run.status();
+  if (Interrupted()) return absl::CancelledError("Interrupted.");
+  absl::Status written = WriteFileAtomically(Concat(entry->path(), "/", kPausesFile), ToJson(found.cause).Dump());
+  if (!written.ok()) return written;
+  const absl::StatusOr<std::string> path = entry->Commit(found.smallest.seed);
+  return path.ok() ? PointLatest(store, *path) : path.status();
+}
+
+}  // namespace
+
+absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+  absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
+  if (!entry.ok()) return entry.status();
+  StatusLine progress(console);
+  Trials trials(request.search);
+  trials.progress = [&] { progress.Show(Concat("Looking for the pause that matters: ", trials.runs(), " runs")); };
+  const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials);
+  progress.Clear();
+  if (!found.ok()) return found.status();
+  if (Interrupted()) return absl::CancelledError("Interrupted.");
+  const std::string& directory = config.command->directory;
+  console.Print(Concat(Painted(Paint::kStrong, PauseSentence(found->cause, directory), console.colour), "\n",
+                       PauseTable(found->cause, directory)));
+  if (absl::Status stored = StoreWithCause(*found, request.store, &*entry); !stored.ok()) return stored;
+  if (found->cause.kind == PauseCause::Kind::kPauses) {
+    const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
+    console.Print(Concat("\nThe run with no other pause:  ", ProgramName(), " replay", run, "\n"));
+  }
+  return found->cause;
+}
+
+}  // namespace gyre

@@ -1,0 +1,23 @@
+// The answer to why a user's command failed, for `gyre run`, `bisect` and `shrink`. One thread.
+#pragma once
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/pause_story.h"
+#include "tools/search/trials.h"
+
+namespace gyre {
+
+struct WhyLateRequest {
+  SearchOptions search;
+  std::string store;
+  bool others_pass = false;  // a run of another seed is known to pass
+};
+
+// Finds the pauses that matter, prints them, and stores the run that has no others as the latest.
+// REQUIRES: config.command.
+absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
+
+}  // namespace gyre

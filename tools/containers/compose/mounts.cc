@@ -1,0 +1,112 @@
+#include "tools/containers/compose/mounts.h"
+
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_replace.h"
+#include "sim/base/file.h"
+#include "tools/base/console.h"
+
+namespace gyre::compose {
+namespace {
+
+// Something of this machine that is not there. Docker makes a folder of it; a run leaves this machine as it is.
+void ReplaceMissing(const ServiceVolume& volume, const std::string& directory, Mount* mount, Remarks* remarks) {
+  const std::string shown = EscapeForTerminal(mount->source);
+  if (std::filesystem::path(mount->source).extension().string().size() > 2) {  // no folder, but for names as init.d
+    remarks->Refuse(volume.place, Concat("there is no ", shown, "; create it first."));
+    return;
+  }
+  remarks->Note(volume.place, Concat("there is no ", shown, "; an empty volume stands in for it."));
+  // Whoever mounts the same folder gets the same volume. No volume of a compose file begins so.
+  const std::string below = Concat(directory, "/");
+  const std::string path = mount->source.substr(mount->source.starts_with(below) ? below.size() : 1);
+  mount->source = Concat("_", absl::StrReplaceAll(path, {{"/", "_"}}));
+  mount->kind = Mount::Kind::kVolume;
+}
+
+// Secrets and configs.
+std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& file, const Variables& variables,
+                               Remarks* remarks) {
+  const std::string_view kind = wanted.is_secret ? "secret" : "config";
+  const auto& known = wanted.is_secret ? file.secrets : file.configs;
+  const auto found = known.find(wanted.name);
+  const std::string shown = EscapeForTerminal(wanted.name);
+  if (found == known.end()) {
+    remarks->Refuse(wanted.place, Concat("there is no ", kind, " \"", shown, "\": name its file below ", kind,
+                                         "s at the end of the file."));
+    return std::nullopt;
+  }
+  const auto& [path, written, variable] = found->second;
+  if (const std::optional<std::string> content = variable.empty() ? written : variables.Find(variable)) {
+    return Mount{.kind = Mount::Kind::kText, .target = wanted.target, .content = *content, .mode = wanted.mode,
+                 .user = wanted.user, .group = wanted.group};
+  }
+  if (!variable.empty()) {
+    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" needs the environment variable ",
+                                         EscapeForTerminal(variable), ", which is not set."));
+  } else if (path.empty()) {
+    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" is not a file: write it into one, and name ",
+                                         "that with file: ./", shown, "."));
+  } else if (!Exists(path)) {
+    remarks->Refuse(wanted.place, Concat("there is no ", EscapeForTerminal(path), "; create it first."));
+  } else {
+    return Mount{.kind = Mount::Kind::kFiles, .source = path, .target = wanted.target, .read_only = true};
+  }
+  return std::nullopt;
+}
+
+std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile& file, Remarks* remarks) {
+  Mount mount = volume.mount;
+  if (volume.is_named) {
+    const auto shared = file.volumes.find(mount.source);
+    if (shared == file.volumes.end()) {
+      const std::string shown = EscapeForTerminal(mount.source);
+      remarks->Refuse(volume.place,
+                      Concat("there is no volume \"", shown,
+                             "\": name it below volumes at the end of the file, or write ./", shown, " for a folder."));
+      return std::nullopt;
+    }
+    mount = shared->second;
+    mount.target = volume.mount.target;
+    mount.read_only |= volume.mount.read_only;
+    mount.subpath = volume.mount.subpath;
+    if (mount.kind == Mount::Kind::kFiles) {
+      mount.source = NormalPath(Concat(mount.source, "/", std::exchange(mount.subpath, "")));
+    }
+  }
+  if (mount.kind == Mount::Kind::kFiles) {
+    std::error_code error;
+    const std::filesystem::path real = std::filesystem::canonical(mount.source, error);
+    if (error) ReplaceMissing(volume, file.directory, &mount, remarks);
+    if (!error) mount.source = real.string();
+  }
+  return mount;
+}
+
+}  // namespace
+
+std::vector<Mount> MountsOf(const Service& service, const ImageConfig& image, const ComposeFile& file,
+                            const Variables& variables, Remarks* remarks) {
+  std::map<std::string, Mount> mounts;  // by target: a later one covers an earlier one
+  for (const std::string& target : image.volumes) {
+    const std::string path = NormalPath(target);
+    mounts[path] = {.kind = Mount::Kind::kVolume, .target = path};
+  }
+  for (const ServiceVolume& volume : service.volumes) {
+    if (std::optional<Mount> mount = VolumeMount(volume, file, remarks))
+      mounts[volume.mount.target] = *std::move(mount);
+  }
+  for (const ServiceFile& wanted : service.files) {
+    std::optional<Mount> mount = FileMount(wanted, file, variables, remarks);
+    if (mount.has_value()) mounts[wanted.target] = *std::move(mount);
+  }
+  std::vector<Mount> sorted;
+  sorted.reserve(mounts.size());
+  for (auto& [target, mount] : mounts) sorted.push_back(std::move(mount));
+  return sorted;
+}
+
+}  // namespace gyre::compose

@@ -1,0 +1,74 @@
+#include "tools/containers/compose/test_folder.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_join.h"
+#include "tools/base/console.h"
+
+namespace gyre::compose {
+namespace {
+
+constexpr std::string_view kFolder = "/opt/antithesis/test/v1";
+constexpr std::string_view kPrefixes[] = {"anytime_",         "eventually_",    "finally_",         "first_",
+                                          "parallel_driver_", "serial_driver_", "singleton_driver_"};
+
+bool IsCommandName(std::string_view name) {
+  return std::any_of(std::begin(kPrefixes), std::end(kPrefixes),
+                     [&](const auto& prefix) { return name.starts_with(prefix); });
+}
+
+// Files that editors and systems leave behind are hidden; commands call helpers.
+bool IsIgnored(std::string_view name) { return name.starts_with('.') || name.starts_with("helper_"); }
+
+// Says how the files become executable: those of this machine by one command.
+void RefuseModes(const ContainerFiles& files, const std::vector<std::string>& paths, const std::string& service,
+                 const Place& place, Remarks* remarks) {
+  std::vector<std::string> own;
+  for (const std::string& path : paths) {
+    const std::string found = files.Find(path).value_or("");
+    if (!files.IsInImage(found)) own.push_back(ShellWord(found));
+  }
+  const std::string shown =
+      Concat(EscapeForTerminal(paths[0]), " of ", EscapeForTerminal(service),
+             paths.size() == 1 ? " is" : Concat(" and ", paths.size() - 1, " more are"), " not executable: ");
+  remarks->Refuse(place, own.empty() ? Concat(shown, "add RUN chmod +x to the Dockerfile, and build the image again.")
+                                     : Concat(shown, "run chmod +x ", absl::StrJoin(own, " ")));
+}
+
+}  // namespace
+
+std::vector<std::string> FindTestCommands(const ContainerFiles& files, const std::string& service, const Place& place,
+                                          Remarks* remarks) {
+  std::vector<std::string> commands;
+  std::vector<std::string> not_executable;
+  const auto refuse = [&](const std::string& path, std::string_view what) {
+    remarks->Refuse(place, Concat(EscapeForTerminal(path), " of ", EscapeForTerminal(service), " ", what));
+  };
+  for (const std::string& name : files.List(kFolder)) {
+    const std::string folder = Concat(kFolder, "/", name);
+    for (const std::string& command : files.List(folder)) {
+      const std::string path = Concat(folder, "/", command);
+      const std::optional<std::string> found = files.Find(path);
+      struct stat status = {};
+      if (IsIgnored(command)) continue;
+      if (!found || stat(found->c_str(), &status) != 0) {
+        refuse(path, "is a symbolic link to nothing.");
+      } else if (S_ISDIR(status.st_mode)) {
+        continue;
+      } else if (!IsCommandName(command)) {
+        refuse(
+            path,
+            "is no test command: the name of one begins with first_, parallel_driver_, serial_driver_, "
+            "singleton_driver_, anytime_, eventually_ or finally_, and that of a file which these use with helper_.");
+      } else {
+        ((status.st_mode & 0111) == 0 ? not_executable : commands).push_back(path);
+      }
+    }
+  }
+  if (!not_executable.empty()) RefuseModes(files, not_executable, service, place, remarks);
+  return commands;
+}
+
+}  // namespace gyre::compose

@@ -1,0 +1,102 @@
+#include "tools/containers/images/engine.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <fstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/base/scoped_fd.h"
+#include "tools/base/console.h"
+#include "tools/containers/images/reference.h"
+
+namespace gyre {
+namespace {
+
+constexpr int kNoProgram = 127;
+
+// Podman takes who is root in a user namespace for the machine's root, whose images are others, unless it finds the
+// variables that it sets for its own children there.
+void TellPodmanWhoWeAre() {
+  for (const auto& [map, variable] : {std::pair{"/proc/self/uid_map", "_CONTAINERS_ROOTLESS_UID"},
+                                      std::pair{"/proc/self/gid_map", "_CONTAINERS_ROOTLESS_GID"}}) {
+    std::string inside, outside;
+    std::ifstream(map) >> inside >> outside;
+    if (outside == "0") return;
+    setenv(variable, outside.c_str(), 1);
+  }
+  setenv("_CONTAINERS_USERNS_CONFIGURED", "done", 1);
+}
+
+// The child.
+[[noreturn]] void ExecEngine(std::vector<std::string> words, int output, int errors) {
+  TellPodmanWhoWeAre();
+  dup2(open("/dev/null", O_RDONLY), 0);
+  dup2(output, 1);
+  dup2(errors, 2);
+  std::vector<char*> argv(words.size() + 1);
+  std::transform(words.begin(), words.end(), argv.begin(), [](std::string& word) { return word.data(); });
+  execvp(argv[0], argv.data());
+  _exit(errno == ENOENT || errno == EACCES ? kNoProgram : 1);
+}
+
+// Runs an engine's command and gives its output to `use`. The last word names an image. Errors are as for SaveFrom.
+absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<absl::Status(FileStream&)> use) {
+  const std::string& engine = words[0];
+  // The engine would read such a name as an option.
+  if (words.back().starts_with('-')) return absl::NotFoundError(engine);
+  int ends[2];
+  if (pipe2(ends, O_CLOEXEC) != 0) return FileError("start", engine, errno);
+  ScopedFd output(ends[0]), input(ends[1]);
+  const ScopedFd errors(memfd_create("errors", MFD_CLOEXEC));
+  const pid_t child = fork();
+  if (child < 0) return FileError("start", engine, errno);
+  if (child == 0) ExecEngine(words, input.get(), errors.get());
+  input.Reset();
+  FileStream archive(output.get(), engine);
+  absl::Status used = use(archive);
+  output.Reset();  // it ends if it has more to say
+  int status = 0;
+  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (WIFEXITED(status) && WEXITSTATUS(status) == kNoProgram) return absl::NotFoundError(engine);
+  // What it says of a pipe that was closed too early is no reason.
+  if (status != 0 && (used.ok() || archive.position() == 0)) {
+    const std::string said = ReadFile(Concat("/proc/self/fd/", errors.get())).value_or("");
+    return absl::UnavailableError(Concat(engine, " said: ", EscapeForTerminal(JoinedLines(said))));
+  }
+  return used;
+}
+
+}  // namespace
+
+std::optional<EngineImage> InspectImage(const std::string& name) {
+  constexpr size_t kLongestOutput = 1000;
+  for (const char* engine : kEngines) {
+    std::string digits;
+    const auto read_id = [&](FileStream& output) {
+      const absl::StatusOr<std::string> text = ReadText(output, kLongestOutput);
+      if (text.ok()) digits = DigestDigits(JoinedLines(*text));  // Podman leaves out "sha256:"
+      return text.status();
+    };
+    const absl::Status status = RunEngine({engine, "image", "inspect", "--format", "{{.Id}}", name}, read_id);
+    if (status.ok() && digits.size() == 64) return EngineImage{.engine = engine, .id = Concat("sha256:", digits)};
+  }
+  return std::nullopt;
+}
+
+absl::Status SaveFrom(const std::string& engine, const std::string& name,
+                      absl::FunctionRef<absl::Status(FileStream& archive)> use) {
+  return RunEngine({engine, "image", "save", name}, use);
+}
+
+}  // namespace gyre

@@ -1,0 +1,32 @@
+// Images from an engine on this machine, Docker or Podman. It is asked for what it has, and never to fetch anything.
+// One thread.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/status.h"
+#include "tools/containers/images/byte_stream.h"
+
+namespace gyre {
+
+inline constexpr const char* kEngines[] = {"docker", "podman"};
+
+struct EngineImage {
+  std::string engine = {};
+  // "sha256:4c1a...": the digest of its configuration or, with Docker's containerd store, of its index or manifest.
+  std::string id = {};
+
+  bool operator==(const EngineImage& other) const = default;
+};
+
+// The image that `name` means now, in the first engine that has it. nullopt if no engine runs or has such an image.
+std::optional<EngineImage> InspectImage(const std::string& name);
+
+// Runs `ENGINE image save NAME` and gives its output to `use`. NotFound: there is no such engine. Another error is that
+// of `use`, or a clause with what the engine said.
+absl::Status SaveFrom(const std::string& engine, const std::string& name,
+                      absl::FunctionRef<absl::Status(FileStream& archive)> use);
+
+}  // namespace gyre

@@ -1,0 +1,112 @@
+#include "tools/containers/images/image_config.h"
+
+#include <algorithm>
+#include <cstring>
+#include <ctime>
+#include <utility>
+
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/json.h"
+
+namespace gyre {
+namespace {
+
+absl::StatusOr<Json> Parsed(const std::string& text) {
+  absl::StatusOr<Json> json = ParseJson(text);
+  if (!json.ok()) return absl::DataLossError(Concat("its configuration is ", json.status().message()));
+  return json;
+}
+
+// Members that are missing, null or of another type leave what the image has without them.
+void Read(const Json& json, std::string_view name, std::string* text) {
+  const Json* const value = json.Find(name);
+  if (value != nullptr && value->is_string()) *text = value->AsString();
+}
+
+void Read(const Json& json, std::string_view name, std::vector<std::string>* texts) {
+  const Json* const value = json.Find(name);
+  if (value == nullptr || !value->is_array()) return;
+  texts->clear();
+  for (const Json& each : value->AsArray()) {
+    if (each.is_string()) texts->push_back(each.AsString());
+  }
+}
+
+// Nanoseconds; zero means the default.
+void Read(const Json& json, std::string_view name, Duration* duration) {
+  const Json* const value = json.Find(name);
+  if (value != nullptr && value->is_int() && value->AsInt() > 0) *duration = Nanoseconds(value->AsInt());
+}
+
+HealthCheck HealthOf(const Json& json, const std::vector<std::string>& shell) {
+  HealthCheck health;
+  std::vector<std::string> test;
+  Read(json, "Test", &test);
+  if (test.size() < 2 || test[0] == "NONE") return health;
+  if (test[0] == "CMD-SHELL") health.command = shell;
+  health.command.insert(health.command.end(), test.begin() + 1, test.end());
+  Read(json, "Interval", &health.interval);
+  Read(json, "Timeout", &health.timeout);
+  Read(json, "StartPeriod", &health.start_period);
+  Read(json, "StartInterval", &health.start_interval);
+  const Json* const retries = json.Find("Retries");
+  if (retries != nullptr && retries->is_int() && retries->AsInt() > 0) {
+    health.retries = static_cast<uint32_t>(retries->AsInt());
+  }
+  return health;
+}
+
+}  // namespace
+
+absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text) {
+  const absl::StatusOr<Json> json = Parsed(text);
+  if (!json.ok()) return json.status();
+  ImageConfig config;
+  const Json* const run = json->Find("config");
+  if (run == nullptr) return config;
+  Read(*run, "Entrypoint", &config.entrypoint);
+  Read(*run, "Cmd", &config.command);
+  Read(*run, "User", &config.user);
+  std::string directory;
+  Read(*run, "WorkingDir", &directory);
+  if (!directory.empty()) config.directory = directory;
+  std::vector<std::string> shell;
+  Read(*run, "Shell", &shell);
+  if (!shell.empty()) config.shell = shell;
+  std::vector<std::string> env;
+  Read(*run, "Env", &env);
+  for (const std::string& each : env) {
+    const std::pair<std::string, std::string> variable = absl::StrSplit(each, absl::MaxSplits('=', 1));
+    config.env.push_back(variable);
+  }
+  if (const Json* const volumes = run->Find("Volumes"); volumes != nullptr && volumes->is_object()) {
+    for (const auto& [path, nothing] : volumes->AsObject()) config.volumes.push_back(path);
+    std::sort(config.volumes.begin(), config.volumes.end());
+  }
+  if (const Json* const health = run->Find("Healthcheck"); health != nullptr) {
+    config.health = HealthOf(*health, config.shell);
+  }
+  return config;
+}
+
+int64_t CreationTime(const std::string& text) {
+  std::string created;
+  if (const absl::StatusOr<Json> json = Parsed(text); json.ok()) Read(*json, "created", &created);
+  // RFC 3339: "2026-05-17T09:30:00.123+02:00"
+  std::tm time = {};
+  const char* const rest = strptime(created.c_str(), "%Y-%m-%dT%H:%M:%S", &time);
+  if (rest == nullptr || strptime(rest + std::strspn(rest, ".0123456789"), "%z", &time) == nullptr) return 0;
+  const int64_t offset = time.tm_gmtoff;
+  return timegm(&time) - offset;
+}
+
+absl::StatusOr<std::vector<std::string>> LayerDigests(const std::string& text) {
+  const absl::StatusOr<Json> json = Parsed(text);
+  if (!json.ok()) return json.status();
+  std::vector<std::string> digests;
+  if (const Json* const files = json->Find("rootfs"); files != nullptr) Read(*files, "diff_ids", &digests);
+  return digests;
+}
+
+}  // namespace gyre

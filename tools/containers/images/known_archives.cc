@@ -1,0 +1,86 @@
+#include "tools/containers/images/known_archives.h"
+
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "sim/base/file.h"
+#include "sim/base/json.h"
+#include "sim/base/owned_directory.h"
+
+namespace gyre {
+namespace {
+
+// Raise it when the choice of images from an archive changes, so that known archives are read again.
+constexpr int64_t kArchivesVersion = 2;
+constexpr char kArchives[] = "/archives";
+
+std::string FileOf(const std::string& store, const ArchiveState& state) {
+  return Concat(store, kArchives, "/", DigestOf(state.path).Hex(), ".json");
+}
+
+Json ToJson(const ArchiveState& state) {
+  return Json::ObjectOf(
+      {{"path", state.path}, {"bytes", state.bytes}, {"changed", state.changed}, {"inode", state.inode}});
+}
+
+Json ToJson(const std::vector<std::string>& texts) {
+  Json::Array array;
+  for (const std::string& text : texts) array.emplace_back(text);
+  return array;
+}
+
+std::vector<std::string> TextsOf(const Json* array) {
+  std::vector<std::string> texts;
+  if (array == nullptr || !array->is_array()) return texts;
+  for (const Json& text : array->AsArray()) {
+    if (text.is_string()) texts.push_back(text.AsString());
+  }
+  return texts;
+}
+
+}  // namespace
+
+ArchiveState StateOf(const std::string& archive) {
+  struct stat status;
+  if (stat(archive.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return {};
+  return {std::filesystem::absolute(archive).lexically_normal().string(), status.st_size,
+          status.st_mtim.tv_sec * 1000000000 + status.st_mtim.tv_nsec, status.st_ino};
+}
+
+std::vector<ArchivedImage> KnownImages(const std::string& store, const ArchiveState& state) {
+  const absl::StatusOr<Json> known = ParseJson(ReadFile(FileOf(store, state)).value_or(""));
+  if (state.path.empty() || !known.ok()) return {};
+  const Json* const version = known->Find("version");
+  if (version == nullptr || !(*version == Json(kArchivesVersion))) return {};
+  const Json* const then = known->Find("archive");
+  const Json* const list = known->Find("images");
+  if (then == nullptr || !(*then == ToJson(state)) || list == nullptr || !list->is_array()) return {};
+  std::vector<ArchivedImage> images;
+  for (const Json& each : list->AsArray()) {
+    const Json* const digest = each.Find("digest");
+    if (digest == nullptr || !digest->is_string()) return {};
+    images.push_back(
+        {.digest = digest->AsString(), .names = TextsOf(each.Find("names")), .pins = TextsOf(each.Find("pins"))});
+  }
+  return images;
+}
+
+void RememberImages(const std::string& store, const ArchiveState& state, const std::vector<ArchivedImage>& images) {
+  if (state.path.empty() || !MakeDirectories(Concat(store, kArchives)).ok()) return;
+  Json::Array list;
+  for (const ArchivedImage& image : images) {
+    list.push_back(
+        Json::ObjectOf({{"digest", image.digest}, {"names", ToJson(image.names)}, {"pins", ToJson(image.pins)}}));
+  }
+  const Json known =
+      Json::ObjectOf({{"version", kArchivesVersion}, {"archive", ToJson(state)}, {"images", std::move(list)}});
+  WriteFileAtomically(FileOf(store, state), known.Dump() + "\n").IgnoreError();
+}
+
+void ForgetArchives(const std::string& store) { RemoveTree(Concat(store, kArchives)); }
+
+}  // namespace gyre

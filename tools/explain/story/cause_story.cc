@@ -1,0 +1,175 @@
+#include "tools/explain/story/cause_story.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "sim/base/concat.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/tellers.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostForerunners = 3;  // messages that led to a blamed one
+constexpr size_t kMostFollowers = 4;
+constexpr size_t kLinesAtCause = 6;  // before it, and as many after it
+constexpr size_t kMostOfOperation = 16;
+constexpr size_t kMostAtTurningPoint = 10;
+constexpr Duration kAroundCause = Seconds(1);
+
+// Ids count each sender's messages, so two runs agree on them until they part.
+uint32_t MessageWithId(const JournalIndex& index, uint64_t id, int64_t sent) {
+  const std::vector<IndexedMessage>& messages = index.messages();
+  for (size_t i = index.FirstSent(sent); i < messages.size() && messages[i].sent == sent; ++i) {
+    if (messages[i].id == id) return static_cast<uint32_t>(i);
+  }
+  return kNoMessageIndex;
+}
+
+// The message, what it followed from, and what its receiver sent on reading it.
+void AddWithNeighbours(const JournalIndex& index, uint32_t number, std::vector<uint32_t>* numbers) {
+  const std::vector<IndexedMessage>& messages = index.messages();
+  numbers->push_back(number);
+  if (messages[number].is_packet) return;
+  uint32_t before = messages[number].cause;
+  for (size_t i = 0; i < kMostForerunners && before != kNoMessageIndex; ++i, before = messages[before].cause) {
+    numbers->push_back(before);
+  }
+  const size_t end = index.FirstSent(messages[number].ended + kReaction.ns());
+  size_t followers = 0;
+  for (size_t i = index.FirstSent(messages[number].ended); i < end; ++i) {
+    if (messages[i].read == number && ++followers <= kMostFollowers) numbers->push_back(static_cast<uint32_t>(i));
+  }
+}
+
+void SortUnique(std::vector<uint32_t>* numbers) {
+  std::sort(numbers->begin(), numbers->end());
+  numbers->erase(std::unique(numbers->begin(), numbers->end()), numbers->end());
+}
+
+void AddBlamedMessages(const Blame& blame, const JournalIndex& index, Story* story) {
+  for (const std::optional<Sighting>& seen :
+       {std::optional(blame.changed), std::optional(blame.event), blame.earlier, blame.third, blame.trigger}) {
+    if (!seen.has_value() || seen->peer.empty()) continue;
+    const uint32_t number = MessageWithId(index, seen->message, seen->sent.ns());
+    if (number == kNoMessageIndex) continue;
+    AddWithNeighbours(index, number, &story->messages);
+    const auto is = [&](const Sighting& other) { return !other.peer.empty() && other.message == seen->message; };
+    if (is(blame.event) || is(blame.changed)) story->blamed.push_back(number);
+  }
+  SortUnique(&story->messages);
+  SortUnique(&story->blamed);
+}
+
+void AddLinesAround(const Sighting& seen, const Evidence& evidence, Instant end, Story* story) {
+  const std::vector<LogLine>& log = evidence.log();
+  // Real servers log too much for nearness to mean anything.
+  if (evidence.index() != nullptr && evidence.index()->has_packets() && seen.kind != TraceEvent::Kind::kLog) return;
+  const auto later = [](Instant time, const LogLine& line) { return time < line.time; };
+  const auto at = static_cast<size_t>(std::upper_bound(log.begin(), log.end(), seen.time, later) - log.begin());
+  for (size_t i = at - std::min(at, kLinesAtCause); i < std::min(at + kLinesAtCause, log.size()); ++i) {
+    const bool is_near = std::abs((log[i].time - seen.time).ns()) <= kAroundCause.ns() && log[i].time <= end;
+    if (is_near) story->lines.push_back(static_cast<uint32_t>(i));
+  }
+  SortUnique(&story->lines);
+}
+
+// A moment for the stretch, and the messages between nodes that were sent in it: of many those of the rarest types.
+void AddTurningPoint(const TurningPoint& turn, const Evidence& evidence, Story* story) {
+  const auto later = std::find_if(story->moments.begin(), story->moments.end(),
+                                  [&](const Moment& moment) { return moment.time > turn.from; });
+  if (later == story->moments.end()) return;
+  const std::string words = Concat("Chance decides within the next ", LengthInWords(turn.to - turn.from), ".");
+  story->moments.insert(later, {turn.from, Moment::Kind::kCause, words});
+  if (evidence.index() == nullptr || evidence.index()->has_packets()) return;
+  const JournalIndex& index = *evidence.index();
+  const std::vector<IndexedMessage>& messages = index.messages();
+  std::vector<size_t> of_type(index.types().size());
+  for (const IndexedMessage& message : messages) ++of_type[message.type];
+  const auto is_client = [&](uint32_t endpoint) { return index.endpoints()[endpoint].role == NodeRole::kClient; };
+  std::vector<uint32_t> sent;
+  for (size_t i = index.FirstSent(turn.from.ns()), end = index.FirstSent(turn.to.ns()); i < end; ++i) {
+    if (!is_client(messages[i].from) && !is_client(messages[i].to)) sent.push_back(static_cast<uint32_t>(i));
+  }
+  std::stable_sort(sent.begin(), sent.end(),
+                   [&](uint32_t a, uint32_t b) { return of_type[messages[a].type] < of_type[messages[b].type]; });
+  sent.resize(std::min(sent.size(), kMostAtTurningPoint));
+  story->messages.insert(story->messages.end(), sent.begin(), sent.end());
+  SortUnique(&story->messages);
+}
+
+// An operation of the other run with the same request, begun nearest in time.
+std::optional<uint32_t> SameOperation(const Op& op, const History& other) {
+  std::optional<uint32_t> best;
+  const auto distance = [&](uint32_t i) {
+    return std::pair(std::abs((other[i].time - op.time).ns()), other[i].process != op.process);
+  };
+  for (uint32_t i = 0; i < other.size(); ++i) {
+    const Op& each = other[i];
+    if (each.type != OpType::kInvoke || each.process == kNemesis || each.f != op.f || each.value != op.value) continue;
+    if (!best.has_value() || distance(i) < distance(*best)) best = i;
+  }
+  return best;
+}
+
+}  // namespace
+
+void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
+  story->cause = cause;
+  if (story->moments.empty() || cause.is_elsewhere) return;
+  if (!cause.blame.has_value()) {
+    const std::optional<TurningPoint>& turn = cause.turning_point;
+    if (turn.has_value() && !cause.needs_no_luck()) AddTurningPoint(*turn, evidence, story);
+    return;
+  }
+  const Blame& blame = *cause.blame;
+  const Instant end = story->moments.back().time;
+  // The last fault and the rarest line were guesses.
+  std::erase_if(story->moments, [](const Moment& moment) {
+    return moment.kind == Moment::Kind::kFault || moment.kind == Moment::Kind::kLog;
+  });
+  for (const FaultSpan& fault : evidence.faults()) {
+    const bool is_told = blame.event.kind == TraceEvent::Kind::kDeath && blame.event.time == fault.from;
+    if (blame.changed.kind != TraceEvent::Kind::kFault || fault.from != blame.changed.time || is_told) continue;
+    story->moments.push_back({fault.from, Moment::Kind::kFault, AsSentence(fault.text)});
+  }
+  for (const std::optional<Sighting>& seen : {blame.earlier, std::optional(blame.event)}) {
+    if (!seen.has_value() || seen->time > end || seen->kind == TraceEvent::Kind::kStart) continue;
+    AddLinesAround(*seen, evidence, end, story);
+    const bool is_operation = !seen->peer.empty() && seen->peer == seen->client;  // which has its own moment
+    const std::string words = InWords(*seen);
+    if (is_operation || words.empty()) continue;
+    story->moments.push_back({seen->time, Moment::Kind::kCause, Concat(words, ".")});
+  }
+  std::stable_sort(story->moments.begin(), story->moments.end(),
+                   [](const Moment& a, const Moment& b) { return a.time < b.time; });
+  if (evidence.index() != nullptr) AddBlamedMessages(blame, *evidence.index(), story);
+}
+
+Story PassingStory(const Story& story, const Evidence& failing, const Evidence& passing) {
+  Story other;
+  other.subject = story.subject;
+  Instant end = story.moments.empty() ? Instant() : story.moments.back().time;
+  for (const uint32_t invoke : story.operations) {
+    const std::optional<uint32_t> same = SameOperation(failing.history()[invoke], passing.history());
+    if (!same.has_value()) continue;
+    const Deed deed = passing.DeedAt(*same);
+    other.operations.push_back(*same);
+    end = std::max(end, deed.to);
+    std::vector<uint32_t> messages = passing.MessagesOf(deed);
+    messages.resize(std::min(messages.size(), kMostOfOperation));
+    other.messages.insert(other.messages.end(), messages.begin(), messages.end());
+  }
+  // Two moments without words: they say for which stretch of time faults are wanted.
+  if (!story.moments.empty()) other.moments = {{story.moments.front().time, {}, ""}, {end, {}, ""}};
+  if (failing.index() == nullptr || passing.index() == nullptr) return other;
+  for (const uint32_t number : story.messages) {
+    const IndexedMessage& message = failing.index()->messages()[number];
+    const uint32_t same = MessageWithId(*passing.index(), message.id, message.sent);
+    if (same != kNoMessageIndex) other.messages.push_back(same);
+  }
+  AddBlamedMessages(*story.cause->blame, *passing.index(), &other);
+  return other;
+}
+
+}  // namespace gyre

@@ -1,0 +1,318 @@
+#include "tools/explain/story/cause_words.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "sim/faults/nemesis.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/evidence.h"
+#include "tools/search/cause/remedy.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kQuotedLine = 110;  // columns
+
+using CauseSentence = std::pair<std::string_view, std::string_view>;
+
+// Blanks name a sighting of the blame by a letter (event, b: earlier, c: third, trigger, restart, x: changed) and one
+// of its aspects (AspectOf). A part in brackets is left out if one of its blanks has no value.
+constexpr CauseSentence kCauseSentences[] = {
+    {"all-restarted", "{nodes} ended together at {e.time} and started again, first {c.node}, {c.gap} later.[ It "
+                      "{c.did}.]"},
+    {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
+    {"asked-again", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} sent it again, "
+                    "as the answer {c.fate}."},
+    {"asked-another", "{b} at {b.time} and got no answer[: {c.whose} {c.fate}]. {b.gap} later it sent the same to "
+                      "{e.peer}."},
+    {"asked-twice", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} had no answer "
+                    "yet, and sent it again."},
+    {"bad-disk", "At {e.time} {e}.[ It started again at {r.first}.][ It {b.did} at {b.time}.][ It started again at "
+                 "{r.last}.][ In a power failure at {c.time}, {c}.]"},
+    {"below-own", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} it {b.did}."},
+    {"clock-ahead", "The clock of {nodes} jumped ahead by {length} at {e.time}."},
+    {"clock-back", "The clock of {nodes} went back by {length} at {e.time}."},
+    {"clock-drifts", "The clock of {nodes} drifted by {amount} ppm from {e.time} on."},
+    {"clock-strobes", "The clock of {nodes} jumped back and forth by {length} from {e.time} on."},
+    {"crash-point", "A fault struck between two changes of files: {e}."},
+    {"cut-off", "{e} at {e.time}[ {t.alone}], when a partition had cut it off from {nodes} for {c.gap}."},
+    {"died-after", "{e} at {e.time}, {b.gap} after it {b.did}."},
+    {"falls", "{e} at {e.time}[, upon {t.news}], though at {b.time} it {b.did}."},
+    {"forgets", "After its restart at {r.time}, {e} at {e.time}, though at {b.time} it {b.did}."},
+    {"interleaved", "{e.node} got {e.what} for {e.client} at {e.time}, between two steps of the operation of "
+                    "{b.client}: {b.what} and {c.what}."},
+    {"late", "{e} at {e.time}, {e.delay} after it was sent."},
+    {"lost-answer", "{b}, but its answer {e.what} {e.fate} at {e.time}."},
+    {"lost-for-good", "{e.peer} sent {e.what} to {e.node} at {e.sent}. It {e.fate}, and was never sent again."},
+    {"lost-writes", "In a power failure at {e.time}, {e}.[ {b.gap} earlier it {b.did}.]"},
+    {"not-made-up", "Other lost messages like {e.what} are made up for by {b.name}, but not the one that {e.node} "
+                    "missed at {e.time}. The last {b.name} reached {e.node} at {b.time}."},
+    {"old-news", "{b} at {b.time} upon {e.what} that {e.peer} had sent {e.delay} earlier, before the request."},
+    {"old-state", "{e.node} answered {b.what} of {e.peer} from an old state at {e.time}: {e.what}."},
+    {"old-trigger", "{e} at {e.time} upon an outdated {b.what} from {b.peer}, sent at {b.sent}."},
+    {"out-of-turn", "A thread ran ahead of one that had waited longer, at {c.time}[, while {e.node} worked on {e.what} "
+                    "of {e.peer}][ and on {b.what} of {b.peer}]."},
+    {"outdated", "{e} at {e.time}[ {t.alone}], though it was out of date: it {c.did}, but at {b.time} {b}."},
+    {"overlap", "{e.node} got {e.what} for {e.client} at {e.time}, while it was still working on {b.what} for "
+                "{b.client}, which had come {b.gap} earlier."},
+    {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}[, and {c.did}]."},
+    {"preempted", "A thread was preempted after {amount} instructions at {c.time}[, while {e.node} worked on {e.what} "
+                  "of {e.peer}][ and on {b.what} of {b.peer}]."},
+    {"refused", "{e.node} answered {b.what} of {b.node} with {e.what} at {e.time}, which says that it had no effect. "
+                "But it had[: {c} at {c.time}, and did not wait for the outcome]."},
+    {"replaced", "{e} at {e.time}, though {b.node} had taken over at {b.time}, while a partition cut {e.node} off."},
+    {"restarted", "{e} at {e.time}[ along with {nodes}][, {b.gap} after its start,] and started again {c.gap} "
+                  "later.[ It {c.did}.]"},
+    {"skipped", "{e.node} got {b.what} from {b.peer} at {b.time}, before the earlier {e.what}: that {c.fate} at "
+                "{c.time}, and came again at {e.time}."},
+    {"twice", "{e} twice, at {b.time} and at {e.time}: the network had duplicated it."},
+    {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}[, upon {t.news}]."},
+    {"two-receivers", "{b} at {b.time}, and[, after its restart at {r.time},] also to {e.peer} at {e.time}."},
+    {"unanswered", "{b} at {b.time}[, {times} in all,] and got no answer[: {c.whose} {c.fate}]. {b.gap} later "
+                   "it {e.did} all the same."},
+    {"woke-up", "{e.node} stood still for {length} from {c.time} on, and then {e.did}."},
+};
+
+constexpr CauseSentence kRemedySentences[] = {
+    {"all-paused", "If they are paused instead, from the {x.fault} at {x.time} on, and so keep their memory"},
+    {"arrives", "If {x.type} reaches {x.node}"},
+    {"at-once", "If {x.type} reaches {x.node} at once"},
+    {"healed", "If the partition ends at {x.time}"},
+    {"held-back", "If {x.type} reaches {x.node} only after that"},
+    {"in-order", "If {x.node} gets {x.type} in the order of sending"},
+    {"in-time", "If {x.type} reaches {x.node} in time"},
+    {"in-turn", "If the threads run in turn"},
+    {"later", "If the {x.fault} comes {postponed} later"},
+    {"left-out", "Without that {x.name} of {x.node}"},
+    {"lost", "If {x.node} does not get {x.what} from {x.peer} at {x.time}"},
+    {"newest", "With an answer from the newest state"},
+    {"not-preempted", "Without this preemption"},
+    {"nothing-lost", "If the power failure takes nothing"},
+    {"once", "If {x.type} arrives only once"},
+    {"one-by-one", "If the request of {x.node} arrives only when the other operation is over"},
+    {"only-this", "If only the first {x.name} arrives"},
+    {"paused", "If {spared} is paused instead, from the {x.fault} at {x.time} on, and so keeps its memory"},
+    {"spares", "If the {x.fault} at {x.time} spares {spared}"},
+    {"without", "Without the {x.fault} at {x.time}"},
+};
+
+std::string SecondsOf(Instant time, int decimals) {
+  return absl::StrFormat("%.*f s", decimals, static_cast<double>(time.ns()) / 1e9);
+}
+
+// Milliseconds, unless two of the instants would then look the same.
+int DecimalsFor(const std::vector<Instant>& instants) {
+  for (const Instant one : instants) {
+    for (const Instant other : instants) {
+      if (one != other && SecondsOf(one, 3) == SecondsOf(other, 3)) return 6;
+    }
+  }
+  return 3;
+}
+
+std::string TypeOf(const Sighting& seen) {
+  return seen.is_packet ? Concat("a packet (", seen.text, ")") : seen.text.empty() ? "a message" : seen.text;
+}
+
+// "append (term 3, 2 entries)"
+std::string WhatOf(const Sighting& seen) {
+  if (!seen.details.is_object() || seen.details.AsObject().empty()) return TypeOf(seen);
+  std::vector<std::string> members;
+  for (const auto& [name, value] : seen.details.AsObject()) {
+    const std::string text = value.is_string() ? value.AsString() : value.Dump();
+    members.push_back(name.starts_with('#') ? Concat(text, " in ", name.substr(1)) : Concat(name, " ", text));
+  }
+  return Concat(TypeOf(seen), " (", absl::StrJoin(members, ", "), ")");
+}
+
+std::string FaultOf(const Sighting& seen) {
+  const Json* f = seen.details.Find("f");
+  const NemesisAct* act = f != nullptr && f->is_string() ? FindNemesisAct(f->AsString()) : nullptr;
+  if (act == nullptr) return "fault";
+  const std::string name = NemesisOf(*act).name;
+  return name == "power" ? "power failure" : name == "clock" || name == "disk" ? Concat(name, " fault") : name;
+}
+
+// "n0, n1 and n2"
+std::string ListOf(const std::vector<std::string>& names) {
+  if (names.size() < 2) return absl::StrJoin(names, "");
+  return Concat(absl::StrJoin(names.begin(), names.end() - 1, ", "), " and ", names.back());
+}
+
+enum class Tense : uint8_t { kPast, kPresent };
+
+std::string DidOf(const Sighting& seen, Tense tense = Tense::kPast) {
+  const auto verb = [&](const char* past, const char* present) { return tense == Tense::kPast ? past : present; };
+  switch (seen.kind) {
+    case TraceEvent::Kind::kSend:
+    case TraceEvent::Kind::kPacket:
+      return seen.peer == seen.client ? Concat(verb("answered ", "answers "), seen.peer, " with ", WhatOf(seen))
+                                      : Concat(verb("sent ", "sends "), WhatOf(seen), " to ", seen.peer);
+    case TraceEvent::Kind::kReceive:
+      return Concat(verb("got ", "gets "), WhatOf(seen), " from ", seen.peer);
+    case TraceEvent::Kind::kDrop:
+      return Concat(verb("missed ", "misses "), WhatOf(seen), " from ", seen.peer);
+    case TraceEvent::Kind::kLog:
+      return Concat(verb("logged", "logs"), " \"", Shortened(seen.text, kQuotedLine), "\"");
+    case TraceEvent::Kind::kDeath:
+      if (seen.text == kDeathByPower) return verb("lost power", "loses power");
+      return seen.text == kDeathByKill ? verb("was killed", "is killed") : verb("ended", "ends");
+    case TraceEvent::Kind::kFinding:
+      return InOneLine(DeedInWords(RunFinding{seen.time, seen.node, "", seen.details}));
+    default:
+      return "";
+  }
+}
+
+std::string WholeOf(const Sighting& seen, Tense tense = Tense::kPast) {
+  std::string did = DidOf(seen, tense);
+  // A flipped bit is the one finding that is no deed of its node.
+  if (did.empty() || (seen.kind == TraceEvent::Kind::kFinding && seen.details.Find("bit") != nullptr)) return did;
+  return Concat(seen.node, " ", did);
+}
+
+class BlameWriter {
+ public:
+  explicit BlameWriter(const Blame& blame) : blame_(blame) {}
+
+  // Empty if the table has no such sentence, or the blame lacks what it needs.
+  std::string Write(absl::Span<const CauseSentence> table, std::string_view name) {
+    const auto row = std::find_if(table.begin(), table.end(), [&](const auto& each) { return each.first == name; });
+    if (row == table.end()) return "";
+    told_.clear();
+    Fill(row->second);  // to learn which instants it tells
+    decimals_ = DecimalsFor(told_);
+    return EscapeForTerminal(Fill(row->second));
+  }
+
+ private:
+  std::string Fill(std::string_view form) {
+    std::string filled;
+    for (size_t at = 0; at < form.size(); ++at) {
+      if (form[at] != '{' && form[at] != '[') {
+        filled.push_back(form[at]);
+        continue;
+      }
+      const bool is_blank = form[at] == '{';
+      const size_t end = form.find(is_blank ? '}' : ']', at);
+      const std::string_view inner = form.substr(at + 1, end - at - 1);
+      const std::string part = is_blank ? ValueOf(inner) : Fill(inner);
+      if (is_blank && part.empty()) return "";
+      filled += part;
+      at = end;
+    }
+    return filled;
+  }
+
+  std::string ValueOf(std::string_view blank) {
+    if (blank == "amount") return Concat(blame_.amount);
+    if (blank == "length") return LengthInWords(Duration(blame_.amount));
+    if (blank == "nodes") return ListOf(blame_.nodes);
+    if (blank == "number") return blame_.number;
+    if (blank == "postponed") return LengthInWords(kPostponed);
+    if (blank == "times") return blame_.amount > 1 ? Concat(blame_.amount, " times") : "";
+    if (blank == "spared") return blame_.spared;
+    const std::optional<Sighting> sightings[] = {blame_.event,   blame_.earlier, blame_.third,
+                                                 blame_.trigger, blame_.restart, blame_.changed};
+    const std::optional<Sighting>& seen = sightings[std::string_view("ebctrx").find(blank[0])];
+    if (!seen.has_value()) return "";
+    return blank.size() == 1 ? WholeOf(*seen) : AspectOf(*seen, blank.substr(2));
+  }
+
+  std::string AspectOf(const Sighting& seen, std::string_view aspect) {
+    const bool is_request = seen.peer == seen.client;
+    if (aspect == "alone") return is_request && seen.peer == blame_.event.peer ? "without waiting for anybody" : "";
+    if (aspect == "client") return seen.client;
+    if (aspect == "delay") return LengthInWords(seen.time - seen.sent);
+    if (aspect == "did") return DidOf(seen);
+    if (aspect == "fault") return FaultOf(seen);
+    if (aspect == "first" || aspect == "last") {  // its time, if it came before or after the earlier one
+      const bool is_last = blame_.earlier.has_value() && seen.time > blame_.earlier->time;
+      return is_last == (aspect == "last") ? Tell(seen.time) : "";
+    }
+    if (aspect == "gap") return LengthInWords(Duration(std::abs((seen.time - blame_.event.time).ns())));
+    if (aspect == "later") {
+      return seen.sent == blame_.event.sent ? "right after it" : Concat("at ", Tell(seen.sent));
+    }
+    if (aspect == "news") return is_request || seen.is_packet ? "" : Concat(WhatOf(seen), " from ", seen.peer);
+    if (aspect == "name") return seen.text.empty() ? "message" : seen.text;
+    if (aspect == "node") return seen.node;
+    if (aspect == "peer") return seen.peer;
+    if (aspect == "sent") return Tell(seen.sent);
+    if (aspect == "time") return Tell(seen.time);
+    if (aspect == "type") {
+      return Concat("that ", seen.is_packet ? "packet" : seen.text.empty() ? "message" : seen.text);
+    }
+    if (aspect == "what") return WhatOf(seen);
+    if (aspect == "whose") return seen.node == blame_.event.node ? "the answer" : "the request";
+    if (seen.dropped.empty()) return Concat("arrived only at ", Tell(seen.time));
+    return seen.dropped == "partition" ? "was lost in a partition" : "was lost";
+  }
+
+  std::string Tell(Instant time) {
+    told_.push_back(time);
+    return SecondsOf(time, decimals_);
+  }
+
+  const Blame& blame_;
+  std::vector<Instant> told_;
+  int decimals_ = 3;
+};
+
+std::string ShareInWords(const Share& share) { return Concat(share.count, " of ", share.of); }
+
+std::string CutShort(const Cause& cause) { return Concat("cut short at ", SecondsOf(*cause.cut_short, 3)); }
+
+std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
+  const Blame& blame = *cause.blame;
+  std::string text = Concat(remedy, blame.others_remain ? ", this failure is gone, though the run has others"
+                                                        : ", this run passes");
+  if (cause.cut_short.has_value() && !blame.others_remain) text += Concat(" (", CutShort(cause), ")");
+  if (blame.control.of > 0) {
+    text += Concat("; of ", blame.control.of, blame.control.of == 1 ? " change" : " changes", " to other messages, ",
+                   blame.control.count == 0 ? "none" : Concat(blame.control.count), " had that effect");
+  }
+  text += ".";
+  // Numbers that show no contrast are no evidence.
+  if (blame.failing.of > 1 && 3 * blame.passing.count * blame.failing.of < 2 * blame.failing.count * blame.passing.of) {
+    return Concat("This happens in ", ShareInWords(blame.failing), " runs that fail, and in ",
+                  ShareInWords(blame.passing), " that pass. ", text);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string InWords(const Sighting& seen) { return EscapeForTerminal(WholeOf(seen, Tense::kPresent)); }
+
+CauseWords InWords(const Cause& cause) {
+  if (cause.blame.has_value()) {
+    BlameWriter writer(*cause.blame);
+    const std::string why = writer.Write(kCauseSentences, cause.blame->pattern);
+    const std::string remedy = writer.Write(kRemedySentences, cause.blame->remedy);
+    const bool is_elsewhere = cause.cut_short.has_value() && cause.is_elsewhere;
+    const std::string where = is_elsewhere ? Concat(" (So it is in this run when ", CutShort(cause), ".)") : "";
+    if (!why.empty() && !remedy.empty()) return {"Why", Concat(why, where), EvidenceOf(cause, remedy), remedy};
+  }
+  if (cause.needs_no_luck()) {
+    return {"When", "In ordinary operation: the failure needs no fault, and no lost or overtaken message.",
+            Concat("Without these, all ", cause.calm.of, " other seeds fail the same way."), ""};
+  }
+  if (const std::optional<TurningPoint>& turn = cause.turning_point) {
+    const int decimals = DecimalsFor({turn->from, turn->to});
+    const std::string from = SecondsOf(turn->from, decimals);
+    const std::string to = SecondsOf(turn->to, decimals);
+    return {"When", Concat("Chance decided between ", from, " and ", to, "."),
+            Concat("With other chances from ", from, " or earlier on, ", ShareInWords(turn->fail_before),
+                   " runs fail; from ", to, " or later on, ", ShareInWords(turn->fail_after), "."),
+            ""};
+  }
+  return {};
+}
+
+}  // namespace gyre

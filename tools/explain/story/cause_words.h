@@ -1,0 +1,24 @@
+// The cause of a failure in words: the one answer of `gyre bisect`, `gyre explain` and the page. Pure functions, any
+// thread.
+#pragma once
+
+#include <string>
+
+#include "tools/search/cause/cause.h"
+
+namespace gyre {
+
+// Safe for a terminal.
+struct CauseWords {
+  std::string label;     // "Why"; "When" if only the moment is known; empty if nothing is
+  std::string why;       // the sentence
+  std::string evidence;  // the experiment, its control, and the runs for comparison
+  std::string remedy;    // "Without the kill at 1.002 s"
+};
+
+CauseWords InWords(const Cause& cause);
+
+// As a moment of a story: "n0 gets read_ok (value 2) from lin-kv"
+std::string InWords(const Sighting& seen);
+
+}  // namespace gyre

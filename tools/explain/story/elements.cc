@@ -1,0 +1,111 @@
+// Sets and broadcasts: elements that were lost, came late, or came twice.
+#include <algorithm>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "tools/explain/story/phrases.h"
+#include "tools/explain/story/tellers.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostLost = 4;  // messages
+
+// Of the messages that followed from the element's request those that were lost on the way to a node which no other one
+// reached: only those to `there` if there are any, else the first ones to others, which might have told it.
+std::vector<uint32_t> LostNews(const JournalIndex& index, const std::vector<uint32_t>& chain, uint32_t there) {
+  std::vector<bool> reached(index.endpoints().size());
+  std::vector<uint32_t> lost;
+  bool is_direct = false;
+  for (const uint32_t number : chain) {
+    const IndexedMessage& m = index.messages()[number];
+    if (m.fate == Fate::kTaken) reached[m.to] = true;
+    is_direct = is_direct || (m.to == there && m.fate == Fate::kLost);
+  }
+  for (const uint32_t number : chain) {
+    const IndexedMessage& m = index.messages()[number];
+    const bool is_news = !m.is_packet && m.fate == Fate::kLost && !reached[m.to] && (!is_direct || m.to == there) &&
+                         index.endpoints()[m.to].role == NodeRole::kServer;  // what a packet is about is not known
+    if (is_news && lost.size() < kMostLost) lost.push_back(number);
+  }
+  return lost;
+}
+
+// What became of the news of the element on its way to `node`, as far as messages followed from its request. Messages
+// that were lost are in the picture, the first one as a moment. `known`: what the messages' contents say of it, which
+// also covers those that nodes sent later of their own accord; empty: nothing.
+std::string WhyUnheard(const Evidence& evidence, const Deed& added, const std::string& node, const std::string& known,
+                       Story* story) {
+  if (evidence.index() == nullptr) return known;
+  const JournalIndex& index = *evidence.index();
+  const uint32_t there = index.EndpointOf(node);
+  if (there == kNoEndpoint || added.node == node) return known;
+  const std::vector<uint32_t> chain = evidence.MessagesOf(added, Instant(index.end()));
+  const bool heard = std::any_of(chain.begin(), chain.end(), [&](uint32_t number) {
+    const IndexedMessage& m = index.messages()[number];
+    return m.to == there && m.fate == Fate::kTaken && !m.is_packet;
+  });
+  if (heard) return known;  // and did not keep it
+  const std::vector<uint32_t> lost = LostNews(index, chain, there);
+  if (lost.empty() || (known.empty() && index.messages()[lost.front()].to != there)) return known;
+  story->messages.insert(story->messages.end(), lost.begin(), lost.end());
+  const IndexedMessage& first = index.messages()[lost.front()];
+  const std::string cut = index.reasons()[first.lost].starts_with("partition") ? " in a partition" : "";
+  const std::string what = Concat(index.endpoints()[first.from].name, "'s message about it to ",
+                                  index.endpoints()[first.to].name);
+  // The add comes first, though its answer may reach the client later.
+  story->moments.front().time = std::min(story->moments.front().time, Instant(first.sent));
+  story->moments.push_back({Instant(first.sent), Moment::Kind::kFault, Concat(what, " is lost", cut, ".")});
+  return first.to == there ? Concat(what, " was lost", cut, ".") : known;
+}
+
+}  // namespace
+
+bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  const Json& witness = anomaly.witness;
+  const Json* element = witness.Find("element");
+  if (element == nullptr) return false;
+  const std::string name = Brief(*element);
+  story->subject = Concat("element ", name);
+  if (NamesDeed(evidence, witness, "missed-by") && NamesDeed(evidence, witness, "add")) {
+    const Deed added = DeedIn(evidence, witness, "add");
+    const Deed missed = DeedIn(evidence, witness, "missed-by");
+    // That an element without an answer was stored, the first read that returned it says.
+    const bool is_read = added.end != OpType::kOk && NamesDeed(evidence, witness, "known");
+    const Deed known = is_read ? DeedIn(evidence, witness, "known") : added;
+    story->headline = Marked("Element ", name, is_read ? " was read at " : " was stored at ", known.node, ". ",
+                             LengthInWords(missed.from - known.to), " later, ", missed.node, " answered ",
+                             MarkWrong("without it"), ".");
+    story->expected = Concat(name, " among them");
+    story->moments = {MomentOf(evidence, added)};
+    const Json* const why = witness.Find("why");  // found by who looked into the messages
+    const std::string cause = why != nullptr && why->is_string() ? why->AsString() : "";
+    story->why = WhyUnheard(evidence, added, missed.node, cause, story);
+    story->moments.push_back(MomentOf(evidence, missed, true));
+    story->moments.back().text = Concat("Client ", missed.client, " reads at ", missed.node, ": ", name,
+                                        " is not among the elements.");
+    story->operations = {added.invoke, missed.invoke};
+    if (is_read && known.invoke != added.invoke) {
+      story->operations.insert(story->operations.begin() + 1, known.invoke);
+      story->moments.insert(story->moments.begin() + 1, MomentOf(evidence, known));
+      story->moments[1].text = Concat("Client ", known.client, " reads at ", known.node, ": ", name,
+                                      " is among the elements.");
+    }
+    return true;
+  }
+  if (!NamesDeed(evidence, witness, "read")) return false;
+  const Deed read = DeedIn(evidence, witness, "read");
+  const bool twice = anomaly.kind == "duplicated";
+  story->headline = Marked(read.node, " returned element ", name, twice ? " " : ", which ",
+                           MarkWrong(twice ? "more than once" : "nobody had added"), ".");
+  if (NamesDeed(evidence, witness, "add")) {
+    const Deed added = DeedIn(evidence, witness, "add");
+    story->moments.push_back(MomentOf(evidence, added));
+    story->operations.push_back(added.invoke);
+  }
+  story->moments.push_back(MomentOf(evidence, read, true));
+  story->operations.push_back(read.invoke);
+  return true;
+}
+
+}  // namespace gyre

@@ -1,0 +1,268 @@
+#include "tools/explain/story/pause_story.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <iterator>
+#include <map>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+
+namespace gyre {
+namespace {
+
+using EventKind = ThreadEvent::Kind;
+
+// In the orders of the enumerations.
+constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
+constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends"};
+
+constexpr size_t kMostPausesTold = 3;     // with what happens around them
+constexpr size_t kMostPausesListed = 12;
+constexpr size_t kRowsBeforeGap = 6;  // after a pause,
+constexpr size_t kRowsAfterGap = 4;   // and before the next one or the end
+constexpr size_t kMostLinesOfRow = 6;
+// A pause shorter than this lets other threads go first, and does no more.
+constexpr int64_t kBriefPause = 250'000;
+
+// An event, or all that a thread ran of one function without another thread in between.
+struct PauseRow {
+  ThreadEvent event;
+  std::set<int64_t> lines;
+};
+
+std::string FileInWords(const std::string& file, const std::string& directory) {
+  const std::string path = std::filesystem::path(file).lexically_normal();
+  return EscapeForTerminal(path.starts_with(directory + "/") ? path.substr(directory.size() + 1) : path);
+}
+
+// "lost.c:4,6-9"
+std::string PlaceInWords(const PauseRow& row, const std::string& directory) {
+  if (row.event.line.file.empty()) return "";
+  std::vector<std::string> ranges;
+  for (auto line = row.lines.begin(); line != row.lines.end();) {
+    const int64_t first = *line;
+    int64_t last = first;
+    while (++line != row.lines.end() && (*line == last + 1 || row.lines.size() > kMostLinesOfRow)) last = *line;
+    ranges.push_back(first == last ? Concat(first) : Concat(first, "-", last));
+  }
+  return Concat(FileInWords(row.event.line.file, directory), ":", absl::StrJoin(ranges, ","));
+}
+
+std::string ThreadInWords(const ThreadEvent& event) {
+  return Concat("thread ", event.thread, event.name.empty() ? "" : Concat(" (", EscapeForTerminal(event.name), ")"));
+}
+
+std::string DeedInWords(const ThreadEvent& event) {
+  const std::string span = LengthInWords(Duration(event.span));
+  switch (event.kind) {
+    case EventKind::kLate:
+      return Concat("is late by ", span, event.call.empty() ? "" : Concat(", before ", EscapeForTerminal(event.call)));
+    case EventKind::kStalls:
+      return Concat("is late by ", span, ", with its whole process");
+    case EventKind::kRuns:
+      return "runs";
+    case EventKind::kWakes:
+      return Concat("wakes from a sleep of ", span);
+    case EventKind::kTimesOut:
+      return Concat("has waited ", span, ", and its time is up");
+    case EventKind::kWantsLock:
+      return "asks for the interpreter's lock";
+    case EventKind::kEnds:
+      return "ends its process";
+  }
+  return "";
+}
+
+// The events begin with the pause that is told. Runtimes have threads that wake all the time, so where the program's
+// lines are known only events at those are told; of a thread that wakes again and again, the first time.
+std::vector<PauseRow> RowsAround(absl::Span<const ThreadEvent> events) {
+  const bool has_lines = std::any_of(events.begin(), events.end(), [](const auto& e) { return !e.line.file.empty(); });
+  std::vector<PauseRow> rows;
+  std::set<std::tuple<uint32_t, EventKind, int64_t>> told;
+  for (const ThreadEvent& event : events) {
+    const bool is_expiry =
+        event.kind == EventKind::kWakes || event.kind == EventKind::kTimesOut || event.kind == EventKind::kWantsLock;
+    if ((is_expiry && event.line.file.empty() && has_lines) || (event.is_pause() && !rows.empty())) continue;
+    if (is_expiry && !told.emplace(event.thread, event.kind, event.line.number).second) continue;
+    const ThreadEvent* last = rows.empty() ? nullptr : &rows.back().event;
+    const bool goes_on = event.kind == EventKind::kRuns && last != nullptr && last->kind == EventKind::kRuns &&
+                         last->thread == event.thread && last->line.file == event.line.file;
+    if (!goes_on) rows.push_back({event, {}});
+    rows.back().lines.insert(event.line.number);
+  }
+  if (rows.size() > kRowsBeforeGap + kRowsAfterGap) {
+    rows.erase(rows.begin() + kRowsBeforeGap, rows.end() - kRowsAfterGap);
+  }
+  return rows;
+}
+
+struct ToldPauses {
+  std::vector<const ThreadEvent*> named;
+  size_t others = 0;  // brief ones, which are only counted
+};
+
+// Picks the pauses to tell: among several, the long ones, if they are few.
+ToldPauses PausesOf(const PauseCause& cause) {
+  std::vector<const ThreadEvent*> all;
+  std::vector<const ThreadEvent*> long_ones;
+  for (const ThreadEvent& event : cause.events) {
+    if (event.is_pause()) all.push_back(&event);
+    if (event.is_pause() && event.span >= kBriefPause) long_ones.push_back(&event);
+  }
+  if (all.size() <= 2 || long_ones.empty() || long_ones.size() > kMostPausesTold) return {all};
+  return {long_ones, all.size() - long_ones.size()};
+}
+
+std::vector<PauseRow> RowsOf(const PauseCause& cause) {
+  const std::vector<const ThreadEvent*> pauses = PausesOf(cause).named;
+  std::vector<PauseRow> rows;
+  for (size_t i = 0; i < std::min(pauses.size(), kMostPausesListed); ++i) {
+    const ThreadEvent* end = i + 1 < pauses.size() ? pauses[i + 1] : cause.events.data() + cause.events.size();
+    if (pauses.size() > kMostPausesTold) end = pauses[i] + 1;
+    const std::vector<PauseRow> more = RowsAround({pauses[i], static_cast<size_t>(end - pauses[i])});
+    rows.insert(rows.end(), more.begin(), more.end());
+  }
+  return rows;
+}
+
+std::string PausesInWords(const PauseCause& cause, const std::string& directory) {
+  const auto [pauses, others] = PausesOf(cause);
+  std::vector<std::string> clauses;
+  int64_t sum = 0;
+  for (const ThreadEvent* pause : pauses) {
+    const std::string place = PlaceInWords({*pause, {pause->line.number}}, directory);
+    const bool stalls = pause->kind == EventKind::kStalls;
+    clauses.push_back(Concat(stalls ? "the process of " : "", ThreadInWords(*pause), " is late by ",
+                             LengthInWords(Duration(pause->span)), place.empty() ? "" : " at ", place));
+    sum += pause->span;
+  }
+  if (pauses.empty()) clauses = {"threads are late"};
+  if (pauses.size() > kMostPausesTold) {
+    clauses = {Concat("threads are late ", pauses.size(), " times, by ", LengthInWords(Duration(sum)), " in all")};
+  }
+  if (others > 0) clauses.push_back(Concat("threads change order at ", others, others == 1 ? " place" : " places"));
+  return Concat("This run fails ", cause.is_smallest ? "only if " : "if ", absl::StrJoin(clauses, ", and "),
+                sum < kBriefPause && !pauses.empty() ? ": just long enough for others to go first." : ".",
+                cause.is_smallest ? "" : " Less may do: the search did not come to its end.");
+}
+
+template <typename Kind, size_t kCount>
+bool ReadKind(const Json& json, const char* const (&names)[kCount], Kind* kind) {
+  const Json* name = json.is_object() ? json.Find("kind") : nullptr;
+  const auto* found = std::find_if(names, names + kCount, [&](const char* n) { return name && *name == Json(n); });
+  *kind = static_cast<Kind>(found - names);
+  return found != names + kCount;
+}
+
+int64_t IntegerIn(const Json& json, const char* name) {
+  const Json* value = json.Find(name);
+  return value != nullptr && value->is_int() ? value->AsInt() : 0;
+}
+
+std::string StringIn(const Json& json, const char* name) {
+  const Json* value = json.Find(name);
+  return value != nullptr && value->is_string() ? value->AsString() : "";
+}
+
+}  // namespace
+
+Json ToJson(const PauseCause& cause) {
+  Json::Array events;
+  for (const ThreadEvent& event : cause.events) {
+    events.push_back(Json::ObjectOf({{"kind", kEventNames[static_cast<size_t>(event.kind)]},
+                                     {"time_ns", event.time},
+                                     {"span_ns", event.span},
+                                     {"thread", int64_t{event.thread}},
+                                     {"name", event.name},
+                                     {"file", event.line.file},
+                                     {"line", event.line.number},
+                                     {"function", event.line.function},
+                                     {"call", event.call}}));
+  }
+  return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
+                         {"seeds", cause.seeds},
+                         {"is_smallest", cause.is_smallest},
+                         {"events", std::move(events)}});
+}
+
+absl::StatusOr<PauseCause> PauseCauseFromJson(const Json& json) {
+  PauseCause cause;
+  const Json* events = ReadKind(json, kCauseNames, &cause.kind) ? json.Find("events") : nullptr;
+  if (events == nullptr || !events->is_array()) return absl::DataLossError("it lacks its kind or its events");
+  cause.seeds = static_cast<uint64_t>(IntegerIn(json, "seeds"));
+  cause.is_smallest = json.Find("is_smallest") != nullptr && *json.Find("is_smallest") == Json(true);
+  for (const Json& each : events->AsArray()) {
+    EventKind kind{};
+    if (!ReadKind(each, kEventNames, &kind)) return absl::DataLossError("an event is of no known kind");
+    cause.events.push_back({kind,
+                            IntegerIn(each, "time_ns"),
+                            IntegerIn(each, "span_ns"),
+                            static_cast<uint32_t>(IntegerIn(each, "thread")),
+                            StringIn(each, "name"),
+                            {StringIn(each, "file"), IntegerIn(each, "line"), StringIn(each, "function")},
+                            StringIn(each, "call")});
+  }
+  return cause;
+}
+
+std::string PauseSentence(const PauseCause& cause, const std::string& directory) {
+  switch (cause.kind) {
+    case PauseCause::Kind::kPauses:
+      return PausesInWords(cause, directory);
+    case PauseCause::Kind::kRandomNumbers:
+      return "Random numbers decide, as they do the order of a map: it fails although no thread is late, and other "
+             "seeds pass.";
+    case PauseCause::Kind::kPlainOrder:
+      return "It fails when no thread is late, and passes with some seeds that make one late: it relies on something "
+             "being slow.";
+    case PauseCause::Kind::kAlways:
+      return Concat("It fails always: no chance is involved (", cause.seeds, cause.seeds == 1 ? " seed" : " seeds",
+                    " tried, also without pauses).");
+  }
+  return "";
+}
+
+std::string PauseTable(const PauseCause& cause, const std::string& directory) {
+  std::vector<std::array<std::string, 4>> cells;
+  std::array<size_t, 3> widths{};
+  for (const PauseRow& row : RowsOf(cause)) {
+    cells.push_back({ThreadInWords(row.event), PlaceInWords(row, directory),
+                     EscapeForTerminal(row.event.line.function), DeedInWords(row.event)});
+    for (size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], cells.back()[i].size());
+  }
+  std::string table;
+  for (const auto& row : cells) {
+    for (size_t i = 0; i < widths.size(); ++i) {
+      if (widths[i] > 0) table += Concat("  ", row[i], std::string(widths[i] - row[i].size(), ' '));
+    }
+    table += Concat("  ", row.back(), "\n");
+  }
+  return table;
+}
+
+void AddPauses(const PauseCause& cause, const std::string& directory, Story* story) {
+  story->why = PauseSentence(cause, directory);
+  std::vector<Moment> moments;
+  for (const PauseRow& row : RowsOf(cause)) {
+    const std::string place = PlaceInWords(row, directory);
+    const std::string& function = row.event.line.function;
+    moments.push_back({Instant(row.event.time),
+                       row.event.is_pause() ? Moment::Kind::kCause : Moment::Kind::kLog,
+                       Concat("T", ThreadInWords(row.event).substr(1), " ", DeedInWords(row.event),
+                              place.empty() ? "" : ": ", place, function.empty() ? "" : ", in ",
+                              EscapeForTerminal(function), ".")});
+  }
+  if (moments.empty()) return;
+  // The end of the command has the time of its last step, and these times may lie within that step.
+  if (!story->moments.empty()) {
+    moments.push_back(story->moments.back());
+    moments.back().time = std::max(moments.back().time, moments[moments.size() - 2].time);
+  }
+  story->moments = std::move(moments);
+}
+
+}  // namespace gyre

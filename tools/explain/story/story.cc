@@ -1,0 +1,245 @@
+#include "tools/explain/story/story.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/error_line.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/chains.h"
+#include "tools/explain/story/dead_thread.h"
+#include "tools/explain/story/tellers.h"
+#include "tools/explain/story/traffic.h"
+#include "tools/explain/words/log_line.h"
+#include "tools/run/run.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostMessages = 60;
+constexpr size_t kMostOfOne = 16;  // messages of one operation
+constexpr size_t kMostLines = 16;
+constexpr size_t kMostObjects = 4;  // keys, and as many elements
+constexpr size_t kMostCauses = 6;
+constexpr size_t kLogColumns = 120;
+constexpr Duration kBefore = Seconds(2);  // that a story looks back from its first operation
+constexpr Duration kMostBefore = Seconds(5);  // from its end
+constexpr size_t kFaultColumns = 100;
+
+struct Stretch {
+  Instant from;
+  Instant to;
+};
+
+// The time that matters: around the operations, and not too long before the last.
+Stretch StretchOf(const Story& story) {
+  Stretch stretch{story.moments.front().time - kBefore, story.moments.back().time};
+  stretch.from = std::max({stretch.from, stretch.to - kMostBefore, Instant()});
+  return stretch;
+}
+
+// The fault that was at work at the end, or else the last one before it.
+void AddFault(const Evidence& evidence, const Stretch& stretch, Story* story) {
+  const FaultSpan* last = nullptr;
+  for (const FaultSpan& fault : evidence.faults()) {
+    if (fault.from >= stretch.to || fault.to <= stretch.from) continue;
+    const auto rank = [&](const FaultSpan& span) { return std::pair(span.to >= stretch.to, span.from); };
+    if (last == nullptr || rank(*last) < rank(fault)) last = &fault;
+  }
+  if (last != nullptr) {
+    std::string text = last->text;
+    if (text.size() > kFaultColumns) {
+      const size_t part = text.rfind("; ", kFaultColumns);  // of who does not hear whom
+      text = part == std::string::npos ? Shortened(text, kFaultColumns) : Concat(text.substr(0, part), "; and so on");
+    }
+    story->moments.push_back({last->from, Moment::Kind::kFault, AsSentence(std::move(text))});
+  }
+}
+
+bool IsRare(const LogLine& line, const Evidence& evidence) {
+  return line.is_known || line.alike <= std::max<size_t>(3, evidence.log().size() / 50);
+}
+
+// The rare lines of the stretch, or all where they are few, and the rarest as a moment; but a finding is one itself.
+void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, Story* story) {
+  const std::vector<LogLine>& log = evidence.log();
+  std::vector<uint32_t> near;
+  // What the commands of a container print is in its log, too.
+  const std::string teller = story->printed.empty() ? "" : evidence.DeedAt(story->operations.back()).node;
+  for (uint32_t i = 0; i < log.size(); ++i) {
+    if (log[i].time < stretch.from || log[i].time > stretch.to) continue;
+    if (evidence.config().nodes[log[i].node] != teller) near.push_back(i);
+  }
+  if (near.size() > kMostLines) {
+    std::erase_if(near, [&](uint32_t i) { return !IsRare(log[i], evidence); });
+  }
+  // Lines with a known meaning come first. Of equally rare ones the later ones are nearer to the failure.
+  std::stable_sort(near.begin(), near.end(), [&](uint32_t a, uint32_t b) {
+    return std::tuple(!log[a].is_known, log[a].alike, log[b].time) <
+           std::tuple(!log[b].is_known, log[b].alike, log[a].time);
+  });
+  if (near.size() > kMostLines) near.resize(kMostLines);
+  // Start-up lines are rare but explain nothing, except those of real servers, which tell their roles.
+  const bool has_packets = evidence.index() != nullptr && evidence.index()->has_packets();
+  const Instant begun = has_packets || evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
+  const auto first = std::find_if(near.begin(), near.end(), [&](uint32_t i) { return log[i].time >= begun; });
+  if (first != near.end() && IsRare(log[*first], evidence) && !is_finding) {
+    const LogLine& rarest = log[*first];
+    const std::string text = AsText(rarest);
+    const std::string does = rarest.is_known ? Concat(MeaningOfLogLine(text), ".")
+                                             : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
+    const std::string& node = evidence.config().nodes[rarest.node];
+    story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does), node});
+    if (evidence.index() != nullptr) {
+      const std::vector<uint32_t> causes =
+          CausesOf(*evidence.index(), rarest.node, rarest.time.ns(), kMostCauses);
+      story->messages.insert(story->messages.end(), causes.begin(), causes.end());
+    }
+  }
+  std::sort(near.begin(), near.end());
+  story->lines = std::move(near);
+}
+
+// What a fault kept from the node that went wrong, since the first operation began: the news of it, if there was any.
+void AddKeptBack(const Evidence& evidence, Story* story) {
+  if (evidence.index() == nullptr || story->operations.size() < 2) return;
+  const Deed first = evidence.DeedAt(story->operations.front());
+  const Deed last = evidence.DeedAt(story->operations.back());
+  const uint32_t node = evidence.index()->EndpointOf(last.node);
+  if (node == kNoEndpoint) return;
+  const std::vector<uint32_t> packets =
+      KeptBack(*evidence.index(), node, std::min(first.from, last.from), last.to, evidence.MessagesOf(first));
+  story->messages.insert(story->messages.end(), packets.begin(), packets.end());
+}
+
+void AddMessages(const Evidence& evidence, Story* story) {
+  for (const uint32_t operation : story->operations) {
+    std::vector<uint32_t> messages = evidence.MessagesOf(evidence.DeedAt(operation));
+    if (messages.size() > kMostOfOne) messages.resize(kMostOfOne);
+    story->messages.insert(story->messages.end(), messages.begin(), messages.end());
+    // The message that set off an answer may belong to another operation, or to none.
+    for (const uint32_t number : messages) {
+      const IndexedMessage& m = evidence.index()->messages()[number];
+      const bool is_answer = evidence.index()->endpoints()[m.to].role == NodeRole::kClient;
+      if (is_answer && m.read != kNoMessageIndex) story->messages.push_back(m.read);
+    }
+  }
+  AddKeptBack(evidence, story);
+  std::sort(story->messages.begin(), story->messages.end());
+  story->messages.erase(std::unique(story->messages.begin(), story->messages.end()), story->messages.end());
+  if (story->messages.size() > kMostMessages) {  // the last ones are nearer to the failure
+    story->messages.erase(story->messages.begin(), story->messages.end() - kMostMessages);
+  }
+}
+
+// It replaces the rarest line of the log, which is a weaker guess.
+void AddDeadThread(const Evidence& evidence, Instant until, Story* story) {
+  const std::optional<DeadThread> dead = FirstDeadThread(evidence.log(), until);
+  if (!dead.has_value()) return;
+  const std::string& node = evidence.config().nodes[dead->node];
+  const std::string error = Shortened(EscapeForTerminal(dead->error), kLogColumns);
+  std::erase_if(story->moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
+  story->moments.push_back({dead->time, Moment::Kind::kCause, Concat("A thread of ", node, " dies: ", error)});
+}
+
+void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
+  const auto by_time = [](const Moment& a, const Moment& b) { return a.time < b.time; };
+  std::stable_sort(story->moments.begin(), story->moments.end(), by_time);
+  if (!story->moments.empty()) {
+    const Stretch stretch = StretchOf(*story);
+    // Over a long time one of several faults explains little; and what shows in one answer may have begun at any time.
+    const Stretch whole{story->moments.front().time, story->moments.back().time};
+    const bool is_long = whole.to - whole.from >= kMostBefore;
+    if (story->moments.size() > 1 && (!is_long || evidence.faults().size() == 1)) {
+      AddFault(evidence, is_long ? whole : stretch, story);
+    }
+    AddLog(evidence, stretch, is_finding, story);
+    if (!is_finding) AddDeadThread(evidence, whole.to, story);
+  }
+  AddMessages(evidence, story);
+  std::stable_sort(story->moments.begin(), story->moments.end(), by_time);
+}
+
+// What a node logged last before it died.
+std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
+  const LogLine* last = nullptr;
+  std::string log;
+  for (const LogLine& line : evidence.log()) {
+    if (line.time > finding.time) break;
+    if (evidence.config().nodes[line.node] != finding.node) continue;
+    last = &line;
+    log += Concat(line.text, "\n");
+  }
+  if (const std::string_view error = ErrorLineOf(log); error != LastLineOf(log)) {
+    return Concat("The error that it logged: ", EscapeForTerminal(error));
+  }
+  return last == nullptr ? "" : Concat("The last line that it logged: ", EscapeForTerminal(AsText(*last)));
+}
+
+void AddObjects(const Json& witness, Story* story) {
+  if (witness.is_array()) {
+    for (const Json& each : witness.AsArray()) AddObjects(each, story);
+  }
+  if (!witness.is_object()) return;
+  for (const auto& [name, value] : witness.AsObject()) {
+    const bool is_element = name == "element" || name == "id";
+    Json::Array* objects = name == "key" ? &story->keys : is_element ? &story->elements : nullptr;
+    if (objects == nullptr) {
+      AddObjects(value, story);
+    } else if (objects->size() < kMostObjects && std::count(objects->begin(), objects->end(), value) == 0) {
+      objects->push_back(value);
+    }
+  }
+}
+
+bool TellWell(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  return TellOldValue(anomaly, evidence, story) || TellTransaction(anomaly, evidence, story) ||
+         TellElement(anomaly, evidence, story) || TellCycle(anomaly, evidence, story) ||
+         TellAnswer(anomaly, evidence, story);
+}
+
+}  // namespace
+
+std::string HeadlineOf(const Anomaly& anomaly, const RunConfig& config, const History& history) {
+  Story story;
+  return TellWell(anomaly, Evidence(config, history, nullptr, ""), &story) ? story.headline.text : "";
+}
+
+Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidence& evidence) {
+  Story story;
+  story.kind = anomaly.kind;
+  story.reason = text;
+  AddObjects(anomaly.witness, &story);
+  if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story)) {
+    TellPlainly(anomaly, evidence, &story);
+  }
+  AddSurroundings(evidence, false, &story);
+  return story;
+}
+
+Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
+  Story story;
+  story.kind = finding.kind;
+  story.subject = finding.node;
+  Wording wording = WordingOf(evidence.config());
+  story.reason = InWords(finding, wording);
+  wording.says_when = false;  // the moment does
+  MarkedText text = MarkedInWords(finding, wording);
+  text.text = InOneLine(text.text);
+  std::erase_if(text.marks, [&](const Emphasis& mark) { return mark.begin + mark.size > text.text.size(); });
+  story.headline = EscapeForTerminal(text);
+  story.headline.text = AsSentence(std::move(story.headline.text));
+  story.moments.push_back({finding.time, Moment::Kind::kWrong,
+                           AsSentence(Concat(finding.node, finding.node.empty() ? "" : ": ", finding.kind))});
+  if (finding.kind == "exit" || finding.kind == "signal") story.why = LastWords(finding, evidence);
+  if (evidence.index() != nullptr) {
+    const uint32_t node = evidence.index()->EndpointOf(finding.node);
+    if (node != kNoEndpoint) story.messages = CausesOf(*evidence.index(), node, finding.time.ns(), kMostCauses);
+  }
+  TellSetup(finding, evidence, &story);
+  AddSurroundings(evidence, true, &story);
+  return story;
+}
+
+}  // namespace gyre

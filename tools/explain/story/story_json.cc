@@ -1,0 +1,352 @@
+#include "tools/explain/story/story_json.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/history/packet_text.h"
+#include "tools/base/console.h"
+#include "tools/base/program_name.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/excerpt.h"
+#include "tools/explain/story/phrases.h"
+#include "tools/explain/story/traffic.h"
+#include "tools/explain/words/log_line.h"
+#include "tools/run/run_options.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostBody = 400;  // bytes given of one body
+constexpr size_t kMostCommon = 40;  // lines
+constexpr size_t kMostRare = 16;    // packets between two moments
+constexpr size_t kMostExcerpts = 3;  // stories that get one: each reads thousands of bodies
+constexpr size_t kPacketColumns = 100;
+constexpr size_t kParts = 240;  // of a run in its strip
+
+constexpr const char* kMomentKinds[] = {"operation", "fault", "log", "wrong", "cause"};
+constexpr const char* kFates[] = {"taken", "lost", "under way"};
+
+// The headline cut where its emphasis changes.
+Json HeadlineOf(const Story& story) {
+  Json::Array parts;
+  size_t at = 0;
+  const auto add = [&](size_t end, const char* is) {
+    if (end > at) parts.push_back(Json::ObjectOf({{"text", story.headline.text.substr(at, end - at)}, {"is", is}}));
+    at = std::max(at, end);
+  };
+  for (const Emphasis& emphasis : story.headline.marks) {
+    add(emphasis.begin, "");
+    add(emphasis.begin + emphasis.size, emphasis.wrong ? "wrong" : "right");
+  }
+  add(story.headline.text.size(), "");
+  return parts;
+}
+
+Json MomentsOf(const Story& story) {
+  Json::Array moments;
+  for (const Moment& moment : story.moments) {
+    moments.push_back(Json::ObjectOf({{"time", moment.time.ns()},
+                                      {"kind", kMomentKinds[static_cast<size_t>(moment.kind)]},
+                                      {"text", moment.text}}));
+    if (!moment.node.empty()) moments.back().Set("node", moment.node);
+  }
+  return moments;
+}
+
+std::string DoesAndEnds(const Deed& deed, const Evidence& evidence) {
+  return Concat(evidence.Does(deed), deed.status == 0 ? "" : Concat(", which ends with status ", deed.status));
+}
+
+Json OperationsOf(const Story& story, const Evidence& evidence) {
+  Json::Array operations;
+  for (size_t i = 0; i < story.operations.size(); ++i) {
+    const uint32_t invoke = story.operations[i];
+    const Deed deed = evidence.DeedAt(invoke);
+    const bool is_command = !deed.command.empty();  // its container is the one that asks others
+    const std::string& asks = is_command ? deed.node : deed.client;
+    const std::string does = DoesAndEnds(deed, evidence);
+    operations.push_back(Json::ObjectOf({{"position", uint64_t{invoke}},
+                                         {"name", i < story.names.size() ? story.names[i] : asks},
+                                         {"client", asks},
+                                         {"node", is_command ? "" : deed.node},
+                                         {"from", deed.from.ns()},
+                                         {"to", deed.to.ns()},
+                                         {"f", deed.f},
+                                         {"words", i < story.words.size() ? story.words[i] : does},
+                                         {"end", ToString(deed.end)}}));
+  }
+  return operations;
+}
+
+Json SightsOf(const Story& story) {
+  Json::Array sights;
+  for (const Sight& sight : story.sights) {
+    sights.push_back(Json::ObjectOf({{"from", uint64_t{sight.from}},
+                                     {"to", uint64_t{sight.to}},
+                                     {"text", sight.text},
+                                     {"missed", sight.missed}}));
+  }
+  return sights;
+}
+
+// `end`: of the story. What will be sent again after it is lost as far as it goes.
+Json MessagesOf(const JournalIndex& index, const std::vector<uint32_t>& numbers, int64_t end) {
+  Json::Array messages;
+  for (const uint32_t number : numbers) {
+    const IndexedMessage& m = index.messages()[number];
+    const absl::StatusOr<std::string> read = index.Body(number);
+    const std::string body = read.ok() ? *read : "";
+    const bool is_lost = m.fate == Fate::kLost || (m.sent_again && (m.fate != Fate::kTaken || m.ended > end));
+    Json json = Json::ObjectOf({{"number", uint64_t{number}},
+                                {"sent", m.sent},
+                                {"ended", is_lost && m.is_packet ? m.sent : m.ended},
+                                {"from", index.endpoints()[m.from].name},
+                                {"to", index.endpoints()[m.to].name},
+                                {"label", LabelOf(index, number, body)},
+                                {"news", HasNews(index, number, body)},
+                                {"body", BodyInWords(index, number, body).substr(0, kMostBody)},
+                                {"fate", kFates[static_cast<size_t>(is_lost ? Fate::kLost : m.fate)]},
+                                {"reason", is_lost || m.sent_again ? index.reasons()[m.lost] : ""}});
+    for (const uint32_t end_of_it : {m.from, m.to}) {
+      const IndexedEndpoint& endpoint = index.endpoints()[end_of_it];
+      if (endpoint.role == NodeRole::kClient) json.Set("client", endpoint.name);
+    }
+    if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
+      json.Set("port", PortOf(index, m));
+      json.Set("words", Shortened(PacketInWords(packet), kPacketColumns));
+    }
+    messages.push_back(std::move(json));
+  }
+  return messages;
+}
+
+Json LineOf(const LogLine& line, bool rare, const Evidence& evidence) {
+  return Json::ObjectOf({{"time", line.time.ns()},
+                         {"node", evidence.config().nodes[line.node]},
+                         {"text", AsText(line).substr(0, kMostBody)},
+                         {"meaning", MeaningOfLogLine(AsText(line))},
+                         {"rare", rare}});
+}
+
+// What the nodes logged from the first rare line or operation to the last moment. Of the common lines between two rare
+// ones only the last are given.
+Json LinesOf(const Story& story, const Evidence& evidence) {
+  Json::Array lines;
+  const std::vector<LogLine>& log = evidence.log();
+  if (story.moments.empty() || log.empty()) return lines;
+  Instant from = story.lines.empty() ? story.moments.back().time : log[story.lines.front()].time;
+  for (const uint32_t invoke : story.operations) from = std::min(from, evidence.DeedAt(invoke).from);
+  const auto earlier = [](const LogLine& line, Instant time) { return line.time < time; };
+  size_t next = static_cast<size_t>(std::lower_bound(log.begin(), log.end(), from, earlier) - log.begin());
+  const auto add_common = [&](size_t end) {
+    if (end > next + kMostCommon) {
+      lines.push_back(Json::ObjectOf({{"left_out", uint64_t{end - next - kMostCommon}}}));
+      next = end - kMostCommon;
+    }
+    for (; next < end; ++next) lines.push_back(LineOf(log[next], false, evidence));
+  };
+  for (const uint32_t rare : story.lines) {
+    add_common(rare);
+    lines.push_back(LineOf(log[rare], true, evidence));
+    next = rare + 1;
+  }
+  const Instant last = story.moments.back().time + Nanoseconds(1);
+  add_common(static_cast<size_t>(std::lower_bound(log.begin(), log.end(), last, earlier) - log.begin()));
+  return lines;
+}
+
+// From the story's first moment on.
+Json ValuesOf(const Story& story) {
+  Json::Array all;
+  for (size_t i = 0; i < story.values.size() && !story.moments.empty(); ++i) {
+    if (i + 1 < story.values.size() && story.values[i + 1].from <= story.moments.front().time) continue;
+    const PossibleValues& possible = story.values[i];
+    all.push_back(Json::ObjectOf({{"from", possible.from.ns()},
+                                  {"text", OneOf(possible.values)},
+                                  {"count", uint64_t{possible.values.size()}}}));
+  }
+  return all;
+}
+
+Json FaultsOf(const Story& story, const Evidence& evidence) {
+  Json::Array faults;
+  if (story.moments.empty()) return faults;
+  for (const FaultSpan& fault : evidence.faults()) {
+    if (fault.to < story.moments.front().time || fault.from > story.moments.back().time) continue;
+    faults.push_back(Json::ObjectOf({{"from", fault.from.ns()},
+                                     {"to", fault.to.ns()},
+                                     {"name", fault.name},
+                                     {"text", fault.text},
+                                     {"f", fault.fault->f},
+                                     {"details", fault.fault->details}}));
+  }
+  return faults;
+}
+
+// What else was sent between nodes that have sockets, from each moment to the next.
+Json TrafficBetween(const Story& story, const JournalIndex& index) {
+  Json::Array parts;
+  for (size_t i = 0; i + 1 < story.moments.size() && index.has_packets(); ++i) {
+    const Instant from = story.moments[i].time;
+    const Instant to = story.moments[i + 1].time;
+    const std::vector<uint32_t> rare = RarePackets(index, from, to, story.messages, kMostRare);
+    std::vector<uint32_t> shown;
+    std::merge(rare.begin(), rare.end(), story.messages.begin(), story.messages.end(), std::back_inserter(shown));
+    Json::Array directions;
+    uint64_t packets = 0;
+    for (const Traffic& traffic : TrafficOf(index, from, to, shown)) {
+      packets += traffic.packets;
+      directions.push_back(Json::ObjectOf({{"from", index.endpoints()[traffic.from].name},
+                                           {"to", index.endpoints()[traffic.to].name},
+                                           {"port", traffic.port},
+                                           {"words", InWords(traffic)}}));
+    }
+    parts.push_back(Json::ObjectOf({{"from", from.ns()},
+                                    {"to", to.ns()},
+                                    {"rare", MessagesOf(index, rare, story.moments.back().time.ns())},
+                                    {"packets", packets},
+                                    {"directions", std::move(directions)}}));
+  }
+  return parts;
+}
+
+// The whole run in few numbers: in each of kParts equal stretches how many operations ended, by how; all faults.
+Json WholeRun(const Evidence& evidence) {
+  const History& history = evidence.history();
+  int64_t end = evidence.index() != nullptr ? evidence.index()->end() : 1;
+  for (const Op& op : history.ops()) end = std::max(end, op.time.ns());
+  Json::Array ends;
+  for (const OpType type : {OpType::kOk, OpType::kInfo, OpType::kFail}) {
+    std::vector<uint64_t> counts(kParts);
+    for (const Op& op : history.ops()) {
+      if (op.type != type || op.process == kNemesis) continue;
+      ++counts[std::min(static_cast<size_t>(static_cast<double>(op.time.ns()) / static_cast<double>(end) * kParts),
+                        kParts - 1)];
+    }
+    ends.push_back(Json::Array(counts.begin(), counts.end()));
+  }
+  Json::Array faults;
+  for (const FaultSpan& fault : evidence.faults()) {
+    faults.push_back(Json::ObjectOf(
+        {{"from", fault.from.ns()}, {"to", std::min(fault.to.ns(), end)}, {"text", fault.text}}));
+  }
+  return Json::ObjectOf({{"end", end}, {"ends", std::move(ends)}, {"faults", std::move(faults)}});
+}
+
+Json ExcerptIn(const Story& story, const Evidence& evidence) {
+  const Excerpt excerpt = ExcerptOf(story, evidence);
+  if (excerpt.messages.empty()) return {};
+  const JournalIndex& index = *evidence.index();
+  Json::Array messages;
+  for (const auto& [number, repeats] : excerpt.messages) {
+    messages.push_back(MessagesOf(index, {number}, INT64_MAX).AsArray()[0]);
+    messages.back().Set("repeats", repeats);
+  }
+  Json::Array events;
+  const auto add = [&](Instant time, const std::string& node, const std::string& text) {
+    events.push_back(Json::ObjectOf({{"time", time.ns()}, {"node", node}, {"text", text}}));
+  };
+  for (const FaultSpan& fault : evidence.faults()) {
+    if (fault.to < excerpt.from || fault.from > excerpt.to) continue;
+    add(fault.from, "fault begins", fault.text);
+    if (fault.to <= excerpt.to) add(fault.to, "fault ends", fault.text);
+  }
+  for (const uint32_t place : excerpt.events) {
+    const IndexedEvent& event = index.events()[place];
+    add(Instant(event.time), event.node < index.endpoints().size() ? index.endpoints()[event.node].name : "",
+        event.kind == JournalRecord::Kind::kStart ? "starts" : event.text);
+  }
+  Json::Array lines;
+  for (const uint32_t place : excerpt.lines) lines.push_back(LineOf(evidence.log()[place], false, evidence));
+  return Json::ObjectOf({{"of", uint64_t{index.messages().size()}},
+                         {"messages", std::move(messages)},
+                         {"events", std::move(events)},
+                         {"lines", std::move(lines)}});
+}
+
+Json ValueLanesOf(const std::vector<ValueLane>& lanes) {
+  Json::Object all;
+  for (const ValueLane& lane : lanes) {
+    Json::Array values;
+    // As text: JavaScript would round a large number.
+    for (const auto& [from, value] : lane.values) {
+      values.push_back(Json::ObjectOf({{"from", from.ns()}, {"text", Concat(value)}}));
+    }
+    all.emplace_back(lane.node, std::move(values));
+  }
+  return all;
+}
+
+Json CauseIn(const Story& story) {
+  const CauseWords words = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
+  if (words.label.empty()) return {};
+  const Blame blame = story.cause->blame.value_or(Blame());
+  return Json::ObjectOf({{"label", words.label},
+                         {"why", words.why},
+                         {"evidence", words.evidence},
+                         {"remedy", words.remedy},
+                         {"number", blame.number},
+                         {"lanes", ValueLanesOf(blame.lanes)},
+                         {"passing_lanes", ValueLanesOf(blame.passing_lanes)},
+                         {"passing", story.cause->passing_picture}});
+}
+
+}  // namespace
+
+Json ToJson(const Story& story, const Evidence& evidence) {
+  const JournalIndex* index = evidence.index();
+  const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
+  Json::Array blamed;
+  for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
+  return Json::ObjectOf({{"kind", story.kind},
+                         {"cause", CauseIn(story)},
+                         {"blamed", std::move(blamed)},
+                         {"subject", story.subject},
+                         {"headline", HeadlineOf(story)},
+                         {"printed", story.printed},
+                         {"why", story.why},
+                         {"reason", story.reason},
+                         {"expected", story.expected},
+                         {"values", ValuesOf(story)},
+                         {"moments", MomentsOf(story)},
+                         {"operations", OperationsOf(story, evidence)},
+                         {"sights", SightsOf(story)},
+                         {"messages", index == nullptr ? Json(Json::Array()) : MessagesOf(*index, story.messages, end)},
+                         {"lines", LinesOf(story, evidence)},
+                         {"traffic", index == nullptr ? Json(Json::Array()) : TrafficBetween(story, *index)},
+                         {"faults", FaultsOf(story, evidence)}});
+}
+
+Json ToJson(const std::vector<Story>& stories, const Evidence& evidence, const std::string& directory) {
+  const RunConfig& config = evidence.config();
+  Json::Array told;
+  for (const Story& story : stories) {
+    told.push_back(ToJson(story, evidence));
+    if (told.size() <= kMostExcerpts) told.back().Set("excerpt", ExcerptIn(story, evidence));
+  }
+  Json::Array commands = {""};
+  if (HasShellCommand(config)) commands.emplace_back(ShellCommand(config));
+  Json json = Json::ObjectOf({{"workload", config.workload},
+                              {"seed", config.seed},
+                              {"program", config.program.bin.substr(config.program.bin.rfind('/') + 1)},
+                              {"nodes", Json::Array(config.nodes.begin(), config.nodes.end())},
+                              {"directory", directory},
+                              {"commands", std::move(commands)},
+                              {"whole", WholeRun(evidence)},
+                              {"stories", std::move(told)}});
+  SetDirectory(directory, &json);
+  return json;
+}
+
+void SetDirectory(const std::string& directory, Json* stories) {
+  stories->Set("directory", directory);
+  Json::Array commands;
+  if (const Json* old = stories->Find("commands"); old != nullptr && old->is_array()) commands = old->AsArray();
+  if (commands.empty()) commands.emplace_back();
+  commands[0] = Concat(ProgramName(), " replay ", ShellWord(directory));
+  stories->Set("commands", std::move(commands));
+}
+
+}  // namespace gyre

@@ -1,0 +1,133 @@
+#include "tools/explain/story/tellers.h"
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "checkers/witness.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/run/run.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostNamed = 4;  // operations
+
+// The first position that the member names; -1: none.
+int64_t PositionIn(const Json& witness, std::string_view member) {
+  const Json* value = witness.Find(member);
+  while (value != nullptr && value->is_array() && !value->AsArray().empty()) value = &value->AsArray()[0];
+  return value != nullptr && value->is_int() ? value->AsInt() : -1;
+}
+
+bool IsOfClient(const Evidence& evidence, int64_t position) {
+  const History& history = evidence.history();
+  return position >= 0 && static_cast<size_t>(position) < history.size() &&
+         history[static_cast<size_t>(position)].process != kNemesis;
+}
+
+}  // namespace
+
+std::string AsSentence(std::string text) {
+  const std::string_view first = std::string_view(text).substr(0, text.find(' '));
+  const bool is_name = first.find_first_of("0123456789/") != std::string_view::npos;  // n1, c7, a path
+  if (!text.empty() && !is_name) text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
+  while (!text.empty() && (text.back() == ':' || text.back() == ' ')) text.pop_back();
+  // What a node wrote may end the sentence, and in anything: a stop after "{" would look like a part of it.
+  constexpr std::string_view kOpen = ".?!{[(,:=";
+  if (!text.empty() && kOpen.find(text.back()) == std::string_view::npos) text += ".";
+  return text;
+}
+
+bool NamesDeed(const Evidence& evidence, const Json& witness, std::string_view member) {
+  return IsOfClient(evidence, PositionIn(witness, member));
+}
+
+Deed DeedIn(const Evidence& evidence, const Json& witness, std::string_view member) {
+  CHECK(NamesDeed(evidence, witness, member));
+  return evidence.DeedAt(static_cast<size_t>(PositionIn(witness, member)));
+}
+
+Moment MomentOf(const Evidence& evidence, const Deed& deed, bool wrong) {
+  const bool is_open = deed.end == OpType::kInfo && !wrong;  // nobody knows when it took effect, if it did
+  return {is_open ? deed.from : deed.to, wrong ? Moment::Kind::kWrong : Moment::Kind::kOperation, evidence.Tell(deed)};
+}
+
+std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& nodes) {
+  std::string text;
+  for (size_t i = 0; i < nodes.size(); ++i) {
+    text += Concat(i == 0 ? "" : i + 1 == nodes.size() ? " and " : ", ", evidence.index()->endpoints()[nodes[i]].name);
+  }
+  return text;
+}
+
+void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  const CheckOptions options = CheckOptionsOf(evidence.config());
+  const Naming naming{[&](ProcessId process) { return evidence.ClientOf(process); }, false};
+  if (const auto words = WordsOf(anomaly, evidence.history(), options, naming)) {
+    story->headline = EscapeForTerminal(words->what);
+    story->headline.text = AsSentence(std::move(story->headline.text));
+    story->why = AsSentence(EscapeForTerminal(words->how.substr(std::min(words->how.find_first_not_of(". "),
+                                                                         words->how.size()))));
+  } else {  // of a run that an earlier gyre stored
+    story->headline.text = EscapeForTerminal(story->reason.substr(0, story->reason.find('\n')));
+  }
+  std::vector<uint32_t> invocations;
+  for (const NamedOperation& named : OperationsOf(anomaly.witness)) {
+    if (!IsOfClient(evidence, named.position)) continue;
+    const Deed deed = evidence.DeedAt(static_cast<size_t>(named.position));
+    if (std::find(invocations.begin(), invocations.end(), deed.invoke) == invocations.end()) {
+      invocations.push_back(deed.invoke);
+    }
+  }
+  if (invocations.size() > kMostNamed) invocations.resize(kMostNamed);
+  Deed last;
+  for (const uint32_t invoke : invocations) {
+    const Deed deed = evidence.DeedAt(invoke);
+    story->moments.push_back(MomentOf(evidence, deed));
+    if (deed.to >= last.to) last = deed;
+  }
+  if (!last.client.empty()) story->subject = Concat(last.client, " at ", last.node);
+  for (Moment& moment : story->moments) {
+    if (moment.time == last.to) moment.kind = Moment::Kind::kWrong;
+  }
+  story->operations = std::move(invocations);
+}
+
+void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story) {
+  constexpr size_t kMostOfSetup = 12;
+  const Json* failures = finding.facts.Find("failures");
+  if (evidence.index() == nullptr || failures == nullptr || !failures->is_array()) return;
+  const Json* name = failures->AsArray().empty() ? nullptr : failures->AsArray()[0].Find("node");
+  if (name == nullptr || !name->is_string()) return;
+  const uint32_t node = evidence.index()->EndpointOf(name->AsString());
+  const std::vector<IndexedMessage>& messages = evidence.index()->messages();
+  for (size_t i = messages.size(); i-- > 0 && story->messages.size() < kMostOfSetup;) {
+    const IndexedMessage& message = messages[i];
+    if (message.from != node && message.to != node) continue;
+    story->messages.push_back(static_cast<uint32_t>(i));
+    if (message.fate == Fate::kTaken || !story->why.empty()) continue;
+    story->why = Concat("A message from ", NodesInWords(evidence, {message.from}), " to ",
+                        NodesInWords(evidence, {message.to}),
+                        message.fate == Fate::kLost ? " was lost." : " was still on its way.");
+  }
+}
+
+void TellWhyNoSuccess(const std::vector<RunFinding>& findings, const Evidence& evidence, Story* story) {
+  if (story->kind != "no-success") return;
+  std::map<std::string, size_t> counts;
+  const RunFinding* commonest = nullptr;
+  for (const RunFinding& finding : findings) {
+    if (finding.kind != "reply-to-nobody" && finding.kind != "second-reply" && finding.kind != "unread-input") continue;
+    const size_t count = ++counts[finding.kind];
+    if (commonest == nullptr || count > counts[commonest->kind]) commonest = &finding;
+  }
+  if (commonest == nullptr) return;
+  const std::string words = JoinedLines(InWords(*commonest, WordingOf(evidence.config())));
+  story->why = AsSentence(Concat("The likely cause: ", EscapeForTerminal(words)));
+}
+
+}  // namespace gyre

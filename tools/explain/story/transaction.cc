@@ -1,0 +1,142 @@
+// Transactions that are wrong by themselves, or beside another one: reads of what was aborted, not yet whole, never
+// written or not what the same transaction had written; and updates that did not know of each other.
+#include <algorithm>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "tools/explain/story/phrases.h"
+#include "tools/explain/story/tellers.h"
+
+namespace gyre {
+namespace {
+
+// ["r", 3, 7]
+struct MicroOp {
+  std::string f;
+  const Json* key = nullptr;
+  const Json* value = nullptr;
+
+  bool is_read() const { return f == "r"; }
+};
+
+// Those of a transaction; none if it is no such one.
+std::vector<MicroOp> MicroOpsOf(const Deed& deed) {
+  std::vector<MicroOp> all;
+  if (!deed.value->is_array()) return all;
+  for (const Json& each : deed.value->AsArray()) {
+    const bool fits = each.is_array() && each.AsArray().size() == 3 && each.AsArray()[0].is_string();
+    if (!fits) return {};
+    const Json::Array& parts = each.AsArray();
+    all.push_back({parts[0].AsString(), &parts[1], &parts[2]});
+  }
+  return all;
+}
+
+std::string ValueOf(const Json& value) { return value.is_null() ? "nothing" : Brief(value); }
+
+// "read 7", "appended 4"
+std::string Did(const MicroOp& op) {
+  return Concat(op.is_read() ? "read " : op.f == "append" ? "appended " : "wrote ", ValueOf(*op.value));
+}
+
+// All that the transaction did to the key from its read before on: "wrote 7 to key 3 and then read 5".
+MarkedText DidItself(const std::vector<MicroOp>& ops, size_t read) {
+  std::vector<size_t> same = {read};
+  for (size_t i = read; i-- > 0;) {
+    if (!(*ops[i].key == *ops[read].key)) continue;
+    same.insert(same.begin(), i);
+    if (ops[i].is_read()) break;
+  }
+  MarkedText text;
+  for (const size_t i : same) {
+    const bool is_first = i == same.front();
+    text += Marked(is_first ? "" : i == read ? " and then " : ", ");
+    text += i == read ? MarkWrong(Did(ops[i])) : Marked(Did(ops[i]));
+    if (is_first) text += Marked(ops[i].is_read() ? " from" : " to", " key ", Brief(*ops[i].key));
+  }
+  return text;
+}
+
+bool TellRead(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  const Json* place = anomaly.witness.Find("mop-index");
+  if (place == nullptr || !place->is_int() || !NamesDeed(evidence, anomaly.witness, "op")) return false;
+  const Deed reader = DeedIn(evidence, anomaly.witness, "op");
+  const std::vector<MicroOp> ops = MicroOpsOf(reader);
+  const size_t at = static_cast<size_t>(place->AsInt());
+  if (at >= ops.size() || !ops[at].is_read()) return false;
+  const Json* element = anomaly.witness.Find("element");  // of the list that was read
+  const std::string what = ValueOf(element == nullptr ? *ops[at].value : *element);
+  const std::string read = Concat(reader.Who(), " read ", what, " from key ", Brief(*ops[at].key));
+  const bool has_writer = NamesDeed(evidence, anomaly.witness, "writer");
+  const Deed writer = has_writer ? DeedIn(evidence, anomaly.witness, "writer") : reader;
+  if (anomaly.kind == "G1a" && has_writer) {
+    story->headline = Marked(read, ", which ", writer.Who(), " had written in a transaction that was ",
+                             MarkWrong("aborted"), ".");
+  } else if (anomaly.kind == "G1b" && has_writer) {
+    story->headline =
+        Marked(read, " ", MarkWrong("before"), " ", writer.Who(), " had finished its writes to that key.");
+  } else if (anomaly.kind == "unwritten-read") {
+    story->headline = Marked(read, ", and ", MarkWrong("nobody ever wrote"), " that.");
+  } else if (anomaly.kind == "internal" && at > 0) {
+    story->headline = Marked("In one transaction, ", reader.Who(), " ", DidItself(ops, at), ".");
+  } else {
+    return false;
+  }
+  story->subject = Concat("key ", Brief(*ops[at].key));
+  if (has_writer) {
+    story->moments.push_back(MomentOf(evidence, writer));
+    story->operations.push_back(writer.invoke);
+  }
+  story->moments.push_back(MomentOf(evidence, reader, true));
+  story->operations.push_back(reader.invoke);
+  return true;
+}
+
+// The first write of a transaction to the key; nullptr: there is none.
+const Json* WrittenTo(const Json& key, const std::vector<MicroOp>& ops) {
+  for (const MicroOp& op : ops) {
+    if (!op.is_read() && *op.key == key) return op.value;
+  }
+  return nullptr;
+}
+
+bool TellLostUpdate(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  const Json* key = anomaly.witness.Find("key");
+  const Json* all = anomaly.witness.Find("ops");
+  if (anomaly.kind != "lost-update" || key == nullptr || all == nullptr || !all->is_array()) return false;
+  std::vector<Deed> deeds;
+  std::string wrote;
+  const Json* read = nullptr;
+  for (const Json& positions : all->AsArray()) {
+    const Json holder = Json::ObjectOf({{"op", positions}});
+    if (!NamesDeed(evidence, holder, "op")) return false;
+    const Deed deed = DeedIn(evidence, holder, "op");
+    const std::vector<MicroOp> ops = MicroOpsOf(deed);
+    const Json* written = WrittenTo(*key, ops);
+    if (written == nullptr) return false;
+    for (const MicroOp& op : ops) {
+      if (read == nullptr && op.is_read() && *op.key == *key) read = op.value;
+    }
+    if (deeds.size() == 2) break;  // two of them show it
+    wrote += Concat(deeds.empty() ? "" : " and ", Brief(*written));
+    deeds.push_back(deed);
+  }
+  if (deeds.size() < 2 || read == nullptr) return false;
+  story->headline = Marked(deeds[0].Who(), " and ", deeds[1].Who(), " both read ", ValueOf(*read), " from key ",
+                           Brief(*key), " and then wrote to it: ", wrote, ". One ",
+                           MarkWrong("overwrote the other unseen"), ".");
+  story->subject = Concat("key ", Brief(*key));
+  for (const Deed& deed : deeds) {
+    story->moments.push_back(MomentOf(evidence, deed, deed.to == std::max(deeds[0].to, deeds[1].to)));
+    story->operations.push_back(deed.invoke);
+  }
+  return true;
+}
+
+}  // namespace
+
+bool TellTransaction(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
+  return TellRead(anomaly, evidence, story) || TellLostUpdate(anomaly, evidence, story);
+}
+
+}  // namespace gyre

@@ -1,0 +1,60 @@
+#include "tools/explain/words/anomaly.h"
+
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/explain/words/sentence.h"
+
+namespace gyre {
+namespace {
+
+constexpr AnomalyFamily (*kFamilies[])() = {
+    AnswerAnomalies, CommandAnomalies, CounterAnomalies,  LinearizableAnomalies, LockAnomalies,        LogAnomalies,
+    QueueAnomalies,  SetAnomalies,     SnapshotAnomalies, SuccessAnomalies,      TransactionAnomalies,
+};
+
+bool IsOf(std::string_view kind, std::string_view row) {
+  if (!kind.starts_with(row)) return false;
+  kind.remove_prefix(row.size());
+  return kind.empty() || kind == "-process" || kind == "-realtime";
+}
+
+AnomalyWords MustHaveWords(const Anomaly& anomaly, const History& history, const CheckOptions& options) {
+  std::optional<AnomalyWords> words = WordsOf(anomaly, history, options);
+  CHECK_THAT(words.has_value(), Concat("no words for ", anomaly.kind, " ", anomaly.witness.Dump()));
+  return *std::move(words);
+}
+
+}  // namespace
+
+std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& history, const CheckOptions& options,
+                                    const Naming& naming) {
+  for (const auto family_of : kFamilies) {
+    const AnomalyFamily family = family_of();
+    for (const AnomalyRow& row : family.rows) {
+      if (!IsOf(anomaly.kind, row.kind)) continue;
+      Facts facts(anomaly.witness, history, options, naming, family.most_bytes);
+      AnomalyWords words;
+      words.what = Filled(row.what, facts);
+      words.how = Filled(row.how, facts).text;
+      if (row.add != nullptr) row.add(facts, &words);
+      if (facts.complete()) return words;
+    }
+  }
+  return std::nullopt;
+}
+
+std::string TextOf(const Anomaly& anomaly, const History& history, const CheckOptions& options) {
+  const AnomalyWords words = MustHaveWords(anomaly, history, options);
+  // What the messages of the run say of it.
+  const Json* why = anomaly.witness.Find("why");
+  return Concat(words.what.text, words.how, words.steps, words.drawing,
+                why == nullptr ? "" : Concat("\n", why->AsString()));
+}
+
+std::string LineOf(const Anomaly& anomaly, const History& history, const CheckOptions& options) {
+  const AnomalyWords words = MustHaveWords(anomaly, history, options);
+  return JoinedLines(Concat(words.what.text, words.how, words.steps));
+}
+
+}  // namespace gyre

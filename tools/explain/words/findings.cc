@@ -1,0 +1,262 @@
+#include "tools/explain/words/findings.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/explain/words/finding_sentences.h"
+
+namespace gyre {
+namespace {
+
+constexpr char kSaid[] = "said";
+// Of Sentence::text.
+constexpr char kAlike = '|';
+constexpr char kEmphasis = '*';
+
+// What all sentences of one finding share.
+struct Scene {
+  std::string_view node;
+  Instant time;
+  const Wording* wording;
+  const Json* outer = nullptr;  // of facts within facts: those around them
+
+  // Facts that are no finding's own name node and time themselves.
+  Scene(const Json& facts, std::string_view name, Instant when, const Wording& how)
+      : node(name), time(when), wording(&how) {
+    const Json* at = facts.Find("at_ns");
+    if (at != nullptr && at->is_int()) time = Instant(at->AsInt());
+    const Json* of = facts.Find("node");
+    if (node.empty() && of != nullptr && of->is_string()) node = of->AsString();
+  }
+  std::string At() const { return wording->says_when ? Concat(" at ", ToString(time)) : ""; }
+};
+
+MarkedText Text(const Json& facts, const Scene& scene);
+MarkedText SetupInWords(const Json& facts, const Wording& wording);
+
+// A fact as it stands in a sentence.
+std::string ValueInWords(std::string_view name, const Json& value, const Scene& scene) {
+  if (value.is_string()) return value.AsString();
+  if (value.is_int() && name.ends_with("_ns")) return FormatSeconds(value.AsInt());
+  if (value.is_object()) return Text(value, scene).text;
+  if (!value.is_array()) return value.Dump();
+  std::string list;
+  for (const Json& each : value.AsArray()) {
+    const std::string words = ValueInWords("", each, scene);
+    list += Concat(!each.is_object() ? "\n  " : list.empty() || words.starts_with('\n') ? "" : "; ", words);
+  }
+  return list;
+}
+
+std::optional<std::string> AdviceCalled(std::string_view name, const Scene& scene) {
+  constexpr std::pair<std::string_view, std::string_view Advice::*> kMembers[] = {
+      {"encode", &Advice::encode},   {"flush", &Advice::flush},       {"log", &Advice::log},
+      {"newline", &Advice::newline}, {"one_line", &Advice::one_line}, {"run", &Advice::run}};
+  for (const auto& [member, advice] : kMembers) {
+    if (member != name) continue;
+    const auto own = scene.wording->own_programs.find(std::string(scene.node));
+    const Program& program = own == scene.wording->own_programs.end() ? scene.wording->program : own->second;
+    return std::string(AdviceFor(LanguageOf(program)).*advice);
+  }
+  return std::nullopt;
+}
+
+// Nothing: there is no such fact.
+std::optional<std::string> ValueOf(std::string_view name, const Json& facts, const Scene& scene) {
+  if (name == "at") return scene.At();
+  if (const Json* fact = facts.Find(name)) {
+    Scene inner = scene;
+    inner.outer = &facts;
+    return ValueInWords(name, *fact, inner);
+  }
+  if (const Json* fact = scene.outer == nullptr ? nullptr : scene.outer->Find(name)) {
+    return ValueInWords(name, *fact, scene);
+  }
+  if (name == "node") return std::string(scene.node);
+  return AdviceCalled(name, scene);
+}
+
+// The text with its facts; nothing if one is missing.
+std::optional<MarkedText> Filled(std::string_view text, const Json& facts, const Scene& scene) {
+  constexpr std::string_view kNameCharacters = "abcdefghijklmnopqrstuvwxyz_";
+  MarkedText filled;
+  std::optional<size_t> emphasis;  // where it began
+  while (!text.empty()) {
+    const size_t next = std::min(text.find_first_of("$<*"), text.size());
+    filled.text += text.substr(0, next);
+    text.remove_prefix(next);
+    if (text.starts_with('<')) {
+      const size_t end = text.find('>');
+      filled += Filled(text.substr(1, end - 1), facts, scene).value_or(MarkedText());
+      text.remove_prefix(end + 1);
+    } else if (text.starts_with(kEmphasis)) {
+      if (emphasis.has_value()) filled.marks.push_back({*emphasis, filled.text.size() - *emphasis, true});
+      emphasis = emphasis.has_value() ? std::nullopt : std::optional(filled.text.size());
+      text.remove_prefix(1);
+    } else if (text.starts_with('$')) {
+      const size_t end = std::min(text.find_first_not_of(kNameCharacters, 1), text.size());
+      const std::optional<std::string> value = ValueOf(text.substr(1, end - 1), facts, scene);
+      if (!value.has_value()) return std::nullopt;
+      filled.text += *value;
+      text.remove_prefix(end);
+    }
+  }
+  return filled;
+}
+
+const Sentence* SentenceOf(const Json& facts) {
+  const Json* what = facts.Find("what");
+  return what != nullptr && what->is_string() ? FindSentence(what->AsString()) : nullptr;
+}
+
+// What a later release says, or a damaged journal, is shown as it is.
+MarkedText Text(const Json& facts, const Scene& scene) {
+  const Sentence* sentence = SentenceOf(facts);
+  if (sentence == nullptr) return {facts.Dump()};
+  if (facts.Find("failures") != nullptr) return SetupInWords(facts, *scene.wording);
+  MarkedText text = Filled(sentence->text, facts, scene).value_or(MarkedText{facts.Dump()});
+  if (facts.Find("is_last") != nullptr) text.text += "\nMore findings of this kind are not listed.";
+  return text;
+}
+
+std::string SubjectOf(const Json& facts, const Scene& scene) {
+  const Sentence* sentence = SentenceOf(facts);
+  switch (sentence == nullptr ? Subject::kName : sentence->subject) {
+    case Subject::kNone:
+      return "";
+    case Subject::kName:
+      return Concat(scene.node, " ");
+    case Subject::kNameAndTime:
+      return Concat(scene.node, scene.At(), " ");
+    case Subject::kNode:
+      return Concat("node ", scene.node, " ");
+    case Subject::kNodeSays:
+      return Concat("node ", scene.node, ": ");
+  }
+  return "";
+}
+
+// What stands between two * in its text; empty: nothing.
+std::string_view Emphasized(const Sentence& sentence) {
+  const size_t begin = sentence.text.find(kEmphasis);
+  if (begin == std::string_view::npos) return "";
+  const std::string_view rest = sentence.text.substr(begin + 1);
+  return rest.substr(0, rest.find(kEmphasis));
+}
+
+// A sentence of an earlier release, which names the time in itself. It has no marks, so they are where today's are.
+MarkedText SaidInWords(std::string text, const Scene& scene) {
+  const std::string when = Concat(" at ", ToString(scene.time));
+  const size_t at = scene.wording->says_when ? std::string::npos : text.substr(0, text.find('\n')).find(when);
+  if (at != std::string::npos) text.erase(at, when.size());
+  for (const Sentence& sentence : Sentences()) {
+    const std::string_view words = Emphasized(sentence);
+    const size_t begin = words.empty() ? std::string::npos : text.find(words);
+    if (begin != std::string::npos) return {std::move(text), {{begin, words.size(), true}}};
+  }
+  return {std::move(text)};
+}
+
+const std::string* SaidIn(const Json& facts) {
+  const Json* said = facts.Find(kSaid);
+  return said != nullptr && said->is_string() ? &said->AsString() : nullptr;
+}
+
+const Json::Array& ListIn(const Json& facts, std::string_view name) {
+  static const Json::Array* const none = new Json::Array;
+  const Json* list = facts.Find(name);
+  return list != nullptr && list->is_array() ? list->AsArray() : *none;
+}
+
+// Who did not pass the setup and why: nodes that fail alike are named together, with what the first of them did.
+MarkedText SetupInWords(const Json& facts, const Wording& wording) {
+  struct Failure {
+    MarkedText alike;
+    MarkedText example;
+    std::vector<std::string> nodes;
+  };
+  std::vector<Failure> failures;
+  for (const Json& each : ListIn(facts, "failures")) {
+    const Scene scene(each, "", Instant(), wording);
+    const std::string node(scene.node);
+    const Sentence* sentence = SentenceOf(each);
+    const std::string_view text = sentence == nullptr ? "" : sentence->text;
+    const size_t end = std::min(text.find(kAlike), text.size());
+    Failure failure{Filled(text.substr(0, end), each, scene).value_or(MarkedText()),
+                    Filled(text.substr(std::min(end + 1, text.size())), each, scene).value_or(MarkedText()), {}};
+    auto same = std::find_if(failures.begin(), failures.end(),
+                             [&](const Failure& other) { return other.alike.text == failure.alike.text; });
+    if (same == failures.end()) same = failures.insert(same, std::move(failure));
+    if (same->nodes.empty() || same->nodes.back() != node) same->nodes.push_back(node);
+  }
+  std::vector<std::string> all;
+  for (const Json& name : ListIn(facts, "nodes")) all.push_back(name.is_string() ? name.AsString() : "");
+  MarkedText words;
+  for (const auto& [alike, example, nodes] : failures) {
+    if (!words.text.empty()) words.text.push_back('\n');
+    if (example.text.empty()) {
+      words += Marked(NameNodes(all, nodes), " ", alike);
+      continue;
+    }
+    words += Marked(nodes[0], " ", alike, example);
+    const std::vector<std::string> others(nodes.begin() + 1, nodes.end());
+    if (!others.empty()) words += Marked("\nSo did ", NameNodes(all, others), ".");
+  }
+  return words;
+}
+
+}  // namespace
+
+MarkedText MarkedInWords(const RunFinding& finding, const Wording& wording) {
+  const Scene scene(finding.facts, finding.node, finding.time, wording);
+  if (const std::string* said = SaidIn(finding.facts)) return SaidInWords(*said, scene);
+  return Marked(SubjectOf(finding.facts, scene), Text(finding.facts, scene));
+}
+
+std::string InWords(const RunFinding& finding, const Wording& wording) { return MarkedInWords(finding, wording).text; }
+
+std::string DeedInWords(const RunFinding& finding, const Wording& wording) {
+  const Scene scene(finding.facts, finding.node, finding.time, wording);
+  return SaidIn(finding.facts) != nullptr ? InWords(finding, wording) : Text(finding.facts, scene).text;
+}
+
+std::string InWords(const JournalRecord& record, std::string_view node, const Wording& wording) {
+  if (record.facts.empty()) return std::string(record.words.empty() ? record.text : record.words);
+  const absl::StatusOr<Json> facts = ParseJson(record.facts);
+  if (!facts.ok()) return std::string(record.text);
+  return InWords(RunFinding{record.time, std::string(node), "", *facts}, wording);
+}
+
+std::string EndInWords(const Json& facts, const Wording& wording) {
+  return facts.is_null() ? "" : InWords(RunFinding{Instant(), "", "", facts}, wording);
+}
+
+std::string InOneLine(std::string_view text) {
+  const std::string_view first = text.substr(0, text.find('\n'));
+  return first.ends_with(':') || first.ends_with('?') ? JoinedLines(text) : std::string(first);
+}
+
+void WordExceptions(const Wording& wording, History* history) {
+  const auto has_facts = [](const Op& op) { return op.exception.Find("facts") != nullptr; };
+  if (std::none_of(history->ops().begin(), history->ops().end(), has_facts)) return;
+  std::vector<Op> ops = history->ops();
+  for (Op& op : ops) {
+    if (!has_facts(op)) continue;
+    const RunFinding finding{op.time, op.exception.Find("node")->AsString(), "", *op.exception.Find("facts")};
+    std::string message = InWords(finding, wording);
+    op.error = Concat("indeterminate: ", message.substr(0, message.find('\n')));
+    op.exception = Json::ObjectOf({{"class", *op.exception.Find("class")}, {"message", std::move(message)}});
+  }
+  absl::StatusOr<History> worded = History::Make(std::move(ops));
+  CHECK_THAT(worded.ok(), worded.status().ToString());
+  *history = *std::move(worded);
+}
+
+Json Said(std::string_view sentence) { return Json::ObjectOf({{kSaid, sentence}}); }
+
+}  // namespace gyre

@@ -1,0 +1,130 @@
+#include "tools/explain/words/sentence.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "checkers/set.h"
+#include "checkers/witness.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+
+namespace gyre {
+namespace {
+
+// Each takes the path of a member.
+struct Blank {
+  const char* name;
+  std::string (*fill)(Facts& facts, std::string_view path);
+};
+
+std::string Plain(Facts& facts, std::string_view path) {
+  const Json& value = facts.Get(path);
+  if (value.is_string()) return value.AsString();
+  std::string text;
+  for (const Json& each : facts.List(path)) {
+    text += Concat(text.empty() ? "" : ", ", each.is_string() ? each.AsString() : each.Dump());
+  }
+  return text;
+}
+
+std::string AllOperations(Facts& facts, std::string_view path) {
+  std::string text;
+  for (const uint32_t op : facts.Operations(path)) text += Concat(text.empty() ? "" : ", and ", facts.By(op));
+  return text;
+}
+
+std::string OffsetOf(Facts& facts, std::string_view path) {
+  const std::string member = Concat(path, "-offset");
+  return facts.Has(member) ? Concat(" (offset ", facts.Get(member).Dump(), ")") : "";
+}
+
+// Who sent a message, and what the answer was.
+std::string Sent(Facts& facts, std::string_view path) {
+  if (!facts.Has(path)) return "nobody sent it";
+  const uint32_t sender = facts.Operation(path);
+  const OpType end = facts.At(sender).type;
+  return Concat(facts.By(sender), " sent it",
+                end == OpType::kOk     ? ""
+                : end == OpType::kFail ? " and was told that this failed"
+                                       : " and was not told what came of it");
+}
+
+// From the end of one operation to the beginning of another, of a step by real time.
+std::string Gap(Facts& facts, std::string_view) {
+  const int64_t gap = facts.Number("b.time") - facts.Number("a'.time");
+  return gap > 0 ? absl::StrFormat("%.3f seconds", static_cast<double>(gap) / 1e9) : "just";
+}
+
+// What became of a value that was sent.
+std::string Change(Facts& facts, std::string_view path) {
+  const std::string change = HowItChanged(facts.Get("sent"), facts.Get(path));
+  if (change.empty()) facts.MarkIncomplete();
+  return change.empty() ? "" : change.substr(1);
+}
+
+constexpr Blank kBlanks[] = {
+    {"T", [](Facts& facts, std::string_view path) { return Concat("T", facts.Number(path)); }},
+    {"all", AllOperations},
+    {"at", OffsetOf},
+    {"by", [](Facts& facts, std::string_view path) { return facts.By(facts.Operation(path)); }},
+    {"change", Change},
+    {"gap", Gap},
+    {"if", [](Facts& facts, std::string_view path) { return facts.Get(path), std::string(); }},
+    {"sent", Sent},
+    {"set", [](Facts& facts, std::string_view path) { return SetInWords(facts.List(path)); }},
+    {"size", [](Facts& facts, std::string_view path) { return Concat(facts.List(path).size()); }},
+    {"text", Plain},
+    {"time", [](Facts& facts, std::string_view path) { return ToString(Instant(facts.Number(path))); }},
+    {"when", [](Facts& facts, std::string_view path) { return facts.When(facts.Operation(path)); }},
+    {"who", [](Facts& facts, std::string_view path) { return facts.Who(facts.Operation(path)); }},
+};
+
+std::string FilledBlank(std::string_view blank, Facts& facts) {
+  const size_t space = blank.find(' ');
+  if (space == std::string_view::npos) return facts.InWords(facts.Get(blank));
+  const auto row = std::find_if(std::begin(kBlanks), std::end(kBlanks),
+                                [&](const Blank& each) { return each.name == blank.substr(0, space); });
+  CHECK_THAT(row != std::end(kBlanks), std::string(blank));
+  return row->fill(facts, blank.substr(space + 1));
+}
+
+std::string FilledWords(std::string_view words, Facts& facts) {
+  std::string text;
+  for (size_t open = words.find('{'); open != std::string_view::npos; open = words.find('{')) {
+    const size_t close = words.find('}', open);
+    text += words.substr(0, open);
+    text += FilledBlank(words.substr(open + 1, close - open - 1), facts);
+    words.remove_prefix(close + 1);
+  }
+  return text += words;
+}
+
+}  // namespace
+
+MarkedText Filled(std::string_view sentence, Facts& facts) {
+  MarkedText text;
+  for (size_t open = sentence.find('['); open != std::string_view::npos; open = sentence.find('[')) {
+    const size_t close = sentence.find(']', open);
+    const bool is_right = sentence[open + 1] == '=';
+    const size_t begin = open + (is_right ? 2 : 1);
+    const std::string marked = FilledWords(sentence.substr(begin, close - begin), facts);
+    text += Marked(FilledWords(sentence.substr(0, open), facts), is_right ? MarkRight(marked) : MarkWrong(marked));
+    sentence.remove_prefix(close + 1);
+  }
+  text.text += FilledWords(sentence, facts);
+  return text;
+}
+
+std::string HowItChanged(const Json& sent, const Json& received) {
+  if (ChangedToOrFromText(sent, received)) {
+    return Concat(" ", Quoted(sent), " was sent and came back as ", Quoted(received),
+                  received.is_string() ? ", a string" : ", which is no string",
+                  ": keep the type that a value has in the request.");
+  }
+  if (!WasChanged(sent, received)) return "";
+  return Concat(" ", Quoted(sent), " is beyond 2^53 and came back as ", Quoted(received),
+                ", the nearest float64: the node's JSON library reads integers as floating point; have it keep "
+                "integers, or send such numbers as strings.");
+}
+
+}  // namespace gyre

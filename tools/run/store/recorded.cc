@@ -1,0 +1,41 @@
+#include "tools/run/store/recorded.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/run/stack.h"
+
+namespace gyre {
+
+absl::StatusOr<Recorded> ReadRecorded(const std::string& place) {
+  if (IsSeedFile(place)) {
+    absl::StatusOr<SeedFile> seed = ReadSeedFile(place);
+    if (!seed.ok()) return seed.status();
+    return Recorded{std::move(seed->record), "", seed->expect};
+  }
+  absl::StatusOr<RunRecord> record = ReadRecord(place);
+  if (!record.ok()) return record.status();
+  return Recorded{*std::move(record), place, std::nullopt};
+}
+
+absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,
+                                         std::vector<std::string>* notes) {
+  absl::StatusOr<RunConfig> config = WithSecrets(stored);
+  if (!config.ok() || stored.compose.empty() || stack.is_recorded) return config;
+  StackVersion version{.compose = stored.compose, .is_same_project = true};
+  std::copy_if(stored.stack.archives.begin(), stored.stack.archives.end(), std::back_inserter(version.archives),
+               Exists);
+  version.archives.insert(version.archives.end(), stack.archives.begin(), stack.archives.end());
+  const absl::StatusOr<ComposeCluster> cluster = ReadStack(*config, version);
+  if (cluster.ok()) {
+    config->stack.archives = version.archives;
+    return WithStack(*std::move(config), *cluster);
+  }
+  if (!stack.archives.empty()) return cluster.status();
+  notes->push_back(Concat(cluster.status().message(), " The replay runs the recorded containers instead."));
+  return config;
+}
+
+}  // namespace gyre

@@ -1,0 +1,151 @@
+#include "tools/run/store/seed_paths.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/run/environment.h"
+#include "tools/run/interpreter.h"
+
+namespace gyre {
+namespace {
+
+namespace fs = std::filesystem;
+
+// In an argument or an environment variable: the directory of the seed file, and the caller's home directory.
+constexpr std::string_view kHere = "{here}/";
+constexpr std::string_view kHome = "{home}";
+constexpr std::string_view kSystem[] = {"/bin/", "/etc/", "/lib", "/opt/", "/proc/", "/sys/", "/usr/"};
+// A node has it from its caller (sim/semantics.md), and another machine's would not work. The first release left out
+// PATH too.
+constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
+constexpr char kPath[] = "PATH";
+
+// False for a directory near the root, which does not belong to one project or user.
+bool IsWithin(const std::string& path, const std::string& directory) {
+  const bool is_private = std::count(directory.begin(), directory.end(), '/') > 1 ||
+                          (directory.size() > 1 && std::find(std::begin(kSystem), std::end(kSystem), directory + "/") ==
+                                                       std::end(kSystem));
+  return is_private && (path == directory || path.starts_with(directory + "/"));
+}
+
+bool IsInProject(const std::string& path) {
+  std::error_code ignored;
+  return IsWithin(path, fs::current_path(ignored));
+}
+
+fs::path DirectoryOf(const std::string& seed_file) {
+  std::error_code failed;
+  const fs::path whole = fs::weakly_canonical(fs::absolute(seed_file, failed), failed);
+  return failed ? fs::path(seed_file).parent_path() : whole.parent_path();
+}
+
+std::string Relative(const std::string& path, const fs::path& directory) {
+  if (!path.starts_with('/') || IsSystem(path)) return path;
+  return fs::path(path).lexically_relative(directory).string();
+}
+
+std::string Absolute(const std::string& path, const fs::path& directory) {
+  if (path.empty() || path[0] == '/') return path;
+  const fs::path whole = (directory / path).lexically_normal();
+  return whole.has_filename() ? whole : whole.parent_path();
+}
+
+// Every path in a record, other than those of programs.
+std::vector<std::string*> PathsOf(RunRecord* record) {
+  RunConfig& config = record->config;
+  std::vector<std::string*> paths;
+  const auto add = [&](std::vector<std::string>& list) {
+    for (std::string& path : list) paths.push_back(&path);
+  };
+  const auto add_place = [&](auto& place) {
+    paths.push_back(&place.directory);
+    add(place.hidden);
+  };
+  for (std::vector<std::string>* list : {&config.files, &config.compose, &config.stack.archives, &config.stack.files}) {
+    add(*list);
+  }
+  if (config.command.has_value()) add_place(*config.command);
+  if (config.test.has_value()) add_place(*config.test);
+  if (config.client_place.has_value()) add_place(config.client_place->command);
+  for (Secret& secret : config.secrets) paths.push_back(&secret.file);
+  for (auto& [node, contained] : config.containers) {
+    for (Mount& mount : contained.container.mounts) {
+      if (mount.kind == Mount::Kind::kFiles) paths.push_back(&mount.source);
+    }
+  }
+  for (auto& [path, hash] : record->manifest) paths.push_back(&path);
+  return paths;
+}
+
+// Edits each element of values such as "/a/bin:/usr/bin".
+void EditPathLists(Environment* env, absl::FunctionRef<std::string(const std::string&)> edit) {
+  for (auto& [name, value] : *env) {
+    std::vector<std::string> elements = absl::StrSplit(value, ':');
+    for (std::string& element : elements) element = edit(element);
+    value = absl::StrJoin(elements, ":");
+  }
+}
+
+void AddCallersVariables(Environment* env) {
+  if (const char* value = std::getenv(kLibraryPath)) env->emplace_back(kLibraryPath, value);
+  const bool has_path = std::any_of(env->begin(), env->end(), [](const auto& each) { return each.first == kPath; });
+  const char* path_here = std::getenv(kPath);
+  if (!has_path && path_here != nullptr) env->emplace_back(kPath, path_here);
+  std::sort(env->begin(), env->end());
+}
+
+}  // namespace
+
+bool IsSystem(const std::string& path) {
+  const auto holds_it = [&](std::string_view place) { return path.starts_with(place); };
+  return std::any_of(std::begin(kSystem), std::end(kSystem), holds_it) && !IsInProject(path);
+}
+
+void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
+  const fs::path directory = DirectoryOf(seed_file);
+  const std::string home = CallersVariable("HOME");
+  for (Program* program : ProgramsOf(record->config)) {
+    program->bin = Relative(program->bin, directory);
+    program->interpreter.clear();
+    for (std::string& arg : program->args) {
+      if (arg.starts_with('/') && !IsSystem(arg) && Exists(arg)) arg = Concat(kHere, Relative(arg, directory));
+    }
+    std::erase_if(program->env, [](const auto& variable) { return variable.first == kLibraryPath; });
+    EditPathLists(&program->env, [&](const std::string& path) {
+      if (path != home && IsInProject(path)) return Concat(kHere, Relative(path, directory));
+      return IsWithin(path, home) ? Concat(kHome, path.substr(home.size())) : path;
+    });
+  }
+  for (std::string* path : PathsOf(record)) *path = Relative(*path, directory);
+  std::sort(record->manifest.begin(), record->manifest.end());
+  record->result.store.clear();
+}
+
+void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
+  const fs::path directory = DirectoryOf(seed_file);
+  const auto expand = [&](const std::string& word) {
+    if (word.starts_with(kHome)) return CallersVariable("HOME") + word.substr(kHome.size());
+    return word.starts_with(kHere) ? Absolute(word.substr(kHere.size()), directory) : word;
+  };
+  for (Program* program : ProgramsOf(record->config)) {
+    program->bin = Absolute(program->bin, directory);
+    // `gyre run` leaves it to the kernel to find the interpreter.
+    std::vector<std::string> ignored;
+    if (!record->config.command.has_value()) program->interpreter = InterpreterOf(program->bin, &ignored);
+    for (std::string& arg : program->args) arg = expand(arg);
+    EditPathLists(&program->env, expand);
+    AddCallersVariables(&program->env);
+  }
+  for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);
+  std::sort(record->manifest.begin(), record->manifest.end());
+}
+
+}  // namespace gyre

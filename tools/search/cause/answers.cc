@@ -1,0 +1,198 @@
+// Facts about what a node told a client without knowing: that an operation was done though a request for it had got no
+// answer, or that it had failed though it took effect.
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "tools/search/cause/facts.h"
+
+namespace gyre {
+namespace {
+
+constexpr Duration kLeastSilence = Milliseconds(150);  // that a timeout ends, rather than a slow answer
+
+// The end of the request, or of its answer if it got one.
+EventId FateOf(const Trace& trace, EventId request) {
+  const EventId answer = trace[request].answer;
+  return answer != kNoEvent && trace[answer].end != kNoEvent ? trace[answer].end : trace[request].end;
+}
+
+void BreakSilence(const Fact& fact, Remedies* remedies) {
+  const Trace& trace = remedies->trace();
+  const TraceEvent& request = trace[fact.earlier];
+  if (fact.third != kNoEvent && trace[fact.third].text == "partition") return remedies->Healed(request.end);
+  const size_t before = remedies->all().size();
+  remedies->Hurried(fact.third);
+  if (remedies->all().size() > before) return;
+  EventId absence = kNoEvent;  // the last fault that stopped the receiver
+  for (const char* f : {"kill", "power-off", "pause"}) {
+    const EventId fault = LastFault(trace, fact.event, f, request.peer);
+    if (fault != kNoEvent && (absence == kNoEvent || fault > absence)) absence = fault;
+  }
+  remedies->Spares(absence, request.peer);
+}
+
+void LeaveOut(const Fact& fact, Remedies* remedies) { remedies->LeftOut(remedies->trace()[fact.earlier].root); }
+
+// The end of a partition mends all operations that it has struck, so this one must be the one that matters.
+void CheckSilence(const Fact& fact, CrossCheck* check) {
+  if (!check->facts.symptom().Involves(check->facts.trace()[fact.earlier])) LeaveOut(fact, &check->alike);
+}
+
+// event: an answer to a client; earlier: a request for that operation; third: its end, or that of its answer; amount:
+// how often it was sent, if more than once.
+constexpr Pattern kUnanswered{"unanswered", Pattern::Sort::kMishap, 10, BreakSilence, CheckSilence};
+// The same, but event: the same request to another node.
+constexpr Pattern kAskedAnother{"asked-another", Pattern::Sort::kMishap, 7, BreakSilence, CheckSilence};
+// event: the error for the symptom's refused operation; earlier: its request; third: a request that the node had made
+// for it, and that got no answer.
+constexpr Pattern kRefused{"refused", Pattern::Sort::kMishap, 13, LeaveOut, nullptr, Pattern::Proof::kDirect};
+// The same, where the failure says so itself: a mishap that made the node refuse tells more.
+constexpr Pattern kRefusedOpenly{"refused", Pattern::Sort::kMishap, 2, LeaveOut};
+
+// A request with its repetitions.
+struct Attempts {
+  EventId first = kNoEvent;
+  EventId fate = kNoEvent;  // of the attempt that came furthest
+  int64_t count = 0;
+  bool was_taken = false;
+  bool was_lost = false;  // that attempt, or its answer
+};
+
+class Exchange {
+ public:
+  // REQUIRES: the client's request was answered.
+  Exchange(const Trace& trace, EventId operation) : trace_(trace), operation_(operation) {
+    const EventId answer = trace[operation].answer;
+    for (EventId id = operation; id < answer; ++id) {
+      const TraceEvent& event = trace[id];
+      if (event.root != operation || event.node != trace[answer].node) continue;
+      if (event.kind == TraceEvent::Kind::kReceive) heard_.push_back(id);
+      if (event.kind == TraceEvent::Kind::kSend && event.request == kNoEvent) asked_.push_back(id);
+    }
+  }
+
+  // The last request that got no answer in time, while nothing else came for the operation either.
+  std::optional<Attempts> Unanswered(const std::set<uint64_t>& answerable) const {
+    for (auto last = asked_.rbegin(); last != asked_.rend(); ++last) {
+      const auto repeats_it = [&](EventId other) { return trace_[other].repeats == *last; };
+      if (std::any_of(asked_.rbegin(), last, repeats_it)) continue;
+      if (trace_[*last].said.msg_id < 0 && !answerable.contains(trace_[*last].shape)) continue;
+      const std::optional<Attempts> attempts = AttemptsUpTo(*last);
+      if (!attempts.has_value()) continue;
+      const auto next = std::upper_bound(heard_.begin(), heard_.end(), attempts->first);
+      const EventId end = next == heard_.end() ? trace_[operation_].answer : *next;
+      if (trace_[end].time - trace_[attempts->first].time >= kLeastSilence) return attempts;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  // Nothing if one of them was answered in time.
+  std::optional<Attempts> AttemptsUpTo(EventId last) const {
+    Attempts attempts;
+    for (EventId id = last; id != kNoEvent && id > operation_; id = trace_[id].repeats) {
+      const EventId fate = FateOf(trace_, id);
+      const bool was_taken = trace_[id].end != kNoEvent && trace_[trace_[id].end].kind == TraceEvent::Kind::kReceive;
+      const bool was_answered = fate != trace_[id].end && trace_[fate].kind == TraceEvent::Kind::kReceive;
+      if (was_answered && fate < trace_[operation_].answer) return std::nullopt;
+      attempts = {id, was_taken || !attempts.was_taken ? fate : attempts.fate, attempts.count + 1,
+                  was_taken || attempts.was_taken, false};
+    }
+    attempts.was_lost = attempts.fate != kNoEvent && trace_[attempts.fate].kind == TraceEvent::Kind::kDrop;
+    return attempts;
+  }
+
+  const Trace& trace_;
+  const EventId operation_;
+  std::vector<EventId> asked_;  // the node's own requests for the operation
+  std::vector<EventId> heard_;  // its deliveries for it
+};
+
+// The same request to another node, before the client had its answer; or kNoEvent.
+EventId ToAnother(const Trace& trace, EventId request, EventId answer) {
+  const TraceEvent& first = trace[request];
+  for (EventId id = request; id < answer; ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.kind != TraceEvent::Kind::kSend || event.node != first.node) continue;
+    if (event.said.content != first.said.content || event.peer == first.peer) continue;
+    const bool went_to_all = event.time - first.time < kLeastSilence || event.repeats != kNoEvent;
+    return went_to_all ? kNoEvent : id;
+  }
+  return kNoEvent;
+}
+
+// Whether the node may have learned in another way what became of the request: by asking a service about the same key,
+// by hearing from the silent peer, or from whatever set off its answer.
+bool HasFoundOut(const Trace& trace, EventId request, EventId answer) {
+  const TraceEvent& asked = trace[request];
+  const NamedValue* key = asked.said.Find("key");
+  if (trace.IsServer(asked.peer) || key == nullptr) {
+    return trace[answer].trigger != kNoEvent || std::any_of(&asked, &trace[answer], [&](const TraceEvent& event) {
+             const bool is_news = event.kind == TraceEvent::Kind::kReceive && event.send > request;
+             return is_news && event.node == asked.node && event.peer == asked.peer;
+           });
+  }
+  return std::any_of(&asked + 1, &trace[answer], [&](const TraceEvent& event) {
+    const NamedValue* other = event.said.Find("key");
+    return event.kind == TraceEvent::Kind::kSend && event.node == asked.node && event.repeats == kNoEvent &&
+           other != nullptr && other->value == key->value;
+  });
+}
+
+// A node that refuses at once has done nothing. An error about the key's state is in doubt only where the request was
+// carried out again.
+bool IsInDoubt(const Trace& trace, EventId operation) {
+  constexpr int64_t kKeyIsAbsent = 20;
+  constexpr int64_t kPreconditionFailed = 22;
+  const EventId answer = trace[operation].answer;
+  const NamedValue* code = trace[answer].said.Find("code");
+  if (code == nullptr || !code->value.is_int()) return false;
+  const bool is_about_state = code->value.AsInt() >= kKeyIsAbsent && code->value.AsInt() <= kPreconditionFailed;
+  if (!is_about_state && trace[answer].trigger != trace[operation].end) return true;
+  return std::any_of(&trace[operation] + 1, &trace[answer], [&](const TraceEvent& event) {
+    return event.root == operation && event.is_sent() && (!is_about_state || event.repeats != kNoEvent);
+  });
+}
+
+void FindOfOperation(EventId operation, const std::set<uint64_t>& answerable, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const EventId answer = trace[operation].answer;
+  const std::optional<Attempts> silent = Exchange(trace, operation).Unanswered(answerable);
+  if (operation == facts->symptom().refused && IsInDoubt(trace, operation)) {
+    const bool is_open = facts->symptom().Involves(trace[operation]) && !silent.has_value();
+    facts->Note(is_open ? kRefusedOpenly : kRefused, {}, {answer, operation, silent.value_or(Attempts()).first});
+  }
+  if (!silent.has_value() || trace[answer].said.type == "error") return;
+  // A node whose request was only slow may have moved on for good reasons.
+  if (silent->fate != kNoEvent && !silent->was_lost && silent->fate > answer) return;
+  const TraceEvent& request = trace[silent->first];
+  // A request that arrived at once and was just not answered has no fate to tell.
+  const bool is_plain = silent->was_taken && silent->fate == request.end && silent->fate < answer;
+  Fact fact{answer, silent->first, is_plain ? kNoEvent : silent->fate, {}, {}, silent->count > 1 ? silent->count : 0};
+  const EventId again = ToAnother(trace, silent->first, answer);
+  if (again == kNoEvent) {
+    if (!HasFoundOut(trace, silent->first, answer)) facts->Note(kUnanswered, {request.shape}, fact);
+  } else if (silent->was_taken && trace[operation].said.type != "read") {
+    fact.event = again;
+    facts->Note(kAskedAnother, {request.shape}, fact);
+  }
+}
+
+}  // namespace
+
+void FindAnswers(RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  std::set<uint64_t> answerable;  // shapes of messages
+  for (const TraceEvent& event : trace.events) {
+    if (event.kind == TraceEvent::Kind::kSend && event.answer != kNoEvent) answerable.insert(event.shape);
+  }
+  // Runs for comparison have no failure that a refusal could explain.
+  for (const Pattern* pattern : {&kRefused, &kRefusedOpenly}) ++facts->TraitOf(*pattern, {}).tally.hits;
+  for (EventId id = 0; id < facts->horizon(); ++id) {
+    if (trace[id].root == id && trace[id].answer != kNoEvent) FindOfOperation(id, answerable, facts);
+  }
+}
+
+}  // namespace gyre

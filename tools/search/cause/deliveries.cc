@@ -1,0 +1,268 @@
+// Facts about the fate of messages: overtaken, delivered twice, lost, late.
+#include <algorithm>
+#include <map>
+
+#include "tools/search/cause/facts.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostOvertakers = 6;  // of one message
+constexpr size_t kLookBack = 64;       // deliveries among which they are sought
+// A message is late if it takes this many times as long as the fastest quarter, and at least kLeastLate.
+constexpr int64_t kTimesLate = 12;
+constexpr Duration kLeastLate = Milliseconds(20);
+
+void PutInOrder(const Fact& fact, Remedies* remedies) { remedies->InOrder(fact.event, fact.earlier); }
+void CheckOrder(const Fact& fact, CrossCheck* check) {
+  if (fact.earlier == kNoEvent) return;
+  check->alike.HeldBack(fact.earlier, fact.event);
+  check->shams.RightAfter(fact.event, fact.earlier);
+}
+void DeliverInTime(const Fact& fact, Remedies* remedies) { remedies->InTime(fact.event); }
+
+// An answer at once would move all later operations of its client, so it comes as late as it may.
+void AskOnce(const Fact& fact, Remedies* remedies) {
+  const size_t before = remedies->all().size();
+  remedies->JustInTime(fact.third, remedies->trace()[fact.event].send);
+  if (remedies->all().size() == before) remedies->Hurried(fact.third);
+  remedies->OnlyThis(fact.earlier);
+}
+void HurryEvent(const Fact& fact, Remedies* remedies) { remedies->Hurried(fact.event); }
+
+// event: a delivery; earlier: that of a later message of the same sender.
+constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder, CheckOrder, Pattern::Proof::kTied};
+// The same; third: the line that the node logged on reading it.
+constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder, CheckOrder,
+                                      Pattern::Proof::kTied};
+// event: the delivery of a message that was sent again; earlier: that of a later one of its type; third: the drop of
+// the first attempt.
+constexpr Pattern kSkipped{"skipped", Pattern::Sort::kMishap, 6,
+                           [](const Fact& fact, Remedies* remedies) {
+                             remedies->HeldBack(fact.earlier, fact.event);
+                             remedies->InTime(fact.third);
+                           },
+                           [](const Fact& fact, CrossCheck* check) {
+                             check->alike.InTime(fact.third);
+                             check->shams.NearlyHeldBack(fact.earlier, fact.event);
+                           },
+                           Pattern::Proof::kTied};
+// event, earlier: the deliveries of a message that the network has duplicated.
+constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
+                         [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); },
+                         [](const Fact& fact, CrossCheck* check) { check->alike.OnlyCopy(fact.event); }};
+// event, earlier: the deliveries of a request that was sent again; third: the end of the first answer.
+constexpr Pattern kAskedAgain{"asked-again", Pattern::Sort::kMishap, 6, AskOnce,
+                              [](const Fact& fact, CrossCheck* check) { check->alike.OnlyThis(fact.event); },
+                              Pattern::Proof::kRepeated};
+// The same, but the request was sent again before it had arrived, or its receiver died before it answered.
+constexpr Pattern kAskedTwice{"asked-twice", Pattern::Sort::kMishap, 6,
+                              [](const Fact& fact, Remedies* remedies) { remedies->OnlyThis(fact.earlier); },
+                              [](const Fact& fact, CrossCheck* check) {
+                                check->alike.OnlyThis(fact.event);
+                                check->alike.Hurried(fact.event);
+                              },
+                              Pattern::Proof::kRepeated};
+// event: a drop.
+constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, DeliverInTime,
+                               [](const Fact& fact, CrossCheck* check) { check->alike.Belated(fact.event); },
+                               Pattern::Proof::kUnusual};
+// event: the drop of a message with the lost element; earlier: the last delivery there of the type of messages that
+// made up for other such drops.
+constexpr Pattern kNotMadeUp{"not-made-up", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr, Pattern::Proof::kStrict};
+// event: the drop of an answer; earlier: the delivery of its request.
+constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr,
+                              Pattern::Proof::kContrast};
+// event: a delivery.
+constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, nullptr, Pattern::Proof::kContrast};
+// event: the late delivery of a message that is older than a request; earlier: the answer to that request.
+constexpr Pattern kOldNews{"old-news", Pattern::Sort::kMishap, 6, HurryEvent};
+// event: the end of a message that followed from a request; earlier: the answer to that request.
+constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent, nullptr,
+                                 Pattern::Proof::kStrict};
+
+Duration LeastLate(const Trace& trace) {
+  std::vector<Duration> delays;
+  for (const TraceEvent& event : trace.events) {
+    if (event.kind != TraceEvent::Kind::kReceive || !trace.IsBetweenNodes(event)) continue;
+    delays.push_back(event.time - trace[event.send].time);
+  }
+  if (delays.empty()) return kLeastLate;
+  const auto quarter = delays.begin() + static_cast<std::ptrdiff_t>(delays.size() / 4);
+  std::nth_element(delays.begin(), quarter, delays.end());
+  return std::max(*quarter * kTimesLate, kLeastLate);
+}
+
+// `taken`: the node's deliveries before this one.
+void FindOvertakers(EventId id, const std::vector<EventId>& taken, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& late = trace[id];
+  size_t found = 0;
+  for (size_t i = taken.size(); i-- > 0 && taken[i] > late.send && taken.size() - i <= kLookBack;) {
+    const TraceEvent& other = trace[taken[i]];
+    if (other.peer != late.peer || other.send <= late.send) continue;
+    if (++found > kMostOvertakers && !facts->symptom().Involves(other)) continue;
+    facts->Note(kOvertaken, {late.shape, other.shape}, {id, taken[i]});
+  }
+}
+
+// A message that arrives only when it is sent again comes after those that followed its first attempt.
+void FindSkipped(EventId id, const std::vector<EventId>& taken, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& late = trace[id];
+  EventId first = late.send;
+  while (trace[first].repeats != kNoEvent) {
+    first = trace[first].repeats;
+    if (trace[first].end == kNoEvent || trace[trace[first].end].kind != TraceEvent::Kind::kDrop) return;
+  }
+  EventId ahead = kNoEvent;
+  for (size_t i = taken.size(); i-- > 0 && taken[i] > first && taken.size() - i <= kLookBack;) {
+    const TraceEvent& other = trace[taken[i]];
+    const bool is_later = other.send > first && other.send < late.send && trace[other.send].repeats == kNoEvent;
+    if (is_later && other.peer == late.peer && other.shape == late.shape) ahead = taken[i];
+  }
+  if (ahead != kNoEvent) facts->Note(kSkipped, {late.shape}, {id, ahead, trace[first].end});
+}
+
+// `start`: the last one of the node, or 0.
+void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const EventId send = trace[id].send;
+  // Two reads of a key are two questions.
+  if (trace[send].repeats == kNoEvent || trace[send].said.type == "read") return;
+  EventId before = trace[send].repeats;
+  const auto was_taken = [&](EventId each) {
+    return trace[each].end != kNoEvent && trace[trace[each].end].kind == TraceEvent::Kind::kReceive;
+  };
+  while (before != kNoEvent && !was_taken(before)) before = trace[before].repeats;
+  if (before == kNoEvent) return;
+  const TraceEvent& first = trace[before];
+  const bool is_unanswered = first.answer == kNoEvent || trace[first.answer].end == kNoEvent;
+  const bool has_died = is_unanswered && start > first.end;
+  if (has_died || (first.end > send && !is_unanswered)) {
+    return facts->Note(kAskedTwice, {first.shape}, {std::max(id, first.end), std::min(id, first.end)});
+  }
+  if (is_unanswered) return;
+  const EventId answered = trace[first.answer].end;
+  // A heartbeat is repeated though it was answered.
+  if (answered < send && trace[answered].kind == TraceEvent::Kind::kReceive) return;
+  facts->Note(kAskedAgain, {first.shape}, {id, first.end, answered});
+}
+
+// The shape of messages that brought a node the element of another drop like this one; 0 if there is none. Where there
+// is one, the program does not rely on the dropped message.
+uint64_t ShapeThatMakesUp(EventId drop, const RunFacts& facts) {
+  const Trace& trace = facts.trace();
+  const TraceEvent& lost = trace[trace[drop].send];
+  const auto is_element = [&](const NamedValue& field) { return field.value == facts.symptom().element; };
+  const auto field = std::find_if(lost.said.fields.begin(), lost.said.fields.end(), is_element);
+  if (field == lost.said.fields.end()) return 0;
+  std::multimap<uint32_t, Json> missed;  // by node
+  for (EventId id = 0; id < facts.horizon(); ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.send == kNoEvent || !trace.IsBetweenNodes(event)) continue;
+    if (event.shape == lost.shape) {
+      const NamedValue* other = trace[event.send].said.Find(field->name);
+      if (other != nullptr && event.kind == TraceEvent::Kind::kDrop) missed.emplace(event.node, other->value);
+      continue;
+    }
+    const auto [begin, end] = missed.equal_range(event.node);
+    if (event.kind != TraceEvent::Kind::kReceive || begin == end) continue;
+    const Json body = ParseJson(trace[event.send].text).value_or(Json());
+    if (std::any_of(begin, end, [&](const auto& each) { return HoldsInList(body, each.second); })) return event.shape;
+  }
+  return 0;
+}
+
+void FindLostForGood(EventId drop, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  ++facts->TraitOf(kNotMadeUp, {}).tally.hits;  // runs for comparison have no lost element to look for
+  const uint64_t repair = facts->symptom().Involves(trace[drop]) ? ShapeThatMakesUp(drop, *facts) : 0;
+  if (repair == 0) return facts->Note(kLostForGood, {trace[drop].shape}, {drop});
+  EventId last = kNoEvent;
+  for (EventId id = 0; id < facts->horizon(); ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.kind == TraceEvent::Kind::kReceive && event.node == trace[drop].node && event.shape == repair) last = id;
+  }
+  if (last != kNoEvent) facts->Note(kNotMadeUp, {}, {drop, last});
+}
+
+// Whether the same request went to another node, which had answered it by then.
+bool HasQuorum(const Trace& trace, EventId request, EventId answer) {
+  const TraceEvent& send = trace[request];
+  return std::any_of(&trace[send.root], &trace[answer], [&](const TraceEvent& other) {
+    const bool is_same = other.kind == TraceEvent::Kind::kSend && other.said.content == send.said.content;
+    return is_same && other.node == send.node && other.answer != kNoEvent && trace[other.answer].end < answer;
+  });
+}
+
+void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& send = trace[id];
+  const TraceEvent& end = trace[send.end];
+  if (end.kind == TraceEvent::Kind::kReceive) {
+    if (end.time - send.time >= late) facts->Note(kLate, {send.shape}, {send.end});
+  } else if (send.request != kNoEvent) {
+    facts->Note(kLostAnswer, {send.shape}, {send.end, trace[send.request].end});
+  } else if (!is_repeated) {
+    FindLostForGood(send.end, facts);
+  }
+  if (send.root == kNoEvent || send.request != kNoEvent || trace[send.root].said.type == "read") return;
+  const EventId answer = trace[send.root].answer;
+  if (answer >= send.end || trace[answer].said.type == "error") return;
+  const EventId wrong = facts->symptom().wrong;
+  if (wrong != kNoEvent && !facts->symptom().Involves(send)) return;
+  // The news matters where the wrong answer came from.
+  if (wrong != kNoEvent && trace.IsServer(send.peer) && send.peer != trace[wrong].node) return;
+  if (!facts->symptom().carriers.empty()) return;  // an element may be passed on after the answer
+  // A node that asks again has waited.
+  if (is_repeated || send.repeats != kNoEvent || HasQuorum(trace, id, answer)) return;
+  facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
+}
+
+void FindOldNews(EventId answer, Duration late, RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const TraceEvent& event = trace[answer];
+  if (event.trigger == kNoEvent || event.root == kNoEvent) return;
+  const TraceEvent& news = trace[event.trigger];
+  if (news.send < event.root && news.time - trace[news.send].time >= late) {
+    facts->Note(kOldNews, {event.shape, news.shape}, {event.trigger, answer});
+  }
+}
+
+}  // namespace
+
+void FindDeliveries(RunFacts* facts) {
+  const Trace& trace = facts->trace();
+  const Duration late = LeastLate(trace);
+  std::vector<bool> is_repeated(trace.size());
+  for (const TraceEvent& event : trace.events) {
+    if (event.repeats != kNoEvent) is_repeated[event.repeats] = true;
+  }
+  std::vector<std::vector<EventId>> taken(trace.names.size());
+  std::vector<EventId> starts(trace.names.size());
+  for (EventId id = 0; id < facts->horizon(); ++id) {
+    const TraceEvent& event = trace[id];
+    if (event.kind == TraceEvent::Kind::kStart) starts[event.node] = id;
+    if (event.kind == TraceEvent::Kind::kSend && trace.IsClient(event.peer)) FindOldNews(id, late, facts);
+    if (event.kind == TraceEvent::Kind::kSend && trace.IsBetweenNodes(event) && event.end != kNoEvent) {
+      FindOfMessage(id, is_repeated[id], late, facts);
+    }
+    if (event.kind == TraceEvent::Kind::kLog && event.trigger != kNoEvent && trace[event.trigger].is_overtaken) {
+      facts->Note(kOvertakenAndLogged, {event.shape}, {event.trigger, OvertakerOf(trace, event.trigger), id});
+    }
+    if (event.kind != TraceEvent::Kind::kReceive || !trace.IsBetweenNodes(event)) continue;
+    const TraceEvent& send = trace[event.send];
+    if (send.kind == TraceEvent::Kind::kPacket) continue;
+    if (send.end != id) {
+      facts->Note(kTwice, {event.shape}, {id, send.end});
+      continue;
+    }
+    FindOvertakers(id, taken[event.node], facts);
+    FindSkipped(id, taken[event.node], facts);
+    FindRepeatedRequest(id, starts[event.node], facts);
+    taken[event.node].push_back(id);
+  }
+}
+
+}  // namespace gyre

@@ -1,0 +1,254 @@
+// Facts about what nodes say to each other and log: a number falls below what was said before, or something is said
+// twice that is otherwise said once. Every such rule is guessed for every number; the contrast with runs that pass
+// leaves the few that the program means to keep. The idea is that of Ernst and others, "Dynamically discovering likely
+// program invariants" (2001), confined to numbers that move in step, since the order of unrelated ones is noise.
+#include <algorithm>
+#include <cmath>
+#include <set>
+#include <tuple>
+
+#include "absl/container/flat_hash_map.h"
+#include "sim/base/rng.h"
+#include "tools/search/cause/facts.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostSeries = 96;
+// Outputs that are rarer than this are compared with numbers of other names, too.
+constexpr uint32_t kRareOutputs = 150;
+constexpr int64_t kLeastOfOtherName = 4;  // all small numbers are close to each other
+constexpr int64_t kLeastRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
+
+void Prevent(const Fact& fact, Remedies* remedies) {
+  const Trace& trace = remedies->trace();
+  const TraceEvent& event = trace[fact.event];
+  const EventId death = LastAtNode(trace, fact.event, TraceEvent::Kind::kDeath);
+  const EventId read =
+      event.trigger != kNoEvent ? event.trigger : LastAtNode(trace, fact.event, TraceEvent::Kind::kReceive);
+  if (death != kNoEvent && death > fact.earlier) remedies->Spares(FaultOfDeath(trace, death), event.node);
+  remedies->InOrder(read, OvertakerOf(trace, read));
+  remedies->Lost(read);
+  remedies->Lost(event.end);
+  if (death != kNoEvent && death > fact.earlier) remedies->Without(FaultOfDeath(trace, death));
+  remedies->Without(LastFault(trace, fact.event, "start-partition"));
+}
+
+// In all of them, event: an output; earlier: the one that it conflicts with.
+constexpr Pattern kFalls{"falls", Pattern::Sort::kConduct, 3.5, Prevent};     // below the same number of the same node
+constexpr Pattern kForgets{"forgets", Pattern::Sort::kConduct, 6, Prevent};   // the same, after a restart
+constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};    // below another one of the same node
+constexpr Pattern kOldTrigger{"old-trigger", Pattern::Sort::kLag, 5.5, Prevent};  // earlier: the delivery it follows
+constexpr Pattern kTwoNodes{"two-nodes", Pattern::Sort::kRepeat, 3, Prevent};
+constexpr Pattern kTwoReceivers{"two-receivers", Pattern::Sort::kRepeat, 4, Prevent};
+// event: an answer to a client; third: the node's own highest number, which is below that of `earlier`.
+constexpr Pattern kOutdated{"outdated", Pattern::Sort::kLag, 3, Prevent};
+
+class NumberFinder {
+ public:
+  explicit NumberFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()), starts_(trace_.names.size()) {
+    for (EventId id = 0; id < facts->horizon(); ++id) {
+      const TraceEvent& event = trace_[id];
+      has_packets_ = has_packets_ || event.kind == TraceEvent::Kind::kPacket;
+      if (event.is_output()) ++outputs_[OccasionOf(event)];
+      if (event.root == id) {
+        for (const NamedValue& field : event.said.fields) payload_.insert(field.name);
+      }
+    }
+  }
+
+  void Add(EventId id) {
+    const TraceEvent& event = trace_[id];
+    if (event.kind == TraceEvent::Kind::kStart) starts_[event.node] = id;
+    if (!event.is_output() || !trace_.IsServer(event.node)) return;
+    if (event.is_sent() && trace_.IsClient(event.peer)) return CheckAnswer(id);
+    std::vector<const NamedValue*> own;
+    for (const NamedValue& field : event.said.fields) {
+      if (!field.value.is_bool() && !IsPayload(field, event)) own.push_back(&field);
+    }
+    for (const NamedValue* field : own) {
+      // The length of a list says how much there is to send, not what the node has.
+      if (!field->value.is_int() || field->name[0] == '#') continue;
+      if (field->value.AsInt() < kLeastRandom) {
+        CheckOrder(id, *field);
+        CheckTrigger(id, *field);
+      }
+      CheckOnce(id, *field);
+    }
+    for (const NamedValue* field : own) {
+      if (field->value.is_int() && field->value.AsInt() < kLeastRandom) Raise(id, *field);
+    }
+  }
+
+ private:
+  // A number in one type of message, or in the logs.
+  struct Series {
+    uint64_t id = 0;
+    const NamedValue* field = nullptr;
+  };
+  struct Peak {
+    int64_t value = INT64_MIN;
+    EventId event = kNoEvent;
+  };
+  using Peaks = std::vector<Peak>;  // by series
+  static constexpr uint32_t kAnyNode = UINT32_MAX;
+
+  // The values of clients are the workload's chance, and obey no rule.
+  bool IsPayload(const NamedValue& field, const TraceEvent& event) const {
+    if (event.kind == TraceEvent::Kind::kLog) return field.name == "key" || field.name == "value";
+    const std::string last = field.name.substr(field.name.rfind('.') + 1);
+    return payload_.contains(last) || last == "msg_id" || last == "in_reply_to" || last == "code";
+  }
+
+  uint64_t OccasionOf(const TraceEvent& event) const {
+    const bool reacts = event.is_sent() && event.trigger != kNoEvent;
+    return event.shape + (reacts ? 3 * trace_[event.trigger].shape : 0);
+  }
+
+  // Numbers that come with a key, such as versions, count for each key apart.
+  static uint64_t ScopeOf(const TraceEvent& event) {
+    const NamedValue* key = event.said.Find("key");
+    return key == nullptr ? 0 : key->value.Hash();
+  }
+
+  static uint64_t SeriesOf(const TraceEvent& event, const NamedValue& field) {
+    return field.id + (event.is_sent() ? event.shape : 0);
+  }
+
+  Peaks& PeaksOf(uint64_t scope, uint32_t node) {
+    Peaks& peaks = peaks_[{scope, node}];
+    peaks.resize(series_.size());
+    return peaks;
+  }
+
+  Trait& Cached(const Pattern& pattern, uint64_t a, uint64_t b, uint64_t c) {
+    Trait*& trait = traits_[{&pattern, a, b, c}];
+    if (trait == nullptr) trait = &facts_->TraitOf(pattern, {a, b, c});
+    return *trait;
+  }
+
+  // Counts one test of "value is at least peak", and returns whether it fails.
+  static bool IsBelow(int64_t value, int64_t peak, Trait* trait) {
+    ++trait->tally.tests;
+    const auto top = static_cast<double>(peak);
+    if (std::abs(static_cast<double>(value) - top) <= std::max(1.0, top / 16)) ++trait->tally.level;
+    return value < peak;
+  }
+
+  void CheckOrder(EventId id, const NamedValue& field) {
+    const TraceEvent& event = trace_[id];
+    // The answer to an old question has old numbers.
+    if (event.is_sent() && event.trigger != kNoEvent && trace_[event.trigger].is_overtaken) return;
+    const NamedValue* asked = event.request == kNoEvent ? nullptr : trace_[event.request].said.Find(field.name);
+    const bool is_echo = asked != nullptr && asked->value == field.value;
+    const uint64_t occasion = OccasionOf(event);
+    // Logs of real servers are full of ports and sizes that are equal by accident.
+    const bool is_rare = outputs_[occasion] <= kRareOutputs && !has_packets_ &&
+                         event.trigger != kNoEvent && event.request == kNoEvent;
+    const Peaks& peaks = PeaksOf(ScopeOf(event), event.node);
+    for (size_t i = 0; i < peaks.size(); ++i) {
+      const NamedValue& other = *series_[i].field;
+      const bool is_namesake = other.id == field.id;
+      if (peaks[i].value < (is_namesake ? 1 : kLeastOfOtherName)) continue;
+      if (!is_namesake && (!is_rare || other.name[0] == '#')) continue;
+      const bool is_same = is_namesake && trace_[peaks[i].event].shape == event.shape;
+      const bool is_forgotten = peaks[i].event < starts_[event.node];
+      const Pattern& pattern = !is_same ? kBelowOwn : is_forgotten ? kForgets : kFalls;
+      // A number that falls anyway is not forgotten.
+      if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
+      // Runs without a restart show that the number does not fall, too.
+      if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
+      // Answers to different nodes count different things.
+      if (is_same && event.request != kNoEvent && trace_[peaks[i].event].peer != event.peer) continue;
+      if (is_echo && !is_forgotten) continue;  // the number is the asker's
+      Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
+      if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
+      // Operations that run side by side each have their numbers, and so has a message that is sent again.
+      if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
+        ++trait.tally.hits;
+      } else {
+        facts_->Note(trait, {.event = id, .earlier = peaks[i].event, .fields = {field.name, other.name}});
+      }
+    }
+  }
+
+  void CheckTrigger(EventId id, const NamedValue& field) {
+    const TraceEvent& event = trace_[id];
+    if (event.trigger == kNoEvent) return;
+    const TraceEvent& read = trace_[trace_[event.trigger].send];
+    const NamedValue* told = read.said.Find(field.name);
+    if (told == nullptr || !told->value.is_int()) return;
+    Trait& trait = Cached(kOldTrigger, event.shape, field.id, read.shape);
+    if (IsBelow(told->value.AsInt(), field.value.AsInt(), &trait)) {
+      facts_->Note(trait, {.event = id, .earlier = event.trigger, .fields = {field.name}});
+    }
+  }
+
+  void CheckOnce(EventId id, const NamedValue& field) {
+    const TraceEvent& event = trace_[id];
+    const uint64_t said = Key("said").Add(event.shape + field.id).Add(field.value.Hash() + ScopeOf(event)).hash();
+    const auto [of_node, is_new] = firsts_.try_emplace({said, event.node}, id);
+    const EventId mine = of_node->second;
+    const EventId first = firsts_.try_emplace({said, kAnyNode}, id).first->second;
+    const auto test = [&](const Pattern& pattern, EventId earlier, bool differs) {
+      Trait& trait = Cached(pattern, event.shape, field.id, field.id);
+      ++trait.tally.tests;
+      if (differs) facts_->Note(trait, {.event = id, .earlier = earlier, .fields = {field.name}});
+    };
+    if (is_new) test(kTwoNodes, first, first != id);
+    if (event.is_sent()) test(kTwoReceivers, mine, trace_[mine].peer != event.peer);
+  }
+
+  void CheckAnswer(EventId id) {
+    const TraceEvent& event = trace_[id];
+    if (event.root == kNoEvent || event.said.type == "error") return;
+    // A node that has asked others first may know less than they do.
+    if (event.trigger == kNoEvent || trace_[event.trigger].send != event.root) return;
+    const Peaks own = PeaksOf(0, event.node);
+    const Peaks& all = PeaksOf(0, kAnyNode);
+    for (size_t i = 0; i < own.size(); ++i) {
+      if (own[i].event == kNoEvent || all[i].value <= 0) continue;
+      Peak known = own[i];  // under the same name, in whichever message
+      for (size_t j = 0; j < own.size(); ++j) {
+        if (series_[j].field->id == series_[i].field->id && own[j].value > known.value) known = own[j];
+      }
+      Trait& trait = Cached(kOutdated, event.shape, series_[i].id, 0);
+      if (IsBelow(known.value, all[i].value, &trait)) {
+        facts_->Note(trait, {id, all[i].event, known.event, {series_[i].field->name}});
+      }
+    }
+  }
+
+  void Raise(EventId id, const NamedValue& field) {
+    const TraceEvent& event = trace_[id];
+    const uint64_t series = SeriesOf(event, field);
+    size_t place = 0;
+    while (place < series_.size() && series_[place].id != series) ++place;
+    if (place == kMostSeries) return;
+    if (place == series_.size()) series_.push_back({series, &field});
+    for (const uint32_t whose : {event.node, kAnyNode}) {
+      Peak& peak = PeaksOf(ScopeOf(event), whose)[place];
+      if (field.value.AsInt() > peak.value) peak = {field.value.AsInt(), id};
+    }
+  }
+
+  RunFacts* const facts_;
+  const Trace& trace_;
+  std::vector<EventId> starts_;  // the last one of each node
+  bool has_packets_ = false;
+  std::set<std::string> payload_;  // names of the members of requests
+  std::vector<Series> series_;
+  absl::flat_hash_map<uint64_t, uint32_t> outputs_;                     // count by occasion
+  absl::flat_hash_map<std::pair<uint64_t, uint32_t>, Peaks> peaks_;     // by scope and node
+  absl::flat_hash_map<std::pair<uint64_t, uint32_t>, EventId> firsts_;  // by what was said, and node
+  absl::flat_hash_map<std::tuple<const Pattern*, uint64_t, uint64_t, uint64_t>, Trait*> traits_;
+};
+
+}  // namespace
+
+void FindNumbers(RunFacts* facts) {
+  NumberFinder finder(facts);
+  for (EventId id = 0; id < facts->horizon(); ++id) finder.Add(id);
+}
+
+}  // namespace gyre

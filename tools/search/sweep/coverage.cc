@@ -1,0 +1,147 @@
+#include "tools/search/sweep/coverage.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+
+namespace gyre {
+namespace {
+
+// Those that have no kinds.
+constexpr const char* kPlain[] = {"duplicate", "loss", "reorder", "wipe"};
+
+// "kill" of "kill one".
+std::string FamilyOf(const std::string& fault) { return fault.substr(0, fault.find(' ')); }
+
+}  // namespace
+
+std::vector<std::string> PossibleFaults(const RunConfig& config) {
+  const std::vector<std::string> drawn = FaultNames(config.nemesis, config.nodes.size());
+  const std::vector<std::string> by_hand = FaultNames(config.faults_by_hand);
+  std::set<std::string> faults(drawn.begin(), drawn.end());
+  faults.insert(by_hand.begin(), by_hand.end());
+  if (config.network.loss.num > 0) faults.insert("loss");
+  if (config.network.duplicate.num > 0) faults.insert("duplicate");
+  if (config.network.reorder.num > 0) faults.insert("reorder");
+  return {faults.begin(), faults.end()};
+}
+
+void SweepCoverage::Count(uint64_t seed, Seen* seen) {
+  if (seen->seeds++ == 0 || seed < seen->least_seed) seen->least_seed = seed;
+}
+
+void SweepCoverage::Add(uint64_t seed, const Coverage& coverage) {
+  ++seeds_;
+  last_.insert(seed);
+  if (last_.size() > kLastSeeds) last_.erase(last_.begin());
+  for (const auto& pair : coverage.pairs) Count(seed, &pairs_[pair]);
+  for (const std::string& fault : coverage.faults) Count(seed, &faults_[fault]);
+  for (const AssertionSeen& seen : coverage.assertions) {
+    SeenAssertion& known = assertions_[{seen.kind, seen.message}];
+    known.assertion = seen;
+    if (seen.met) Count(seed, &known.met);
+  }
+  for (const CommandSeen& seen : coverage.commands) {
+    SeenCommand& known = commands_[seen.name];
+    known.ran = known.ran || seen.ran;
+    if (seen.succeeded) Count(seed, &known.succeeded);
+  }
+}
+
+size_t SweepCoverage::NewPairs() const {
+  return static_cast<size_t>(std::count_if(pairs_.begin(), pairs_.end(), [&](const auto& pair) {
+    return pair.second.least_seed >= *last_.begin();
+  }));
+}
+
+// "kill (2 of its 4 kinds), loss": each family once, those seen first.
+std::string SweepCoverage::FaultText() const {
+  struct Family {
+    size_t seen = 0;
+    size_t all = 0;
+  };
+  std::map<std::string, Family> families;
+  for (const auto& [fault, seen] : faults_) ++families[FamilyOf(fault)].seen;
+  for (const std::string& fault : possible_.value_or(std::vector<std::string>())) ++families[FamilyOf(fault)].all;
+  std::vector<std::string> parts;
+  for (const auto& [name, family] : families) {
+    if (family.seen == 0) continue;
+    const bool has_kinds = std::find(std::begin(kPlain), std::end(kPlain), name) == std::end(kPlain);
+    if (!has_kinds) {
+      parts.push_back(name);
+    } else if (possible_.has_value()) {
+      parts.push_back(absl::StrFormat("%s (%d of its %d kinds)", name, family.seen,
+                                      std::max(family.seen, family.all)));
+    } else {
+      parts.push_back(absl::StrFormat("%s (%d %s)", name, family.seen, family.seen == 1 ? "kind" : "kinds"));
+    }
+  }
+  return absl::StrJoin(parts, ", ");
+}
+
+std::string SweepCoverage::Text() const {
+  if (pairs_.empty() && faults_.empty()) return "";
+  std::string text;
+  if (seeds_ > kLastSeeds) {
+    text = Concat(pairs_.size(), pairs_.size() == 1 ? " order" : " orders", " of messages (", NewPairs(),
+                  " new in the last ", kLastSeeds, " seeds)");
+  }
+  const char* const comma = text.empty() ? "" : ", ";
+  if (!faults_.empty()) return Concat(text, comma, "faults: ", FaultText());
+  if (possible_.has_value() && !possible_->empty()) return Concat(text, comma, "no fault took effect");
+  return text;
+}
+
+std::string SweepCoverage::Unseen() const {
+  std::vector<std::string> unseen;
+  for (const std::string& fault : possible_.value_or(std::vector<std::string>())) {
+    if (!faults_.contains(fault)) unseen.push_back(fault);
+  }
+  return absl::StrJoin(unseen, ", ");
+}
+
+std::vector<std::string> SweepCoverage::UnmetAssertions() const {
+  std::vector<std::string> unmet;
+  for (const auto& [name, known] : assertions_) {
+    if (MustBeMet(known.assertion) && known.met.seeds == 0) {
+      unmet.push_back(EscapeForTerminal(NameOf(known.assertion)));
+    }
+  }
+  return unmet;
+}
+
+std::string SweepCoverage::UselessCommands() const {
+  std::vector<std::string> useless;
+  for (const auto& [name, known] : commands_) {
+    if (known.succeeded.seeds == 0) useless.push_back(EscapeForTerminal(name) + (known.ran ? "" : " (never ran)"));
+  }
+  return absl::StrJoin(useless, ", ");
+}
+
+std::string SweepCoverage::Table() const {
+  std::vector<std::pair<Seen, std::string>> rows;
+  for (const auto& [pair, seen] : pairs_) {
+    rows.emplace_back(seen, Concat(EscapeForTerminal(pair.first), ", then ", EscapeForTerminal(pair.second)));
+  }
+  for (const auto& [fault, seen] : faults_) rows.emplace_back(seen, Concat("fault: ", EscapeForTerminal(fault)));
+  for (const auto& [name, known] : assertions_) {
+    rows.emplace_back(known.met, Concat("assertion: ", EscapeForTerminal(NameOf(known.assertion))));
+  }
+  for (const auto& [name, known] : commands_) {
+    rows.emplace_back(known.succeeded, Concat("command: ", EscapeForTerminal(name)));
+  }
+  std::stable_sort(rows.begin(), rows.end(),
+                   [](const auto& a, const auto& b) { return a.first.seeds < b.first.seeds; });
+  std::string text = "   seeds  for instance\n";
+  for (const auto& [seen, what] : rows) {
+    const std::string instance = seen.seeds == 0 ? "none" : Concat(seen.least_seed);
+    absl::StrAppendFormat(&text, "%8d  %12s  %s\n", seen.seeds, instance, what);
+  }
+  return text;
+}
+
+}  // namespace gyre

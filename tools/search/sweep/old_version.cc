@@ -1,0 +1,106 @@
+#include "tools/search/sweep/old_version.h"
+
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/str_split.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/console.h"
+#include "tools/run/interpreter.h"
+#include "tools/run/node_command.h"
+#include "tools/run/run_options.h"
+#include "tools/run/stack.h"
+
+namespace gyre {
+namespace {
+
+// The program of --against, with the new one's arguments unless `text` has its own: "java -jar /old/app.jar".
+absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& config) {
+  Words words = {text};
+  if (!Exists(text)) {
+    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--against", Concat("=", text));
+    if (!command.ok() || !command->variables.empty()) {
+      return absl::InvalidArgumentError("--against takes a program, such as ./old or 'java -jar /old/app.jar'.");
+    }
+    words = command->words;
+  }
+  const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
+  if (!bin.ok() && text.starts_with("HEAD")) {
+    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: `git worktree add /tmp/old ",
+                                             ShellWord(text), "`, build it there, and name its program."));
+  }
+  if (!bin.ok()) return bin.status();
+  Program old = config.program;
+  std::vector<std::string> notes;  // which --bin has had, too
+  old.bin = BehindShim(*bin, &notes);
+  old.interpreter = InterpreterOf(old.bin, &notes);
+  if (words.size() > 1) old.args.assign(words.begin() + 1, words.end());
+  return old;
+}
+
+// `text` lists compose files, archives of images, or the directory of another checkout.
+absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunConfig& config) {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  StackVersion version;
+  std::vector<std::string> of_checkout;  // its copies of the new version's archives
+  for (const std::string& part : std::vector<std::string>(absl::StrSplit(text, ','))) {
+    const fs::path path = fs::absolute(part, ignored).lexically_normal();
+    if (part.empty() || !Exists(path)) {
+      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part), ". Name the directory of the old "
+                                        "checkout, its compose file, or an archive of its images."));
+    }
+    if (!IsDirectory(path)) {
+      const bool is_compose = path.extension() == ".yaml" || path.extension() == ".yml";
+      (is_compose ? version.compose : version.archives).push_back(path);
+      continue;
+    }
+    const auto in_checkout = [&](const std::string& file) {
+      return (path / fs::path(file).lexically_relative(fs::current_path(ignored))).lexically_normal();
+    };
+    for (const std::string& file : config.compose) version.compose.push_back(in_checkout(file));
+    for (const std::string& file : config.stack.archives) {
+      if (Exists(in_checkout(file))) of_checkout.push_back(in_checkout(file));
+    }
+  }
+  if (version.compose.empty()) version.compose = config.compose;
+  version.archives.insert(version.archives.begin(), of_checkout.begin(), of_checkout.end());
+  return version;
+}
+
+absl::StatusOr<ComposeCluster> OldStack(const std::string& text, const RunConfig& config) {
+  const absl::StatusOr<StackVersion> version = OldStackVersion(text, config);
+  if (!version.ok()) return version.status();
+  absl::StatusOr<ComposeCluster> cluster = ReadStack(config, *version);
+  const absl::StatusOr<RunConfig> old = cluster.ok() ? WithStack(config, *cluster) : cluster.status();
+  if (!old.ok()) return absl::Status(old.status().code(), Concat("--against: ", old.status().message()));
+  return cluster;
+}
+
+}  // namespace
+
+absl::StatusOr<OldVersion> OldVersion::Of(const std::string& text, const RunConfig& config) {
+  if (config.compose.empty()) {
+    absl::StatusOr<Program> program = OldProgram(text, config);
+    if (!program.ok()) return program.status();
+    return OldVersion(*std::move(program));
+  }
+  absl::StatusOr<ComposeCluster> cluster = OldStack(text, config);
+  if (!cluster.ok()) return cluster.status();
+  return OldVersion(*std::move(cluster));
+}
+
+RunConfig OldVersion::In(RunConfig config) const {
+  if (const Program* program = std::get_if<Program>(&version_)) {
+    static_cast<Program&>(config.program) = *program;
+    return config;
+  }
+  absl::StatusOr<RunConfig> old = WithStack(std::move(config), std::get<ComposeCluster>(version_));
+  CHECK_THAT(old.ok(), old.status().ToString());
+  return *std::move(old);
+}
+
+}  // namespace gyre

@@ -1,0 +1,28 @@
+// OldVersion: what `gyre sweep --against` compares with: an older program, or an older version of a compose project.
+// Plain values.
+#pragma once
+
+#include <string>
+#include <variant>
+
+#include "absl/status/statusor.h"
+#include "tools/containers/compose/compose.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+class OldVersion {
+ public:
+  // `text` is the value of --against, and `config` the run of the new version. Errors are one sentence.
+  static absl::StatusOr<OldVersion> Of(const std::string& text, const RunConfig& config);
+
+  // The same run with the old version. REQUIRES: it differs from that of Of() only in what a seed draws.
+  RunConfig In(RunConfig config) const;
+
+ private:
+  explicit OldVersion(std::variant<Program, ComposeCluster> version) : version_(std::move(version)) {}
+
+  std::variant<Program, ComposeCluster> version_;
+};
+
+}  // namespace gyre

@@ -1,0 +1,81 @@
+// The options of `gyre sweep`. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/run/run_options.h"
+#include "tools/run/seed_range.h"
+#include "tools/run/store/store.h"
+#include "tools/run/worker_pool.h"
+#include "tools/search/sweep/report.h"
+#include "tools/search/sweep/variation.h"
+
+namespace gyre {
+
+struct SweepOptions {
+  RunOptions run;
+  JobOptions pool;
+  StoreOptions place;
+  ReportOptions report;
+  VariationOptions variation;
+  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
+                                                .takes = "N",
+                                                .help = "Run this seed alone",
+                                                .page = HelpPage::kSweeps});
+  std::optional<SeedRange> seeds = Option(&seeds, {}, {.name = "seeds",
+                                                       .takes = "A-B",
+                                                       .help = "Seeds to run, both ends included"});
+  std::optional<std::string> against =
+      Option(&against, {}, {.name = "against",
+                            .takes = "OLD",
+                            .help = "Run each seed with this older program or stack too; fail on what broke"});
+  std::string out = Option(&out, "", {.name = "out",
+                                      .takes = "FILE",
+                                      .help = "Write a JSON line for each seed",
+                                      .letter = 'o',
+                                      .page = HelpPage::kReports});
+  uint64_t keep = Option(&keep, 100, {.name = "keep",
+                                      .takes = "N",
+                                      .help = "Failing runs to store in each group of failures",
+                                      .page = HelpPage::kReports,
+                                      .max = kBillion});
+  std::optional<uint64_t> stop_after = Option(&stop_after, {}, {.name = "stop-after",
+                                                                .takes = "N",
+                                                                .help = "Stop after this many failures",
+                                                                .page = HelpPage::kSweeps,
+                                                                .min = 1,
+                                                                .max = kBillion});
+  std::string db = Option(&db, "", {.name = "db",
+                                    .takes = "FILE",
+                                    .help = "Keep the results in FILE, and resume from there",
+                                    .page = HelpPage::kSweeps});
+  std::optional<Duration> time_budget = Option(&time_budget, {}, {.name = "time-budget",
+                                                                  .takes = "SECONDS",
+                                                                  .help = "Start no seed after this much real time",
+                                                                  .page = HelpPage::kSweeps});
+  Ratio doublecheck_ratio = Option(&doublecheck_ratio, {5, 100}, {.name = "doublecheck-ratio",
+                                                                  .takes = "RATIO",
+                                                                  .help = "Fraction of seeds to run twice and compare",
+                                                                  .page = HelpPage::kSweeps,
+                                                                  .max = 1});
+  std::string engine = Option(&engine, "local", {.name = "engine",
+                                                 .takes = "NAME",
+                                                 .help = "Where to run: local, parallel (GNU parallel) or slurm",
+                                                 .page = HelpPage::kSweeps,
+                                                 .choices = "local parallel slurm"});
+  std::string hosts = Option(&hosts, "", {.name = "hosts",
+                                          .takes = "A,B",
+                                          .help = "ssh logins for --engine parallel",
+                                          .page = HelpPage::kSweeps});
+  std::optional<uint64_t> batch = Option(&batch, {}, {.name = "batch",
+                                                      .takes = "N",
+                                                      .help = "Seeds per job; in a job of an array, run only its part",
+                                                      .page = HelpPage::kSweeps,
+                                                      .min = 1,
+                                                      .max = kBillion});
+};
+
+}  // namespace gyre

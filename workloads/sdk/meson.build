@@ -1,0 +1,8 @@
+# The libraries of nodes, and the templates from which `gyre new` writes a program.
+sdk_files = files('answers.txt', 'cpp/node.h', 'cpp/program.txt', 'go/node.go', 'go/program.txt', 'java/Node.java',
+  'java/program.txt', 'javascript/node.js', 'javascript/program.txt', 'python/node.py', 'python/program.txt',
+  'rust/node.rs', 'rust/program.txt', 'python/adapter.txt', 'python/server.txt', '../adapters/adapter.py')
+if not meson.is_subproject()
+  install_data('cpp/node.h', 'go/node.go', 'java/Node.java', 'javascript/node.js', 'python/node.py', 'rust/node.rs',
+    preserve_path: true, install_dir: get_option('datadir') / 'gyre/libraries')
+endif

@@ -1,13 +1,17 @@
 #!/usr/bin/env python3
-"""Checks what the compiler does not: include directions, bans, sizes, names, chapters. See README.md.
+"""Checks what the compiler does not: include directions, bans, sizes, names, links and wording. See README.md."""
 
-usage: tidy.py ROOT         one line for each breach, exit status 1 if there is any
-       tidy.py --self-test  each rule must find a breach that is planted for it
-"""
-
+import argparse
 import os
 import re
 import sys
+
+sys.dont_write_bytecode = True  # The imports below must leave nothing in the source tree.
+
+import definitions
+import documents
+import planted
+import wording
 
 TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_options.txt", "seeds", "sim", "tests", "tools",
              "workloads"}
@@ -20,8 +24,8 @@ NODE = ["sim/container.h", "sim/init/random_key.h", "sim/node.h", "sim/node_spec
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "base", "explain/words", "containers/images", "containers/compose", "run", "web/plot", "search/cause", "explain/story",
-    "run/store", "run/histories", "search/sweep", "search", "web", "cli")]
+    "base", "containers/images", "containers/compose", "trace", "run", "run/store", "search/cause", "search/sweep", "search",
+    "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
@@ -38,6 +42,7 @@ MAY_INCLUDE = {
     "sim/services": ["sim/base", "sim/history", "sim/node.h"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
+    "tools/trace": SIM + CHECKERS + ["workloads", "tools/base"],
     "workloads": SIM + CHECKERS,
 }
 
@@ -48,11 +53,11 @@ BANS = [
     (r"std::(shuffle|sample|random_shuffle)\b|(?<![\w:.])s?rand\(", "checkers sim tools workloads", "",
      "differs between standard libraries: use Shuffle (sim/base/rng.h)"),
     (r"#include <chrono>|std::chrono|\b(clock_gettime|gettimeofday)\(|(?<![\w:.>])(std::)?time\((nullptr|NULL|0|&)",
-     "checkers sim workloads", "sim/host sim/init", "wall time must not reach a record"),
+     "checkers sim workloads", "sim/host sim/init workloads/sdk", "wall time must not reach a record"),
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
-     "tools/explain/story tools/run tools/search tools/web", "tools/run/histories tools/web/plot",
+     "tools/explain tools/run tools/search tools/web", "tools/explain/words tools/run/histories tools/web/plot",
      "a text is not searched for what it says: ask tools/explain/words for the part, or whoever wrote it for the fact"),
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
@@ -66,16 +71,28 @@ MAX_COLUMNS = 120
 BAD_NAMES = re.compile(r"(^|[_-])(utils?|helpers?|managers?|commons?|misc)([_.-]|$)")
 HASH_TABLE = re.compile(r"\b(?:flat_hash_(?:map|set)|unordered_(?:map|set|multimap|multiset))<")
 SOURCES = (".cc", ".h")
+CODE = SOURCES + (".py", ".build", ".sh", ".js")
+TEXT = CODE + (".html", ".md", ".txt")
 
 
 def files_of(root):
-    """All files that are part of the tree, relative to root."""
+    """All files that are part of the tree, relative to root. A link to a directory counts as a file."""
     for folder, folders, names in os.walk(root):
         made = ("store", "__pycache__") if folder == root else ("__pycache__",)
-        folders[:] = sorted(f for f in folders if not f.startswith((".", "build")) and f not in made)
-        for name in sorted(names):
-            if not name.startswith("."):
-                yield os.path.relpath(os.path.join(folder, name), root)
+        folders[:] = sorted(f for f in folders
+                            if f in (".ci", ".github") or not f.startswith((".", "build")) and f not in made)
+        for name in sorted(names + [f for f in folders if os.path.islink(os.path.join(folder, f))]):
+            yield os.path.relpath(os.path.join(folder, name), root)
+
+
+def read_tree(root):
+    """The contents of each file by its path. They are empty for links, and for files that no rule reads."""
+    files = dict.fromkeys(files_of(root), "")
+    for path in files:
+        if path.endswith(TEXT) and not os.path.islink(os.path.join(root, path)):
+            with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
+                files[path] = file.read()
+    return files
 
 
 def within(path, folder):
@@ -104,7 +121,7 @@ def check_includes(path, lines, exists):
             continue
         allowed = [entry for entry in MAY_INCLUDE[room] if entry == target or room_of(target) == entry]
         if not allowed:
-            yield f"{path}:{number}: {room} may not include {target}: see the arrows in sim/README.md and tools/README.md"
+            yield f"{path}:{number}: {room} may not include {target}: see docs/internals/architecture.md"
 
 
 def check_bans(path, lines):
@@ -167,111 +184,65 @@ def check_shape(path, lines):
             yield f"{path}:{number}: {len(line)} columns, more than {MAX_COLUMNS}"
 
 
-def check_chapters(paths):
-    folders = {os.path.dirname(path) for path in paths if path.endswith(SOURCES)}
-    for folder in sorted(folders):
-        parts = folder.split("/")
-        # The chapter of a folder of tests, of a library or of an architecture may be that of the folder above:
-        # tests/README.md tells of tests/base.
-        above = {"/".join(parts[:n]) for n in range(len(parts), 1 if parts[0] != "tests" else 0, -1)}
-        shared = parts[0] == "tests" or within(folder, "workloads/sdk") or within(folder, "sim/host/arch")
-        choices = above if shared else {folder}
-        if not any(f"{choice}/README.md" in paths for choice in choices):
-            yield f"{folder}: has no README.md, the folder's chapter"
-
-
 def check_top_level(paths):
-    names = {path.split("/")[0] for path in paths}
+    names = {path.split("/")[0] for path in paths if not path.startswith(".")}
     for name in sorted(names - TOP_LEVEL):
         yield f"{name}: not a name of the top level"
     for name in sorted(TOP_LEVEL - names):
         yield f"{name}: missing from the top level"
 
 
-def tidy(paths, read):
-    """All breaches of the tree whose files are `paths`; `read` gives one's lines."""
-    paths = list(paths)
-    known = set(paths)
-    yield from check_top_level(known)
-    yield from check_chapters(known)
-    for path in paths:
-        if not path.endswith(SOURCES + (".py", ".build", ".sh", ".js")):
-            yield from check_shape(path, [])
-            continue
-        lines = read(path)
-        yield from check_shape(path, lines)
-        yield from check_bans(path, lines)
-        if path.endswith(SOURCES):
-            yield from check_citations(path, lines, known)
-        if path.endswith(SOURCES):
-            yield from check_includes(path, lines, known.__contains__)
-            header = path[:-3] + ".h" if path.endswith(".cc") else ""
-            yield from check_hash_order(path, lines, read(header) if header in known else [])
+def each_file(endings, check):
+    """Makes a rule from check(path, lines, files)."""
+    return lambda files: (breach for path, text in files.items() if path.endswith(endings)
+                          for breach in check(path, text.splitlines(), files))
+
+
+def header_of(path, files):
+    return files.get(path[:-3] + ".h", "").splitlines() if path.endswith(".cc") else []
+
+
+# A rule takes the result of read_tree, and yields one line for each breach.
+RULES = {
+    "bans": each_file(CODE, lambda path, lines, files: check_bans(path, lines)),
+    "citations": each_file(SOURCES, check_citations),
+    "function-length": definitions.check_function_length,
+    "hash-order": each_file(SOURCES, lambda path, lines, files: check_hash_order(path, lines, header_of(path, files))),
+    "includes": each_file(SOURCES, lambda path, lines, files: check_includes(path, lines, files.__contains__)),
+    "journal-readers": definitions.check_journal_readers,
+    "links": documents.check_links,
+    "readme-length": documents.check_readme_length,
+    "shape": each_file("", lambda path, lines, files: check_shape(path, lines)),
+    "top-level": check_top_level,
+    "type-names": definitions.check_type_names,
+    "words": wording.check_words,
+}
 
 
 def self_test():
-    planted = {
-        "sim/base/a.cc": ['#include "sim/history/op.h"'],
-        "sim/host/b.cc": ['#include "sim/simulation.h"'],
-        "sim/net/c.cc": ["std::uniform_int_distribution<int> d(0, 9);"],
-        "sim/net/d.cc": ["std::shuffle(a, b, c);"],
-        "sim/net/e.cc": ["const auto now = std::chrono::steady_clock::now();"],
-        "sim/net/f.cc": ["absl::flat_hash_map<int, std::vector<int>> seen;", "for (const auto& [k, v] : seen) {"],
-        "sim/net/g.cc": ["// TODO: later"],
-        "tools/explain/story/s.cc": ["const size_t at = anomaly.text.find(kPhrase);"],
-        "tools/explain/story/t.cc": ['if (said.find(" ended with ") != std::string::npos) return;'],
-        "tools/web/page/u.js": ['const says = !message.label.endsWith(" ok");'],
-        "tools/web/page/v.js": ['const name = fault.text.split(":")[0];'],
-        "sim/net/h.cc": ["x" * 121],
-        "sim/net/q.cc": ["// Ordered as absent.md says."],
-        "sim/net/i.cc": ["x"] * 601,
-        "sim/net/string_util.h": ["x"],
-        "checkers/j.cc": ['#include "sim/simulation.h"'],
-        "workloads/k.cc": ['#include "tools/run/run.h"'],
-        "workloads/l.cc": ['#include "workload.h"'],
-        "notes/m.md": [],
-    }
-    fine = {
-        "sim/host/n.cc": ['#include "sim/node.h"', "std::chrono::steady_clock::now();"],
-        "sim/net/o.cc": ["absl::flat_hash_map<int, int> seen;", "// any order: summed", "for (auto& [k, v] : seen) {"],
-        "tools/run/r.cc": ["// README.md of this folder, and sim/net/README.md."],
-        "tools/run/p.cc": ['#include "checkers/verdict.h"', '#include "workloads/workload.h"'],
-        "sim/history/op.h": [], "sim/simulation.h": [], "sim/node.h": [], "checkers/verdict.h": [],
-        "workloads/workload.h": [],
-    }
-    files = {**planted, **fine}
-    files.update({f"{os.path.dirname(path)}/README.md": [] for path in files if path.endswith(SOURCES)})
-    breaches = list(tidy(sorted(files), files.__getitem__))
-    missed = [path for path in planted
-              if not any(b.startswith((path, path.split("/")[0] + ": not a name")) for b in breaches)]
-    wrong = [b for b in breaches if any(b.startswith(path) for path in fine)]
-    unchaptered = {path: [] for path in ("sim/base/a.cc", "tests/base/a.cc", "tests/README.md")}
-    if not any(b.startswith("sim/base: has no README.md") for b in tidy(unchaptered, unchaptered.__getitem__)):
-        missed.append("a missing chapter")
-    for each in missed:
-        print(f"tidy --self-test: not found: {each}")
-    for each in wrong:
-        print(f"tidy --self-test: found wrongly: {each}")
-    return 1 if missed or wrong else 0
+    failures = planted.self_test(RULES)
+    for failure in failures:
+        print(f"tidy --self-test: {failure}")
+    print(f"tidy --self-test: {len(planted.PLANTED)} planted breaches, {len(failures)} failures")
+    return 1 if failures else 0
 
 
 def main():
-    if sys.argv[1:] == ["--self-test"]:
+    parser = argparse.ArgumentParser(description=__doc__)
+    what = parser.add_mutually_exclusive_group(required=True)
+    what.add_argument("root", nargs="?", metavar="ROOT", help="print each breach in this tree; exit with 1 if there is any")
+    what.add_argument("--self-test", action="store_true", help="only check that each rule finds its planted breaches")
+    parser.add_argument("--only", action="append", choices=RULES, metavar="RULE",
+                        help=f"check only this rule (repeatable): {', '.join(RULES)}")
+    arguments = parser.parse_args()
+    if arguments.self_test:
         return self_test()
-    if len(sys.argv) != 2:
-        print(__doc__, file=sys.stderr)
-        return 254
-    root = sys.argv[1]
-
-    def read(path):
-        with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
-            return file.read().splitlines()
-
-    breaches = list(tidy(files_of(root), read))
+    files = read_tree(arguments.root)
+    breaches = [f"{breach} [{name}]" for name in arguments.only or RULES for breach in RULES[name](files)]
     for breach in breaches:
         print(breach)
     print(f"tidy: {len(breaches)} breaches")
-    return 1 if breaches or self_test() else 0
+    return 1 if breaches or (not arguments.only and self_test()) else 0
 
 
 if __name__ == "__main__":

@@ -15,7 +15,8 @@
 // A thread that makes one call after another and never blocks gives way to runnable peers now and then (kCallsATurn):
 // what it waits for may be theirs to do.
 //
-// Longer than 600 lines: a turn is one machine, whose states are the thread's.
+// This file picks threads and runs their turns. call_dispatcher.h handles system calls, stop_waiter.h waits for ptrace
+// stops, and step_limits.h decides when a step ends early.
 //
 // With a chooser (--thread-schedule) the order is another one for each seed: thread_order.cc, late_threads.cc.
 //
@@ -30,16 +31,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <memory>
 #include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
 #include "sim/host/arch/architecture.h"
-#include "sim/host/calls/call_filter.h"
-#include "sim/host/calls/call_row.h"
-#include "sim/host/calls/call_table.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/closing.h"
@@ -56,11 +53,14 @@
 #include "sim/host/code/image.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/network/packet_barrier.h"
-#include "sim/host/threads/endless_loop.h"
+#include "sim/host/threads/call_dispatcher.h"
 #include "sim/host/threads/late_threads.h"
 #include "sim/host/threads/pause_watch.h"
+#include "sim/host/threads/step_limits.h"
+#include "sim/host/threads/stop_waiter.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
+#include "sim/host/threads/turn.h"
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/threads/yielders.h"
 #include "sim/host/tracee/deadlines.h"
@@ -70,31 +70,14 @@
 namespace gyre {
 namespace {
 
-// Calls after which a thread gives way to runnable peers: one that never blocks may be waiting for what they do.
-// Only those of the call digest count, so that clock reads that make no call change nothing.
-constexpr uint64_t kCallsATurn = 64;
-constexpr uint64_t kCallsATurnWithPauses = 1024;
-// Virtual time between two looks at the output of a node that never blocks.
-constexpr int64_t kBetweenLooks = 1'000'000;
 // How far L moves in the turn of a thread that reads clocks and makes no other call: it, too, may be waiting for what
 // runnable peers do. Go's collector waits so where there are several processors.
 constexpr int64_t kLongestTurn = 200'000;
 
-// What a thread's turn ended with.
-enum class Turn : uint8_t {
-  kHeld,
-  kYielded,
-  kPreempted,
-  kLate,     // runnable, and in no queue until its pause ends
-  kDied,
-  kCutOff,   // still runnable: the node's time is up
-  kStuck,
-};
-
 class Runner {
  public:
   Runner(NodeState& node, Watchdog& watchdog)
-      : node_(node), watchdog_(watchdog), patience_(node.config->step_wall_limit.ns()), start_(node.now()) {}
+      : node_(node), limits_(node, watchdog), waiter_(node, watchdog, limits_), calls_(node, limits_) {}
 
   bool Run();
 
@@ -102,22 +85,12 @@ class Runner {
   Turn RunThread(Thread& thread);
   Turn RunUntilTurnEnds(Thread& thread);
   std::optional<Turn> RunToStop(Thread& thread, int* status);
-  bool PrepareCall(Thread& thread);
-  bool EndWait(Thread& thread);
   bool Continue(Thread& thread);
-  void ServeWriter(pid_t process, pid_t tid);
-  bool HasCompany(const Thread& thread) const;
-  bool LookAt(Thread& thread, std::optional<RunTime>* time, int* status);
-  bool WaitFor(pid_t tid, int* status);
-  bool WaitForExec(Thread& thread, int* status);
   // Each returns how the turn has ended; nothing if the thread goes on.
   std::optional<Turn> OnStop(Thread& thread, int status);
   std::optional<Turn> OnStep(Thread& thread);
   std::optional<Turn> OnBytecode(Thread& thread);
-  std::optional<Turn> OnCall(Thread& thread);
-  std::optional<Turn> Apply(Thread& thread, const Outcome& outcome, const CallRow& row);
   std::optional<Turn> OnBirth(Thread& thread, int event);
-  void OnCallExit(Thread& thread);
   void OnSignal(Thread& thread, int signal);
   bool ProbeHeld();
   bool IsStep(const Thread& thread, int status) const;
@@ -127,192 +100,25 @@ class Runner {
     }
   }
   bool WaitForOutside();
-  bool IsOnlyTraced(Thread& thread, const CallRow* row);
-  // Which calls stop for what the node is and what its faults need.
-  FilterOptions Filter() const {
-    const DiskUse& use = node_.config->disk_use;
-    return {.virtual_pids = !node_.pid_namespace,
-            .file_changes = use.changes,
-            .file_reads = use.reads,
-            .owners = node_.spec->command.has_value(),
-            .published = node_.config->PublishesPortsTo(*node_.spec)};
-  }
-  bool SeesAll() const { return node_.trace != nullptr && node_.trace->sees_all(); }
-  // The watchdog's questions, asked only now and then: is the step to be given up?
-  bool IsWallTimeUp(pid_t process, pid_t thread) {
-    const volatile int* interrupted = node_.config->interrupted;
-    return patience_.IsOver(process, thread) || (interrupted != nullptr && *interrupted != 0 && patience_.IsTried());
-  }
-  bool IsGivenUp(const Thread& thread);
   bool IsOver() const { return node_.death.has_value() || node_.stuck.has_value(); }
-  bool IsOverOutputLimit() const { return node_.out.bytes().size() > node_.spec->limits.output_bytes; }
-  bool TimeIsUp();
   void StartWithTheWoken();
   bool MadeRoom();
-  // Whether no other thread could run now.
-  bool IsAlone() const {
-    return node_.run_queue.empty() && !node_.probe_needed && NextDeadline(node_) > node_.now();
-  }
   bool IsStepped(const Thread& thread) const {
     const bool is_watched = node_.watch != nullptr && node_.watch->wants_steps();
     return steps_left_ > 0 || !thread.lateness.planned.empty() || is_watched;
   }
-  bool HasMadeItsCalls();
   void BeginTurn() {
     node_.clock.turn_end = node_.now() + kLongestTurn;
     node_.SetClockRate();
   }
 
   NodeState& node_;
-  Watchdog& watchdog_;
-  Patience patience_;
+  StepLimits limits_;
+  StopWaiter waiter_;
+  CallDispatcher calls_;
   SharedCounterFaults counter_faults_;
-  const int64_t start_;
-  uint64_t calls_of_turn_ = 0;
-  bool only_closes_ = false;  // the running thread has stopped for our copies of descriptors alone
   int64_t steps_left_ = 0;  // single steps until the running thread is preempted; 0: it is not
 };
-
-// Makes room for a thread that is blocked by a full pipe of ours, the one thing that it can wait for in the kernel,
-// and does so again while it goes on writing. A pipe is drained at no other time while a thread runs: how full it is
-// must not follow from the wall clock.
-void Runner::ServeWriter(pid_t process, pid_t tid) {
-  constexpr int kMostDrains = 1000;  // then the step's time is looked at
-  constexpr int kLooks = 100;
-  constexpr useconds_t kBetween = 20;
-  int looks_left = 1;
-  for (int drains = 0; drains < kMostDrains && looks_left > 0 && !IsOverOutputLimit(); --looks_left) {
-    const bool is_full = node_.out.IsFull() || node_.err.IsFull();
-    if (is_full && StatusField(process, tid, "State").starts_with('S')) {
-      node_.out.DrainIfFull();
-      node_.err.DrainIfFull();
-      ++drains;
-      looks_left = kLooks;
-    }
-    siginfo_t news{};
-    waitid(P_PID, static_cast<id_t>(tid), &news, WEXITED | WSTOPPED | WNOHANG | WNOWAIT | __WALL);
-    if (news.si_pid != 0) return;
-    if (looks_left > 1) usleep(kBetween);
-  }
-}
-
-// Whether anybody else could change the memory that the thread sees.
-bool Runner::HasCompany(const Thread& thread) const {
-  return std::any_of(node_.threads.begin(), node_.threads.end(), [&](const auto& other) {
-    const bool sees = other->process == thread.process || thread.process->shares_memory;
-    return sees && other.get() != &thread && other->state != ThreadState::kDead;
-  });
-}
-
-// Now and then looks what a thread does that makes no call for long. True if that ended its run: by a stop with
-// `status`, or since it is held.
-bool Runner::LookAt(Thread& thread, std::optional<RunTime>* time, int* status) {
-  if (!time->has_value()) time->emplace(thread);
-  if (!HasCompany(thread)) return false;
-  const bool must_give_way = (*time)->IsLongerThan(node_.config->step_wall_limit.ns() / 4) &&
-                             patience_.IsOver(thread.process->pid, thread.tid);
-  if (!must_give_way && !(*time)->IsToBeLookedAt()) return false;
-  switch (LookForEndlessLoop(thread, **time, node_.turns, must_give_way, status)) {
-    case Found::kNothing:
-      return false;
-    case Found::kStop:
-      return true;
-    case Found::kCountingLoop:
-      thread.regs.Read(thread.tid);
-      node_.FindLeak("loop", "counting-loop", {}, &thread);
-      patience_ = Patience(node_.config->step_wall_limit.ns());
-      [[fallthrough]];
-    case Found::kEndlessLoop:
-      HoldInLoop(node_, thread);
-      return true;
-  }
-  return false;
-}
-
-bool Runner::WaitFor(pid_t tid, int* status) {
-  std::optional<RunTime> time;
-  for (;;) {
-    watchdog_.BeginWait();
-    const pid_t got = waitpid(tid, status, __WALL);
-    const int error = errno;
-    watchdog_.EndWait();
-    if (got == tid) return true;
-    if (got < 0 && error != EINTR) return false;
-    // Interrupted: the thread has been running for a while, or it is a leader that died of a signal and waits for
-    // its siblings to be collected.
-    const auto running = node_.by_tid.find(tid);
-    const pid_t process = running == node_.by_tid.end() ? tid : running->second->process->pid;
-    if (running != node_.by_tid.end()) ReapSiblings(node_, *running->second, WNOHANG);
-    ServeWriter(process, tid);
-    // Asked before the look, which makes a thread in a loop give way if the time is up, and takes time itself.
-    const bool is_time_up = IsWallTimeUp(process, tid);
-    if (running != node_.by_tid.end() && LookAt(*running->second, &time, status)) return true;
-    if (IsOverOutputLimit() || is_time_up) {
-      node_.stuck = "";
-      return false;
-    }
-  }
-}
-
-// A thread that is not the leader execs: it stops as itself if that fails, else as the leader, after the deaths of
-// all other threads of its process were reported.
-bool Runner::WaitForExec(Thread& thread, int* status) {
-  for (;;) {
-    watchdog_.BeginWait();
-    const pid_t got = waitpid(-1, status, __WALL);
-    const int error = errno;
-    watchdog_.EndWait();
-    if (got < 0 && error != EINTR) return false;
-    if (got == thread.tid) return true;
-    if (got == thread.process->pid && WIFSTOPPED(*status) && *status >> 16 == PTRACE_EVENT_EXEC) return true;
-    const auto other = node_.by_tid.find(got);
-    if (got > 0 && other != node_.by_tid.end() && !WIFSTOPPED(*status)) MarkDead(node_, *other->second);
-    if (got < 0 && IsWallTimeUp(thread.process->pid, thread.tid)) {
-      node_.stuck = "";
-      return false;
-    }
-  }
-}
-
-// Decides on what a thread that gets its turn has to do with its call. False if it has to be held again.
-bool Runner::PrepareCall(Thread& thread) {
-  if (thread.loop_steps > 0) {  // It was held in a loop, at no call.
-    thread.wait.reset();
-    thread.answer.reset();
-  }
-  if (thread.wait != nullptr && !EndWait(thread)) return false;
-  if (!thread.answer.has_value()) return true;
-  if (node_.trace != nullptr) node_.trace->End(node_, thread, *thread.answer, "answered");
-  thread.regs.SkipCall(*thread.answer);
-  thread.answer.reset();
-  return true;
-}
-
-// Its wait was over when it was woken. Somebody may have taken what made it ready since then, so its handler decides
-// again, with the deadline that it had.
-bool Runner::EndWait(Thread& thread) {
-  const std::unique_ptr<Wait> waited = std::move(thread.wait);
-  Call call = CallOf(node_, thread, waited.get());
-  if (waited->interrupted && SettleInterrupt(call)) {
-    if (!thread.answer.has_value() && SeesAll()) thread.stops_at_exit = true;
-    return true;
-  }
-  const CallRow* row = FindCall(call.nr, call.args);
-  CHECK(row != nullptr && row->handler != nullptr);
-  Outcome outcome = row->handler(call);
-  if (outcome.kind == Outcome::Kind::kHold) {
-    thread.wait->deadline = waited->deadline;
-    thread.wait->of_real_time = waited->of_real_time;
-    thread.wait->armed = waited->armed;
-    thread.state = ThreadState::kHeld;
-    return false;
-  }
-  // Its turn has just come: nobody goes before it once more.
-  if (outcome.kind == Outcome::Kind::kYieldPass) outcome.kind = Outcome::Kind::kPass;
-  if (outcome.kind == Outcome::Kind::kYieldReturn) outcome.kind = Outcome::Kind::kReturn;
-  Apply(thread, outcome, *row);
-  return true;
-}
 
 // A single step that we asked for, and no trap of the program's own.
 bool Runner::IsStep(const Thread& thread, int status) const {
@@ -339,7 +145,7 @@ bool Runner::Continue(Thread& thread) {
   counter_faults_.Follow(thread);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
   const auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
-  if (request == PTRACE_CONT) OpenDesk(node_, thread, kCallsATurn - std::min(calls_of_turn_, kCallsATurn));
+  if (request == PTRACE_CONT) OpenDesk(node_, thread, calls_.CallsLeftInTurn());
   thread.stops_at_exit = false;
   thread.at_call = false;
   thread.regs.WriteChanges(thread.tid);  // fails if it has died: its death is reported next
@@ -348,7 +154,7 @@ bool Runner::Continue(Thread& thread) {
 }
 
 Turn Runner::RunThread(Thread& thread) {
-  calls_of_turn_ = 0;
+  calls_.ResetCallCount();
   thread.free_polls = FreePollsOf(node_, thread);
   ++node_.turns;
   ShowClock(node_, thread);
@@ -356,10 +162,10 @@ Turn Runner::RunThread(Thread& thread) {
   BeginTurn();
   if (thread.call_is_new) {
     thread.call_is_new = false;
-    if (const std::optional<Turn> ended = OnCall(thread)) return *ended;
-    if (TimeIsUp()) return Turn::kCutOff;
+    if (const std::optional<Turn> ended = calls_.OnCall(thread)) return *ended;
+    if (limits_.TimeIsUp()) return Turn::kCutOff;
   }
-  if (!PrepareCall(thread)) return Turn::kHeld;
+  if (!calls_.PrepareCall(thread)) return Turn::kHeld;
   thread.yielded = false;
   steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kTurn);
   return RunUntilTurnEnds(thread);
@@ -370,8 +176,8 @@ std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
   CHECK(Continue(thread));
   if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
   const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
-  const bool has_stopped = leaves_leader ? WaitForExec(thread, status) : WaitFor(thread.tid, status);
-  calls_of_turn_ += CloseDesk(node_, thread);
+  const bool has_stopped = leaves_leader ? waiter_.WaitForExec(thread, status) : waiter_.WaitFor(thread.tid, status);
+  calls_.CountFastPathCalls(CloseDesk(node_, thread));
   if (has_stopped) {
     if (thread.state == ThreadState::kHeld) return Turn::kHeld;
     return std::nullopt;
@@ -410,28 +216,28 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     const int64_t before = node_.now();
     if (const std::optional<Turn> ended = is_bytecode ? OnBytecode(thread) : OnStop(thread, status)) return *ended;
     if (is_bytecode && node_.now() == before) continue;  // a stop for a look must change nothing
-    if (std::exchange(only_closes_, false)) continue;
+    if (calls_.TakeOnlyCloses()) continue;
     // The kernel takes a killed process apart in real time. Nobody runs until that is done.
     if (!node_.killed.empty()) {
       node_.run_queue.push_front(&thread);
       return Turn::kYielded;
     }
     if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
-    if (TimeIsUp()) return Turn::kCutOff;
-    if (IsGivenUp(thread)) return Turn::kStuck;
+    if (limits_.TimeIsUp()) return Turn::kCutOff;
+    if (limits_.IsGivenUp(thread)) return Turn::kStuck;
     if (NextSignal(node_) <= node_.now() && FireDue(node_) && !(node_.run_queue.empty() && node_.killed.empty())) {
       node_.run_queue.push_back(&thread);
       return Turn::kYielded;
     }
     // Only where its call was answered: one that is yet to be made may block once others have run.
     if (node_.now() >= node_.clock.turn_end && thread.answer.has_value()) {
-      if (!IsAlone()) {
+      if (!IsAlone(node_)) {
         node_.run_queue.push_back(&thread);
         return Turn::kYielded;
       }
       BeginTurn();
     }
-    if (!PrepareCall(thread)) return Turn::kHeld;
+    if (!calls_.PrepareCall(thread)) return Turn::kHeld;
   }
 }
 
@@ -447,7 +253,7 @@ std::optional<Turn> Runner::OnStep(Thread& thread) {
 std::optional<Turn> Runner::OnBytecode(Thread& thread) {
   const int64_t before = node_.now();
   if (IsLateAtBytecode(node_, thread)) return Turn::kLate;
-  if (node_.now() == before || IsAlone()) return std::nullopt;
+  if (node_.now() == before || IsAlone(node_)) return std::nullopt;
   node_.run_queue.push_back(&thread);
   return Turn::kYielded;
 }
@@ -460,7 +266,7 @@ std::optional<Turn> Runner::OnStop(Thread& thread, int status) {
   const int signal = WSTOPSIG(status);
   switch (status >> 16) {
     case PTRACE_EVENT_SECCOMP:
-      return OnCall(thread);
+      return calls_.OnCall(thread);
     case PTRACE_EVENT_CLONE:
     case PTRACE_EVENT_FORK:
     case PTRACE_EVENT_VFORK:
@@ -470,7 +276,7 @@ std::optional<Turn> Runner::OnStop(Thread& thread, int status) {
       return std::nullopt;
     case 0:
       if (signal == (SIGTRAP | 0x80)) {
-        OnCallExit(thread);
+        calls_.OnCallExit(thread);
       } else {
         OnSignal(thread, signal);
       }
@@ -480,111 +286,13 @@ std::optional<Turn> Runner::OnStop(Thread& thread, int status) {
   }
 }
 
-// The kernel has made the call. The actions run in the opposite order, so that each finds the call as it was when the
-// action was added.
-void Runner::OnCallExit(Thread& thread) {
-  if (!thread.regs.Read(thread.tid)) return;
-  Call call = CallOf(node_, thread);
-  while (!thread.at_exit.empty()) {
-    ExitAction action = std::move(thread.at_exit.back());
-    thread.at_exit.pop_back();
-    action(call);
-  }
-  if (node_.trace != nullptr) node_.trace->End(node_, thread, call.result(), "passed");
-}
-
-// Reports the call to the trace. True if it stopped for that alone, and is made or refused as if it had not.
-bool Runner::IsOnlyTraced(Thread& thread, const CallRow* row) {
-  const Call call = CallOf(node_, thread);
-  FilterOptions filter = Filter();
-  filter.watched_writes = thread.process->watched_writes;
-  const bool watched = IsWatched(call.nr, call.args, filter);
-  node_.trace->Begin(node_, thread, watched);
-  if (watched) return false;
-  if (row == nullptr || row->rule == CallRule::kRefuse) {
-    thread.answer = row == nullptr ? -ENOSYS : -row->error;
-  } else {
-    thread.stops_at_exit = true;
-  }
-  return true;
-}
-
-// Counts a call. True if the thread is to give way before it.
-bool Runner::HasMadeItsCalls() {
-  const bool others_wait = !node_.run_queue.empty() || node_.probe_needed;
-  if (node_.config->late == Duration()) return ++calls_of_turn_ > kCallsATurn && others_wait;
-  // Here pauses change the order. A turn that ended by a count would make pauses long before seem to matter.
-  calls_of_turn_ = others_wait && node_.live_threads > 1 ? calls_of_turn_ + 1 : 0;
-  return calls_of_turn_ > kCallsATurnWithPauses;
-}
-
-std::optional<Turn> Runner::OnCall(Thread& thread) {
-  if (!thread.regs.Read(thread.tid)) return std::nullopt;
-  thread.at_call = true;
-  thread.leaving = Leaving::kNot;
-  Call call = CallOf(node_, thread);
-  const CallRow* row = FindCall(call.nr, call.args);
-  ConsiderDetour(call);
-  only_closes_ = row != nullptr && row->stops_for == StopsFor::kCopies && !SeesAll();
-  if (only_closes_) return std::nullopt;
-  if (node_.trace != nullptr && IsOnlyTraced(thread, row)) return std::nullopt;
-  if (node_.spec->limits.memory_bytes != 0 && IsMemoryCall(call.nr)) {
-    call.AtExit(ReportRefusedMemory);
-    // Only its failure is of interest, unless it also maps code.
-    if (!IsWatched(call.nr, call.args, Filter())) return std::nullopt;
-  }
-  CHECK(row != nullptr && row->handler != nullptr);
-  if (row->digested && HasMadeItsCalls()) {
-    thread.call_is_new = true;
-    node_.run_queue.push_back(&thread);
-    return Turn::kYielded;
-  }
-  if (IsLateForCall(node_, thread)) {
-    thread.call_is_new = true;
-    return Turn::kLate;
-  }
-  return Apply(thread, row->handler(call), *row);
-}
-
-// Gives effect to what a handler has decided.
-std::optional<Turn> Runner::Apply(Thread& thread, const Outcome& outcome, const CallRow& row) {
-  ++node_.call_count;
-  const bool returns = outcome.kind == Outcome::Kind::kReturn || outcome.kind == Outcome::Kind::kYieldReturn;
-  if (row.digested) DigestCall(node_, thread, static_cast<uint32_t>(row.nr), outcome, node_.now());
-  if (returns) thread.answer = outcome.value;
-  switch (outcome.kind) {
-    case Outcome::Kind::kReturn:
-    case Outcome::Kind::kPassToExit:
-      return std::nullopt;
-    case Outcome::Kind::kHold:
-      if (node_.trace != nullptr) node_.trace->Hold(node_, thread);
-      thread.state = ThreadState::kHeld;
-      thread.busy_polls = 0;
-      AlertMonitor(node_, thread);
-      return Turn::kHeld;
-    case Outcome::Kind::kPass:
-    case Outcome::Kind::kYieldPass:
-      if (SeesAll()) thread.stops_at_exit = true;
-      if (node_.trace != nullptr) node_.trace->Pass(node_, thread);
-      if (outcome.kind == Outcome::Kind::kPass) return std::nullopt;
-      if (thread.free_polls == 0) break;
-      --thread.free_polls;
-      return std::nullopt;
-    case Outcome::Kind::kYieldReturn:
-      break;
-  }
-  if (IsAlone() && !thread.yielded && !thread.process->stopped && !TimeIsUp()) return std::nullopt;
-  node_.run_queue.push_back(&thread);
-  return TimeIsUp() ? Turn::kCutOff : Turn::kYielded;
-}
-
 std::optional<Turn> Runner::OnBirth(Thread& thread, int event) {
   unsigned long message = 0;
   ptrace(PTRACE_GETEVENTMSG, thread.tid, nullptr, &message);
   const pid_t born = static_cast<pid_t>(message);
   int status;
   // Its first stop may have come before this event; either way it is waited for here, and only here.
-  if (!WaitFor(born, &status) || !AddBorn(node_, thread, born, event)) return std::nullopt;
+  if (!waiter_.WaitFor(born, &status) || !AddBorn(node_, thread, born, event)) return std::nullopt;
   return Turn::kHeld;
 }
 
@@ -626,35 +334,12 @@ bool Runner::ProbeHeld() {
   return any;
 }
 
-// Whether the step ends here although a thread can run: its time is up, or a node that runs on and on has written
-// something, which must not wait until it blocks, or has another thread that can run.
-bool Runner::TimeIsUp() {
-  if (node_.now() <= start_ || node_.now() < node_.clock.look_at) return false;
-  node_.out.Drain();
-  if (node_.out.has_line() || IsOverOutputLimit() || node_.now() >= node_.clock.until) return true;
-  // Others that can run do so in the next step.
-  if (!node_.run_queue.empty() || NextDeadline(node_) <= node_.now()) return true;
-  patience_ = Patience(node_.config->step_wall_limit.ns());  // its time moves
-  node_.clock.silent_until = node_.now();
-  node_.clock.look_at = std::min(node_.clock.until, node_.now() + kBetweenLooks);
-  node_.SetClockRate();
-  return false;
-}
-
 // Collects the output of a node in which no thread can run. True if that may have made room for one that waits for it.
 bool Runner::MadeRoom() {
   const auto [has_lines, has_log] = node_.err.IsInUse() ? node_.out.HaveBytes(node_.err) : std::pair(true, false);
   const bool was_full = has_lines && node_.out.WasFull(node_.out.Drain());
   const bool log_was_full = has_log && node_.err.WasFull(node_.err.Drain());
-  return (was_full || log_was_full) && !IsOverOutputLimit() && ProbeHeld();
-}
-
-// A step may also take for ever because its threads make one call after another, each of them soon done, or because
-// they are found ready again and again and never run.
-bool Runner::IsGivenUp(const Thread& thread) {
-  if (!watchdog_.TakeMoment() || !IsWallTimeUp(thread.process->pid, thread.tid)) return false;
-  node_.stuck = ThreadText(thread);
-  return true;
+  return (was_full || log_was_full) && !limits_.IsOverOutputLimit() && ProbeHeld();
 }
 
 // What comes from outside comes by the wall clock. A node that waits for it is given a moment before it counts as
@@ -705,7 +390,7 @@ bool Runner::Run() {
       node_.parked.push_back(&thread);
       continue;
     }
-    if (IsGivenUp(thread)) return false;
+    if (limits_.IsGivenUp(thread)) return false;
     const int64_t before = node_.now();
     const uint64_t calls_before = node_.call_count;
     const Turn turn = RunThread(thread);

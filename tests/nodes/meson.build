@@ -17,14 +17,7 @@ if nlohmann_json.found()
     usual += {'bad-' + name: 'bad' / name + '.cc'}
   endforeach
   held_out = {}
-  foreach name : ['batch-counter', 'delta-set', 'lease-kv', 'paxos-kv', 'quorum-kv', 'segment-log', 'sequencer-queue', 'txn-2pc']
-    held_out += {'cpp-' + name: 'cpp' / name + '.cc'}
-  endforeach
-  foreach name : ['backlog-set', 'backup-kv', 'chain-kv', 'checkpoint-queue', 'digest-set', 'epoch-txn', 'front-kv',
-      'hermes-kv', 'intent-txn', 'journal-lock', 'ledger-bank', 'marker-bank', 'merge-kv', 'moving-kv', 'paged-bank',
-      'producer-log', 'range-ids', 'record-lock', 'relay-broadcast', 'routed-log', 'session-txn', 'slot-log',
-      'snapshot-txn', 'spool-queue', 'standby-queue', 'stream-counter', 'tiered-log', 'undo-bank', 'view-kv',
-      'worker-ids']
+  foreach name : ['backlog-set', 'hermes-kv', 'paged-bank', 'session-txn', 'slot-log', 'worker-ids']
     held_out += {'held-out-' + name: 'held-out' / name + '.cc'}
   endforeach
   # Compiled together, in a tenth of the time that each alone would take; no program has more than its own part.

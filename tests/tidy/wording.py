@@ -39,7 +39,10 @@ PATTERNS = [(re.compile(r"(?<![\w/-])(?:" + pattern.replace(" ", r"\s+") + r")\b
 
 # Scripts read these strings, or digests cover them. Each is allowed only as an entire string literal.
 STABLE_LITERALS = {
+    "mended",  # the change of a seed in the JSON of `gyre sweep --against`
     "no reply within the time-out",  # the error text of an operation in a history
+    "overtaken",  # the name of a cause pattern
+    "surroundings",  # the kind of a finding about nondeterminism
     "time-out",  # a packet kind and a drop reason in journals
     "under way",  # a message's "fate" in a story's JSON
 }

@@ -14,15 +14,15 @@ namespace {
 constexpr size_t kMaxWorstStale = 8;
 constexpr int64_t kNoLatency = -1;
 
-enum class Outcome : uint8_t { kStable, kLost, kNeverRead };
+enum class ElementOutcome : uint8_t { kStable, kLost, kNeverRead };
 
 struct Judged {
   const SetElement* element = nullptr;
-  Outcome outcome = Outcome::kNeverRead;
+  ElementOutcome outcome = ElementOutcome::kNeverRead;
   int64_t stable_latency = kNoLatency;  // ms
   int64_t lost_latency = kNoLatency;    // ms
 
-  bool stale() const { return outcome == Outcome::kStable && stable_latency > 0; }
+  bool stale() const { return outcome == ElementOutcome::kStable && stable_latency > 0; }
 };
 
 // Milliseconds, cut off, from `known` to just after the read at `last`; 0 when there was no such read.
@@ -41,10 +41,10 @@ Judged Judge(const History& history, const SetElement& e, Parity parity) {
   Judged judged;
   judged.element = &e;
   if (present && (!absent || e.last_absent < e.last_present) && !missed_at_end) {
-    judged.outcome = Outcome::kStable;
+    judged.outcome = ElementOutcome::kStable;
     judged.stable_latency = Latency(history, e.known, e.last_absent);
   } else if (missed && (!present || e.last_present < e.last_absent || missed_at_end)) {
-    judged.outcome = Outcome::kLost;
+    judged.outcome = ElementOutcome::kLost;
     judged.lost_latency = Latency(history, e.known, e.last_present);
   }
   return judged;
@@ -98,9 +98,9 @@ class SetFull {
     std::sort(unexpected_.begin(), unexpected_.end(), by_value);
     std::sort(duplicated_.begin(), duplicated_.end(), by_value);
     for (const Judged& judged : judged_) {
-      if (judged.outcome == Outcome::kStable) ++stable_;
-      if (judged.outcome == Outcome::kLost) lost_.push_back(judged.element);
-      if (judged.outcome == Outcome::kNeverRead) never_read_.push_back(judged.element);
+      if (judged.outcome == ElementOutcome::kStable) ++stable_;
+      if (judged.outcome == ElementOutcome::kLost) lost_.push_back(judged.element);
+      if (judged.outcome == ElementOutcome::kNeverRead) never_read_.push_back(judged.element);
       if (judged.stale()) stale_.push_back(judged.element);
     }
   }

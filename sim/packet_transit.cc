@@ -9,8 +9,6 @@
 namespace gyre {
 namespace {
 
-using Kind = Packet::Kind;
-
 // While an acknowledgement is overdue, so many segments may be under way: TCP_INIT_CWND.
 constexpr uint64_t kWindow = 10;
 constexpr uint64_t kSegmentBytes = 1448;
@@ -19,7 +17,8 @@ constexpr Duration kSearch = Seconds(3);
 
 // Nobody waits for an acknowledgement of these. A syn that is sent again evokes another refusal.
 bool IsSentOnce(const Packet& packet) {
-  return packet.kind == Kind::kReset || packet.kind == Kind::kRefuse || packet.kind == Kind::kDatagram;
+  return packet.kind == Packet::Kind::kReset || packet.kind == Packet::Kind::kRefuse ||
+         packet.kind == Packet::Kind::kDatagram;
 }
 
 // Whether it gives way to what is sent behind it, as if it had not been lost.
@@ -38,7 +37,7 @@ uint64_t ContentHash(const Packet& packet, const PacketSummary& summary) {
 
 uint32_t PacketTransit::FlowOf(const Packet& packet) {
   std::optional<Direction> direction;
-  if (packet.kind != Kind::kDatagram) {
+  if (packet.kind != Packet::Kind::kDatagram) {
     direction.emplace(packet.connection, packet.src);
     const auto found = flow_of_.find(*direction);
     if (found != flow_of_.end()) return found->second;
@@ -71,7 +70,7 @@ void PacketTransit::Send(Packet packet, Instant now) {
   Record(JournalRecord::Kind::kPacket, next, now, text);
   ++sent_;
   // Who resets a connection forgets it, and sends nothing again.
-  if (next.packet.kind == Kind::kReset) DropAll(flow, "reset", now);
+  if (next.packet.kind == Packet::Kind::kReset) DropAll(flow, "reset", now);
   const bool goes = MayGo(flow, next.packet, now);
   flow.packets.push_back(std::move(next));
   if (goes) {
@@ -143,7 +142,7 @@ void PacketTransit::Lose(Flow& flow, std::string_view reason, Instant now) {
     return Lose(flow, reason, now);
   }
   Record(JournalRecord::Kind::kHold, first, now, reason);
-  const bool is_sought = packet.kind == Kind::kSyn && IsOff(packet.dest) && !flow.unfound.has_value() &&
+  const bool is_sought = packet.kind == Packet::Kind::kSyn && IsOff(packet.dest) && !flow.unfound.has_value() &&
                          !neighbours_.Finds(packet.src, packet.dest, first.sent);
   if (is_sought) flow.unfound = first.sent;
   if (!flow.unheard.has_value()) Schedule(flow, now);
@@ -167,7 +166,7 @@ void PacketTransit::Schedule(Flow& flow, Instant now) {
   const UnderWay& oldest = Oldest(flow);
   flow.goes_on = false;
   flow.again = Instant::Max();
-  if (oldest.packet.kind == Kind::kAck) return;  // it comes again when the accept does
+  if (oldest.packet.kind == Packet::Kind::kAck) return;  // it comes again when the accept does
   if (flow.tries.repeats == 0) flow.tries.first_sent = oldest.first_sent;
   flow.again = NextTry(oldest.packet, flow.tries, oldest.sent, transit_->network().RoundTrip());
   if (flow.unfound.has_value()) flow.again = std::min(flow.again, *flow.unfound + kSearch);
@@ -296,8 +295,8 @@ void PacketTransit::Acknowledge(Flow& flow, Instant now) {
 
 // Accept and ack acknowledge what they answer. Who gets a reset or a refusal sends nothing again on that connection.
 void PacketTransit::TakeAnswer(const Packet& packet, Instant now) {
-  const bool is_end = packet.kind == Kind::kReset || packet.kind == Kind::kRefuse;
-  if (!is_end && packet.kind != Kind::kAccept && packet.kind != Kind::kAck) return;
+  const bool is_end = packet.kind == Packet::Kind::kReset || packet.kind == Packet::Kind::kRefuse;
+  if (!is_end && packet.kind != Packet::Kind::kAccept && packet.kind != Packet::Kind::kAck) return;
   const auto found = flow_of_.find(Direction{packet.connection, packet.dest});
   if (found == flow_of_.end()) return;
   const uint32_t index = found->second;
@@ -332,11 +331,11 @@ void PacketTransit::TryAgain(Flow& flow, Instant now, std::vector<Packet>* arriv
   const Packet& packet = oldest.packet;
   if (flow.unfound.has_value() && now >= *flow.unfound + kSearch) {
     flow.unfound.reset();
-    if (IsOff(packet.dest)) return GiveUp(flow, Kind::kUnreachable, now, arrived);
+    if (IsOff(packet.dest)) return GiveUp(flow, Packet::Kind::kUnreachable, now, arrived);
   }
   if (IsGivenUp(packet, flow.tries, now)) {
     const bool is_gone = IsOff(packet.dest) && !neighbours_.Finds(packet.src, packet.dest, now);
-    return GiveUp(flow, is_gone ? Kind::kUnreachable : Kind::kTimeOut, now, arrived);
+    return GiveUp(flow, is_gone ? Packet::Kind::kUnreachable : Packet::Kind::kTimeOut, now, arrived);
   }
   const size_t first = FirstHeld(flow);
   const bool is_followed = flow.unheard.has_value() ? flow.segments > 1 : first + 1 < flow.packets.size();
@@ -351,7 +350,7 @@ void PacketTransit::TryAgain(Flow& flow, Instant now, std::vector<Packet>* arriv
 }
 
 // The sender learns that its peer does not answer.
-void PacketTransit::GiveUp(Flow& flow, Kind end, Instant now, std::vector<Packet>* arrived) {
+void PacketTransit::GiveUp(Flow& flow, Packet::Kind end, Instant now, std::vector<Packet>* arrived) {
   const Packet& oldest = Oldest(flow).packet;
   arrived->push_back(AnswerTo(oldest, end));
   arrived->back().probe_interval = oldest.probe_interval;
@@ -375,7 +374,7 @@ void PacketTransit::Arm(uint32_t index, Instant now) {
   if (flow.in_flight > 0) next = std::min(next, flow.packets.front().at);
   if (next == Instant::Max()) {
     // Only an ack waits for no time, but for the accept to come again.
-    CHECK(!flow.unheard.has_value() && flow.packets.back().packet.kind == Kind::kAck);
+    CHECK(!flow.unheard.has_value() && flow.packets.back().packet.kind == Packet::Kind::kAck);
     return queue_->ClearAlarm(flow.alarm);
   }
   const UnderWay& first = flow.packets.empty() ? *flow.unheard : flow.packets.front();

@@ -5,8 +5,6 @@
 namespace gyre {
 namespace {
 
-using Kind = Packet::Kind;
-
 constexpr Duration kLeastPause = Milliseconds(200);  // TCP_RTO_MIN; the measured round trip comes on top
 constexpr Duration kLongestPause = Seconds(120);     // TCP_RTO_MAX
 constexpr Duration kPatience = Milliseconds(924'600);  // 15 tries (tcp_retries2), if the round trip took no time
@@ -21,15 +19,15 @@ Duration Doubled(Duration first, uint32_t times) {
 Duration PauseAfter(const Packet& packet, const Tries& tries, Duration round_trip) {
   const uint32_t repeats = tries.repeats;
   if (IsProbe(packet)) return Seconds(packet.probe_interval);
-  if (packet.kind == Kind::kSyn) return Doubled(Seconds(1), repeats - std::min(repeats, kEvenSyns));
-  if (packet.kind == Kind::kAccept) return Doubled(Seconds(1), repeats);
+  if (packet.kind == Packet::Kind::kSyn) return Doubled(Seconds(1), repeats - std::min(repeats, kEvenSyns));
+  if (packet.kind == Packet::Kind::kAccept) return Doubled(Seconds(1), repeats);
   // A packet that nothing follows is sent again once before that counts as a loss (a tail loss probe).
   const uint32_t losses = tries.was_alone && repeats > 0 ? repeats - 1 : repeats;
   return Doubled(kLeastPause + round_trip, losses);
 }
 
 Instant TimeOutBegins(const Packet& packet, const Tries& tries) {
-  return packet.kind == Kind::kSyn || IsProbe(packet) ? tries.first_sent : tries.lost_since;
+  return packet.kind == Packet::Kind::kSyn || IsProbe(packet) ? tries.first_sent : tries.lost_since;
 }
 
 }  // namespace
@@ -40,11 +38,11 @@ void Tries::Repeat(Instant now) {
 }
 
 bool NeedsAck(const Packet& packet) {
-  return packet.kind == Kind::kSyn || packet.kind == Kind::kAccept || packet.kind == Kind::kData ||
-         packet.kind == Kind::kFin;
+  return packet.kind == Packet::Kind::kSyn || packet.kind == Packet::Kind::kAccept ||
+         packet.kind == Packet::Kind::kData || packet.kind == Packet::Kind::kFin;
 }
 
-bool IsSetUp(const Packet& packet) { return packet.kind == Kind::kSyn || packet.kind == Kind::kAccept; }
+bool IsSetUp(const Packet& packet) { return packet.kind == Packet::Kind::kSyn || packet.kind == Packet::Kind::kAccept; }
 
 bool IsProbe(const Packet& packet) { return packet.probe_interval > 0; }
 
@@ -57,11 +55,11 @@ Instant NextTry(const Packet& packet, const Tries& tries, Instant sent, Duration
 
 bool IsGivenUp(const Packet& packet, const Tries& tries, Instant now) {
   if (!NeedsAck(packet)) return false;
-  if (packet.kind == Kind::kAccept) return tries.repeats >= kAccepts;
-  if (packet.kind == Kind::kSyn && tries.repeats >= kSyns) return true;
+  if (packet.kind == Packet::Kind::kAccept) return tries.repeats >= kAccepts;
+  if (packet.kind == Packet::Kind::kSyn && tries.repeats >= kSyns) return true;
   const Instant since = TimeOutBegins(packet, tries);
   if (packet.patience > Duration()) return since != Instant::Max() && now >= since + packet.patience;
-  return packet.kind != Kind::kSyn && since != Instant::Max() && now >= since + kPatience;
+  return packet.kind != Packet::Kind::kSyn && since != Instant::Max() && now >= since + kPatience;
 }
 
 }  // namespace gyre

@@ -10,7 +10,7 @@
 namespace gyre {
 namespace {
 
-enum Shape : uint8_t { kNumber = 1, kList = 2, kOther = 4 };
+enum ValueShape : uint8_t { kNumber = 1, kList = 2, kOther = 4 };
 
 uint8_t ShapeOf(const Json& value) {
   switch (value.kind()) {
@@ -27,7 +27,7 @@ uint8_t ShapeOf(const Json& value) {
 }
 
 // A row's form, read.
-struct Form {
+struct ParsedForm {
   struct Operation {
     std::string_view name;
     uint8_t answers = 0;  // 0: any
@@ -37,7 +37,7 @@ struct Form {
   bool final = false;
   bool any = false;
 
-  explicit Form(const Judge& judge) {
+  explicit ParsedForm(const Judge& judge) {
     for (const absl::string_view word : absl::StrSplit(judge.form, ' ')) {
       const std::string_view text(word.data(), word.size());
       const size_t sign = text.find('=');
@@ -127,13 +127,13 @@ bool HistoryForm::AddTransaction(const Json& value) {
 }
 
 std::string HistoryForm::Misfit(const Kind& kind) const {
-  const Form form(*kind.judge);
+  const ParsedForm form(*kind.judge);
   if (form.any) return "";
   const std::string such = Concat("a history of kind ", kind.judge->kind);
   const bool keyed = form.keyed || kind.keyed;
   for (const Seen& seen : seen_) {
     const std::string_view name = seen.name.text();
-    const Form::Operation* operation = form.Find(name);
+    const ParsedForm::Operation* operation = form.Find(name);
     if (operation == nullptr) return Concat(such, " has no ", name);
     const uint8_t answers = keyed ? seen.keyed_answers : seen.answers;
     if (operation->answers == 0 || answers == 0 || (operation->answers & answers) != 0) continue;
@@ -165,7 +165,7 @@ bool HistoryForm::ShowsSignature(const Kind& kind) const {
 std::vector<HistoryForm::Kind> HistoryForm::Fitting() const {
   std::vector<Kind> kinds;
   for (const Judge& judge : Judges()) {
-    if (seen_.empty() || Form(judge).any) continue;
+    if (seen_.empty() || ParsedForm(judge).any) continue;
     for (const bool keyed : {false, true}) {
       if ((keyed && !TakesKeys(judge)) || !Misfit({&judge, keyed}).empty()) continue;
       kinds.push_back({&judge, keyed});
@@ -187,7 +187,7 @@ std::string HistoryForm::WhyNone() const {
 }
 
 bool HistoryForm::SharesMoreThanReads(const Kind& kind) const {
-  const Form form(*kind.judge);
+  const ParsedForm form(*kind.judge);
   return std::any_of(seen_.begin(), seen_.end(), [&form](const Seen& seen) {
     return seen.name != Atom("read") && form.Find(seen.name.text()) != nullptr;
   });
@@ -197,7 +197,7 @@ std::string HistoryForm::WhyOther(const Kind& kind) const {
   std::string misfit = Misfit(kind);
   const std::vector<Kind> fitting = Fitting();
   // A register takes any value, and would be convicted of returning what nobody wrote.
-  const bool takes_any = Form(*kind.judge).Find("cas") != nullptr && FindSignature(kind.judge->kind) == nullptr;
+  const bool takes_any = ParsedForm(*kind.judge).Find("cas") != nullptr && FindSignature(kind.judge->kind) == nullptr;
   const bool is_special = takes_any && seen_.size() > 1 && !fitting.empty() && ShowsSignature(fitting[0]);
   if (misfit.empty() && is_special) misfit = Concat("here ", FindSignature(fitting[0].judge->kind)->values);
   if (misfit.empty()) return "";

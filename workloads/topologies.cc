@@ -6,11 +6,11 @@
 namespace gyre {
 namespace {
 
-using Nodes = std::vector<std::string>;
+using NodeNames = std::vector<std::string>;
 
 // {node: [nodes[i] for i in neighbours(place of node), where there is such a node], ...}
 template <typename Neighbours>
-Json MakeTopology(const Nodes& nodes, const Neighbours& neighbours) {
+Json MakeTopology(const NodeNames& nodes, const Neighbours& neighbours) {
   const int64_t count = static_cast<int64_t>(nodes.size());
   Json::Object topology;
   for (int64_t i = 0; i < count; ++i) {
@@ -23,12 +23,12 @@ Json MakeTopology(const Nodes& nodes, const Neighbours& neighbours) {
   return topology;
 }
 
-Json MakeLine(const Nodes& nodes) {
+Json MakeLine(const NodeNames& nodes) {
   return MakeTopology(nodes, [](int64_t i) { return std::vector<int64_t>{i - 1, i + 1}; });
 }
 
 // Rows of a square as small as holds all nodes; the last rows may be missing or short.
-Json MakeGrid(const Nodes& nodes) {
+Json MakeGrid(const NodeNames& nodes) {
   int64_t side = 0;
   while (side * side < static_cast<int64_t>(nodes.size())) ++side;
   return MakeTopology(nodes, [side](int64_t i) {
@@ -41,7 +41,7 @@ Json MakeGrid(const Nodes& nodes) {
 
 // Breadth first: the children of i are the `branching` nodes from branching * i + 1 on.
 template <int64_t branching>
-Json MakeTree(const Nodes& nodes) {
+Json MakeTree(const NodeNames& nodes) {
   return MakeTopology(nodes, [](int64_t i) {
     std::vector<int64_t> neighbours{i == 0 ? -1 : (i - 1) / branching};
     for (int64_t child = 1; child <= branching; ++child) neighbours.push_back(branching * i + child);
@@ -49,7 +49,7 @@ Json MakeTree(const Nodes& nodes) {
   });
 }
 
-Json MakeTotal(const Nodes& nodes) {
+Json MakeTotal(const NodeNames& nodes) {
   const int64_t count = static_cast<int64_t>(nodes.size());
   return MakeTopology(nodes, [count](int64_t i) {
     std::vector<int64_t> neighbours;

@@ -13,11 +13,9 @@
 namespace gyre {
 namespace {
 
-using Kind = KafkaErrorKind;
-
-class Finder {
+class KafkaErrorFinder {
  public:
-  Finder(const KafkaHistory& kafka, const KafkaOrders& orders, Parity parity)
+  KafkaErrorFinder(const KafkaHistory& kafka, const KafkaOrders& orders, Parity parity)
       : kafka_(kafka), orders_(orders), parity_(parity) {}
 
   KafkaErrors Run() {
@@ -30,8 +28,8 @@ class Finder {
         KeepAssigned(op);
         continue;
       }
-      Within(i, kafka_.PollsOf(op), Kind::kIntPollSkip, Kind::kIntNonmonotonicPoll);
-      Within(i, kafka_.SendsOf(op), Kind::kIntSendSkip, Kind::kIntNonmonotonicSend);
+      Within(i, kafka_.PollsOf(op), KafkaErrorKind::kIntPollSkip, KafkaErrorKind::kIntNonmonotonicPoll);
+      Within(i, kafka_.SendsOf(op), KafkaErrorKind::kIntSendSkip, KafkaErrorKind::kIntNonmonotonicSend);
       BetweenPolls(i);
       BetweenSends(i);
       Precommitted(i);
@@ -51,7 +49,7 @@ class Finder {
   };
   using LastByKey = absl::flat_hash_map<uint32_t, Last>;
 
-  void Add(Kind kind, const KafkaError& error) { errors_[kind].push_back(error); }
+  void Add(KafkaErrorKind kind, const KafkaError& error) { errors_[kind].push_back(error); }
 
   // From one message of a key to the next; 1 where that is not known.
   int64_t Delta(uint32_t from, uint32_t to) const {
@@ -61,7 +59,7 @@ class Finder {
     return a == kNoIndex || b == kNoIndex ? 1 : int64_t{b} - int64_t{a};
   }
 
-  void Within(uint32_t i, absl::Span<const KafkaRun> runs, Kind skip, Kind nonmonotonic) {
+  void Within(uint32_t i, absl::Span<const KafkaRun> runs, KafkaErrorKind skip, KafkaErrorKind nonmonotonic) {
     for (const KafkaRun& run : runs) {
       uint32_t before = kNoMessage;
       for (const KafkaRecord& record : kafka_.RecordsOf(run)) {
@@ -96,7 +94,7 @@ class Finder {
       if (const auto found = last.find(run.key); found != last.end() && !records.empty()) {
         const int64_t delta = Delta(found->second.message, records[0].message);
         if (delta != 1) {
-          Add(delta > 1 ? Kind::kPollSkip : Kind::kNonmonotonicPoll,
+          Add(delta > 1 ? KafkaErrorKind::kPollSkip : KafkaErrorKind::kNonmonotonicPoll,
               {.key = run.key, .message = found->second.message, .message2 = records[0].message,
                .op = found->second.op, .op2 = i, .delta = delta});
         }
@@ -118,9 +116,12 @@ class Finder {
       const auto [found, is_new] = last_sent_[op.process].try_emplace(run.key, Last{i, kNoMessage});
       const int64_t delta = Delta(found->second.message, records[0].message);
       if (!is_new && delta < 1) {
-        Add(Kind::kNonmonotonicSend, {.key = run.key, .message = found->second.message,
-                                      .message2 = records[0].message, .op = found->second.op, .op2 = i,
-                                      .delta = delta});
+        Add(KafkaErrorKind::kNonmonotonicSend, {.key = run.key,
+                                                .message = found->second.message,
+                                                .message2 = records[0].message,
+                                                .op = found->second.op,
+                                                .op2 = i,
+                                                .delta = delta});
       }
       found->second = {i, records.back().message};
     }
@@ -137,7 +138,7 @@ class Finder {
       for (const KafkaRecord& record : kafka_.RecordsOf(polled)) {
         const auto found = sent_in_.find(record.message);
         if (found == sent_in_.end() || found->second != i) continue;
-        Add(Kind::kPrecommittedRead, {.key = polled.key, .message = record.message, .op = i});
+        Add(KafkaErrorKind::kPrecommittedRead, {.key = polled.key, .message = record.message, .op = i});
         break;
       }
     }
@@ -149,10 +150,10 @@ class Finder {
       for (const KafkaRecord& record : kafka_.RecordsOf(run)) {
         const KafkaMessage& message = kafka_.messages[record.message];
         const KafkaError error{.key = run.key, .message = record.message, .op = i};
-        if (message.sent_fail && op.type == OpType::kOk) Add(Kind::kG1a, error);
+        if (message.sent_fail && op.type == OpType::kOk) Add(KafkaErrorKind::kG1a, error);
         if (message.writer != History::kNone || told_[record.message]) continue;
         told_[record.message] = true;
-        Add(Kind::kNeverSent, error);
+        Add(KafkaErrorKind::kNeverSent, error);
       }
     }
   }
@@ -166,14 +167,15 @@ class Finder {
       for (uint32_t e = orders_.key_begin[key]; e < end;) {
         uint32_t next = e;
         while (next < end && orders_.log[next].offset == orders_.log[e].offset) ++next;
-        if (next - e > 1) Add(Kind::kInconsistentOffsets, {.key = key, .delta = next - e, .entry = e});
+        if (next - e > 1) Add(KafkaErrorKind::kInconsistentOffsets, {.key = key, .delta = next - e, .entry = e});
         e = next;
       }
     }
     for (const KafkaLogEntry& entry : orders_.log) {
       uint32_t& times = count[entry.message];
       if (times > 1) {
-        Add(Kind::kDuplicate, {.key = kafka_.messages[entry.message].key, .message = entry.message, .delta = times});
+        Add(KafkaErrorKind::kDuplicate,
+            {.key = kafka_.messages[entry.message].key, .message = entry.message, .delta = times});
       }
       times = 0;
     }
@@ -196,8 +198,11 @@ class Finder {
       if (orders_.last_index[entry.message] != entry.index || int64_t{entry.index} > bound[message.key]) continue;
       if (message.polled_ok || message.writer == History::kNone) continue;
       if (!orders_.committed[message.writer]) continue;
-      Add(Kind::kLostWrite, {.key = message.key, .message = entry.message, .message2 = read_last[message.key],
-                             .op = message.writer, .delta = bound[message.key]});
+      Add(KafkaErrorKind::kLostWrite, {.key = message.key,
+                                       .message = entry.message,
+                                       .message2 = read_last[message.key],
+                                       .op = message.writer,
+                                       .delta = bound[message.key]});
     }
   }
 
@@ -211,7 +216,7 @@ class Finder {
       if (!looked_for && parity_ == Parity::kOurs) {
         errors_.not_looked_for.push_back(m);
       } else {
-        Add(Kind::kUnseen, {.key = message.key, .message = m, .op2 = looked_for ? look : History::kNone});
+        Add(KafkaErrorKind::kUnseen, {.key = message.key, .message = m, .op2 = looked_for ? look : History::kNone});
       }
     }
     if (parity_ != Parity::kOurs) UnseenInTheEnd();
@@ -272,7 +277,7 @@ class Finder {
     for (const KafkaRun& run : kafka_.PollsOf(kafka_.ops[last])) {
       for (const KafkaRecord& record : kafka_.RecordsOf(run)) {
         if (named[run.key] || !told.try_emplace(record.message, true).second) continue;
-        Add(Kind::kUnseen, {.key = run.key, .message = record.message, .op = last});
+        Add(KafkaErrorKind::kUnseen, {.key = run.key, .message = record.message, .op = last});
       }
     }
   }
@@ -290,7 +295,7 @@ class Finder {
 }  // namespace
 
 KafkaErrors FindKafkaErrors(const KafkaHistory& kafka, const KafkaOrders& orders, Parity parity) {
-  return Finder(kafka, orders, parity).Run();
+  return KafkaErrorFinder(kafka, orders, parity).Run();
 }
 
 }  // namespace gyre

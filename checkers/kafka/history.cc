@@ -29,9 +29,9 @@ std::optional<int64_t> AsInteger(const Json& value) {
   return static_cast<int64_t>(number);
 }
 
-class Reader {
+class KafkaHistoryReader {
  public:
-  explicit Reader(const History& history) : history_(history) {}
+  explicit KafkaHistoryReader(const History& history) : history_(history) {}
 
   KafkaHistory Read() {
     for (uint32_t i = 0; i < history_.size() && out_.unreadable.empty(); ++i) {
@@ -268,6 +268,6 @@ class Reader {
 
 }  // namespace
 
-KafkaHistory ReadKafkaHistory(const History& history) { return Reader(history).Read(); }
+KafkaHistory ReadKafkaHistory(const History& history) { return KafkaHistoryReader(history).Read(); }
 
 }  // namespace gyre

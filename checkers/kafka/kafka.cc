@@ -19,8 +19,6 @@
 namespace gyre {
 namespace {
 
-using Kind = KafkaErrorKind;
-
 constexpr char kEmptyKafkaGraph[] = "empty-transaction-graph";
 constexpr size_t kMaxUnseen = 32;  // messages of a key in results
 
@@ -31,27 +29,35 @@ struct ShownErrors {
   size_t limit = 32;
 };
 
-ShownErrors ShownOf(Kind kind) {
+ShownErrors ShownOf(KafkaErrorKind kind) {
   switch (kind) {
-    case Kind::kDuplicate:
-    case Kind::kInconsistentOffsets: return {PickOrder::kLeastFirst, 32};
-    case Kind::kIntNonmonotonicPoll:
-    case Kind::kIntNonmonotonicSend:
-    case Kind::kNonmonotonicPoll:
-    case Kind::kNonmonotonicSend: return {PickOrder::kLeastFirst, 8};
-    case Kind::kIntPollSkip:
-    case Kind::kIntSendSkip:
-    case Kind::kPollSkip: return {PickOrder::kGreatestLast, 8};
+    case KafkaErrorKind::kDuplicate:
+    case KafkaErrorKind::kInconsistentOffsets: return {PickOrder::kLeastFirst, 32};
+    case KafkaErrorKind::kIntNonmonotonicPoll:
+    case KafkaErrorKind::kIntNonmonotonicSend:
+    case KafkaErrorKind::kNonmonotonicPoll:
+    case KafkaErrorKind::kNonmonotonicSend: return {PickOrder::kLeastFirst, 8};
+    case KafkaErrorKind::kIntPollSkip:
+    case KafkaErrorKind::kIntSendSkip:
+    case KafkaErrorKind::kPollSkip: return {PickOrder::kGreatestLast, 8};
     default: return {};
   }
 }
 
 // In which order anomalies are told: causes before what follows from them, as polls skip a message that is lost.
-constexpr Kind kTold[] = {Kind::kNeverSent,           Kind::kG1a,         Kind::kInconsistentOffsets,
-                          Kind::kDuplicate,           Kind::kLostWrite,   Kind::kPrecommittedRead,
-                          Kind::kIntNonmonotonicSend, Kind::kIntSendSkip, Kind::kNonmonotonicSend,
-                          Kind::kIntNonmonotonicPoll, Kind::kIntPollSkip, Kind::kNonmonotonicPoll,
-                          Kind::kPollSkip};
+constexpr KafkaErrorKind kTold[] = {KafkaErrorKind::kNeverSent,
+                                    KafkaErrorKind::kG1a,
+                                    KafkaErrorKind::kInconsistentOffsets,
+                                    KafkaErrorKind::kDuplicate,
+                                    KafkaErrorKind::kLostWrite,
+                                    KafkaErrorKind::kPrecommittedRead,
+                                    KafkaErrorKind::kIntNonmonotonicSend,
+                                    KafkaErrorKind::kIntSendSkip,
+                                    KafkaErrorKind::kNonmonotonicSend,
+                                    KafkaErrorKind::kIntNonmonotonicPoll,
+                                    KafkaErrorKind::kIntPollSkip,
+                                    KafkaErrorKind::kNonmonotonicPoll,
+                                    KafkaErrorKind::kPollSkip};
 static_assert(std::size(kTold) == kKafkaErrorKinds - 1);  // all but kUnseen
 
 Json Seconds(int64_t ns) { return Json(static_cast<double>(ns) / 1e9); }
@@ -79,7 +85,7 @@ class Judgement {
 
   Verdict Run() const {
     Verdict verdict;
-    if (options_.parity != Parity::kOurs && !errors_[Kind::kNeverSent].empty()) return NeverSent();
+    if (options_.parity != Parity::kOurs && !errors_[KafkaErrorKind::kNeverSent].empty()) return NeverSent();
     std::map<std::string, Json> by_type = ByType();
     std::vector<Json> types, bad;
     for (const auto& [type, errors] : by_type) {
@@ -119,7 +125,7 @@ class Judgement {
   // Of each lost write an operation that polled what its bound is from.
   void FindMaxReads() {
     std::map<uint32_t, uint32_t> reads;  // message -> operation
-    for (const KafkaError& error : errors_[Kind::kLostWrite]) reads.emplace(error.message2, History::kNone);
+    for (const KafkaError& error : errors_[KafkaErrorKind::kLostWrite]) reads.emplace(error.message2, History::kNone);
     if (reads.empty()) return;
     for (uint32_t i = 0; i < kafka_.ops.size(); ++i) {
       const KafkaOp& op = kafka_.ops[i];
@@ -131,23 +137,23 @@ class Judgement {
         }
       }
     }
-    for (KafkaError& error : errors_[Kind::kLostWrite]) error.op2 = reads[error.message2];
+    for (KafkaError& error : errors_[KafkaErrorKind::kLostWrite]) error.op2 = reads[error.message2];
   }
 
   Verdict NeverSent() const {
     Verdict verdict;
     verdict.valid = Validity::kUnknown;
     verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}});
-    verdict.doubt = results_.AnomalyOf(Kind::kNeverSent, errors_[Kind::kNeverSent][0]);
+    verdict.doubt = results_.AnomalyOf(KafkaErrorKind::kNeverSent, errors_[KafkaErrorKind::kNeverSent][0]);
     return verdict;
   }
 
   std::map<std::string, Json> ByType() const {
     std::map<std::string, Json> by_type;
     for (size_t k = 0; k < kKafkaErrorKinds; ++k) {
-      const Kind kind = static_cast<Kind>(k);
+      const KafkaErrorKind kind = static_cast<KafkaErrorKind>(k);
       if (errors_[kind].empty()) continue;
-      by_type.emplace(NameOf(kind), kind == Kind::kUnseen ? Unseen() : Condensed(kind));
+      by_type.emplace(NameOf(kind), kind == KafkaErrorKind::kUnseen ? Unseen() : Condensed(kind));
     }
     std::map<std::string, std::vector<const KafkaCycle*>> cycles;
     for (const KafkaCycle& cycle : cycles_.cycles) cycles[cycle.type].push_back(&cycle);
@@ -174,7 +180,7 @@ class Judgement {
     return Json::ObjectOf({{"count", static_cast<int64_t>(count)}, {"errs", std::move(errs)}});
   }
 
-  Json Condensed(Kind kind) const {
+  Json Condensed(KafkaErrorKind kind) const {
     const std::vector<KafkaError>& errors = errors_[kind];
     const ShownErrors shown = ShownOf(kind);
     std::vector<const KafkaError*> picked;
@@ -192,7 +198,7 @@ class Judgement {
 
   // The errors of kUnseen, those of a key together, keys in the order of their names.
   std::vector<KafkaError> UnseenByKey() const {
-    std::vector<KafkaError> unseen = errors_[Kind::kUnseen];
+    std::vector<KafkaError> unseen = errors_[KafkaErrorKind::kUnseen];
     std::stable_sort(unseen.begin(), unseen.end(), [this](const KafkaError& a, const KafkaError& b) {
       return a.key != b.key && kafka_.keys[a.key] < kafka_.keys[b.key];
     });
@@ -241,7 +247,7 @@ class Judgement {
   }
 
   void Tell(std::vector<Anomaly>* anomalies) const {
-    for (const Kind kind : kTold) {
+    for (const KafkaErrorKind kind : kTold) {
       if (allowed_.count(NameOf(kind)) > 0) continue;
       for (size_t i = 0; i < std::min(errors_[kind].size(), kMaxAnomaliesOfAKind); ++i) {
         anomalies->push_back(results_.AnomalyOf(kind, errors_[kind][i]));

@@ -8,7 +8,7 @@
 
 namespace gyre {
 
-struct HashJson {
+struct HashJsonValue {
   size_t operator()(const Json& json) const { return json.Hash(); }
 };
 

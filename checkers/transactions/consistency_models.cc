@@ -129,14 +129,14 @@ constexpr struct {
     {"read-atomic", "read-atomic-cycle-process"},
 };
 
-using Names = std::vector<std::string>;
+using NameList = std::vector<std::string>;
 // Arrows from a name to names, both ways.
 struct Arrows {
-  std::map<std::string, Names, std::less<>> out;
-  std::map<std::string, Names, std::less<>> in;
+  std::map<std::string, NameList, std::less<>> out;
+  std::map<std::string, NameList, std::less<>> in;
 };
 
-Names Words(const char* text) { return absl::StrSplit(text, ' ', absl::SkipEmpty()); }
+NameList Words(const char* text) { return absl::StrSplit(text, ' ', absl::SkipEmpty()); }
 
 void Add(std::string_view from, const char* to, Arrows* arrows) {
   for (const std::string& each : Words(to)) {
@@ -146,7 +146,7 @@ void Add(std::string_view from, const char* to, Arrows* arrows) {
 }
 
 // All that can be reached, the start included.
-AnomalySet Reach(const std::map<std::string, Names, std::less<>>& arrows, const AnomalySet& start) {
+AnomalySet Reach(const std::map<std::string, NameList, std::less<>>& arrows, const AnomalySet& start) {
   AnomalySet reached = start;
   std::vector<std::string> left(start.begin(), start.end());
   while (!left.empty()) {
@@ -173,7 +173,7 @@ struct Lattice {
   std::map<std::string, std::string, std::less<>> canonical;
 };
 
-AnomalySet Follow(const std::map<std::string, Names, std::less<>>& arrows, const AnomalySet& names) {
+AnomalySet Follow(const std::map<std::string, NameList, std::less<>>& arrows, const AnomalySet& names) {
   AnomalySet all;
   for (const std::string& name : names) {
     if (const auto next = arrows.find(name); next != arrows.end()) all.insert(next->second.begin(), next->second.end());

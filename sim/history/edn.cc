@@ -13,8 +13,6 @@
 namespace gyre {
 namespace {
 
-using Kind = Edn::Kind;
-
 constexpr int kMaxDepth = 512;
 constexpr size_t kColumns = 72;  // clojure.pprint's right margin: what reaches it is broken
 
@@ -74,9 +72,9 @@ class Parser {
       case '"':
         return String(out);
       case '(':
-        return Items(Kind::kList, 1, ')', depth, out);
+        return Items(Edn::Kind::kList, 1, ')', depth, out);
       case '[':
-        return Items(Kind::kVector, 1, ']', depth, out);
+        return Items(Edn::Kind::kVector, 1, ']', depth, out);
       case '{':
         return Map(depth, out);
       case ')':
@@ -105,7 +103,7 @@ class Parser {
     return text_.substr(begin, at_ - begin);
   }
 
-  bool Items(Kind kind, size_t opener, char closer, int depth, Edn* out) {
+  bool Items(Edn::Kind kind, size_t opener, char closer, int depth, Edn* out) {
     const size_t begin = at_;
     at_ += opener;
     *out = Edn::Collection(kind);
@@ -122,13 +120,13 @@ class Parser {
 
   bool Map(int depth, Edn* out) {
     const size_t begin = at_;
-    if (!Items(Kind::kMap, 1, '}', depth, out)) return false;
+    if (!Items(Edn::Kind::kMap, 1, '}', depth, out)) return false;
     return out->items.size() % 2 == 0 || Fail(begin, "a map whose last key has no value");
   }
 
   bool Dispatch(int depth, Edn* out) {
     const size_t begin = at_;
-    if (text_.substr(at_, 2) == "#{") return Items(Kind::kSet, 2, '}', depth, out);
+    if (text_.substr(at_, 2) == "#{") return Items(Edn::Kind::kSet, 2, '}', depth, out);
     if (text_.substr(at_, 2) == "##") {
       const std::string_view name = Token();
       const double infinity = HUGE_VAL;
@@ -142,7 +140,7 @@ class Parser {
     const std::string_view tag = Token();
     if (tag.empty()) return Fail(begin, "a '#' without a tag");
     if (FirstInvalidUtf8(tag) != tag.size()) return Fail(begin, "a tag that is not UTF-8");
-    Edn tagged = Edn::Text(Kind::kTagged, tag);
+    Edn tagged = Edn::Text(Edn::Kind::kTagged, tag);
     tagged.items.emplace_back();
     if (!Form(depth + 1, &tagged.items.back())) return false;
     *out = std::move(tagged);
@@ -151,7 +149,7 @@ class Parser {
 
   bool String(Edn* out) {
     const size_t begin = at_++;
-    *out = Edn::Text(Kind::kString, "");
+    *out = Edn::Text(Edn::Kind::kString, "");
     for (;;) {
       const size_t end = text_.find_first_of("\"\\", at_);
       if (end == std::string_view::npos) return Fail(begin, "a string that does not end");
@@ -204,11 +202,11 @@ class Parser {
     const std::string_view rest = Token();
     for (const Name& name : kNames) {
       if (text_.substr(begin, at_ - begin) != name.name) continue;
-      *out = Edn::Text(Kind::kString, name.text);
+      *out = Edn::Text(Edn::Kind::kString, name.text);
       return true;
     }
     if (rest.empty() || Utf8SequenceLength(rest) != rest.size()) return Fail(begin, "an unknown character");
-    *out = Edn::Text(Kind::kString, rest);
+    *out = Edn::Text(Edn::Kind::kString, rest);
     return true;
   }
 
@@ -221,15 +219,15 @@ class Parser {
       *out = Edn::Bool(token == "true");
     } else if (token[0] == ':') {
       if (token.size() == 1) return Fail(begin, "a ':' without a name");
-      *out = Edn::Text(Kind::kKeyword, token.substr(1));
+      *out = Edn::Text(Edn::Kind::kKeyword, token.substr(1));
     } else if (IsDigit(token[0]) || (token.size() > 1 && (token[0] == '-' || token[0] == '+') && IsDigit(token[1]))) {
       if (Number(token, out)) return true;
       // Clojure prints both: 1/3, and #object[java.net.Socket 0x5e2de80c "..."].
       const bool is_ratio = token.find('/') != token.npos && token.find_first_not_of("-/0123456789") == token.npos;
       if (!is_ratio && !token.starts_with("0x")) return Fail(begin, Concat("'", token, "' is not a number"));
-      *out = Edn::Text(Kind::kSymbol, token);
+      *out = Edn::Text(Edn::Kind::kSymbol, token);
     } else {
-      *out = Edn::Text(Kind::kSymbol, token);
+      *out = Edn::Text(Edn::Kind::kSymbol, token);
     }
     return FirstInvalidUtf8(token) == token.size() || Fail(begin, "a name that is not UTF-8");
   }
@@ -250,7 +248,7 @@ class Parser {
     const auto done = std::from_chars(token.data(), end, out->integer);
     if (done.ptr != end) return false;
     if (done.ec == std::errc()) return true;
-    *out = Edn::Text(Kind::kBigInteger, token);
+    *out = Edn::Text(Edn::Kind::kBigInteger, token);
     return true;
   }
 
@@ -266,16 +264,16 @@ struct Brackets {
   std::string_view open;
   std::string_view close;
 };
-Brackets BracketsOf(Kind kind) {
+Brackets BracketsOf(Edn::Kind kind) {
   switch (kind) {
-    case Kind::kList:
+    case Edn::Kind::kList:
       return {"(", ")"};
-    case Kind::kVector:
+    case Edn::Kind::kVector:
       return {"[", "]"};
-    case Kind::kSet:
+    case Edn::Kind::kSet:
       return {"#{", "}"};
     default:
-      CHECK(kind == Kind::kMap);
+      CHECK(kind == Edn::Kind::kMap);
       return {"{", "}"};
   }
 }
@@ -284,38 +282,38 @@ enum class StringStyle : uint8_t { kQuoted, kBare };
 
 void Write(const Edn& edn, StringStyle strings, std::string& out) {
   switch (edn.kind) {
-    case Kind::kNil:
+    case Edn::Kind::kNil:
       out.append("nil");
       return;
-    case Kind::kBool:
+    case Edn::Kind::kBool:
       out.append(edn.boolean ? "true" : "false");
       return;
-    case Kind::kInt:
+    case Edn::Kind::kInt:
       out.append(Concat(edn.integer));
       return;
-    case Kind::kBigInteger:
+    case Edn::Kind::kBigInteger:
       out.append(edn.text).append("N");
       return;
-    case Kind::kDouble:
+    case Edn::Kind::kDouble:
       AppendEdnDouble(edn.real, out);
       return;
-    case Kind::kString:
+    case Edn::Kind::kString:
       if (strings == StringStyle::kBare) {
         out.append(edn.text);
       } else {
         AppendEdnString(edn.text, out);
       }
       return;
-    case Kind::kKeyword:
+    case Edn::Kind::kKeyword:
       out.append(":").append(edn.text);
       return;
-    case Kind::kSymbol:
+    case Edn::Kind::kSymbol:
       out.append(edn.text);
       return;
-    case Kind::kTagged:
+    case Edn::Kind::kTagged:
       out.append("#").append(edn.text);
       // A record's map follows at once, as Clojure has it.
-      if (!edn.items[0].is(Kind::kMap)) out.append(" ");
+      if (!edn.items[0].is(Edn::Kind::kMap)) out.append(" ");
       Write(edn.items[0], strings, out);
       return;
     default:
@@ -324,7 +322,7 @@ void Write(const Edn& edn, StringStyle strings, std::string& out) {
   const Brackets brackets = BracketsOf(edn.kind);
   out.append(brackets.open);
   for (size_t i = 0; i < edn.items.size(); ++i) {
-    if (i > 0) out.append(edn.is(Kind::kMap) && i % 2 == 0 ? ", " : " ");
+    if (i > 0) out.append(edn.is(Edn::Kind::kMap) && i % 2 == 0 ? ", " : " ");
     Write(edn.items[i], strings, out);
   }
   out.append(brackets.close);
@@ -341,15 +339,15 @@ void WritePretty(const Edn& edn, std::string& out) {
   Write(edn, StringStyle::kQuoted, out);
   if (column + out.size() - begin < kColumns || edn.items.empty()) return;
   out.resize(begin);
-  if (edn.is(Kind::kTagged)) {
+  if (edn.is(Edn::Kind::kTagged)) {
     out.append("#").append(edn.text);
-    if (!edn.items[0].is(Kind::kMap)) out.append(" ");
+    if (!edn.items[0].is(Edn::Kind::kMap)) out.append(" ");
     WritePretty(edn.items[0], out);
     return;
   }
   const Brackets brackets = BracketsOf(edn.kind);
   const std::string indent(column + brackets.open.size(), ' ');
-  const bool is_map = edn.is(Kind::kMap);
+  const bool is_map = edn.is(Edn::Kind::kMap);
   out.append(brackets.open);
   for (size_t i = 0; i < edn.items.size(); ++i) {
     const bool is_value = is_map && i % 2 == 1;
@@ -367,33 +365,33 @@ void WritePretty(const Edn& edn, std::string& out) {
 
 Edn Edn::Bool(bool value) {
   Edn edn;
-  edn.kind = Kind::kBool;
+  edn.kind = Edn::Kind::kBool;
   edn.boolean = value;
   return edn;
 }
 
 Edn Edn::Int(int64_t value) {
   Edn edn;
-  edn.kind = Kind::kInt;
+  edn.kind = Edn::Kind::kInt;
   edn.integer = value;
   return edn;
 }
 
 Edn Edn::Double(double value) {
   Edn edn;
-  edn.kind = Kind::kDouble;
+  edn.kind = Edn::Kind::kDouble;
   edn.real = value;
   return edn;
 }
 
-Edn Edn::Text(Kind kind, std::string_view text) {
+Edn Edn::Text(Edn::Kind kind, std::string_view text) {
   Edn edn;
   edn.kind = kind;
   edn.text = text;
   return edn;
 }
 
-Edn Edn::Collection(Kind kind, std::vector<Edn> items) {
+Edn Edn::Collection(Edn::Kind kind, std::vector<Edn> items) {
   Edn edn;
   edn.kind = kind;
   edn.items = std::move(items);
@@ -401,16 +399,16 @@ Edn Edn::Collection(Kind kind, std::vector<Edn> items) {
 }
 
 const Edn* Edn::Find(std::string_view name) const {
-  if (!is(Kind::kMap)) return nullptr;
+  if (!is(Edn::Kind::kMap)) return nullptr;
   for (size_t i = 0; i + 1 < items.size(); i += 2) {
-    if (items[i].is(Kind::kKeyword) && items[i].text == name) return &items[i + 1];
+    if (items[i].is(Edn::Kind::kKeyword) && items[i].text == name) return &items[i + 1];
   }
   return nullptr;
 }
 
 void Edn::Add(std::string_view name, Edn value) {
-  CHECK(is(Kind::kMap));
-  items.push_back(Text(Kind::kKeyword, name));
+  CHECK(is(Edn::Kind::kMap));
+  items.push_back(Text(Edn::Kind::kKeyword, name));
   items.push_back(std::move(value));
 }
 

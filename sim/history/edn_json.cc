@@ -11,8 +11,6 @@
 namespace gyre {
 namespace {
 
-using Kind = Edn::Kind;
-
 bool IsDecimal(char c) { return c >= '0' && c <= '9'; }
 
 constexpr std::array<bool, 256> kOfNames = [] {
@@ -30,8 +28,8 @@ bool IsName(std::string_view text) {
                                       [](char c) { return kOfNames[static_cast<unsigned char>(c)]; });
 }
 
-Edn String(std::string_view text) { return Edn::Text(Kind::kString, text); }
-Edn Keyword(std::string_view name) { return Edn::Text(Kind::kKeyword, name); }
+Edn String(std::string_view text) { return Edn::Text(Edn::Kind::kString, text); }
+Edn Keyword(std::string_view name) { return Edn::Text(Edn::Kind::kKeyword, name); }
 Edn KeywordOrString(std::string_view text) { return IsName(text) ? Keyword(text) : String(text); }
 
 // "12", "-3", "0.5", written in the one way in which they print; keys such as "007" are names.
@@ -59,15 +57,15 @@ Edn Convert(const Json& json, const Conventions& conventions) {
     case Json::Kind::kInt:
       return Edn::Int(json.AsInt());
     case Json::Kind::kUint:
-      return Edn::Text(Kind::kBigInteger, Concat(json.AsUint()));
+      return Edn::Text(Edn::Kind::kBigInteger, Concat(json.AsUint()));
     case Json::Kind::kDouble:
       return Edn::Double(json.AsDouble());
     case Json::Kind::kBigInteger:
-      return Edn::Text(Kind::kBigInteger, json.AsString());
+      return Edn::Text(Edn::Kind::kBigInteger, json.AsString());
     case Json::Kind::kString:
       return conventions.text(json.AsString());
     case Json::Kind::kArray: {
-      Edn items = Edn::Collection(Kind::kVector);
+      Edn items = Edn::Collection(Edn::Kind::kVector);
       items.items.reserve(json.AsArray().size());
       for (const Json& item : json.AsArray()) items.items.push_back(Convert(item, conventions));
       return items;
@@ -75,7 +73,7 @@ Edn Convert(const Json& json, const Conventions& conventions) {
     case Json::Kind::kObject:
       break;
   }
-  Edn map = Edn::Collection(Kind::kMap);
+  Edn map = Edn::Collection(Edn::Kind::kMap);
   for (const auto& [name, value] : json.AsObject()) {
     map.items.push_back(conventions.key(name));
     map.items.push_back(Convert(value, conventions));
@@ -87,7 +85,7 @@ constexpr Conventions kValues{String, KeywordOrString};
 
 // An array whose first element, a string, is a keyword.
 Edn Tuple(const Json& array) {
-  Edn tuple = Edn::Collection(Kind::kVector);
+  Edn tuple = Edn::Collection(Edn::Kind::kVector);
   for (const Json& item : array.AsArray()) {
     tuple.items.push_back(tuple.items.empty() && item.is_string() ? KeywordOrString(item.AsString())
                                                                   : Convert(item, kValues));
@@ -195,14 +193,14 @@ constexpr Conventions kResults{ResultText, ResultKey};
 void KeywordsOfValidity(Edn& edn) {
   for (size_t i = 0; i < edn.items.size(); ++i) {
     Edn& item = edn.items[i];
-    const bool is_validity = edn.is(Kind::kMap) && i % 2 == 1 && edn.items[i - 1] == Keyword("valid?");
+    const bool is_validity = edn.is(Edn::Kind::kMap) && i % 2 == 1 && edn.items[i - 1] == Keyword("valid?");
     if (is_validity && item == String("unknown")) item = Keyword("unknown");
     KeywordsOfValidity(item);
   }
 }
 
 std::string KeyName(const Edn& key) {
-  const bool is_text = key.is(Kind::kString) || key.is(Kind::kKeyword) || key.is(Kind::kSymbol);
+  const bool is_text = key.is(Edn::Kind::kString) || key.is(Edn::Kind::kKeyword) || key.is(Edn::Kind::kSymbol);
   return is_text ? key.text : Print(key);
 }
 
@@ -210,26 +208,26 @@ std::string KeyName(const Edn& key) {
 
 absl::StatusOr<Json> ToJson(const Edn& edn) {
   switch (edn.kind) {
-    case Kind::kNil:
+    case Edn::Kind::kNil:
       return Json();
-    case Kind::kBool:
+    case Edn::Kind::kBool:
       return Json(edn.boolean);
-    case Kind::kInt:
+    case Edn::Kind::kInt:
       return Json(edn.integer);
-    case Kind::kBigInteger:
+    case Edn::Kind::kBigInteger:
       return Json::BigInteger(edn.text);
-    case Kind::kDouble:
+    case Edn::Kind::kDouble:
       if (!std::isfinite(edn.real)) return absl::InvalidArgumentError(Concat(Print(edn), " is no JSON number"));
       return Json(edn.real);
-    case Kind::kString:
-    case Kind::kKeyword:
-    case Kind::kSymbol:
+    case Edn::Kind::kString:
+    case Edn::Kind::kKeyword:
+    case Edn::Kind::kSymbol:
       return Json(edn.text);
-    case Kind::kTagged:
+    case Edn::Kind::kTagged:
       return ToJson(edn.items[0]);
-    case Kind::kList:
-    case Kind::kVector:
-    case Kind::kSet: {
+    case Edn::Kind::kList:
+    case Edn::Kind::kVector:
+    case Edn::Kind::kSet: {
       Json::Array array;
       for (const Edn& item : edn.items) {
         absl::StatusOr<Json> json = ToJson(item);
@@ -238,7 +236,7 @@ absl::StatusOr<Json> ToJson(const Edn& edn) {
       }
       return Json(std::move(array));
     }
-    case Kind::kMap:
+    case Edn::Kind::kMap:
       break;
   }
   Json::Object object;
@@ -276,12 +274,12 @@ Edn ExceptionToEdn(const Json& exception) {
   const bool is_usual = type != nullptr && message != nullptr && type->is_string() && message->is_string() &&
                         IsName(type->AsString()) && exception.AsObject().size() == 2;
   if (!is_usual) return Convert(exception, kValues);
-  Edn cause = Edn::Collection(Kind::kMap);
-  cause.Add("type", Edn::Text(Kind::kSymbol, type->AsString()));
+  Edn cause = Edn::Collection(Edn::Kind::kMap);
+  cause.Add("type", Edn::Text(Edn::Kind::kSymbol, type->AsString()));
   cause.Add("message", String(message->AsString()));
-  Edn map = Edn::Collection(Kind::kMap);
-  map.Add("via", Edn::Collection(Kind::kVector, {cause}));
-  map.Add("trace", Edn::Collection(Kind::kVector));
+  Edn map = Edn::Collection(Edn::Kind::kMap);
+  map.Add("via", Edn::Collection(Edn::Kind::kVector, {cause}));
+  map.Add("trace", Edn::Collection(Edn::Kind::kVector));
   map.Add("cause", String(message->AsString()));
   return map;
 }
@@ -291,7 +289,7 @@ absl::StatusOr<Json> ExceptionToJson(const Edn& edn) {
   if (via == nullptr || via->items.empty()) return ToJson(edn);
   const Edn* type = via->items[0].Find("type");
   const Edn* message = via->items[0].Find("message");
-  if (type == nullptr || message == nullptr || !message->is(Kind::kString)) return ToJson(edn);
+  if (type == nullptr || message == nullptr || !message->is(Edn::Kind::kString)) return ToJson(edn);
   return Json::ObjectOf({{"class", type->text}, {"message", message->text}});
 }
 
@@ -304,7 +302,7 @@ Edn ResultsToEdn(const Json& results) {
 Json PlainResults(const Json& results) {
   if (results.is_string()) {
     const std::string_view text = results.AsString();
-    return ResultText(text).is(Kind::kKeyword) ? Json(text.substr(1)) : results;
+    return ResultText(text).is(Edn::Kind::kKeyword) ? Json(text.substr(1)) : results;
   }
   if (results.is_array()) {
     Json::Array array;

@@ -33,15 +33,15 @@ std::optional<int64_t> ToNumber(std::string_view text) {
 
 // r or w, and numbers.
 template <size_t count>
-struct Access {
+struct TextAccess {
   bool write = false;
   std::array<int64_t, count> numbers{};
 };
 
 template <size_t count>
-std::optional<Access<count>> ToAccess(std::string_view f, const std::vector<absl::string_view>& words) {
+std::optional<TextAccess<count>> ToAccess(std::string_view f, const std::vector<absl::string_view>& words) {
   if ((f != "r" && f != "w") || words.size() != count) return std::nullopt;
-  Access<count> access;
+  TextAccess<count> access;
   access.write = f == "w";
   for (size_t i = 0; i < count; ++i) {
     const std::optional<int64_t> number = ToNumber(Trimmed(ToStd(words[i])));
@@ -51,14 +51,14 @@ std::optional<Access<count>> ToAccess(std::string_view f, const std::vector<absl
   return access;
 }
 
-std::optional<Access<2>> ParseAwditLine(std::string_view line) {
+std::optional<TextAccess<2>> ParseAwditLine(std::string_view line) {
   const std::vector<absl::string_view> words =
       absl::StrSplit(ToAbsl(line), absl::ByAnyChar(" \t"), absl::SkipEmpty());
   if (words.empty()) return std::nullopt;
   return ToAccess<2>(ToStd(words[0]), {words.begin() + 1, words.end()});
 }
 
-std::optional<Access<4>> ParsePlumeLine(std::string_view line) {
+std::optional<TextAccess<4>> ParsePlumeLine(std::string_view line) {
   const size_t open = line.find('(');
   if (open == line.npos || line.back() != ')') return std::nullopt;
   return ToAccess<4>(Trimmed(line.substr(0, open)),
@@ -129,7 +129,7 @@ absl::StatusOr<History> ParseAwditText(std::string_view text) {
       if (line[0] == '=') ++session;
       continue;
     }
-    const std::optional<Access<2>> access = ParseAwditLine(line);
+    const std::optional<TextAccess<2>> access = ParseAwditLine(line);
     if (!access.has_value()) {
       return WrongLine(number, line,
                        "\"r KEY VALUE\", \"w KEY VALUE\", -----, which ends a transaction, or =====, which ends a "
@@ -148,7 +148,7 @@ absl::StatusOr<History> ParsePlumeText(std::string_view text) {
   for (size_t number = 1; !text.empty(); ++number) {
     const std::string_view line = Trimmed(TakeLine(&text));
     if (line.empty()) continue;
-    const std::optional<Access<4>> access = ParsePlumeLine(line);
+    const std::optional<TextAccess<4>> access = ParsePlumeLine(line);
     if (!access.has_value() || access->numbers[2] > INT32_MAX) {
       return WrongLine(number, line, "\"r(KEY,VALUE,SESSION,TRANSACTION)\" or \"w(KEY,VALUE,SESSION,TRANSACTION)\"");
     }

@@ -16,7 +16,7 @@ namespace gyre {
 namespace {
 
 
-[[noreturn]] void RunChild(const Orders& orders, const Words& command, int output, const Words& variables) {
+[[noreturn]] void RunChild(const Orders& orders, const Strings& command, int output, const Strings& variables) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -69,7 +69,7 @@ size_t CharacterAt(const std::string& text, size_t at) {
 
 }  // namespace
 
-pid_t StartChild(const Orders& orders, const Words& command, int output, const Words& variables) {
+pid_t StartChild(const Orders& orders, const Strings& command, int output, const Strings& variables) {
   const pid_t pid = fork();
   if (pid == 0) RunChild(orders, command, output, variables);
   if (pid > 0) setpgid(pid, pid);
@@ -80,7 +80,7 @@ int ShellStatus(int wait_status) {
   return WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
 }
 
-Command::Command(const Orders& orders, const Words& command, Output output, const Words& variables)
+Command::Command(const Orders& orders, const Strings& command, Output output, const Strings& variables)
     : is_logged_(output == Output::kLogged) {
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {

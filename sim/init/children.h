@@ -12,7 +12,7 @@ namespace gyre {
 
 // Starts the command in a process group of its own, as the container's user and in its directory. It reads nothing, and
 // writes to `output`. `variables` ("A=1") are added to its environment.
-pid_t StartChild(const Orders& orders, const Words& command, int output, const Words& variables = {});
+pid_t StartChild(const Orders& orders, const Strings& command, int output, const Strings& variables = {});
 
 // Its status as a shell has it: 128 and the signal for one that was killed.
 int ShellStatus(int wait_status);
@@ -26,7 +26,7 @@ class Command {
  public:
   enum class Output : uint8_t { kLogged, kNotLogged };  // whether all of it is copied to stderr
 
-  Command(const Orders& orders, const Words& command, Output output, const Words& variables = {});
+  Command(const Orders& orders, const Strings& command, Output output, const Strings& variables = {});
   ~Command();
   Command(Command&& other) noexcept;
   Command& operator=(Command&&) = delete;

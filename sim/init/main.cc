@@ -219,12 +219,12 @@ void Supervisor::ReadRequests() {
 void Supervisor::Take(const Request& request) {
   if (request.type == "start") {
     StartProgram();
-    for (const Words& command : orders_.after) StartChild(orders_, command, 2);
+    for (const Strings& command : orders_.after) StartChild(orders_, command, 2);
     AnswerOk(request);
   } else if (request.type == "await") {
     Await(request);
   } else if (request.type == "run" && static_cast<size_t>(request.command) < orders_.tests.size()) {
-    const Words& test = orders_.tests[static_cast<size_t>(request.command)];
+    const Strings& test = orders_.tests[static_cast<size_t>(request.command)];
     const int64_t stop_at = request.limit_ms < 0 ? kNever : NowMs() + request.limit_ms;
     SetRandomKeyOfNextChild(request.random);
     tests_.push_back({request, Command(orders_, test, Command::Output::kLogged, orders_.test_variables), stop_at});

@@ -20,14 +20,14 @@ constexpr size_t kHeader = 12;
 constexpr size_t kLongestQuestion = 512;
 enum Type : uint16_t { kAddress = 1, kName = 12, kSixAddress = 28 };
 
-struct Question {
+struct DnsQuestion {
   std::string name;
   uint16_t type = 0;
   size_t end = 0;  // of the question in the packet; 0: there is none
 };
 
-Question ReadQuestion(const std::string& packet) {
-  Question question;
+DnsQuestion ReadQuestion(const std::string& packet) {
+  DnsQuestion question;
   size_t at = kHeader;
   while (at < packet.size() && packet[at] != '\0') {
     const size_t length = static_cast<unsigned char>(packet[at]);
@@ -70,7 +70,7 @@ void AddRecord(std::string* packet, uint16_t type, const std::string& data) {
 }
 
 // Adds the answer that a line of /etc/hosts gives. Returns whether the line has the name.
-bool AnswerByLine(char* line, const Question& question, std::string* packet, int* answers) {
+bool AnswerByLine(char* line, const DnsQuestion& question, std::string* packet, int* answers) {
   const char* const address = std::strtok(line, " \t\n");
   unsigned char bytes[16];
   if (address == nullptr || address[0] == '#') return false;
@@ -113,7 +113,7 @@ void AnswerNames(int server) {
   for (ssize_t got; (got = recvfrom(server, bytes, sizeof bytes, 0, reinterpret_cast<sockaddr*>(&from), &length)) > 0;
        length = sizeof from) {
     std::string packet(bytes, static_cast<size_t>(got));
-    const Question question = ReadQuestion(packet);
+    const DnsQuestion question = ReadQuestion(packet);
     if (question.end == 0) continue;
     packet.resize(question.end);
     int answers = 0;

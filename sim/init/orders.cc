@@ -17,8 +17,8 @@ class Arguments {
     std::fputs("gyre-init: only gyre starts this program\n", stderr);
     std::exit(254);
   }
-  Words TakeCommand() {
-    Words command;
+  Strings TakeCommand() {
+    Strings command;
     for (long count = std::strtol(Take(), nullptr, 10); count > 0; --count) command.emplace_back(Take());
     return command;
   }

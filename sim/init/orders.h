@@ -13,14 +13,14 @@
 
 namespace gyre {
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 struct Health {
   int64_t interval_ms = 0;
   int64_t timeout_ms = 0;
   int64_t start_period_ms = 0;
   uint32_t retries = 0;
-  Words command;  // empty: healthy as soon as it runs
+  Strings command;  // empty: healthy as soon as it runs
 };
 
 struct Orders {
@@ -32,10 +32,10 @@ struct Orders {
   enum class Restart : uint8_t { kNever, kOnFailure, kAlways } restart = Restart::kNever;
   uint32_t most_restarts = 0;  // 0: no limit
   Health health;
-  std::vector<Words> after;    // run once the program has started
-  std::vector<Words> tests;
-  Words test_variables;  // "A=1": only tests have them
-  Words program;
+  std::vector<Strings> after;    // run once the program has started
+  std::vector<Strings> tests;
+  Strings test_variables;  // "A=1": only tests have them
+  Strings program;
 };
 
 // Ends the process with a message if the arguments are none that gyre writes.

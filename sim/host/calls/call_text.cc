@@ -163,9 +163,9 @@ std::string Quoted(std::string_view bytes, bool cut) {
 }
 
 // Reads the arguments of one stopped call.
-class Reader {
+class ArgumentReader {
  public:
-  Reader(pid_t pid, const Registers& regs, std::optional<int64_t> result)
+  ArgumentReader(pid_t pid, const Registers& regs, std::optional<int64_t> result)
       : pid_(pid), args_(regs.arguments()), result_(result) {}
 
   std::string Text(char how, size_t i) const;
@@ -198,7 +198,7 @@ class Reader {
   const std::optional<int64_t> result_;
 };
 
-std::string Reader::Texts(uint64_t address) const {
+std::string ArgumentReader::Texts(uint64_t address) const {
   std::string text;
   uint64_t at;
   for (size_t i = 0; ReadValue(pid_, address + 8 * i, &at) && at != 0; ++i) {
@@ -208,7 +208,7 @@ std::string Reader::Texts(uint64_t address) const {
   return absl::StrCat("[", text, "]");
 }
 
-std::string Reader::Polls(uint64_t address, uint64_t count) const {
+std::string ArgumentReader::Polls(uint64_t address, uint64_t count) const {
   std::string text;
   pollfd poll;
   for (size_t i = 0; i < std::min<uint64_t>(count, kMostItems); ++i) {
@@ -221,7 +221,7 @@ std::string Reader::Polls(uint64_t address, uint64_t count) const {
   return absl::StrCat("[", text, count > kMostItems ? ", ..." : "", "]");
 }
 
-std::string Reader::Vectors(uint64_t address, uint64_t count) const {
+std::string ArgumentReader::Vectors(uint64_t address, uint64_t count) const {
   std::string text;
   iovec vector;
   for (size_t i = 0; i < std::min<uint64_t>(count, kMostItems); ++i) {
@@ -232,7 +232,7 @@ std::string Reader::Vectors(uint64_t address, uint64_t count) const {
   return absl::StrCat("[", text, count > kMostItems ? ", ..." : "", "]");
 }
 
-std::string Reader::SocketName(uint64_t address, uint64_t size) const {
+std::string ArgumentReader::SocketName(uint64_t address, uint64_t size) const {
   uint8_t bytes[110] = {};
   if (address == 0 || size < 2 || !ReadMemory(pid_, address, bytes, std::min<uint64_t>(size, sizeof bytes - 1))) {
     return Address(address);
@@ -249,7 +249,7 @@ std::string Reader::SocketName(uint64_t address, uint64_t size) const {
   return absl::StrFormat("{family %d}", family);
 }
 
-std::string Reader::Text(char how, size_t i) const {
+std::string ArgumentReader::Text(char how, size_t i) const {
   const uint64_t value = args_[i];
   const uint64_t next = i < 5 ? args_[i + 1] : 0;
   constexpr const char* kEpollOperations[] = {"0", "EPOLL_CTL_ADD", "EPOLL_CTL_DEL", "EPOLL_CTL_MOD"};
@@ -336,7 +336,7 @@ std::string CallName(uint64_t nr) {
 }
 
 std::string CallText(pid_t pid, const Registers& regs, std::optional<int64_t> result) {
-  const Reader reader(pid, regs, result);
+  const ArgumentReader reader(pid, regs, result);
   std::string text = absl::StrCat(CallName(regs.call()), "(");
   size_t i = 0;
   for (const char how : ArgumentsOf(regs.call(), regs)) {

@@ -34,7 +34,7 @@ enum class Effect : uint8_t {
 };
 
 // A file that a call names, by the positions of the arguments.
-struct Operand {
+struct FileOperand {
   int nr;
   Effect effect;
   int descriptor;  // the file itself, or the directory of the path; kNone: the working directory
@@ -43,7 +43,7 @@ struct Operand {
   int flags = kNone;
 };
 
-constexpr Operand kOperands[] = {
+constexpr FileOperand kOperands[] = {
     {SYS_access, Effect::kAsksOnly, kNone, 0},
     {SYS_chmod, Effect::kStatus, kNone, 0},
     {SYS_chown, Effect::kStatus, kNone, 0},
@@ -79,7 +79,7 @@ constexpr Operand kOperands[] = {
     {SYS_utimes, Effect::kStatus, kNone, 0},
 };
 
-ScopedFd FindOperand(Call& call, const Operand& operand) {
+ScopedFd FindOperand(Call& call, const FileOperand& operand) {
   const int descriptor = operand.descriptor == kNone ? AT_FDCWD : static_cast<int>(call.args[operand.descriptor]);
   const uint64_t address = operand.path == kNone ? 0 : call.args[operand.path];
   std::string path;
@@ -93,7 +93,7 @@ ScopedFd FindOperand(Call& call, const Operand& operand) {
 // Prepares the files that the call names, and notes their changes once the call has succeeded.
 void WatchOperands(Call& call) {
   if (!call.node.private_files) return;
-  for (const Operand& operand : kOperands) {
+  for (const FileOperand& operand : kOperands) {
     if (static_cast<uint64_t>(operand.nr) != call.nr) continue;
     ScopedFd file = FindOperand(call, operand);
     struct stat status;

@@ -11,8 +11,6 @@
 namespace gyre {
 namespace {
 
-using Fate = DataChange::Fate;
-
 // An append of up to so much is one request to the disk, and comes with the file's new size or not at all.
 constexpr uint64_t kWholeAppend = 64 << 10;
 
@@ -27,7 +25,9 @@ class Choice {
 
  private:
   // A size that the journal has lost: nothing that follows it can be there.
-  static bool IsUnset(const DataChange& change) { return change.in_journal && change.fate == Fate::kPending; }
+  static bool IsUnset(const DataChange& change) {
+    return change.in_journal && change.fate == DataChange::Fate::kPending;
+  }
 
   void LoseNewest();
   void Follow(size_t i);
@@ -66,8 +66,8 @@ void Choice::LoseNewest() {
   std::vector<size_t> pending;
   bool gives_no_place = false;
   for (size_t i = 0; i < end_; ++i) {
-    if (changes_[i].fate == Fate::kPending) pending.push_back(i);
-    gives_no_place = gives_no_place || (changes_[i].fate == Fate::kLost && changes_[i].allocates());
+    if (changes_[i].fate == DataChange::Fate::kPending) pending.push_back(i);
+    gives_no_place = gives_no_place || (changes_[i].fate == DataChange::Fate::kLost && changes_[i].allocates());
   }
   const auto lost = static_cast<size_t>(decide_("writes", file_.number, pending.size()));
   first_lost_ = lost == 0 ? end_ : pending[pending.size() - lost];
@@ -93,18 +93,19 @@ void Choice::Follow(size_t i) {
     if (size < change.size_before && size > block && block < change.new_from) KeepBlock(block, i + 1);
     return;
   }
-  const bool is_there = change.fate == Fate::kOnDisk || (change.fate == Fate::kPending && i < first_lost_);
-  const bool has_place = change.fate == Fate::kOnDisk || change.number < journal_end_;
+  const bool is_there =
+      change.fate == DataChange::Fate::kOnDisk || (change.fate == DataChange::Fate::kPending && i < first_lost_);
+  const bool has_place = change.fate == DataChange::Fate::kOnDisk || change.number < journal_end_;
   uint64_t reached = 0;
   for (uint64_t block = BlockOf(change.offset); block < change.end(); block += kPageBytes) {
     const bool is_new = block >= change.new_from;
-    if (change.fate == Fate::kLost && is_new && has_dead_blocks_) dead_.insert(block);
+    if (change.fate == DataChange::Fate::kLost && is_new && has_dead_blocks_) dead_.insert(block);
     if (is_new && !has_place) break;
     // The size is set before the disk says how the write went.
-    if (is_there || change.fate == Fate::kLost) reached = std::min(change.end(), block + kPageBytes);
+    if (is_there || change.fate == DataChange::Fate::kLost) reached = std::min(change.end(), block + kPageBytes);
     if (dead_.count(block) != 0) continue;
     if (is_there) KeepBlock(block, i + 1);
-    if (is_there || is_new || change.fate != Fate::kPending) continue;
+    if (is_there || is_new || change.fate != DataChange::Fate::kPending) continue;
     Dirty& dirty = dirty_[block];
     dirty.seen = i + 1;
     dirty.from = std::min(dirty.from, std::max(block, change.offset));
@@ -112,7 +113,8 @@ void Choice::Follow(size_t i) {
   }
   if (change.has_journal_size) blocks_.size = std::max(blocks_.size, change.journal_size);
   // The size within its last block is the journal's, wherever the data are.
-  if (change.fate == Fate::kOnDisk || reached > change.journal_size) blocks_.size = std::max(blocks_.size, reached);
+  if (change.fate == DataChange::Fate::kOnDisk || reached > change.journal_size)
+    blocks_.size = std::max(blocks_.size, reached);
 }
 
 // The last block that the kernel wrote was new. From then on it had its place, and the journal the size of what was
@@ -121,7 +123,7 @@ void Choice::GrowLastBlock() {
   const uint64_t block = BlockOf(blocks_.size);
   const auto last = blocks_.seen.find(block);
   if (first_lost_ >= end_ || blocks_.size == block || last == blocks_.seen.end()) return;
-  if (changes_[last->second - 1].fate != Fate::kPending) return;  // it is in journal_size
+  if (changes_[last->second - 1].fate != DataChange::Fate::kPending) return;  // it is in journal_size
   std::vector<uint64_t> sizes;
   for (size_t i = std::max(first_lost_, cut_at_); i < end_; ++i) {
     const DataChange& change = changes_[i];
@@ -190,7 +192,7 @@ std::vector<uint64_t> FindLost(const ChangedFile& file, const BlocksOnDisk& bloc
   for (size_t i = changes.size(); i-- > 0;) {
     const DataChange& change = changes[i];
     if (change.in_journal) {
-      if (change.fate == Fate::kPending) lost[i] = change.offset;
+      if (change.fate == DataChange::Fate::kPending) lost[i] = change.offset;
     } else {
       const uint64_t end = std::min(change.end(), least);
       for (uint64_t block = BlockOf(change.offset); block < end && lost[i] == kAllBytes; block += kPageBytes) {

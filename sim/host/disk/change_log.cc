@@ -13,8 +13,6 @@
 namespace gyre {
 namespace {
 
-using Fate = DataChange::Fate;
-
 // What the kernel writes by itself is on disk after so long. ext4 commits its journal every 5 s, and data that are 30 s
 // old are written at the next such turn; ZFS writes everything every 5 s.
 struct Ages {
@@ -44,18 +42,18 @@ void AddNewBlocks(ChangedFile& file, const DataChange& change) {
 
 // Some changes are on disk now. Those at the front of the list can no longer be lost.
 void Trim(ChangedFile& file) {
-  while (!file.changes.empty() && file.changes.front().fate == Fate::kOnDisk) file.changes.pop_front();
+  while (!file.changes.empty() && file.changes.front().fate == DataChange::Fate::kOnDisk) file.changes.pop_front();
   file.new_from = kAllBytes;
   file.new_to = 0;
   for (const DataChange& change : file.changes) {
-    if (change.fate != Fate::kOnDisk) AddNewBlocks(file, change);
+    if (change.fate != DataChange::Fate::kOnDisk) AddNewBlocks(file, change);
   }
 }
 
 // Whether any change before that number waits for its place on disk.
 bool Allocates(const ChangedFile& file, uint64_t number) {
   return std::any_of(file.changes.begin(), file.changes.end(), [&](const DataChange& change) {
-    return change.number < number && change.fate == Fate::kPending && change.allocates();
+    return change.number < number && change.fate == DataChange::Fate::kPending && change.allocates();
   });
 }
 
@@ -63,8 +61,8 @@ bool Allocates(const ChangedFile& file, uint64_t number) {
 void FlushTo(ChangedFile& file, uint64_t number) {
   for (DataChange& change : file.changes) {
     if (change.number > number) break;
-    if (change.fate != Fate::kPending) continue;
-    change.fate = Fate::kOnDisk;
+    if (change.fate != DataChange::Fate::kPending) continue;
+    change.fate = DataChange::Fate::kOnDisk;
     change.has_journal_size = change.journal_size > 0;
   }
   Trim(file);
@@ -259,7 +257,8 @@ void ChangeLog::Map(int file, int64_t now) {
   ScopedFd image(memfd_create("disk", MFD_CLOEXEC));
   CopyContent(mapped->handle.get(), image.get());
   std::vector<uint64_t> kept;
-  for (const DataChange& change : mapped->changes) kept.push_back(change.fate == Fate::kOnDisk ? kAllBytes : 0);
+  for (const DataChange& change : mapped->changes)
+    kept.push_back(change.fate == DataChange::Fate::kOnDisk ? kAllBytes : 0);
   TakeBack(image.get(), mapped->changes, kept);
   // A size that shrinks is taken for durable from here on, as in Resize.
   const uint64_t size = SizeOf(mapped->handle.get());
@@ -352,7 +351,7 @@ void ChangeLog::CommitSizes(uint64_t number) {
     }
     for (DataChange& data : file->changes) {
       if (data.number > number) break;
-      if (data.in_journal && data.fate == Fate::kPending) data.fate = Fate::kOnDisk;
+      if (data.in_journal && data.fate == DataChange::Fate::kPending) data.fate = DataChange::Fate::kOnDisk;
       data.has_journal_size = data.journal_size > 0;
     }
     Trim(*file);
@@ -394,9 +393,10 @@ void ChangeLog::Sync(const struct stat& status, uint64_t from, uint64_t to, bool
   for (auto change = synced->changes.rbegin(); change != synced->changes.rend(); ++change) {
     const bool grows = size > change->size_before;
     size = change->size_before;
-    if (change->fate != Fate::kPending || change->offset < from || change->offset + change->size > to) continue;
+    if (change->fate != DataChange::Fate::kPending || change->offset < from || change->offset + change->size > to)
+      continue;
     in_journal = in_journal || grows || change->allocates();
-    if (!change->in_journal) change->fate = Fate::kOnDisk;
+    if (!change->in_journal) change->fate = DataChange::Fate::kOnDisk;
   }
   if (synced->on_disk.valid()) {
     in_journal = in_journal || SizeOf(synced->on_disk.get()) != size_now;
@@ -423,7 +423,7 @@ void ChangeLog::SyncAll() {
   for (const auto& [inode, file] : files_) {
     if (file->on_disk.valid()) UpdateImage(*file, 0, kAllBytes);
     for (DataChange& change : file->changes) {
-      if (change.fate == Fate::kPending) change.fate = Fate::kOnDisk;
+      if (change.fate == DataChange::Fate::kPending) change.fate = DataChange::Fate::kOnDisk;
     }
     Trim(*file);
   }
@@ -437,7 +437,7 @@ void ChangeLog::FailSync(int file, uint64_t from, uint64_t to) {
   if (found == files_.end()) return;
   for (DataChange& change : found->second->changes) {
     const bool concerns = !change.in_journal && change.offset >= from && change.end() <= to;
-    if (concerns && change.fate == Fate::kPending) change.fate = Fate::kLost;
+    if (concerns && change.fate == DataChange::Fate::kPending) change.fate = DataChange::Fate::kLost;
   }
 }
 
@@ -462,8 +462,8 @@ void ChangeLog::WriteBack(ChangedFile& file, int64_t now) {
   bool writes = false;
   for (DataChange& change : file.changes) {
     if (change.at + AgesOf(model_).data > now) break;
-    if (change.fate != Fate::kPending || change.in_journal) continue;
-    change.fate = Fate::kOnDisk;
+    if (change.fate != DataChange::Fate::kPending || change.in_journal) continue;
+    change.fate = DataChange::Fate::kOnDisk;
     writes = true;
   }
   if (writes) Trim(file);

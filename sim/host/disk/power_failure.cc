@@ -18,8 +18,6 @@
 namespace gyre {
 namespace {
 
-using Fate = DataChange::Fate;
-
 std::string PathOf(const FilePtr& directory, const std::string& name) {
   return absl::StrCat("/proc/self/fd/", directory->handle.get(), "/", name);
 }
@@ -68,7 +66,7 @@ void Failure::AddMappedChanges() {
       change.resizes = resizes;
       if (resizes && log_.model() == DiskModel::kExt4) {
         change.in_journal = true;
-        change.fate = Fate::kOnDisk;
+        change.fate = DataChange::Fate::kOnDisk;
       }
       change.offset = offset;
       change.size = length;
@@ -91,7 +89,7 @@ void Failure::KeepMoment() {
   for (const NameChange& change : log_.names()) pending.push_back(change.number);
   for (const FilePtr& file : log_.Files()) {
     for (const DataChange& change : file->changes) {
-      if (change.fate == Fate::kPending) pending.push_back(change.number);
+      if (change.fate == DataChange::Fate::kPending) pending.push_back(change.number);
     }
   }
   std::sort(pending.begin(), pending.end());
@@ -242,8 +240,8 @@ std::vector<uint64_t> Failure::ChooseData(const ChangedFile& file) {
   std::vector<uint64_t> kept(changes.size(), kAllBytes);
   std::vector<size_t> pending;
   for (size_t i = 0; i < changes.size(); ++i) {
-    const bool is_pending = changes[i].fate == Fate::kPending;
-    if (changes[i].fate == Fate::kLost || (is_pending && changes[i].number >= moment_)) kept[i] = 0;
+    const bool is_pending = changes[i].fate == DataChange::Fate::kPending;
+    if (changes[i].fate == DataChange::Fate::kLost || (is_pending && changes[i].number >= moment_)) kept[i] = 0;
     if (is_pending && log_.model() == DiskModel::kPosix) pending.push_back(i);
   }
   const auto lost = static_cast<size_t>(decide_("writes", file.number, pending.size()));
@@ -275,7 +273,7 @@ void Failure::Tell(const ChangedFile& file, const std::vector<uint64_t>& lost) {
   bool last = true;  // the lost ones are the newest
   for (size_t i = 0; i < lost.size(); ++i) {
     const bool is_lost = lost[i] != kAllBytes;
-    if (file.changes[i].fate == Fate::kOnDisk) {
+    if (file.changes[i].fate == DataChange::Fate::kOnDisk) {
       synced += is_lost ? 1 : 0;
     } else {
       ++pending;

@@ -59,9 +59,9 @@ bool HasMountBelow(const std::string& directory) {
   return false;
 }
 
-class Planner {
+class MountPlanner {
  public:
-  Planner() {
+  MountPlanner() {
     for (const PrivateDirectory& directory : kPrivateDirectories) {
       std::error_code error;
       // A link, as /var/tmp -> /tmp, is left alone: what it points to is made private once.
@@ -207,7 +207,7 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
   const std::string directory = command.has_value() ? command->directory : "";
   const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory));
   if (!is_new) return plan->second;
-  Planner planner;
+  MountPlanner planner;
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
   planner.ShowPath(bin, false);
   if (!interpreter.empty()) planner.ShowPath(interpreter[0], false);

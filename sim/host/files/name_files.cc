@@ -11,7 +11,7 @@
 namespace gyre {
 namespace {
 
-using Names = std::vector<std::string>;
+using HostNames = std::vector<std::string>;
 
 std::string HostNameOf(const NodeState& node) {
   const bool has_own = node.spec->container.has_value() && !node.spec->container->host_name.empty();
@@ -19,16 +19,16 @@ std::string HostNameOf(const NodeState& node) {
 }
 
 // The names that Docker writes into a container's own /etc/hosts. The first is what `hostname -f` prints.
-Names OwnNames(const NodeState& node, const ContainerNetwork& network) {
-  Names names = {HostNameOf(node)};
+HostNames OwnNames(const NodeState& node, const ContainerNetwork& network) {
+  HostNames names = {HostNameOf(node)};
   if (!network.domain_name.empty()) absl::StrAppend(&names[0], ".", network.domain_name);
   if (const size_t dot = names[0].find('.'); dot != std::string::npos) names.push_back(names[0].substr(0, dot));
   return names;
 }
 
 // The names of the node with that index, but for those in `taken`.
-Names NamesOf(const HostConfig& config, uint32_t index, const Names& taken) {
-  Names names = {config.nodes[index]};
+HostNames NamesOf(const HostConfig& config, uint32_t index, const HostNames& taken) {
+  HostNames names = {config.nodes[index]};
   const auto others = config.other_names.find(names[0]);
   if (others != config.other_names.end()) names.insert(names.end(), others->second.begin(), others->second.end());
   std::erase_if(names, [&](const std::string& name) { return std::ranges::find(taken, name) != taken.end(); });
@@ -36,7 +36,7 @@ Names NamesOf(const HostConfig& config, uint32_t index, const Names& taken) {
 }
 
 // The lines for the node with that index, with the addresses at which `viewer` reaches it.
-std::string LinesOf(const NodeState& viewer, uint32_t index, const Names& names) {
+std::string LinesOf(const NodeState& viewer, uint32_t index, const HostNames& names) {
   const Attachment own = viewer.config->AttachmentOf(viewer.index);
   const Attachment other = viewer.config->AttachmentOf(index);
   if (own == Attachment::kNone || other == Attachment::kNone || names.empty()) return "";
@@ -50,11 +50,11 @@ std::string LinesOf(const NodeState& viewer, uint32_t index, const Names& names)
 // no earlier line has the container's host name.
 std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network) {
   std::string hosts = "fe00::\tip6-localnet\nff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
-  Names own = OwnNames(node, network);
+  HostNames own = OwnNames(node, network);
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
     if (index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
   }
-  const Names others = NamesOf(*node.config, node.index, own);
+  const HostNames others = NamesOf(*node.config, node.index, own);
   own.insert(own.end(), others.begin(), others.end());
   return hosts + LinesOf(node, node.index, own);
 }

@@ -15,8 +15,6 @@
 namespace gyre {
 namespace {
 
-using Kind = Packet::Kind;
-
 // Bytes that may be under way to the peer's program, and after how many its node reports what was taken.
 constexpr uint64_t kReceiveWindow = 4 << 20;
 constexpr uint64_t kReportedBytes = 1 << 20;
@@ -75,7 +73,7 @@ void NodeNetwork::SendProbes(int64_t now) {
   for (const auto& [ends, keepalive] : keepalives_) {
     const auto found = far_ends_.find(ends);
     if (found == far_ends_.end() || !IsSilent(found->second, keepalive, now)) continue;
-    Send(found->second, Kind::kData);  // without bytes
+    Send(found->second, Packet::Kind::kData);  // without bytes
   }
 }
 
@@ -98,13 +96,13 @@ bool NodeNetwork::IsSilent(const FarEnd& end, const Keepalive& keepalive, int64_
 std::vector<Packet> NodeNetwork::TakePackets() { return std::exchange(packets_, {}); }
 
 void NodeNetwork::Take(Packet packet) {
-  if (packet.kind == Kind::kDatagram) {
+  if (packet.kind == Packet::Kind::kDatagram) {
     if (relay.Deliver(packet)) return;
     const std::string frame = FrameOf(packet.bytes, AddressOfNode(node_));
     (void)!write(tap_.get(), frame.data(), frame.size());  // lost if there is no memory, as datagrams may be
     return;
   }
-  if (packet.kind == Kind::kSyn) return TakeSyn(packet);
+  if (packet.kind == Packet::Kind::kSyn) return TakeSyn(packet);
   const auto found = by_id_.find(packet.connection);
   if (found != by_id_.end()) return TakeFor(far_ends_.at(found->second), std::move(packet));
   if (Packet answer; Decline(packet, &answer)) packets_.push_back(std::move(answer));
@@ -113,32 +111,32 @@ void NodeNetwork::Take(Packet packet) {
 void NodeNetwork::TakeFor(FarEnd& end, Packet packet) {
   end.active_at = now_;
   // Only what comes after the handshake gives the program its connection.
-  if (end.state == State::kAccepted && (packet.kind == Kind::kAck || packet.kind == Kind::kData)) {
+  if (end.state == State::kAccepted && (packet.kind == Packet::Kind::kAck || packet.kind == Packet::Kind::kData)) {
     if (!FinishAccept(end)) {
-      Send(end, Kind::kReset);
+      Send(end, Packet::Kind::kReset);
       return Forget(end);
     }
   }
   switch (packet.kind) {
-    case Kind::kAccept:
+    case Packet::Kind::kAccept:
       if (end.state == State::kConnecting) FinishConnect(end);
       return;
-    case Kind::kTimeOut:
-    case Kind::kUnreachable:
-      if (note_lost) note_lost(end.ends, packet.kind == Kind::kTimeOut ? ETIMEDOUT : EHOSTUNREACH);
-      if (packet.probe_interval > 0) Send(end, Kind::kReset);  // the peer may hear it
+    case Packet::Kind::kTimeOut:
+    case Packet::Kind::kUnreachable:
+      if (note_lost) note_lost(end.ends, packet.kind == Packet::Kind::kTimeOut ? ETIMEDOUT : EHOSTUNREACH);
+      if (packet.probe_interval > 0) Send(end, Packet::Kind::kReset);  // the peer may hear it
       [[fallthrough]];
-    case Kind::kRefuse:
-    case Kind::kReset:
+    case Packet::Kind::kRefuse:
+    case Packet::Kind::kReset:
       WriteReset(end);
       return Forget(end);
-    case Kind::kTook:
+    case Packet::Kind::kTook:
       end.taken = std::max(end.taken, packet.taken);
       return Write(end, Segment());  // the program may send more
-    case Kind::kData:
+    case Packet::Kind::kData:
       end.waiting += packet.bytes;
       return Give(end);
-    case Kind::kFin:
+    case Packet::Kind::kFin:
       end.end_waiting = true;
       return Give(end);
     default:
@@ -172,12 +170,12 @@ void NodeNetwork::Settle() {
 
 void NodeNetwork::SendCollected(FarEnd& end) {
   longest_ = std::max<uint64_t>(longest_, end.collected.size());
-  if (!end.collected.empty()) Send(end, Kind::kData);
+  if (!end.collected.empty()) Send(end, Packet::Kind::kData);
   if (Room(end) == 0) full_.insert(end.id);
-  if (end.given - end.reported >= kReportedBytes) Send(end, Kind::kTook);
+  if (end.given - end.reported >= kReportedBytes) Send(end, Packet::Kind::kTook);
   if (end.ended && !end.end_sent) {
     end.end_sent = true;
-    Send(end, Kind::kFin);
+    Send(end, Packet::Kind::kFin);
   }
   if (end.ended && end.end_given) Forget(end);
 }
@@ -220,7 +218,7 @@ void NodeNetwork::OnSegment(const Segment& segment) {
   }
   FarEnd& end = found->second;
   if (segment.reset) {
-    Send(end, Kind::kReset);
+    Send(end, Packet::Kind::kReset);
     return Forget(end);
   }
   if (end.state != State::kOpen) return;
@@ -279,7 +277,7 @@ void NodeNetwork::OnDatagram(std::string_view packet, Route route) {
   for (uint32_t peer = 0; peer < nodes_; ++peer) {
     if (peer == node_ || (!to_all && datagram.dest != AddressOfNode(peer))) continue;
     Packet sent;
-    sent.kind = Kind::kDatagram;
+    sent.kind = Packet::Kind::kDatagram;
     sent.src = node_;
     sent.dest = peer;
     sent.src_port = datagram.src_port;
@@ -360,9 +358,9 @@ uint32_t NodeNetwork::Room(const FarEnd& end) const {
   return under_way + kSmallestWindow > kReceiveWindow ? 0 : static_cast<uint32_t>(kReceiveWindow - under_way);
 }
 
-void NodeNetwork::Send(FarEnd& end, Kind kind) {
-  const bool first_data = kind != Kind::kData && !end.collected.empty();
-  if (first_data) Send(end, Kind::kData);
+void NodeNetwork::Send(FarEnd& end, Packet::Kind kind) {
+  const bool first_data = kind != Packet::Kind::kData && !end.collected.empty();
+  if (first_data) Send(end, Packet::Kind::kData);
   Packet packet;
   packet.kind = kind;
   packet.src = node_;
@@ -370,16 +368,16 @@ void NodeNetwork::Send(FarEnd& end, Kind kind) {
   packet.src_port = end.ends.own_port;
   packet.dest_port = end.ends.port;
   packet.connection = end.id;
-  packet.six = kind == Kind::kSyn && end.ends.six;
+  packet.six = kind == Packet::Kind::kSyn && end.ends.six;
   end.active_at = now_;
   if (const auto keepalive = keepalives_.find(end.ends); keepalive != keepalives_.end()) {
-    const bool probes = kind == Kind::kData && end.collected.empty();
+    const bool probes = kind == Packet::Kind::kData && end.collected.empty();
     packet.patience = probes ? keepalive->second.asked : keepalive->second.unheard;
-    if (kind == Kind::kSyn) packet.patience = keepalive->second.unanswered;
+    if (kind == Packet::Kind::kSyn) packet.patience = keepalive->second.unanswered;
     if (probes) packet.probe_interval = keepalive->second.interval;
   }
-  if (kind == Kind::kTook) packet.taken = end.reported = end.given;
-  if (kind == Kind::kData) {
+  if (kind == Packet::Kind::kTook) packet.taken = end.reported = end.given;
+  if (kind == Packet::Kind::kData) {
     end.sent += end.collected.size();
     packet.bytes = std::exchange(end.collected, {});
   }

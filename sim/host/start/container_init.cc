@@ -12,9 +12,7 @@
 namespace gyre {
 namespace {
 
-using Words = std::vector<std::string>;
-
-void AddCommand(const char* order, const Words& command, Words* args) {
+void AddCommand(const char* order, const std::vector<std::string>& command, std::vector<std::string>* args) {
   args->insert(args->end(), {order, absl::StrCat(command.size())});
   args->insert(args->end(), command.begin(), command.end());
 }
@@ -47,13 +45,13 @@ Program ContainerInit(const NodeSpec& spec) {
     init.args.push_back(absl::StrCat(health.command.size()));
     init.args.insert(init.args.end(), health.command.begin(), health.command.end());
   }
-  for (const Words& command : container.after_start) AddCommand("after", command, &init.args);
+  for (const std::vector<std::string>& command : container.after_start) AddCommand("after", command, &init.args);
   for (const std::string& test : container.test_commands) AddCommand("test", {test}, &init.args);
   for (const std::string& variable : container.own_test.variables) {
     init.args.insert(init.args.end(), {"test-variable", variable});
   }
   if (!container.own_test.words.empty()) AddCommand("test", container.own_test.words, &init.args);
-  Words program = {spec.program.bin};
+  std::vector<std::string> program = {spec.program.bin};
   program.insert(program.end(), spec.program.args.begin(), spec.program.args.end());
   if (!spec.program.bin.empty()) AddCommand("program", program, &init.args);
   return init;

@@ -18,9 +18,6 @@
 namespace gyre {
 namespace {
 
-using Content = ImagePlan::Content;
-using Form = Content::Form;
-
 constexpr size_t kMaxPathBytes = 4096;
 
 int OpenBelow(int root, const char* path, uint64_t flags) {
@@ -73,11 +70,11 @@ int CopyBytes(const char* source, int to) {
 }
 
 // Makes the file of a kCopy or a kText in the working directory.
-void WriteContent(const ImagePlan& image, const Content& content, const char* name) {
+void WriteContent(const ImagePlan& image, const ImagePlan::Content& content, const char* name) {
   unlinkat(AT_FDCWD, name, 0);
   const int file = open(name, O_CREAT | O_EXCL | O_WRONLY | O_NOFOLLOW | O_CLOEXEC, 0600);
   if (file < 0) Refuse(SetupStep::kImageMount);
-  const bool is_copy = content.form == Form::kCopy;
+  const bool is_copy = content.form == ImagePlan::Content::Form::kCopy;
   const int mode = is_copy ? CopyBytes(content.lower.c_str(), file) : static_cast<int>(content.mode);
   if (mode < 0 || write(file, content.text.data(), content.text.size()) != std::ssize(content.text)) {
     Refuse(SetupStep::kImageMount);
@@ -91,8 +88,8 @@ void WriteContent(const ImagePlan& image, const Content& content, const char* na
 }
 
 // Mounts a kOverlay or a kMemory.
-void MountContent(const Content& content, int root, const char* target) {
-  if (content.form == Form::kMemory) {
+void MountContent(const ImagePlan::Content& content, int root, const char* target) {
+  if (content.form == ImagePlan::Content::Form::kMemory) {
     constexpr unsigned long kFlags = MS_NOSUID | MS_NODEV | MS_NOATIME;
     return MountAt(root, target, "tmpfs", kFlags, content.options.c_str(), SetupStep::kImageMount);
   }
@@ -151,9 +148,9 @@ void MountAt(int root, const char* path, const char* type, unsigned long flags, 
 
 void StoreParts(const ImagePlan& image, int root) {
   for (const ImagePlan::Part& part : image.parts) {
-    const Form form = part.content.form;
-    if (part.volume < 0 && form == Form::kDirectory) Enter(root, part.target.c_str());
-    if (form != Form::kCopy && form != Form::kText) continue;
+    const ImagePlan::Content::Form form = part.content.form;
+    if (part.volume < 0 && form == ImagePlan::Content::Form::kDirectory) Enter(root, part.target.c_str());
+    if (form != ImagePlan::Content::Form::kCopy && form != ImagePlan::Content::Form::kText) continue;
     WriteContent(image, part.content, EnterDirectoryOf(root, part.target.c_str()));
   }
 }
@@ -166,7 +163,7 @@ void MountSharedVolumes(const ImagePlan& image) {
     Enter(machine, place);
     if (volume.is_made) {
       if (move_mount(descriptor, "", AT_FDCWD, place, MOVE_MOUNT_F_EMPTY_PATH) != 0) Refuse(SetupStep::kImageMount);
-    } else if (volume.content.form == Form::kCopy) {
+    } else if (volume.content.form == ImagePlan::Content::Form::kCopy) {
       WriteContent(image, volume.content, kSharedFileName);
     } else {
       MountContent(volume.content, machine, place);
@@ -180,12 +177,12 @@ void MountSharedVolumes(const ImagePlan& image) {
 void MountParts(const ImagePlan& image, int root, Lifetime lifetime) {
   for (const ImagePlan::Part& part : image.parts) {
     if (part.is_fresh != (lifetime == Lifetime::kFresh)) continue;
-    const Form form = part.content.form;
+    const ImagePlan::Content::Form form = part.content.form;
     if (part.volume >= 0) {
       Bind(image.volumes[static_cast<size_t>(part.volume)].place.c_str(), part.path.c_str(), root, part);
     } else if (part.is_bound) {
       Bind(kImageBase, part.target.c_str(), root, part);
-    } else if (form == Form::kOverlay || form == Form::kMemory) {
+    } else if (form == ImagePlan::Content::Form::kOverlay || form == ImagePlan::Content::Form::kMemory) {
       MountContent(part.content, root, part.target.c_str());
     }
   }

@@ -105,10 +105,10 @@ ZydisDecoder FullDecoder() {
   return decoder;
 }
 
-class Finder {
+class InstructionFinder {
  public:
   // `all_code`: the code begins at an instruction, and functions follow one another.
-  Finder(absl::Span<const uint8_t> code, const FunctionStarts* hints, bool all_code)
+  InstructionFinder(absl::Span<const uint8_t> code, const FunctionStarts* hints, bool all_code)
       : code_(code), hints_(hints), all_code_(all_code), full_(FullDecoder()), lengths_(full_) {
     CHECK(ZYAN_SUCCESS(ZydisDecoderEnableMode(&lengths_, ZYDIS_DECODER_MODE_MINIMAL, ZYAN_TRUE)));
   }
@@ -230,12 +230,12 @@ class Finder {
 }  // namespace
 
 std::vector<TrapSite> FindTrapSites(absl::Span<const uint8_t> code, const FunctionStarts* hints) {
-  return Finder(code, hints, true).Find(0, code.size());
+  return InstructionFinder(code, hints, true).Find(0, code.size());
 }
 
 std::vector<TrapSite> FindTrapSitesInMemory(const MemoryPiece& piece) {
   CHECK(piece.first + piece.length <= piece.bytes.size());
-  return Finder(piece.bytes, nullptr, false).Find(piece.first, piece.length);
+  return InstructionFinder(piece.bytes, nullptr, false).Find(piece.first, piece.length);
 }
 
 std::vector<uint8_t> TrapFor(const TrapSite&) { return {0x0f, 0x0b}; }  // UD2

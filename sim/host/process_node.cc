@@ -111,6 +111,7 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
 
 ProcessNode::~ProcessNode() { Release(); }
 
+// Longer than 70 lines: a flat sequence that copies settings into the sandbox, and its results into the node.
 absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files files) {
   CHECK(incarnation > 0 || files == Files::kEmpty);
   Release();

@@ -22,16 +22,16 @@ namespace gyre {
 namespace {
 
 template <typename Value>
-struct NamedValue {
+struct Setting {
   const char* name;
   Value value;
 };
 
 template <typename Value>
-absl::Status TakeChoice(const Json& opts, std::string_view name, const NamedValue<Value> (&choices)[2], Value* value) {
+absl::Status TakeChoice(const Json& opts, std::string_view name, const Setting<Value> (&choices)[2], Value* value) {
   const Json* member = FindMember(opts, name);
   if (member == nullptr) return absl::OkStatus();
-  for (const NamedValue<Value>& choice : choices) {
+  for (const Setting<Value>& choice : choices) {
     if (*member != Json(choice.name)) continue;
     *value = choice.value;
     return absl::OkStatus();
@@ -199,9 +199,8 @@ absl::Status ReadNames(const Json& opts, std::string_view name, std::vector<std:
 
 absl::StatusOr<Verdict> JudgeLinearizable(LinearizableOptions linearizable, const History& history,
                                           const CheckOptions& options, const Json& opts) {
-  constexpr NamedValue<NilRead> kNilReads[] = {{"absent", NilRead::kLiteral}, {"any", NilRead::kWildcard}};
-  constexpr NamedValue<FailedCas> kFailedCases[] = {{"mismatch", FailedCas::kMismatch},
-                                                    {"nothing", FailedCas::kNothing}};
+  constexpr Setting<NilRead> kNilReads[] = {{"absent", NilRead::kLiteral}, {"any", NilRead::kWildcard}};
+  constexpr Setting<FailedCas> kFailedCases[] = {{"mismatch", FailedCas::kMismatch}, {"nothing", FailedCas::kNothing}};
   if (const Json* initial = opts.Find("init")) linearizable.object.initial = *initial;
   if (const Json* steps = FindMember(opts, "steps")) {
     if (!steps->is_int() || steps->AsInt() <= 0) return WrongMember("steps", "a whole number from 1", *steps);

@@ -132,7 +132,7 @@ class RegisterModel : public LinearModel {
   ModelOptions options_;
   std::vector<Json> values_;
   std::vector<Call> calls_;
-  absl::flat_hash_map<Json, uint32_t, HashJsonValue> numbers_;                     // both are looked up only
+  absl::flat_hash_map<Json, uint32_t, HashJson> numbers_;                     // both are looked up only
   absl::flat_hash_map<std::pair<uint64_t, uint32_t>, uint32_t> kinds_;
   uint32_t initial_;
 };

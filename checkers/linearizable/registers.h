@@ -8,7 +8,7 @@
 
 namespace gyre {
 
-struct HashJsonValue {
+struct HashJson {
   size_t operator()(const Json& json) const { return json.Hash(); }
 };
 

@@ -77,8 +77,8 @@ class RememberingModel : public LinearModel {
 
   std::vector<Json> states_;
   std::vector<Call> calls_;
-  absl::flat_hash_map<Json, uint32_t, HashJsonValue> state_ids_;  // all three are looked up only
-  absl::flat_hash_map<Json, uint32_t, HashJsonValue> kinds_;
+  absl::flat_hash_map<Json, uint32_t, HashJson> state_ids_;  // all three are looked up only
+  absl::flat_hash_map<Json, uint32_t, HashJson> kinds_;
   absl::flat_hash_map<uint64_t, uint32_t> steps_;
 };
 

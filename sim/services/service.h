@@ -67,7 +67,7 @@ class KvService : public Service {
   virtual Json AnswerKv(const std::string& client, const KvRequest& request) = 0;
 };
 
-struct HashJson {
+struct JsonHash {
   size_t operator()(const Json& json) const { return json.Hash(); }
 };
 

@@ -25,7 +25,7 @@ class LinKv : public KvService {
     return std::move(effect.reply);
   }
 
-  absl::flat_hash_map<Json, Json, HashJson> values_;  // looked up only
+  absl::flat_hash_map<Json, Json, JsonHash> values_;  // looked up only
 };
 
 // The same map, sequentially consistent: what changes nothing may be answered from any of the latest states, as long as
@@ -83,7 +83,7 @@ class SeqKv : public KvService {
   }
 
   uint64_t newest_ = 0;
-  absl::flat_hash_map<Json, std::vector<Version>, HashJson> versions_;  // both are looked up only
+  absl::flat_hash_map<Json, std::vector<Version>, JsonHash> versions_;  // both are looked up only
   absl::flat_hash_map<std::string, uint64_t> seen_;
 };
 
@@ -107,7 +107,7 @@ class LwwKv : public KvService {
   };
   struct Replica {
     uint64_t clock = 0;
-    absl::flat_hash_map<Json, Written, HashJson> values;
+    absl::flat_hash_map<Json, Written, JsonHash> values;
   };
 
   void Merge(const Replica& from, Replica* into) {

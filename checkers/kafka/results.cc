@@ -12,8 +12,6 @@
 namespace gyre {
 namespace {
 
-using Kind = KafkaErrorKind;
-
 // In the order of KafkaErrorKind.
 constexpr const char* kNames[] = {
     "duplicate",         "G1a",       "inconsistent-offsets", "int-nonmonotonic-poll", "int-nonmonotonic-send",
@@ -26,10 +24,13 @@ constexpr size_t kMaxNamed = 5;       // messages or operations in a witness
 constexpr size_t kMaxSkipped = 256;   // messages in results
 constexpr size_t kMaxComponent = 256;  // operations in results
 
-bool IsSkip(Kind kind) { return kind == Kind::kIntPollSkip || kind == Kind::kIntSendSkip || kind == Kind::kPollSkip; }
-bool IsStepBack(Kind kind) {
-  return kind == Kind::kIntNonmonotonicPoll || kind == Kind::kIntNonmonotonicSend ||
-         kind == Kind::kNonmonotonicPoll || kind == Kind::kNonmonotonicSend;
+bool IsSkip(KafkaErrorKind kind) {
+  return kind == KafkaErrorKind::kIntPollSkip || kind == KafkaErrorKind::kIntSendSkip ||
+         kind == KafkaErrorKind::kPollSkip;
+}
+bool IsStepBack(KafkaErrorKind kind) {
+  return kind == KafkaErrorKind::kIntNonmonotonicPoll || kind == KafkaErrorKind::kIntNonmonotonicSend ||
+         kind == KafkaErrorKind::kNonmonotonicPoll || kind == KafkaErrorKind::kNonmonotonicSend;
 }
 
 // The index of the micro-operation of `op` that sends or polls `value`; null if there is none.
@@ -110,11 +111,11 @@ void KafkaResults::AddSkipped(const KafkaError& error, Json* witness, Json::Arra
   }
 }
 
-void KafkaResults::AddPlaces(Kind kind, const KafkaError& error, Json* witness, Json::Array* ops) const {
+void KafkaResults::AddPlaces(KafkaErrorKind kind, const KafkaError& error, Json* witness, Json::Array* ops) const {
   Json::Array offsets, messages;
   for (const KafkaLogEntry& entry : orders_.LogOf(error.key)) {
-    const bool about = kind == Kind::kDuplicate ? entry.message == error.message
-                                                : entry.offset == orders_.log[error.entry].offset;
+    const bool about = kind == KafkaErrorKind::kDuplicate ? entry.message == error.message
+                                                          : entry.offset == orders_.log[error.entry].offset;
     if (!about || offsets.size() == 2) continue;
     offsets.push_back(entry.offset);
     messages.push_back(ValueOf(entry.message));
@@ -127,11 +128,11 @@ void KafkaResults::AddPlaces(Kind kind, const KafkaError& error, Json* witness, 
   witness->Set("messages", std::move(messages));
 }
 
-Json KafkaResults::ErrOf(Kind kind, const KafkaError& error) const {
+Json KafkaResults::ErrOf(KafkaErrorKind kind, const KafkaError& error) const {
   const auto op = [&](uint32_t i) { return ToJson(history_[PositionOf(i)]); };
   Json::Object err{{"key", kafka_.keys[error.key]}};
   switch (kind) {
-    case Kind::kDuplicate: {
+    case KafkaErrorKind::kDuplicate: {
       Json::Array offsets;
       for (const KafkaLogEntry& entry : orders_.LogOf(error.key)) {
         if (entry.message == error.message) offsets.push_back(entry.offset);
@@ -141,7 +142,7 @@ Json KafkaResults::ErrOf(Kind kind, const KafkaError& error) const {
       err.emplace_back("offsets", std::move(offsets));
       return err;
     }
-    case Kind::kInconsistentOffsets: {
+    case KafkaErrorKind::kInconsistentOffsets: {
       Json::Array values;
       for (int64_t i = 0; i < error.delta; ++i) values.push_back(ValueOf(orders_.log[error.entry + i].message));
       std::sort(values.begin(), values.end(), JsonLess());
@@ -150,7 +151,7 @@ Json KafkaResults::ErrOf(Kind kind, const KafkaError& error) const {
       err.emplace_back("values", std::move(values));
       return err;
     }
-    case Kind::kLostWrite: {
+    case KafkaErrorKind::kLostWrite: {
       err.emplace_back("value", ValueOf(error.message));
       err.emplace_back("index", int64_t{orders_.first_index[error.message]});
       err.emplace_back("max-read-index", error.delta);
@@ -158,22 +159,22 @@ Json KafkaResults::ErrOf(Kind kind, const KafkaError& error) const {
       err.emplace_back("max-read", op(error.op2));
       return err;
     }
-    case Kind::kG1a:
-    case Kind::kNeverSent: {
+    case KafkaErrorKind::kG1a:
+    case KafkaErrorKind::kNeverSent: {
       const uint32_t writer = kafka_.messages[error.message].writer;
       err.emplace_back("value", ValueOf(error.message));
-      if (kind == Kind::kG1a) err.emplace_back("writer", op(writer));
+      if (kind == KafkaErrorKind::kG1a) err.emplace_back("writer", op(writer));
       err.emplace_back("reader", op(error.op));
       return err;
     }
-    case Kind::kPrecommittedRead:
+    case KafkaErrorKind::kPrecommittedRead:
       err.emplace_back("value", ValueOf(error.message));
       err.emplace_back("op", op(error.op));
       return err;
     default: break;
   }
-  CHECK(kind != Kind::kUnseen);
-  if (kind != Kind::kPollSkip) {
+  CHECK(kind != KafkaErrorKind::kUnseen);
+  if (kind != KafkaErrorKind::kPollSkip) {
     err.emplace_back("values", Json::Array{ValueOf(error.message), ValueOf(error.message2)});
   }
   err.emplace_back("delta", error.delta);
@@ -190,7 +191,7 @@ Json KafkaResults::ErrOf(Kind kind, const KafkaError& error) const {
   return err;
 }
 
-Anomaly KafkaResults::AnomalyOf(Kind kind, const KafkaError& error) const {
+Anomaly KafkaResults::AnomalyOf(KafkaErrorKind kind, const KafkaError& error) const {
   Json witness = Json::ObjectOf({{"key", kafka_.keys[error.key]}});
   for (const auto& [message, name, offset] : {std::tuple(error.message, "value", "value-offset"),
                                               std::tuple(error.message2, "value2", "value2-offset")}) {
@@ -198,22 +199,26 @@ Anomaly KafkaResults::AnomalyOf(Kind kind, const KafkaError& error) const {
     witness.Set(name, ValueOf(message));
     if (const Json at = OffsetOf(message); !at.is_null()) witness.Set(offset, at);
   }
-  if (kind == Kind::kInconsistentOffsets) witness.Set("offset", orders_.log[error.entry].offset);
+  if (kind == KafkaErrorKind::kInconsistentOffsets) witness.Set("offset", orders_.log[error.entry].offset);
   Json::Array ops;
   const auto add = [&](uint32_t op) {
     if (op != History::kNone) ops.push_back(PositionsOf(op));
   };
-  if (kind == Kind::kG1a) add(kafka_.messages[error.message].writer);
+  if (kind == KafkaErrorKind::kG1a) add(kafka_.messages[error.message].writer);
   add(error.op);
   add(error.op2);
   if (IsSkip(kind)) AddSkipped(error, &witness, &ops);
-  if (kind == Kind::kDuplicate || kind == Kind::kInconsistentOffsets) AddPlaces(kind, error, &witness, &ops);
-  if (kind == Kind::kDuplicate) add(kafka_.messages[error.message].writer);
-  if (kind == Kind::kDuplicate || kind == Kind::kG1a || kind == Kind::kLostWrite) AddSender(error.message, &witness);
+  if (kind == KafkaErrorKind::kDuplicate || kind == KafkaErrorKind::kInconsistentOffsets) {
+    AddPlaces(kind, error, &witness, &ops);
+  }
+  if (kind == KafkaErrorKind::kDuplicate) add(kafka_.messages[error.message].writer);
+  if (kind == KafkaErrorKind::kDuplicate || kind == KafkaErrorKind::kG1a || kind == KafkaErrorKind::kLostWrite) {
+    AddSender(error.message, &witness);
+  }
   if (IsStepBack(kind)) witness.Set("same-place", error.delta == 0);
-  if (kind == Kind::kLostWrite) witness.Set("same-place", orders_.last_index[error.message] >= error.delta);
+  if (kind == KafkaErrorKind::kLostWrite) witness.Set("same-place", orders_.last_index[error.message] >= error.delta);
   witness.Set("ops", std::move(ops));
-  if (kind == Kind::kNeverSent) {
+  if (kind == KafkaErrorKind::kNeverSent) {
     const auto sent = std::find_if(kafka_.messages.begin(), kafka_.messages.end(), [&](const KafkaMessage& message) {
       return message.key == error.key && message.writer != History::kNone &&
              WasChanged(*message.value, ValueOf(error.message));
@@ -228,7 +233,7 @@ Anomaly KafkaResults::Unseen(const KafkaError* first, const KafkaError* last) co
   if (first->op != History::kNone) {
     witness.Set("ops", Json::Array{PositionsOf(first->op)});
     witness.Set("polled", true);
-    return {NameOf(Kind::kUnseen), std::move(witness)};
+    return {NameOf(KafkaErrorKind::kUnseen), std::move(witness)};
   }
   Json::Array messages;
   for (const KafkaError* error = first; error != last && messages.size() < kMaxNamed; ++error) {
@@ -241,7 +246,7 @@ Anomaly KafkaResults::Unseen(const KafkaError* first, const KafkaError* last) co
   AddSender(first->message, &witness);
   witness.Set("ops", Json::Array{PositionsOf(kafka_.messages[first->message].writer)});
   if (first->op2 != History::kNone) witness.Set("last-look", PositionsOf(first->op2));
-  return {NameOf(Kind::kUnseen), std::move(witness)};
+  return {NameOf(KafkaErrorKind::kUnseen), std::move(witness)};
 }
 
 Anomaly KafkaResults::NotLookedFor(const std::vector<uint32_t>& messages) const {

@@ -43,6 +43,8 @@
 namespace gyre {
 namespace {
 
+using Kind = HandledCall::Kind;
+
 // As the entry has pushed them.
 struct SavedCall {
   int64_t nr_or_result;
@@ -89,7 +91,7 @@ IN_HANDLER bool IsNonBlocking(uint64_t fd) {
 IN_HANDLER bool LookAt(uint64_t fd) { return Gate(SYS_fstat, fd, AddressOf(&Status())) == 0; }
 
 // Notes the call for gyre, and gives it its result.
-IN_HANDLER bool Done(SavedCall& call, int64_t result, HandledCall::Kind kind, bool may_ready = false) {
+IN_HANDLER bool Done(SavedCall& call, int64_t result, Kind kind, bool may_ready = false) {
   const uint32_t count = Desk().call_count;
   volatile HandledCall& note = Desk().calls[count];
   note.nr = static_cast<uint16_t>(call.nr_or_result);
@@ -99,7 +101,7 @@ IN_HANDLER bool Done(SavedCall& call, int64_t result, HandledCall::Kind kind, bo
   note.now = Now();
   note.value = call.args[0];
   Desk().call_count = count + 1;
-  if (may_ready || (kind == HandledCall::Kind::kWake && result > 0)) Desk().others_wait = true;
+  if (may_ready || (kind == Kind::kWake && result > 0)) Desk().others_wait = true;
   if (call.nr_or_result != SYS_read && call.nr_or_result != SYS_readv && call.nr_or_result != SYS_close) {
     if (Desk().digested_left > 0) Desk().digested_left = Desk().digested_left - 1;
     // The next read of a clock stops, and gyre knows its price.
@@ -116,7 +118,7 @@ IN_HANDLER bool MayPollInVain() {
 IN_HANDLER bool DoneInVain(SavedCall& call, int64_t result, bool may_ready = false) {
   Desk().empty_polls_left = Desk().empty_polls_left - 1;
   Now() = Now() + Desk().empty_poll_cost;
-  return Done(call, result, HandledCall::Kind::kEmptyPoll, may_ready);
+  return Done(call, result, Kind::kEmptyPoll, may_ready);
 }
 
 // Whether the call moves some bytes, and they are not those of the node's stdin, stdout or stderr. Fills Status().
@@ -129,7 +131,7 @@ IN_HANDLER bool IsPlainTransfer(const SavedCall& call) {
 
 // The kernel's own regular files whose reads wait, such as /proc/kmsg, have no size.
 IN_HANDLER bool ReadFile(SavedCall& call) {
-  return Status().st_size > 0 && Desk().may_read_files && Done(call, AsItIs(call), HandledCall::Kind::kMade);
+  return Status().st_size > 0 && Desk().may_read_files && Done(call, AsItIs(call), Kind::kMade);
 }
 
 IN_HANDLER bool Read(SavedCall& call) {
@@ -140,7 +142,7 @@ IN_HANDLER bool Read(SavedCall& call) {
   if (!is_pipe && !(S_ISSOCK(Status().st_mode) && Desk().may_use_sockets && IsNonBlocking(fd))) return false;
   const int events = EventsOf(fd, POLLIN);
   if ((events & POLLNVAL) != 0) return false;
-  if (events != 0) return Done(call, AsItIs(call), HandledCall::Kind::kMade, is_pipe);
+  if (events != 0) return Done(call, AsItIs(call), Kind::kMade, is_pipe);
   return MayPollInVain() && (!is_pipe || IsNonBlocking(fd)) && DoneInVain(call, AsItIs(call), is_pipe);
 }
 
@@ -161,20 +163,19 @@ IN_HANDLER bool Write(SavedCall& call) {
   if (static_cast<int>(fd) <= 2 || !Desk().may_use_sockets || !IsPlainTransfer(call)) return false;
   // A pipe with room takes so much at once. One without a reader shows an error.
   if (S_ISFIFO(Status().st_mode)) {
-    return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT &&
-           Done(call, AsItIs(call), HandledCall::Kind::kMade, true);
+    return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT && Done(call, AsItIs(call), Kind::kMade, true);
   }
   if (!S_ISSOCK(Status().st_mode) || !IsNonBlocking(fd)) return false;
   if ((Desk().may_name_sockets && !HasInternetPeer(fd)) || (EventsOf(fd, POLLOUT) & POLLNVAL) != 0) return false;
   const int64_t result = Gate(SYS_sendto, fd, call.args[1], call.args[2], MSG_DONTWAIT | MSG_NOSIGNAL);
   // A broken connection stays so, and the usual way raises SIGPIPE.
-  return result != -EPIPE && Done(call, result, HandledCall::Kind::kMade, true);
+  return result != -EPIPE && Done(call, result, Kind::kMade, true);
 }
 
 // A poll that has found something: it costs time only if it would not have waited.
 IN_HANDLER bool DoneReady(SavedCall& call, int64_t result, bool would_wait) {
   if (!would_wait) Now() = Now() + Desk().tick;
-  return Done(call, result, HandledCall::Kind::kMade);
+  return Done(call, result, Kind::kMade);
 }
 
 IN_HANDLER bool MayPoll() { return Desk().may_poll && Now() + Desk().tick < Desk().look_at; }
@@ -219,7 +220,7 @@ IN_HANDLER bool SetTimer(SavedCall& call) {
   const bool repeats = times.it_interval.tv_sec != 0 || times.it_interval.tv_nsec != 0;
   if (repeats || times.it_value.tv_sec > UINT32_MAX) return false;
   volatile HandledCall& note = Desk().calls[Desk().call_count];
-  Done(call, 0, flags == 0 ? HandledCall::Kind::kTimerSet : HandledCall::Kind::kTimerSetAt);
+  Done(call, 0, flags == 0 ? Kind::kTimerSet : Kind::kTimerSetAt);
   note.number = static_cast<int32_t>(fd);
   note.value = static_cast<uint64_t>(times.it_value.tv_sec * 1'000'000'000 + times.it_value.tv_nsec);
   return true;
@@ -253,12 +254,12 @@ IN_HANDLER bool Wake(SavedCall& call) {
     }
   }
   Desk().waiter_count = left;
-  return Done(call, woken, HandledCall::Kind::kWake);
+  return Done(call, woken, Kind::kWake);
 }
 
 IN_HANDLER bool Close(SavedCall& call) {
   const auto fd = static_cast<uint32_t>(call.args[0]);
-  return fd > 2 && fd < 64 && (Desk().kept >> fd & 1) == 0 && Done(call, AsItIs(call), HandledCall::Kind::kClosed);
+  return fd > 2 && fd < 64 && (Desk().kept >> fd & 1) == 0 && Done(call, AsItIs(call), Kind::kClosed);
 }
 
 // Answers the open of a file that is not there, as runtimes make one in each folder of a search path. What gyre makes
@@ -282,7 +283,7 @@ IN_HANDLER bool OpenInVain(SavedCall& call) {
   for (; path[0] != '\0'; ++path) {
     if (path[0] == '.' && path[1] == '.') return false;
   }
-  return Done(call, -ENOENT, HandledCall::Kind::kMade);
+  return Done(call, -ENOENT, Kind::kMade);
 }
 
 IN_HANDLER bool IsOpened(const volatile struct stat& status) {
@@ -303,7 +304,7 @@ IN_HANDLER bool StatInUsr(SavedCall& call) {
   if (path[0] != '/' || path[1] != 'u' || path[2] != 's' || path[3] != 'r' || path[4] != '/') return false;
   while (path[0] != '\0') ++path;
   const bool may_be_index = path[-1] == 'e' && path[-2] == 'h' && path[-3] == 'c';
-  return !may_be_index && Done(call, result, HandledCall::Kind::kMade);
+  return !may_be_index && Done(call, result, Kind::kMade);
 }
 
 // May decline after the call: the usual way writes the whole result again.
@@ -316,17 +317,17 @@ IN_HANDLER bool Fstat(SavedCall& call) {
   if ((has_path && call.args[1] != 0 && At<char>(call.args[1]) != '\0') || !IsOpened(At<struct stat>(result))) {
     return false;
   }
-  if (way == OpenedFile::Fstat::kPass) return Done(call, 0, HandledCall::Kind::kMade);
+  if (way == OpenedFile::Fstat::kPass) return Done(call, 0, Kind::kMade);
   for (size_t at = 0; at < sizeof(struct stat); at += sizeof(uint64_t)) {
     At<uint64_t>(result + at) = At<uint64_t>(AddressOf(&Desk().opened.answer) + at);
   }
-  return Done(call, 0, HandledCall::Kind::kAnswered);
+  return Done(call, 0, Kind::kAnswered);
 }
 
 // The call that finds a listing at its end. Without room for an entry it fails if there is one, and leaves it there.
 IN_HANDLER bool EndListing(SavedCall& call) {
   if (!Desk().may_list || Gate(SYS_getdents64, call.args[0], call.args[1], 0) != 0) return false;
-  return Done(call, 0, HandledCall::Kind::kMadeToExit);
+  return Done(call, 0, Kind::kMadeToExit);
 }
 
 IN_HANDLER bool MapCode(SavedCall& call) {
@@ -335,7 +336,7 @@ IN_HANDLER bool MapCode(SavedCall& call) {
     return false;
   }
   if (opened.code_length == 0 || call.args[1] != opened.code_length || call.args[5] != opened.code_offset) return false;
-  return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, AsItIs(call), HandledCall::Kind::kMade);
+  return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, AsItIs(call), Kind::kMade);
 }
 
 }  // namespace

@@ -16,8 +16,7 @@
 namespace gyre {
 namespace {
 
-using Content = ImagePlan::Content;
-using Form = Content::Form;
+using Form = ImagePlan::Content::Form;
 
 // A path as an option of an overlay, where commas and colons part others.
 std::string Escaped(const std::string& path) {
@@ -55,7 +54,7 @@ class Planner {
 
   const char* suffix() const { return suffix_; }
 
-  Content OwnContent(const Mount& mount, FileOwner owner) {
+  ImagePlan::Content OwnContent(const Mount& mount, FileOwner owner) {
     switch (mount.kind) {
       case Mount::Kind::kFiles: return HostFiles(mount.source, owner, !mount.read_only);
       case Mount::Kind::kVolume: return {};
@@ -70,23 +69,24 @@ class Planner {
     CHECK(false);
   }
 
-  Content SharedContent(const SharedVolume& volume) {
+  ImagePlan::Content SharedContent(const SharedVolume& volume) {
     if (volume.first.kind == Mount::Kind::kFiles) return HostFiles(volume.lower, volume.owner, true);
     if (volume.first.kind == Mount::Kind::kVolume) return Overlay(volume.lower.empty() ? kImageEmpty : volume.lower);
     return OwnContent(volume.first, {});
   }
 
  private:
-  Content Overlay(const std::string& lower) {
-    Content content = {.form = Form::kOverlay, .lower = lower};
+  ImagePlan::Content Overlay(const std::string& lower) {
+    ImagePlan::Content content = {.form = Form::kOverlay, .lower = lower};
     content.upper = absl::StrCat(kImageUpper, overlays_);
     content.work = absl::StrCat(kImageWork, overlays_++);
     content.options = OverlayOptions(lower, content.upper, content.work) + suffix_;
     return content;
   }
 
-  Content HostFiles(const std::string& path, FileOwner owner, bool is_writable) {
-    Content content = IsDirectory(path) ? Overlay(path) : Content{.form = Form::kCopy, .lower = path};
+  ImagePlan::Content HostFiles(const std::string& path, FileOwner owner, bool is_writable) {
+    ImagePlan::Content content =
+        IsDirectory(path) ? Overlay(path) : ImagePlan::Content{.form = Form::kCopy, .lower = path};
     content.owner = owner;
     content.is_writable = is_writable;
     return content;

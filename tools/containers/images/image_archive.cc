@@ -46,30 +46,30 @@ class PeekedStream final : public ByteStream {
 };
 
 // Layers and descriptions are both called by their digests, so the first bytes tell them apart.
-enum class BlobKind : uint8_t { kDescription, kLayer, kOther };
+enum class Content : uint8_t { kDescription, kLayer, kOther };
 
-BlobKind ContentOf(std::string_view begin) {
+Content ContentOf(std::string_view begin) {
   constexpr std::string_view kCompressed[] = {"\x1f\x8b", "\x28\xb5\x2f\xfd", "\xfd\x37zXZ", "BZh"};
   for (const std::string_view mark : kCompressed) {
-    if (begin.starts_with(mark)) return BlobKind::kLayer;
+    if (begin.starts_with(mark)) return Content::kLayer;
   }
   constexpr size_t kBlock = 512;
-  if (begin.size() >= kBlock && begin.substr(257, 5) == "ustar") return BlobKind::kLayer;
+  if (begin.size() >= kBlock && begin.substr(257, 5) == "ustar") return Content::kLayer;
   // A layer without any files.
   if (begin.size() >= kBlock && begin.substr(0, kBlock).find_first_not_of('\0') == std::string::npos) {
-    return BlobKind::kLayer;
+    return Content::kLayer;
   }
   const size_t first = begin.find_first_not_of(" \t\r\n");
   const bool is_json = first != std::string_view::npos && (begin[first] == '{' || begin[first] == '[');
-  return is_json ? BlobKind::kDescription : BlobKind::kOther;
+  return is_json ? Content::kDescription : Content::kOther;
 }
 
 absl::Status UseOne(const std::string& name, ByteStream& file, Descriptions* descriptions, UseLayer use) {
   PeekedStream peeked(file);
   if (!peeked.first().ok()) return peeked.first().status();
-  const BlobKind content = ContentOf(*peeked.first());
-  if (content == BlobKind::kLayer) return use(name, peeked);
-  if (content == BlobKind::kOther) return absl::OkStatus();
+  const Content content = ContentOf(*peeked.first());
+  if (content == Content::kLayer) return use(name, peeked);
+  if (content == Content::kOther) return absl::OkStatus();
   absl::StatusOr<std::string> text = ReadText(peeked, kLongestDescription);
   if (absl::IsOutOfRange(text.status())) {
     descriptions->too_large.insert(name);

@@ -1,5 +1,6 @@
 #define DOCTEST_CONFIG_NO_SHORT_MACRO_NAMES  // CHECK is ours here
 #include "sim/base/check.h"
+#include "tests/golden/golden.h"
 
 #include <doctest/doctest.h>
 #include <sys/resource.h>
@@ -52,10 +53,7 @@ DOCTEST_TEST_CASE("a failed CHECK says where, prints the context and exits with 
   });
   DOCTEST_CHECK(WIFEXITED(ending.status));
   DOCTEST_CHECK(WEXITSTATUS(ending.status) == 255);
-  DOCTEST_CHECK(ending.output ==
-        "gyre: internal error: CHECK(a < b) failed at sim/x.cc:12: a is 3\n"
-        "seed 7, at 1.500s\n"
-        "This is a bug in gyre, not in your program: please report it with the lines above.\n");
+  DOCTEST_CHECK(ending.output == Golden("@internal-error-check-failed"));
 }
 
 DOCTEST_TEST_CASE("a CHECK that fails in the context does not come back") {
@@ -64,10 +62,7 @@ DOCTEST_TEST_CASE("a CHECK that fails in the context does not come back") {
     CheckFailed("outer", "x.cc", 1, "");
   });
   DOCTEST_CHECK(WEXITSTATUS(ending.status) == 255);
-  DOCTEST_CHECK(ending.output ==
-        "gyre: internal error: CHECK(outer) failed at x.cc:1\n"
-        "gyre: internal error: CHECK(inner) failed at y.cc:2\n"
-        "This is a bug in gyre, not in your program: please report it with the lines above.\n");
+  DOCTEST_CHECK(ending.output == Golden("@internal-error-check-outer"));
 }
 
 DOCTEST_TEST_CASE("GYRE_ABORT=1 makes it abort") {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::file_test {
 namespace {
@@ -46,13 +47,13 @@ TEST_CASE("what is written is read") {
 TEST_CASE("errors in full") {
   const Scratch d;
   REQUIRE(WriteFileAtomically(d / "file", "").ok());
-  CHECK(d.Message(ReadFile(d / "none").status()) == "cannot open D/none: No such file or directory");
-  CHECK(d.Message(ReadFile(d.path).status()) == "cannot read D: Is a directory");
-  CHECK(d.Message(WriteFileAtomically(d / "no/a", "x")) == "cannot write D/no/a: No such file or directory");
+  CHECK(d.Message(ReadFile(d / "none").status()) == Golden("@cannot-open-none-no"));
+  CHECK(d.Message(ReadFile(d.path).status()) == Golden("@cannot-read-directory"));
+  CHECK(d.Message(WriteFileAtomically(d / "no/a", "x")) == Golden("@cannot-write-no-no"));
   CHECK(d.Message(AppendFile::Create(d / "file").status()) == "cannot create D/file: File exists");
   CHECK(d.Message(ListDirectory(d / "none").status()) == "cannot list D/none: No such file or directory");
-  CHECK(d.Message(MakeDirectories(d / "file/a")) == "cannot make directory D/file: Not a directory");
-  CHECK(d.Message(DigestOfFile(d / "none").status()) == "cannot open D/none: No such file or directory");
+  CHECK(d.Message(MakeDirectories(d / "file/a")) == Golden("@cannot-make-directory-file"));
+  CHECK(d.Message(DigestOfFile(d / "none").status()) == Golden("@cannot-open-none-no-2"));
   CHECK(ReadFile(d / "none").status().code() == absl::StatusCode::kNotFound);
 }
 
@@ -127,15 +128,15 @@ TEST_CASE("programs are found in PATH, then in the directory") {
       {"./local", "D/here/local"},
       {"sub/deep", "D/here/sub/deep"},
       {d / "bin/tool", "D/bin/tool"},
-      {"./tool", "cannot run D/here/tool: No such file or directory"},
-      {"plain", "cannot run D/here/plain: not executable (chmod +x makes it so)"},
-      {"./sub", "cannot run D/here/sub: Is a directory"},
-      {"none", "no program 'none' in PATH or in D/here (a path such as ./none names one)"},
-      {"", "no program is named"},
+      {"./tool", "@cannot-run-tool-no"},
+      {"plain", "@cannot-run-plain-not"},
+      {"./sub", "@cannot-run-sub-directory"},
+      {"none", "@no-program-none-path"},
+      {"", "@no-program-named"},
   };
   for (const auto& row : kRows) {
     const absl::StatusOr<std::string> found = ResolveProgram(row.name, Concat("/nowhere::", d / "bin"), d / "here");
-    CHECK(d.Message(found.ok() ? absl::InternalError(*found) : found.status()) == row.expected);
+    CHECK(d.Message(found.ok() ? absl::InternalError(*found) : found.status()) == Golden(row.expected));
   }
 }
 

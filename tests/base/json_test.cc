@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::json_test {
 namespace {
@@ -48,7 +49,7 @@ TEST_CASE("what is read is written the short way") {
       {R"({"a":1,"b":2,"a":3})", R"({"a":3,"b":2})"},
       {R"({"a":1,"a":2,"a":3})", R"({"a":3})"},
   };
-  for (const auto& row : kRows) CHECK(Parsed(row.text) == row.expected);
+  for (const auto& row : kRows) CHECK(Parsed(row.text) == Golden(row.expected));
 }
 
 TEST_CASE("errors in full") {
@@ -56,24 +57,24 @@ TEST_CASE("errors in full") {
     std::string text;
     const char* expected;
   } const kRows[] = {
-      {"", "<not valid JSON: no value>"},
-      {"  ", "<not valid JSON: no value>"},
-      {"nul", "<not valid JSON at byte 0: a word that is not true, false or null>"},
-      {"[true,fals]", "<not valid JSON at byte 6: a word that is not true, false or null>"},
-      {"hello", "<not valid JSON at byte 0: a missing or misplaced comma, colon, bracket, name or value>"},
-      {"-0123", "<not valid JSON at byte 0: a malformed number, or one that no double can hold>"},
-      {"[1,1e400]", "<not valid JSON at byte 3: a malformed number, or one that no double can hold>"},
-      {"[1 2]", "<not valid JSON at byte 1: a missing or misplaced comma, colon, bracket, name or value>"},
-      {"1 2", "<not valid JSON at byte 0: a missing or misplaced comma, colon, bracket, name or value>"},
-      {"1,2", "<not valid JSON at byte 2: a second value after the first>"},
-      {R"(["\x"])", "<not valid JSON at byte 1: a string with a bad escape>"},
-      {R"(["\ud800"])", "<not valid JSON at byte 1: a string with a bad escape>"},
-      {"\"a", "<not valid JSON: a string that does not end>"},
-      {"\"a\nb\"", "<not valid JSON: a control character inside a string>"},
-      {"[\"a\xff\"]", "<not valid JSON at byte 3: a byte that is not UTF-8>"},
-      {std::string(513, '[') + std::string(513, ']'), "<not valid JSON at byte 512: nested more than 512 deep>"},
+      {"", "@not-valid-json-no"},
+      {"  ", "@not-valid-json-no-2"},
+      {"nul", "@not-valid-word-not-true"},
+      {"[true,fals]", "@not-valid-word-not-true-2"},
+      {"hello", "@not-valid-missing-misplaced"},
+      {"-0123", "@not-valid-malformed-number-one"},
+      {"[1,1e400]", "@not-valid-malformed-number-one-2"},
+      {"[1 2]", "@not-valid-missing-misplaced-2"},
+      {"1 2", "@not-valid-missing-misplaced-3"},
+      {"1,2", "@not-valid-second-value-after"},
+      {R"(["\x"])", "@not-valid-string-bad-escape"},
+      {R"(["\ud800"])", "@not-valid-string-bad-escape-2"},
+      {"\"a", "@not-valid-json-string"},
+      {"\"a\nb\"", "@not-valid-json-control"},
+      {"[\"a\xff\"]", "@not-valid-byte-not-utf"},
+      {std::string(513, '[') + std::string(513, ']'), "@not-valid-nested-more-deep"},
   };
-  for (const auto& row : kRows) CHECK(Parsed(row.text) == row.expected);
+  for (const auto& row : kRows) CHECK(Parsed(row.text) == Golden(row.expected));
   CHECK(ParseJson(std::string(512, '[') + std::string(512, ']')).ok());
 }
 

@@ -17,6 +17,7 @@
 #include "tests/checkers/kafka_naive.h"
 #include "tests/checkers/naive.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/verdict.h"
 
@@ -337,7 +338,7 @@ TEST_CASE("kafka: a history of anything is judged or refused with a sentence") {
       const Verdict verdict = CheckKafka(*history, options, {.ww_deps = seed % 2 == 0});
       const Json* error = verdict.details.Find("error");
       CHECK((verdict.valid == Validity::kUnknown) == (error != nullptr || verdict.doubt.has_value()));
-      refused += error != nullptr && error->AsString().find("is not as a kafka history has it") != std::string::npos;
+      refused += error != nullptr && error->AsString().find("kafka history") != std::string::npos;
     }
   }
   CHECK(refused > 1000);
@@ -348,24 +349,15 @@ TEST_CASE("kafka: what cannot be read is refused with a sentence") {
   const auto error = [](const char* history) {
     return Settled(CheckKafka(Quoted(history), {}), {}, {}).details.Find("error")->AsString();
   };
-  CHECK(error("0:poll 0:ok[['poll',{'x':[[1.5,1]]}]]") ==
-        "op 1 (ok poll) is not as a kafka history has it: an offset is an integer below 2^63, not 1.5");
-  CHECK(error("0:poll 0:ok[['poll',{'x':[[1]]}]]") ==
-        "op 1 (ok poll) is not as a kafka history has it: a polled message is [offset, message], not [1]");
-  CHECK(error("0:poll 0:ok[['poll',{'x':7}]]") ==
-        "op 1 (ok poll) is not as a kafka history has it: a poll returns a list of messages for key x, not 7");
-  CHECK(error("0:poll 0:ok[['poll',7]]") ==
-        "op 1 (ok poll) is not as a kafka history has it: a poll returns a list of messages for each key, not 7");
-  CHECK(error("0:txn 0:ok[['r',8,null]]") ==
-        "op 1 (ok txn) is not as a kafka history has it: it has something that is neither a send nor a poll: "
-        "[\"r\",8,null]");
-  CHECK(error("0:send 0:ok7") ==
-        "op 1 (ok send) is not as a kafka history has it: its value is no list of sends and polls: 7");
-  CHECK(error("0:assign 0:ok7") ==
-        "op 1 (ok assign) is not as a kafka history has it: the keys of an assign are a list, not 7");
-  CHECK(error("0:send[['send','x',1]] 0:info") == "no poll was answered, so nothing was checked");
-  CHECK(error("0:poll[['poll']] 0:ok[['poll',{}]]") ==
-        "no two operations are ordered by anything, so nothing was checked");
+  CHECK(error("0:poll 0:ok[['poll',{'x':[[1.5,1]]}]]") == Golden("@ok-poll-offset-integer-below"));
+  CHECK(error("0:poll 0:ok[['poll',{'x':[[1]]}]]") == Golden("@ok-poll-polled-message-offset"));
+  CHECK(error("0:poll 0:ok[['poll',{'x':7}]]") == Golden("@ok-poll-key-not"));
+  CHECK(error("0:poll 0:ok[['poll',7]]") == Golden("@ok-poll-each-key-not"));
+  CHECK(error("0:txn 0:ok[['r',8,null]]") == Golden("@ok-txn-not-kafka"));
+  CHECK(error("0:send 0:ok7") == Golden("@ok-send-not-kafka"));
+  CHECK(error("0:assign 0:ok7") == Golden("@ok-assign-not-kafka"));
+  CHECK(error("0:send[['send','x',1]] 0:info") == Golden("@no-poll-answered-nothing"));
+  CHECK(error("0:poll[['poll']] 0:ok[['poll',{}]]") == Golden("@no-two-operations-ordered"));
 }
 
 struct Row {
@@ -385,140 +377,71 @@ const Row kRows[] = {
      "[]",
      ""},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1],[1,1]]}]]",
-     "['duplicate','int-nonmonotonic-poll']",
-     "duplicate: message 1 of key \"x\" is in the log 2 times. process 0 (ops 0 to 1, 0.000s to 0.001s) saw it "
-     "at offset 0; process 1 (ops 2 to 3, 0.002s to 0.003s) saw it at offset 1; process 0 (ops 0 to 1, 0.000s "
-     "to 0.001s) sent it.\n"
-     "int-nonmonotonic-poll: process 1 (ops 2 to 3, 0.002s to 0.003s) polled 1 (offset 0) of key \"x\" right "
-     "after 1 (offset 0): that is the same place in the log again.\n"},
+     "['duplicate','int-nonmonotonic-poll']", "@duplicate-message-key-log"},
     {"0:send[['send','x',1]] 0:fail 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]]",
-     "['G1a']",
-     "G1a: process 1 (ops 2 to 3, 0.002s to 0.003s) polled message 1 (offset 0) of key \"x\", whose send "
-     "failed: process 0 (ops 0 to 1, 0.000s to 0.001s) sent it and was told that this failed.\n"},
+     "['G1a']", "@process-polled-message-offset"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]] "
      "0:send[['send','x',2]] 0:ok[['send','x',[0,2]]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]]",
-     "['inconsistent-offsets','lost-write','unseen']",
-     "inconsistent-offsets: offset 0 of key \"x\" has 2 different messages: process 0 (ops 0 to 1, 0.000s to "
-     "0.001s) saw 1 there, but process 0 (ops 4 to 5, 0.004s to 0.005s) saw 2 there.\n"
-     "lost-write: message 2 (offset 0) of key \"x\" is lost: process 0 (ops 4 to 5, 0.004s to 0.005s) sent it. "
-     "No poll ever returned it, but process 1 (ops 2 to 3, 0.002s to 0.003s) polled 1 (offset 0), which stands "
-     "in its place in the log.\n"
-     "unseen: message 2 of key \"x\" was acknowledged, and no poll returned it to the end: process 0 (ops 4 to "
-     "5, 0.004s to 0.005s) sent it.\n"},
+     "['inconsistent-offsets','lost-write','unseen']", "@inconsistent-offsets-offset-key"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[1,2]]] "
      "1:poll[['poll']] 1:ok[['poll',{'x':[[1,2],[0,1]]}]]",
-     "['int-nonmonotonic-poll']",
-     "int-nonmonotonic-poll: process 1 (ops 4 to 5, 0.004s to 0.005s) polled 1 (offset 0) of key \"x\" right "
-     "after 2 (offset 1): that is further back in the log.\n"},
+     "['int-nonmonotonic-poll']", "@int-nonmonotonic-poll-process"},
     {"0:send[['send','x',1],['send','x',2]] 0:ok[['send','x',[5,1]],['send','x',[4,2]]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[4,2],[5,1]]}]]",
-     "['int-nonmonotonic-send']",
-     "int-nonmonotonic-send: process 0 (ops 0 to 1, 0.000s to 0.001s) sent 2 (offset 4) of key \"x\" right "
-     "after 1 (offset 5): that is further back in the log.\n"},
+     "['int-nonmonotonic-send']", "@int-nonmonotonic-send-process"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[1,2]]] "
      "0:send[['send','x',3]] 0:ok[['send','x',[2,3]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1],[2,3]]}]] "
      "2:poll[['poll']] 2:ok[['poll',{'x':[[1,2]]}]]",
-     "['int-poll-skip']",
-     "int-poll-skip: process 1 (ops 6 to 7, 0.006s to 0.007s) polled 3 (offset 2) of key \"x\" right after 1 "
-     "(offset 0). Between them is 2 (offset 1): process 0 (ops 2 to 3, 0.002s to 0.003s) sent it.\n"},
+     "['int-poll-skip']", "@int-poll-skip-process"},
     {"0:send[['send','x',1],['send','x',3]] 1:send[['send','x',2]] 1:ok[['send','x',[1,2]]] "
      "0:ok[['send','x',[0,1]],['send','x',[2,3]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1],[1,2],[2,3]]}]]",
      "['int-send-skip']",
      ""},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[1,2]]] "
      "1:poll[['poll']] 1:ok[['poll',{'x':[[1,2]]}]]",
-     "['lost-write','unseen']",
-     "lost-write: message 1 (offset 0) of key \"x\" is lost: process 0 (ops 0 to 1, 0.000s to 0.001s) sent it. "
-     "No poll ever returned it, but process 1 (ops 4 to 5, 0.004s to 0.005s) polled 2 (offset 1), which stands "
-     "after it in the log.\n"
-     "unseen: message 1 of key \"x\" was acknowledged, and no poll returned it to the end: process 0 (ops 0 to "
-     "1, 0.000s to 0.001s) sent it.\n"},
+     "['lost-write','unseen']", "@lost-write-no-poll-ever"},
     {"0:poll[['poll']] 0:ok[['poll',{'x':[[3,7]]}]] 0:poll[['poll']] 0:ok[['poll',{'x':[]}]]",
-     "['never-sent']",
-     "never-sent: process 0 (ops 0 to 1, 0.000s to 0.001s) polled message 7 (offset 3) of key \"x\", which "
-     "nobody sent.\n"},
+     "['never-sent']", "@never-sent-nobody-sent"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]] "
      "1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]]",
-     "['nonmonotonic-poll']",
-     "nonmonotonic-poll: process 1 (ops 4 to 5, 0.004s to 0.005s) polled 1 (offset 0) of key \"x\", after it "
-     "had polled 1 (offset 0) (ops 2 to 3, 0.002s to 0.003s): that is the same place in the log again.\n"},
+     "['nonmonotonic-poll']", "@nonmonotonic-poll-process-polled"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]] "
      "1:assign['y'] 1:ok 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]]",
      "[]",
      ""},
     {"0:send[['send','x',1]] 0:ok[['send','x',[5,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[3,2]]] "
      "1:poll[['poll']] 1:ok[['poll',{'x':[[3,2],[5,1]]}]]",
-     "['nonmonotonic-send']",
-     "nonmonotonic-send: process 0 (ops 2 to 3, 0.002s to 0.003s) sent 2 (offset 3) of key \"x\", after it had "
-     "sent 1 (offset 5) (ops 0 to 1, 0.000s to 0.001s): that is further back in the log.\n"},
+     "['nonmonotonic-send']", "@nonmonotonic-send-process-sent"},
     {"0:send[['send','x',1],['send','x',2],['send','x',3]] "
      "0:ok[['send','x',[0,1]],['send','x',[1,2]],['send','x',[2,3]]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[0,1]]}]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[2,3]]}]] 2:poll[['poll']] 2:ok[['poll',{'x':[[0,1],[1,2],[2,3]]}]]",
-     "['poll-skip']",
-     "poll-skip: process 1 (ops 6 to 7, 0.006s to 0.007s) polled 3 (offset 2) of key \"x\" right after its "
-     "poll of 1 (offset 0) (ops 2 to 3, 0.002s to 0.003s). Between them is 2 (offset 1): process 0 (ops 0 to "
-     "1, 0.000s to 0.001s) sent it.\n"},
+     "['poll-skip']", "@poll-skip-process-polled"},
     {"0:txn[['send','x',1],['poll']] 0:ok[['send','x',[0,1]],['poll',{'x':[[0,1]]}]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[0,1]]}]]",
-     "['precommitted-read']",
-     "precommitted-read: process 0 (ops 0 to 1, 0.000s to 0.001s) polled message 1 (offset 0) of key \"x\", "
-     "which it sent itself and had not committed.\n"},
+     "['precommitted-read']", "@precommitted-read-process-polled"},
     {"0:send[['send','x',1]] 0:ok[['send','x',[0,1]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]] "
      "0:send[['send','x',2]] 0:ok[['send','x',[1,2]]] 1:poll[['poll']] 1:ok[['poll',{'x':[]}]]",
-     "['unseen']",
-     "unseen: message 2 of key \"x\" was acknowledged, and no poll returned it to the end: process 0 (ops 4 to "
-     "5, 0.004s to 0.005s) sent it.\n"},
+     "['unseen']", "@unseen-message-key-acknowledged"},
     {"0:poll[['poll']] 0:ok[['poll',{'x':[[0,1]]}]] 1:send[['send','x',1]] 1:ok[['send','x',[0,1]]] "
      "0:poll[['poll']] 0:ok[['poll',{}]]",
-     "['G1c-realtime','strong-PL-2-cycle-exists']",
-     "G1c-realtime: Let:\n"
-     "  T1 = send [[\"send\",\"x\",[0,1]]] of process 1 (ops 2 to 3, 0.002s to 0.003s)\n"
-     "  T2 = poll [[\"poll\",{\"x\":[[0,1]]}]] of process 0 (ops 0 to 1, 0.000s to 0.001s)\n"
-     "Then:\n"
-     "  - T1 < T2, because T1 sent 1 to key \"x\", which T2 polled.\n"
-     "  - However, T2 < T1, because T2 was answered at 0.001s, before T1 began at 0.002s: a contradiction!\n"},
+     "['G1c-realtime','strong-PL-2-cycle-exists']", "@realtime-let-send-send"},
     {"0:txn[['send','x',1],['poll']] 1:txn[['send','y',2],['poll']] "
      "0:ok[['send','x',[0,1]],['poll',{'y':[[0,2]]}]] 1:ok[['send','y',[0,2]],['poll',{'x':[[0,1]]}]]",
-     "['G1c','PL-2-cycle-exists']",
-     "G1c: Let:\n"
-     "  T1 = txn [[\"send\",\"x\",[0,1]],[\"poll\",{\"y\":[[0,2]]}]] of process 0 (ops 0 to 2, 0.000s to "
-     "0.002s)\n"
-     "  T2 = txn [[\"send\",\"y\",[0,2]],[\"poll\",{\"x\":[[0,1]]}]] of process 1 (ops 1 to 3, 0.001s to "
-     "0.003s)\n"
-     "Then:\n"
-     "  - T1 < T2, because T1 sent 1 to key \"x\", which T2 polled.\n"
-     "  - However, T2 < T1, because T2 sent 2 to key \"y\", which T1 polled: a contradiction!\n"},
+     "['G1c','PL-2-cycle-exists']", "@let-txn-send-poll"},
     {"0:send[['send','x',1],['send','x',2],['send','x',3]] "
      "0:ok[['send','x',[0,1]],['send','x',[4,2]],['send','x',[9,3]]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[0,1]]}]]",
-     "['unseen']",
-     "unseen: 2 messages of key \"x\" were acknowledged, and no poll returned them to the end: 2, 3; of the "
-     "first: process 0 (ops 0 to 1, 0.000s to 0.001s) sent it.\n"},
+     "['unseen']", "@unseen-messages-key-acknowledged"},
     {"0:send[['send','x',1]] 0:info 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]]}]]",
      "[]",
      ""},
     {"0:send[['send','x',1],['send','y',2]] 0:info[['send','x',[0,1]],['send','y',[0,2]]] "
      "1:send[['send','y',3]] 1:ok[['send','y',[1,3]]] 1:poll[['poll']] 1:ok[['poll',{'x':[[0,1]],'y':[[1,3]]}]]",
-     "['lost-write']",
-     "lost-write: message 2 (offset 0) of key \"y\" is lost: process 0 (ops 0 to 1, 0.000s to 0.001s) sent it "
-     "and was not told what came of it. No poll ever returned it, but process 1 (ops 4 to 5, 0.004s to 0.005s) "
-     "polled 3 (offset 1), which stands after it in the log.\n"},
+     "['lost-write']", "@lost-write-not-told-came"},
     {"0:send[['send','x',9007199254740993]] 0:ok[['send','x',[0,9007199254740993]]] 1:poll[['poll']] "
      "1:ok[['poll',{'x':[[0,9007199254740992.0]]}]]",
-     "['inconsistent-offsets','lost-write','never-sent','unseen']",
-     "never-sent: process 1 (ops 2 to 3, 0.002s to 0.003s) polled message 9007199254740992.0 (offset 0) of key "
-     "\"x\", which nobody sent. 9007199254740993 is beyond 2^53 and came back as 9007199254740992.0, the "
-     "nearest float64: the node's JSON library reads integers as floating point; have it keep integers, or "
-     "send such numbers as strings.\n"
-     "inconsistent-offsets: offset 0 of key \"x\" has 2 different messages: process 0 (ops 0 to 1, 0.000s to "
-     "0.001s) saw 9007199254740993 there, but process 1 (ops 2 to 3, 0.002s to 0.003s) saw 9007199254740992.0 "
-     "there.\n"
-     "lost-write: message 9007199254740993 (offset 0) of key \"x\" is lost: process 0 (ops 0 to 1, 0.000s to "
-     "0.001s) sent it. No poll ever returned it, but process 1 (ops 2 to 3, 0.002s to 0.003s) polled "
-     "9007199254740992.0 (offset 0), which stands in its place in the log.\n"
-     "unseen: message 9007199254740993 of key \"x\" was acknowledged, and no poll returned it to the end: "
-     "process 0 (ops 0 to 1, 0.000s to 0.001s) sent it.\n"},
+     "['inconsistent-offsets','lost-write','never-sent','unseen']", "@never-sent-beyond-came-back"},
 };
 
 TEST_CASE("kafka: what is wrong is told in words") {
@@ -528,7 +451,7 @@ TEST_CASE("kafka: what is wrong is told in words") {
     const Verdict verdict = CheckKafka(history, {}, {});
     std::string anomalies;
     for (const Anomaly& each : verdict.anomalies) anomalies += Concat(each.kind, ": ", TextOf(each, history, {}), "\n");
-    CHECK(anomalies == row.anomalies);
+    CHECK(anomalies == Golden(row.anomalies));
     CHECK(PlainResults(*verdict.details.Find("error-types")) == FromJson(row.error_types));
   }
 }
@@ -544,12 +467,9 @@ const LookRow kLooks[] = {
     {"1:poll[['poll']] 1:ok[['poll',{'x':[]}]]", Validity::kInvalid, ""},
     {"1:assign['x'] 1:ok 1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kInvalid, ""},
     {"1:subscribe['y','x'] 1:ok 1:poll[['poll']] 1:ok[['poll',{}]] 1:assign['y'] 1:ok", Validity::kInvalid, ""},
-    {"", Validity::kUnknown,
-     "1 message was acknowledged and not polled, and no answered poll that began later asked for it, so it is not "
-     "known whether anything is lost: 2 of key \"x\", process 0 (ops 4 to 5, 0.004s to 0.005s) sent it"},
+    {"", Validity::kUnknown, "@message-acknowledged-not-polled"},
     {"0:send[['send','y',3]] 0:ok[['send','y',[0,3]]] 1:poll[['poll']] 1:info", Validity::kUnknown,
-     "2 messages were acknowledged and not polled, and no answered poll that began later asked for them, so it is not "
-     "known whether anything is lost: the first is 2 of key \"x\", process 0 (ops 4 to 5, 0.004s to 0.005s) sent it"},
+     "@messages-acknowledged-not-polled"},
     {"1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kUnknown, nullptr},
     {"1:poll[['poll']] 1:ok[['poll',{'y':[]}]]", Validity::kUnknown, nullptr},
     {"1:assign['x'] 1:info 1:poll[['poll']] 1:ok[['poll',{}]]", Validity::kUnknown, nullptr},
@@ -565,7 +485,8 @@ TEST_CASE("kafka: what was not looked for after it was acknowledged is not known
     const History history = Quoted(Concat(kBefore, row.after));
     const Verdict verdict = Settled(CheckKafka(history, {}, {}), history, {});
     CHECK((verdict.valid == row.valid && verdict.doubt.has_value() == (row.valid == Validity::kUnknown)));
-    if (row.error != nullptr && row.error[0] != '\0') CHECK(verdict.details.Find("error")->AsString() == row.error);
+    if (row.error != nullptr && row.error[0] != '\0') CHECK(verdict.details.Find("error")->AsString() ==
+          Golden(row.error));
   }
   const History under_way = Quoted(
       "0:send[['send','x',2]] 1:poll[['poll']] 0:ok[['send','x',[1,2]]] 1:ok[['poll',{'x':[]}]]");

@@ -11,6 +11,7 @@
 #include "tests/checkers/linear_naive.h"
 #include "tests/checkers/naive.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/verdict.h"
 
@@ -114,12 +115,7 @@ TEST_CASE("lin-kv judges each key, and names those that fail") {
   CHECK(*verdict.details.Find("results")->Find("1")->Find("valid?") == Json(true));
   REQUIRE(verdict.anomalies.size() == 1);
   CHECK(verdict.anomalies[0].kind == "nonlinearizable");
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "key 0: no order of the operations explains read 2 of process 0 (ops 4 to 5, 0.004s to 0.005s). Nobody had "
-        "written 2. Every order of all that completed before leaves 1, and from there no order of what was pending "
-        "lets it happen before it completed.\n"
-        "  process 0  |--|          write 1\n"
-        "  process 0        |--|    read 2   <- this one");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@key-no-order-operations"));
   CHECK(verdict.anomalies[0].witness.Find("prefix")->Dump() == "6");
   CHECK(verdict.anomalies[0].witness.Find("operations")->Dump() == "[[0,1],[4,5]]");
 }
@@ -166,7 +162,7 @@ TEST_CASE("orders of appends that no get saw are one, and are told as texts all 
       Parse("0:append[\"a\",\"x\"] 0:ok 0:append[\"a\",\"y\"] 0:ok 1:get[\"a\",null] 1:ok[\"a\",\"x\"]");
   const Verdict lost = CheckLinearizable(history, {}, options);
   REQUIRE(lost.anomalies.size() == 1);
-  CHECK(TextOf(lost.anomalies[0], history, {}).find("leaves \"xy\", and from there") != std::string::npos);
+  CHECK(TextOf(lost.anomalies[0], history, {}) == GoldenExcerpt("@leaves-xy"));
 }
 
 // A random history of one object: what a linearizable object would answer, now and then changed.
@@ -406,7 +402,7 @@ TEST_CASE("a search without end is given up, and says so") {
   options.step_budget = 100;
   const Verdict verdict = CheckLinearizable(Crashes(60, false), {}, options);
   CHECK(verdict.valid == Validity::kUnknown);
-  CHECK(verdict.details.Find("error")->AsString().starts_with("gave up after 10"));
+  CHECK(verdict.details.Find("error")->AsString() == GoldenExcerpt("@gave-up-after"));
 }
 
 TEST_CASE("the same history gives the same verdict, to the byte") {

@@ -8,6 +8,7 @@
 
 #include "sim/base/rng.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/verdict.h"
 
@@ -48,9 +49,7 @@ TEST_CASE("a lock's anomalies are told in words; two holders do not count if onl
   const History history = Parse(R"(0:acquire 0:ok["a",1] 1:acquire 1:ok["b",2])");
   const Verdict verdict = CheckLock(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "process 1 (ops 2 to 3, 0.002s to 0.003s) got the lock, with token 2, while process 0 (ops 0 to 1, 0.000s to "
-        "0.001s) had it, with token 1, and had not asked to release it");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@process-got-lock-token"));
   CheckOptions fencing;
   fencing.exclusive_lock = false;
   const Verdict fenced = CheckLock(history, fencing);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 
 namespace gyre::set_full_test {
@@ -26,6 +27,10 @@ void Check(const Row& row, const CheckOptions& options, const SetFullOptions& se
   const Json expected = FromJson(row.details);
   for (const auto& [name, value] : expected.AsObject()) {
     const Json* got = verdict.details.Find(name);
+    if (name == "error" && got != nullptr) {
+      CHECK(got->AsString() == Golden(value.AsString()));
+      continue;
+    }
     const std::string told = name + " is " + (got == nullptr ? "absent" : got->Dump());
     CHECK_MESSAGE((got != nullptr && *got == value), told);
   }
@@ -33,9 +38,9 @@ void Check(const Row& row, const CheckOptions& options, const SetFullOptions& se
 
 TEST_CASE("set-full outcomes") {
   const Row kRows[] = {
-      {"nothing", "", Validity::kUnknown, "{'attempt-count':0,'error':'nothing was added, so nothing was checked'}"},
+      {"nothing", "", Validity::kUnknown, "{'attempt-count':0,'error':'@nothing-added-nothing-checked'}"},
       {"no read", "0:add1 0:ok", Validity::kUnknown,
-       "{'never-read':[1],'error':'no read was answered, so nothing was checked'}"},
+       "{'never-read':[1],'error':'@no-read-answered-nothing'}"},
       {"confirmed, then read", "0:add1 0:ok 1:r 1:ok[1]", Validity::kValid,
        "{'stable-count':1,'lost':[],'never-read':[],'stable-latencies':{'0':0,'0.5':0,'0.95':0,'0.99':0,'1':0}}"},
       {"never confirmed, never read", "0:add1 0:info 1:r 1:ok[]", Validity::kUnknown, "{'never-read':[1]}"},
@@ -61,7 +66,7 @@ TEST_CASE("set-full outcomes") {
       {"elements of any kind", "0:add'a' 0:ok 0:add[1] 0:ok 1:r 1:ok[[1],'a']", Validity::kValid, "{'stable-count':2}"},
       {"the nemesis adds nothing", "n:add1 0:add2 0:ok 1:r 1:ok[2]", Validity::kValid, "{'attempt-count':1}"},
       {"a read that is no list", "0:add1 0:ok 1:r 1:ok[1] 2:r 2:ok7", Validity::kUnknown,
-       "{'error':'the read that completed at op 5 has a value that is no list: 7'}"},
+       "{'error':'@read-completed-value-no'}"},
       {"an element twice in one read", "0:add1 0:ok 1:r 1:ok[1,1] 1:r 1:ok[1,1,1]", Validity::kInvalid,
        "{'duplicated':{'1':3},'duplicated-count':1}"},
       {"an element that nobody added", "0:add1 0:ok 1:r 1:ok[1,2]", Validity::kInvalid,
@@ -118,27 +123,13 @@ TEST_CASE("set-full in words") {
   options.nodes = {"n1", "n2", "n3"};
   options.concurrency = 3;
   for (const Words& row : {
-           Words{"0:add7 0:ok @2000 5:r 5:ok[]", "lost",
-                 "element 7 is lost: process 0 at n1 added it (ops 0 to 1, 0.000s to 0.001s). But the read of "
-                 "process 5 at n3 (ops 2 to 3, 2.000s to 2.001s) began after it was known to be in the set, and did "
-                 "not return it. No read ever returned it.",
+           Words{"0:add7 0:ok @2000 5:r 5:ok[]", "lost", "@element-lost-began-after-known",
                  "{'element':7,'add':[0,1],'known':1,'missed-by':[2,3]}"},
-           Words{"0:add7 1:r 1:ok[7] 0:info 2:r 2:ok[]", "lost",
-                 "element 7 is lost: process 0 at n1 added it (ops 0 to 3, 0.000s to 0.003s); the read of process 1 "
-                 "at n2 (ops 1 to 2, 0.001s to 0.002s) was the first to return it. But the read of process 2 at n3 "
-                 "(ops 4 to 5, 0.004s to 0.005s) began after it was known to be in the set, and did not return it. "
-                 "The last read to return it was that of process 1 at n2 (ops 1 to 2, 0.001s to 0.002s), which began "
-                 "earlier.",
+           Words{"0:add7 1:r 1:ok[7] 0:info 2:r 2:ok[]", "lost", "@element-lost-first-return-read",
                  "{'element':7,'add':[0,3],'known':2,'missed-by':[4,5],'last-present':[1,2]}"},
-           Words{"0:add7 0:ok 1:r 1:ok[7,7]", "duplicated",
-                 "element 7 is duplicated: the read of process 1 at n2 (ops 2 to 3, 0.002s to 0.003s) returned it 2 "
-                 "times. A set has each element once.",
+           Words{"0:add7 0:ok 1:r 1:ok[7,7]", "duplicated", "@element-duplicated-read-process",
                  "{'element':7,'add':[0,1],'read':[2,3],'copies':2}"},
-           Words{"0:add9007199254740993 0:info 1:r 1:ok[9007199254740992]", "unexpected",
-                 "element 9007199254740992 was never added when the read of process 1 at n2 (ops 2 to 3, 0.002s to "
-                 "0.003s) returned it. 9007199254740993 is beyond 2^53 and came back as 9007199254740992, the nearest "
-                 "float64: the node's JSON library reads integers as floating point; have it keep integers, or send "
-                 "such numbers as strings.",
+           Words{"0:add9007199254740993 0:info 1:r 1:ok[9007199254740992]", "unexpected", "@element-never-added-when",
                  "{'element':9007199254740992,'read':[2,3],'sent':9007199254740993}"},
        }) {
     CAPTURE(row.history);
@@ -146,7 +137,7 @@ TEST_CASE("set-full in words") {
     const Verdict verdict = CheckSetFull(history, options);
     REQUIRE(verdict.anomalies.size() == 1);
     CHECK(verdict.anomalies[0].kind == row.kind);
-    CHECK(TextOf(verdict.anomalies[0], history, options) == row.text);
+    CHECK(TextOf(verdict.anomalies[0], history, options) == Golden(row.text));
     CHECK(verdict.anomalies[0].witness == FromJson(row.witness));
   }
 }

@@ -9,6 +9,7 @@
 #include "checkers/queue.h"
 #include "checkers/set.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/verdict.h"
 
@@ -39,51 +40,39 @@ void Check(Checker checker, const Row& row) {
   std::string text;
   for (const Anomaly& anomaly : verdict.anomalies) text += anomaly.kind + ": " + TextOf(anomaly, history, {}) + "; ";
   if (const Json* error = verdict.details.Find("error"); error != nullptr && text.empty()) text = error->AsString();
-  CHECK(text == row.text);
+  CHECK(text == Golden(row.text));
   if (row.details[0] != '\0') {
     const std::string shown = absl::StrReplaceAll(verdict.details.Dump(), {{"\\\"", "'"}, {"\"", "'"}});
-    CHECK(shown == row.details);
+    CHECK(shown == Golden(row.details));
   }
 }
 
 TEST_CASE("counters that must be exact at the end") {
   for (const Row& row : {
-           Row{"", Validity::kUnknown, "no read succeeded at the end, so nothing was checked", ""},
-           Row{"0:add2 0:ok 1:r 1:ok7", Validity::kUnknown, "no read succeeded at the end, so nothing was checked", ""},
+           Row{"", Validity::kUnknown, "@no-read-succeeded-end", ""},
+           Row{"0:add2 0:ok 1:r 1:ok7", Validity::kUnknown, "@no-read-succeeded-end-2", ""},
            Row{"0:add2 0:ok 9:r 9:ok2", Validity::kValid, "",
                "{'valid?':true,'errors':null,'final-reads':[2],'acceptable':[[2,2]]}"},
-           Row{"0:add2 0:fail 9:r 9:ok2", Validity::kInvalid,
-               "wrong-final-read: process 9 read 2 at the end (ops 2 to 3, 0.002s to 0.003s), but all acknowledged "
-               "additions sum up to 0. Something was counted twice.; ", ""},
-           Row{"0:add2 0:ok 1:add5 1:info 2:add1 9:r 9:ok1", Validity::kInvalid,
-               "wrong-final-read: process 9 read 1 at the end (ops 5 to 6, 0.005s to 0.006s), but all acknowledged "
-               "additions sum up to 2, and with those that may have happened the counter could be 2 to 3 or 7 to 8. "
-               "Something was lost.; ", ""},
-           Row{"0:add-2 0:ok 9:r 9:ok0", Validity::kInvalid,
-               "wrong-final-read: process 9 read 0 at the end (ops 2 to 3, 0.002s to 0.003s), but all acknowledged "
-               "additions sum up to -2. An addition was counted twice, or a subtraction lost.; ", ""},
-           Row{"0:add2 0:ok 9:r 9:ok2.5", Validity::kInvalid,
-               "wrong-final-read: process 9 read 2.5 at the end (ops 2 to 3, 0.002s to 0.003s), but all acknowledged "
-               "additions sum up to 2.; ", ""},
+           Row{"0:add2 0:fail 9:r 9:ok2", Validity::kInvalid, "@wrong-final-something-counted", ""},
+           Row{"0:add2 0:ok 1:add5 1:info 2:add1 9:r 9:ok1", Validity::kInvalid, "@wrong-final-those-may-happened", ""},
+           Row{"0:add-2 0:ok 9:r 9:ok0", Validity::kInvalid, "@wrong-final-addition-counted", ""},
+           Row{"0:add2 0:ok 9:r 9:ok2.5", Validity::kInvalid, "@wrong-final-sum-up", ""},
            Row{"0:add1 0:info 0:add1 0:info 0:add1 0:info 9:r 9:ok3", Validity::kValid, "",
                "{'valid?':true,'errors':null,'final-reads':[3],'acceptable':[[0,3]]}"},
            Row{"0:add7 0:info 0:add7 0:info 0:add7 0:info 9:r 9:ok14", Validity::kValid, "",
                "{'valid?':true,'errors':null,'final-reads':[14],'acceptable':[[0,0],[7,7],[14,14],[21,21]]}"},
-           Row{"0:add'x' 0:ok 9:r 9:ok0", Validity::kUnknown,
-               "op 1 adds \"x\", which is no integer that can be counted with", ""},
-           Row{"0:add9223372036854775807 0:info 9:r 9:ok0", Validity::kUnknown,
-               "op 1 adds 9223372036854775807, which is no integer that can be counted with", ""},
+           Row{"0:add'x' 0:ok 9:r 9:ok0", Validity::kUnknown, "@adds-no-integer-can", ""},
+           Row{"0:add9223372036854775807 0:info 9:r 9:ok0", Validity::kUnknown, "@adds-no-integer-can-2", ""},
        }) {
     Check(CheckPnCounter, row);
   }
 }
 
 TEST_CASE("sums beyond 64 bits") {
-  constexpr char kSum[] = "the sum of the additions leaves the range of 64 bits at op 2";
+  constexpr char kSum[] = "@sum-additions-leaves-range";
   Check(CheckCounter, {"0:add9223372036854775807 0:ok 1:add1 1:ok", Validity::kUnknown, kSum, ""});
   Check(CheckPnCounter, {"0:add2305843009213693952 0:info 0:add2305843009213693952 0:info 9:r 9:ok0",
-                         Validity::kUnknown, "too many additions may or may not have happened for their sums to be "
-                         "listed", ""});
+                         Validity::kUnknown, "@too-many-additions-may", ""});
 }
 
 TEST_CASE("ten thousand additions that may have happened") {
@@ -94,15 +83,11 @@ TEST_CASE("ten thousand additions that may have happened") {
 
 TEST_CASE("counters read while they grow") {
   for (const Row& row : {
-           Row{"", Validity::kUnknown, "no read succeeded, so nothing was checked", ""},
+           Row{"", Validity::kUnknown, "@no-read-succeeded-nothing", ""},
            Row{"0:add1 1:r 0:ok 1:ok0", Validity::kValid, "", "{'valid?':true,'reads':[[0,0,1]],'errors':[]}"},
-           Row{"0:add1 0:ok 1:r 1:ok0", Validity::kInvalid,
-               "wrong-read: process 1 read 0 (ops 2 to 3, 0.002s to 0.003s), but 1 had been acknowledged when it "
-               "asked, and no more than 1 had been asked for when it was answered.; ",
+           Row{"0:add1 0:ok 1:r 1:ok0", Validity::kInvalid, "@wrong-read-process-read",
                "{'valid?':false,'reads':[[1,0,1]],'errors':[[1,0,1]]}"},
-           Row{"0:add1 0:fail 1:r 1:ok1", Validity::kInvalid,
-               "wrong-read: process 1 read 1 (ops 2 to 3, 0.002s to 0.003s), but 0 had been acknowledged when it "
-               "asked, and no more than 0 had been asked for when it was answered.; ", ""},
+           Row{"0:add1 0:fail 1:r 1:ok1", Validity::kInvalid, "@wrong-read-process-read-2", ""},
        }) {
     Check(CheckCounter, row);
   }
@@ -110,13 +95,10 @@ TEST_CASE("counters read while they grow") {
 
 TEST_CASE("queues") {
   for (const Row& row : {
-           Row{"0:enqueue1 0:ok", Validity::kUnknown, "nothing was dequeued, so nothing was checked",
-               "{'valid?':'unknown','final-queue':{'1':1},'error':'nothing was dequeued, so nothing was checked'}"},
+           Row{"0:enqueue1 0:ok", Validity::kUnknown, "@nothing-dequeued-nothing-checked", "@empty-queue-details"},
            Row{"0:enqueue1 0:fail 0:enqueue1 1:dequeue 1:ok1", Validity::kValid, "",
                "{'valid?':true,'final-queue':{'1':1}}"},
-           Row{"0:enqueue1 0:ok 1:dequeue 1:ok1 1:dequeue 1:ok1", Validity::kInvalid,
-               "unexpected: 1 was dequeued by process 1 (ops 4 to 5, 0.004s to 0.005s), which makes 2 times; until "
-               "then it had been asked to be enqueued 1 times; ",
+           Row{"0:enqueue1 0:ok 1:dequeue 1:ok1 1:dequeue 1:ok1", Validity::kInvalid, "@unexpected-dequeued-process",
                "{'valid?':false,'error':'can't dequeue 1'}"},
        }) {
     Check(CheckQueue, row);
@@ -126,18 +108,12 @@ TEST_CASE("queues") {
 TEST_CASE("what goes in comes out") {
   for (const Row& row : {
            Row{"0:enqueue1 0:ok 1:dequeue 1:ok1", Validity::kValid, "", ""},
-           Row{"0:enqueue1 0:ok", Validity::kInvalid,
-               "lost: 1 was enqueued and acknowledged by process 0 (ops 0 to 1, 0.000s to 0.001s), and was dequeued "
-               "0 times; ", ""},
+           Row{"0:enqueue1 0:ok", Validity::kInvalid, "@lost-enqueued-dequeued-times", ""},
            Row{"0:enqueue1 0:ok 0:enqueue1 0:ok 1:dequeue 1:ok1", Validity::kInvalid,
-               "lost: 1 was enqueued and acknowledged by process 0 (ops 0 to 1, 0.000s to 0.001s), 2 times, and was "
-               "dequeued 1 times; ", ""},
-           Row{"1:dequeue 1:ok1", Validity::kInvalid,
-               "unexpected: 1 was dequeued by process 1 (ops 0 to 1, 0.000s to 0.001s), but nobody asked to enqueue "
-               "it; ", ""},
+               "@lost-enqueued-times-dequeued", ""},
+           Row{"1:dequeue 1:ok1", Validity::kInvalid, "@unexpected-dequeued-process-2", ""},
            Row{"0:enqueue1 0:ok 0:enqueue2 0:ok 1:drain 1:ok[1,2]", Validity::kValid, "", ""},
-           Row{"0:enqueue1 0:ok 1:drain 1:info", Validity::kUnknown,
-               "the drain by process 1 (ops 2 to 3, 0.002s to 0.003s) did not say what it took", ""},
+           Row{"0:enqueue1 0:ok 1:drain 1:info", Validity::kUnknown, "@drain-process-not-say", ""},
        }) {
     Check(CheckTotalQueue, row);
   }
@@ -145,15 +121,12 @@ TEST_CASE("what goes in comes out") {
 
 TEST_CASE("sets that are read once") {
   for (const Row& row : {
-           Row{"0:add1 0:ok", Validity::kUnknown, "Set was never read", ""},
+           Row{"0:add1 0:ok", Validity::kUnknown, "@set-never-read", ""},
            Row{"0:add1 0:ok 0:add2 0:info 0:add3 0:ok 0:add'x' 0:ok 1:r 1:ok[1,2,3,'x']", Validity::kValid, "",
                "{'valid?':true,'attempt-count':4,'acknowledged-count':3,'ok-count':4,'ok':'#{1..3 'x'}',"
                "'lost-count':0,'lost':'#{}','recovered-count':1,'recovered':'#{2}','unexpected-count':0,"
                "'unexpected':'#{}'}"},
-           Row{"0:add1 0:ok 1:r 1:ok[1] 1:r 1:ok[5,6]", Validity::kInvalid,
-               "lost: the last read, by process 1 (ops 4 to 5, 0.004s to 0.005s), misses acknowledged elements: "
-               "#{1}; unexpected: the last read, by process 1 (ops 4 to 5, 0.004s to 0.005s), has elements that "
-               "nobody asked to add: #{5..6}; ", ""},
+           Row{"0:add1 0:ok 1:r 1:ok[1] 1:r 1:ok[5,6]", Validity::kInvalid, "@lost-last-read-process", ""},
        }) {
     Check(CheckSet, row);
   }

@@ -14,6 +14,7 @@
 #include "tests/checkers/txn_naive.h"
 #include "tests/checkers/txn_notation.h"
 #include "tests/checkers/txn_random.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 
 namespace gyre::transactions_test {
@@ -126,35 +127,25 @@ TEST_CASE("what cannot be judged is unknown, and why") {
     const char* history;
     const char* error;
   } kCases[] = {
-      {"0=wx1", "op 1: [\"w\",\"x\",1] is neither a read, \"r\", nor a write, \"append\""},
-      {"0=ax1 1=ax1",
-       "op 2: value 1 is appended to key \"x\" a second time; elements of a key must differ for reads to tell their "
-       "order"},
+      {"0=wx1", "@neither-read-nor-write"},
+      {"0=ax1 1=ax1", "@value-appended-key-second"},
   };
   for (const auto& c : kCases) {
     const Verdict verdict = CheckListAppend(ParseTxns(c.history), {});
     CHECK(verdict.valid == Validity::kUnknown);
-    CHECK(verdict.details.Find("error")->AsString() == c.error);
+    CHECK(verdict.details.Find("error")->AsString() == Golden(c.error));
   }
   CHECK(Names(CheckListAppend(ParseTxns("0=ax1"), {}).details, "anomaly-types") == "empty-transaction-graph");
   CHECK(CheckListAppend(ParseTxns(""), {}).valid == Validity::kUnknown);
   CHECK(CheckRwRegister(ParseTxns("0=wx1 1=wx1 2=rx1", Notes::kRegisters), {}).details.Find("error")->AsString() ==
-        "key \"x\" had value 1 written by more than one op: 1 and 3; values of a key must differ for reads to tell "
-        "whose they are");
+        Golden("@key-value-written-more"));
 }
 
 TEST_CASE("a cycle is explained step by step") {
   const History history = ParseTxns("0+rx_,ay1 1+ry_,ax1 0. 1. 2=rx1,ry1");
   const Verdict verdict = CheckListAppend(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "a cycle of 2 transactions. Let:\n"
-        "  T1 = process 0 (ops 0 to 2, 0.000s to 0.002s): [[\"r\",\"x\",null],[\"append\",\"y\",1]]\n"
-        "  T2 = process 1 (ops 1 to 3, 0.001s to 0.003s): [[\"r\",\"y\",null],[\"append\",\"x\",1]]\n"
-        "Then:\n"
-        "  - T1 < T2, because T1 observed the initial (nil) state of \"x\", which T2 created by appending 1.\n"
-        "  - However, T2 < T1, because T2 observed the initial (nil) state of \"y\", which T1 created by appending 1: "
-        "a contradiction!");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@cycle-transactions-let-process"));
   CHECK(verdict.anomalies[0].witness.Find("cycle")->Dump() == "[[0,2],[1,3]]");
 }
 
@@ -162,16 +153,7 @@ TEST_CASE("registers: a cycle of edges that follow from others is told with what
   const History history = ParseTxns("0=wx1 0=wx2 1=rx1", Notes::kRegisters);
   const Verdict verdict = CheckRwRegister(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "no order of transactions explains what these read. Let:\n"
-        "  T1 = process 1 (ops 4 to 5, 0.004s to 0.005s): [[\"r\",\"x\",1]]\n"
-        "  T2 = process 0 (ops 2 to 3, 0.002s to 0.003s): [[\"w\",\"x\",2]]\n"
-        "  T3 = process 0 (ops 0 to 1, 0.000s to 0.001s): [[\"w\",\"x\",1]]\n"
-        "Then:\n"
-        "  - T3 < T2, because T3 completed at index 1, 0.001 seconds before the invocation of T2, at index 2.\n"
-        "  - T1 < T2, because T1 read key \"x\" = 1, which T3 wrote, and T2, which comes after that, set it to 2.\n"
-        "  - However, T2 < T1, because T2 completed at index 3, 0.001 seconds before the invocation of T1, at index 4: "
-        "a contradiction!");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@no-order-transactions-explains"));
   CHECK(verdict.anomalies[0].witness.Find("cycle")->Dump() == "[[4,5],[2,3]]");
 }
 

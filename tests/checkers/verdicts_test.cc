@@ -17,6 +17,7 @@
 #include "checkers/witness.h"
 #include "sim/base/float64.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/sentence.h"
 #include "tools/explain/words/verdict.h"
@@ -128,17 +129,14 @@ TEST_CASE("stats: that nothing succeeded is unknown, with the commonest error; i
   } kRows[] = {
       {Ended({{"read", OpType::kFail, no_leader},
               {"write", OpType::kFail, no_leader},
-              {"cas", OpType::kFail, no_leader}}),
-       "no operation succeeded: 3 of 3 failed: no leader"},
+              {"cas", OpType::kFail, no_leader}}), "@no-operation-succeeded-failed"},
       {Ended({{"read", OpType::kFail, no_leader},
               {"write", OpType::kInfo, "net-timeout"},
-              {"cas", OpType::kFail, no_leader}}),
-       "no operation succeeded: 2 of 3 failed: no leader"},
-      {Ended({{"read", OpType::kOk, {}}, {"write", OpType::kFail, no_text}}),
-       "no write operation succeeded: 1 of 1 failed: temporarily-unavailable"},
+              {"cas", OpType::kFail, no_leader}}), "@no-operation-succeeded-failed-2"},
+      {Ended({{"read", OpType::kOk, {}}, {"write", OpType::kFail, no_text}}), "@no-write-operation-succeeded"},
       {Ended({{"echo", OpType::kInfo, "net-timeout"}, {"echo", OpType::kInfo, "net-timeout"}}),
-       "no echo operation succeeded: 2 of 2 ended without a known outcome: net-timeout"},
-      {Ended({{"echo", OpType::kFail, Json::Array{99, Json()}}}), "no echo operation succeeded: 1 of 1 failed: 99"},
+       "@no-echo-ended-without-known"},
+      {Ended({{"echo", OpType::kFail, Json::Array{99, Json()}}}), "@no-echo-succeeded-failed"},
   };
   CheckOptions available;
   available.availability_asked = true;
@@ -146,7 +144,7 @@ TEST_CASE("stats: that nothing succeeded is unknown, with the commonest error; i
     const Verdict verdict = CheckStats(row.history, {});
     REQUIRE(verdict.anomalies.size() == 1);
     CHECK(verdict.anomalies[0].kind == "no-success");
-    CHECK(TextOf(verdict.anomalies[0], row.history, {}) == row.text);
+    CHECK(TextOf(verdict.anomalies[0], row.history, {}) == Golden(row.text));
     CHECK(verdict.valid == Validity::kUnknown);
     CHECK(CheckStats(row.history, Maelstrom()).valid == Validity::kInvalid);
     CHECK(CheckStats(row.history, available).valid == Validity::kInvalid);
@@ -166,10 +164,9 @@ TEST_CASE("stats: a valid run of which hardly anything succeeded, or no read ret
   const std::vector<End> refused = many(19, "write", OpType::kFail, no_leader);
   const auto reads = [&](const char* value) { return many(10, "read", OpType::kOk, FromJson(value)); };
   const auto txns = [&](const char* value) { return many(10, "txn", OpType::kOk, FromJson(value)); };
-  const std::string nothing = "None of 10 reads returned anything";
+  const std::string nothing = "@none-reads-returned-anything";
   const std::pair<History, std::string> kRows[] = {
-      {both(refused, many(1, "write", OpType::kOk, 1)),
-       "Hardly any operation succeeded: 19 of 20 failed: no leader"},
+      {both(refused, many(1, "write", OpType::kOk, 1)), "@hardly-any-operation-succeeded"},
       {both(refused, many(3, "write", OpType::kOk, 1)), ""},
       {Ended(reads("null")), nothing},
       {Ended(reads("[]")), nothing},
@@ -184,7 +181,7 @@ TEST_CASE("stats: a valid run of which hardly anything succeeded, or no read ret
   };
   for (const auto& [history, text] : kRows) {
     const std::optional<Anomaly> doubt = WhyValidMeansLittle(history);
-    CHECK((doubt.has_value() ? TextOf(*doubt, history, {}) : "") == text);
+    CHECK((doubt.has_value() ? TextOf(*doubt, history, {}) : "") == Golden(text));
   }
 }
 
@@ -249,9 +246,7 @@ TEST_CASE("stats: where every cas may have failed by chance, it takes more opera
   const Verdict verdict = CheckStats(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
   CHECK(verdict.anomalies[0].kind == "no-success");
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "no cas operation succeeded of 18, too few to tell why: run more of them (--time-limit, --rate). A cas fails "
-        "where its key has another value, and of the other operations 19 of 20 succeeded");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@no-cas-operation-succeeded"));
   CHECK(verdict.details.Find("valid?")->AsString() == "unknown");
   CHECK(verdict.details.Find("by-f")->Find("cas")->Find("valid?")->AsString() == "unknown");
   CHECK(*verdict.details.Find("by-f")->Find("read")->Find("valid?") == Json(true));
@@ -346,13 +341,10 @@ TEST_CASE("availability") {
   const History history = Parse("0:r 0:fail 0:r 0:ok");
   const Verdict verdict = CheckAvailability(history, nine_tenths);
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "only 1 of 2 operations succeeded, a fraction of 0.5, where --availability asks for at least 0.9");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@only-operations-succeeded"));
   for (const char* bad : {"1.1", "-1", "half", ".", "0.1.2", "0.12345678901", "99999999999999999999"}) {
     CAPTURE(bad);
-    CHECK(ParseAvailability(bad).status().message() ==
-          "--availability is \"" + std::string(bad) +
-              "\", but must be \"total\" or a fraction from 0 to 1, like 0.95");
+    CHECK(ParseAvailability(bad).status().message() == Golden("@availability-must-total-fraction", {{"bad", bad}}));
   }
 }
 
@@ -409,25 +401,17 @@ TEST_CASE("echo in words") {
     const char* text;
   };
   for (const Row& row : {
-           Row{"0:echo'hi' 5:echo'hi' 5:ok{'echo':'ho'}",
-               "process 5 at n2 asked for an echo of \"hi\" (ops 1 to 2, 0.001s to 0.002s) and got \"ho\"."},
-           Row{"0:echo'hi' 0:ok{'ohce':1}",
-               "process 0 at n1 asked for an echo of \"hi\" (ops 0 to 1, 0.000s to 0.001s) and the reply has no "
-               "\"echo\": {\"ohce\":1}"},
-           Row{"0:echo'hi' 0:fail",
-               "process 0 at n1 asked for an echo of \"hi\" (ops 0 to 1, 0.000s to 0.001s) and was refused: null"},
-           Row{"0:echo9007199254740993 0:ok{'echo':9007199254740992}",
-               "process 0 at n1 asked for an echo of 9007199254740993 (ops 0 to 1, 0.000s to 0.001s) and got "
-               "9007199254740992. 9007199254740993 is beyond 2^53 and came back as 9007199254740992, the nearest "
-               "float64: the node's JSON library reads integers as floating point; have it keep integers, or send such "
-               "numbers as strings."},
+           Row{"0:echo'hi' 5:echo'hi' 5:ok{'echo':'ho'}", "@process-asked-got-ho"},
+           Row{"0:echo'hi' 0:ok{'ohce':1}", "@process-asked-reply-no-echo"},
+           Row{"0:echo'hi' 0:fail", "@process-asked-refused-null"},
+           Row{"0:echo9007199254740993 0:ok{'echo':9007199254740992}", "@process-asked-echo-got"},
        }) {
     CAPTURE(row.history);
     const History history = Parse(row.history);
     const CheckOptions options = At({"n1", "n2"}, 4);
     const Verdict verdict = CheckEcho(history, options);
     REQUIRE(verdict.anomalies.size() == 1);
-    CHECK(TextOf(verdict.anomalies[0], history, options) == row.text);
+    CHECK(TextOf(verdict.anomalies[0], history, options) == Golden(row.text));
   }
 }
 
@@ -461,17 +445,14 @@ TEST_CASE("values that came back changed") {
     const char* text;
   };
   for (const Row& row : {
-           Row{"0", "'0'",
-               " 0 was sent and came back as \"0\", a string: keep the type that a value has in the request."},
-           Row{"'0'", "0",
-               " \"0\" was sent and came back as 0, which is no string: keep the type that a value has in the "
-               "request."},
+           Row{"0", "'0'", "@sent-came-back-string"},
+           Row{"'0'", "0", "@sent-came-back-no"},
            Row{"0", "'1'", ""},
            Row{"0", "1", ""},
            Row{"'0'", "'0'", ""},
        }) {
     CAPTURE(row.sent);
-    CHECK(HowItChanged(FromJson(row.sent), FromJson(row.received)) == row.text);
+    CHECK(HowItChanged(FromJson(row.sent), FromJson(row.received)) == Golden(row.text));
   }
 }
 
@@ -512,17 +493,12 @@ TEST_CASE("unique ids in words") {
   History history = Parse("0:gen 1:gen 0:ok7 1:ok7");
   Verdict verdict = CheckUniqueIds(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, At({"n1", "n2"}, 2)) ==
-        "the id 7 was given 2 times: to process 0 at n1 (ops 0 to 2, 0.000s to 0.002s); to process 1 at n2 (ops 1 to "
-        "3, 0.001s to 0.003s)");
+  CHECK(TextOf(verdict.anomalies[0], history, At({"n1", "n2"}, 2)) == Golden("@id-given-process-process"));
   CHECK(verdict.anomalies[0].witness.Dump() == R"({"id":7,"count":2,"ops":[[0,2],[1,3]]})");
   history = Parse("0:gen 0:ok1e300 0:gen 0:ok1e300 0:gen 0:ok1e300 0:gen 0:ok1e300");
   verdict = CheckUniqueIds(history, {});
   REQUIRE(verdict.anomalies.size() == 1);
-  CHECK(TextOf(verdict.anomalies[0], history, {}) ==
-        "the id 1e+300 was given 4 times: to process 0 (ops 0 to 1, 0.000s to 0.001s); to process 0 (ops 2 to 3, "
-        "0.002s to 0.003s); to process 0 (ops 4 to 5, 0.004s to 0.005s); and others. The id is a floating-point number "
-        "beyond 2^53, where neighbouring integers are rounded to one number: use a string or a smaller integer");
+  CHECK(TextOf(verdict.anomalies[0], history, {}) == Golden("@id-given-process-others-id"));
 }
 
 }  // namespace

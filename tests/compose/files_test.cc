@@ -7,6 +7,7 @@
 
 #include "sim/base/concat.h"
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::files_test {
 namespace {
@@ -39,14 +40,13 @@ volumes: {data: }
        "always\n  then first\n  then second\n"},
       {"environment: !reset\n    volumes: !override [/more]\n    restart: !reset null\n    post_start: !reset []",
        "  runs /bin/app|one|two\n  mount volume :/more\n"},
-      {"volumes: {a: b}",
-       "b.yaml:3:14: this is of another kind than at a.yaml:7:14, which it should extend; write both alike."},
+      {"volumes: {a: b}", "@another-kind-should-extend"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.over);
     project.Write("b.yaml", Concat("services:\n  s:\n    ", row.over, "\n"));
     const std::string told = project.Told(std::vector<std::string>{"a.yaml", "b.yaml"});
-    CHECK(told == (row.told.starts_with(' ') ? Concat("s\n", row.told) : row.told));
+    CHECK(told == Golden(row.told.starts_with(' ') ? Concat("s\n", row.told) : row.told));
   }
 }
 
@@ -63,15 +63,15 @@ TEST_CASE("keys that have their own rule for merging") {
       {"environment: {A: 1}", "environment: [!reset A, C=3]", "  env A=1\n  env C=3\n"},
       {"volumes: [./no.conf:/a]", "volumes: [{type: bind, source: yes.conf, target: /a}]",
        "  mount files yes.conf:/a\n"},
-      {"dns: 1.1.1.1, build: {args: {A: 1}}", "dns: [8.8.8.8], build: {args: [B=2]}",
-       "a.yaml:3:19: gyre ignores dns: only the names of services resolve.\n"},
+      {"dns: 1.1.1.1, build: {args: {A: 1}}", "dns: [8.8.8.8], build: {args: [B=2]}", "@ignores-dns-only-names"},
       {"build: ., deploy: {labels: [a=1]}", "build: {target: x}, deploy: {labels: {b: 2}}", ""},
   };
   for (const auto& row : rows) {
     CAPTURE(row.over);
     project.Write("a.yaml", Concat("services:\n  b: {image: app}\n  s: {image: app, ", row.base, "}\n"));
     project.Write("b.yaml", Concat("services:\n  s: {", row.over, "}\n"));
-    CHECK(project.Told(std::vector<std::string>{"a.yaml", "b.yaml"}) == "b\ns\n" + row.told);
+    CHECK(project.Told(std::vector<std::string>{"a.yaml", "b.yaml"}) ==
+          Golden(row.told.starts_with('@') ? row.told : "b\ns\n" + row.told));
   }
 }
 
@@ -97,7 +97,7 @@ TEST_CASE("a folder stands for the files that Docker finds there") {
   CHECK(told("p/docker-compose.yaml") == "a\n");
   project.Write("p/compose.yaml", "services:\n  b: {image: app}\n  a: {image: app}\n");
   CHECK(told("p") == "b\na\n  restart always\n");
-  CHECK(told("empty") == "empty: there is no compose.yaml or docker-compose.yaml in this folder.");
+  CHECK(told("empty") == Golden("@empty-no-folder"));
 }
 
 TEST_CASE("COMPOSE_FILE names the files of a folder") {
@@ -156,14 +156,13 @@ TEST_CASE("a service extends another one, whose paths begin beside its own file"
       {"extends: {file: base/compose.yaml, service: more}\n    environment: {A: 2}",
        "s\n  env A=2\n  env B=1\n  mount files base/data:/data\n"},
       {"extends: t\n  t:\n    extends: {file: base/compose.yaml, service: base}", Concat("s\n", base, "t\n", base)},
-      {"extends: {file: base/compose.yaml, service: bass}",
-       "docker-compose.yaml:3:14: there is no service \"bass\" to extend in base/compose.yaml."},
-      {"extends: {file: none.yaml, service: a}", "docker-compose.yaml:3:21: there is no none.yaml."},
-      {"extends: {file: base/compose.yaml, service: loop}", "base/compose.yaml:9:19: loop extends itself."},
+      {"extends: {file: base/compose.yaml, service: bass}", "@no-service-bass-extend"},
+      {"extends: {file: none.yaml, service: a}", "@no"},
+      {"extends: {file: base/compose.yaml, service: loop}", "@loop-extends-itself"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.over);
-    CHECK(project.Told(Concat("services:\n  s:\n    ", row.over, "\n")) == row.told);
+    CHECK(project.Told(Concat("services:\n  s:\n    ", row.over, "\n")) == Golden(row.told));
   }
 }
 
@@ -178,18 +177,16 @@ TEST_CASE("a file includes others, which are projects of their own") {
   const std::string services = "\nservices:\n  s: {image: app, depends_on: [db]}\n";
   const Row rows[] = {
       {"[db/compose.yaml]", "db\n  runs /bin/app|own\n  env A=1\ns\n  after db starts\n"},
-      {"[{path: [db/compose.yaml, db/over.yaml], env_file: db/a.env}]",
-       "db\n  env A=1\n  restart always\ns\n  after db starts\n"
-       "docker-compose.yaml: the variable X is not set, and counts as empty.\n"},
+      {"[{path: [db/compose.yaml, db/over.yaml], env_file: db/a.env}]", "@db-env-restart-always"},
       {"[{path: db/compose.yaml, env_file: [db/.env, db/later.env]}]",
        "db\n  runs /bin/app|later-own\n  env A=1\ns\n  after db starts\n"},
-      {"[loop.yaml]", "loop.yaml:1:11: docker-compose.yaml includes itself."},
-      {"[none.yaml]", "none.yaml: cannot open none.yaml: No such file or directory."},
-      {"[{}]", "docker-compose.yaml:1:11: include takes a list of files."},
+      {"[loop.yaml]", "@includes-itself"},
+      {"[none.yaml]", "@cannot-open-no-such"},
+      {"[{}]", "@include-takes-list-files"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.over);
-    CHECK(project.Told(Concat("include: ", row.over, services)) == row.told);
+    CHECK(project.Told(Concat("include: ", row.over, services)) == Golden(row.told));
   }
 }
 
@@ -205,24 +202,20 @@ TEST_CASE("secrets and configs are files") {
       {"secrets: [{source: password, target: db}]", "s\n  mount files password.txt:/run/secrets/db read-only\n"},
       {"secrets: [{source: password, target: /db}]", "s\n  mount files password.txt:/db read-only\n"},
       {"configs: [c]", "s\n  mount files password.txt:/c read-only\n"},
-      {"secrets: [c]",
-       "docker-compose.yaml:6:15: there is no secret \"c\": name its file below secrets at the end of the file."},
-      {"secrets: [gone]", "docker-compose.yaml:6:15: there is no gone.txt; create it first."},
-      {"secrets: [text]",
-       "docker-compose.yaml:6:15: the secret \"text\" is not a file: write it into one, and name that with file: "
-       "./text."},
+      {"secrets: [c]", "@no-secret-name-file"},
+      {"secrets: [gone]", "@no-gone-txt-create"},
+      {"secrets: [text]", "@secret-text-not-file"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.over);
-    CHECK(project.Told(Concat(shared, row.over, "\n")) == row.told);
+    CHECK(project.Told(Concat(shared, row.over, "\n")) == Golden(row.told));
   }
 }
 
 TEST_CASE("images that are built have the names that Docker gives them") {
   compose_test::Project project;
   const std::string text = "name: My.Project\nservices:\n  a:\n    build: .\n";
-  CHECK(project.Told(text) ==
-        "docker-compose.yaml:4:12: there is no image myproject-a. `docker compose build` makes it.");
+  CHECK(project.Told(text) == Golden("@no-image-myproject-build"));
   project.AddImage("myproject_a");
   CHECK(project.Told(text) == "a\n  image myproject_a\n");
   project.AddImage("myproject-a");
@@ -240,14 +233,11 @@ TEST_CASE("without an engine, a build context that is newer than its image gets 
   }
   const auto told = [&] { return project.Told(std::vector<std::string>{"p"}); };
   const std::string quiet = "a\n  mount files p/mounted:/m\n";
-  const std::string advice =
-      " is newer than the image app, so this run may test old code. Build and save the image again, and pass it with "
-      "--images.\n";
   CHECK(told() == quiet);
   project.Write("p/src/deep/main.go", "");
-  CHECK(told() == quiet + "p/compose.yaml:2:14: src/deep/main.go" + advice);
+  CHECK(told() == Golden("@src-deep-main-go", {{"quiet", quiet}}));
   project.Write("p/docs/api.txt", "");
-  CHECK(told() == quiet + "p/compose.yaml:2:14: docs/api.txt" + advice);
+  CHECK(told() == Golden("@docs-api-txt-newer", {{"quiet", quiet}}));
   project.SetBuild(0, true);
   CHECK(told() == quiet);
   project.SetBuild(int64_t{1} << 40, false);
@@ -256,25 +246,21 @@ TEST_CASE("without an engine, a build context that is newer than its image gets 
 
 TEST_CASE("missing images are named at once") {
   const compose_test::Project project;
-  CHECK(project.Told("services:\n  a: {image: x}\n  b: {image: app}\n  c: {image: x}\n") ==
-        "docker-compose.yaml:2:14: there is no image x.");
+  CHECK(project.Told("services:\n  a: {image: x}\n  b: {image: app}\n  c: {image: x}\n") == Golden("@no-image"));
   CHECK(project.Told("name: p\nservices:\n  a: {image: \"x:1\"}\n  b: {image: app}\n  c: {build: .}\n") ==
-        "docker-compose.yaml: 2 images are not here: p-c, x:1. Save them where they are after `docker compose build` "
-        "by `docker "
-        "save p-c x:1 -o images.tar`, and pass them with --images images.tar.");
+        Golden("@images-not-save-them"));
 }
 
 TEST_CASE("profiles leave services out") {
   const compose_test::Project project;
   const std::string text = "services:\n  a: {image: app}\n  b: {image: app, profiles: [debug, x]}\n";
-  CHECK(project.Told(text) == "a\ndocker-compose.yaml:3:3: b is left out; COMPOSE_PROFILES=debug includes it.\n");
+  CHECK(project.Told(text) == Golden("@left-out-profiles-debug"));
   for (const char* profiles : {"x,y", "y, x", "y,*"}) {
     project.Write(".env", Concat("COMPOSE_PROFILES=", profiles));
     CHECK(project.Told(text) == "a\nb\n");
   }
   project.Write(".env", "");
-  CHECK(project.Told("services:\n  b: {image: app, profiles: [debug]}\n") ==
-        "docker-compose.yaml: all services have profiles: set COMPOSE_PROFILES to one of them.");
+  CHECK(project.Told("services:\n  b: {image: app, profiles: [debug]}\n") == Golden("@services-profiles-set-profiles"));
 }
 
 }  // namespace

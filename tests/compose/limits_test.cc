@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::compose_limits_test {
 namespace {
@@ -37,33 +38,31 @@ std::string Sentence(const compose_test::Project& project, const std::string& te
 TEST_CASE("the limits of a file") {
   const compose_test::Project project;
   const std::string aliases = Repeat("x-THIS: &aTHIS [*aPREV, *aPREV, *aPREV, *aPREV, *aPREV, *aPREV, *aPREV]\n", 9);
-  const std::string too_deep = "maps and lists are nested more than 64 deep.";
+  const std::string too_deep = "@maps-lists-nested-more";
   const Row rows[] = {
-      {"x-0: &a0 x\n" + aliases, "more than 200,000 values, with those of aliases."},
-      {"x-0: &a0 " + std::string(100000, 'x') + "\n" + aliases, "more than 16 MiB of text, with that of aliases."},
+      {"x-0: &a0 x\n" + aliases, "@more-values-those-aliases"},
+      {"x-0: &a0 " + std::string(100000, 'x') + "\n" + aliases, "@more-mib-text-aliases"},
       {"x-a:\n" + Repeat("  kTHIS: v\n", 10000), "a\n"},
-      {"x-a:\n" + Repeat("  kTHIS: v\n", 10001), "a map or a list has more than 10,000 entries."},
+      {"x-a:\n" + Repeat("  kTHIS: v\n", 10001), "@map-list-more-entries"},
       {"x-a: " + Repeat("[", 63) + Repeat("]", 63) + "\n", "a\n"},
       {"x-a: " + Repeat("[", 64) + Repeat("]", 64) + "\n", too_deep},
       {"x-0: &a0 x\n" + Repeat("x-THIS: &aTHIS [*aPREV]\n", 64), too_deep},
       {"x-a: " + Repeat("${GYRE_N:-", 64) + Repeat("}", 64) + "\n", "a\n"},
-      {"x-a: " + Repeat("${GYRE_N:-", 5000) + Repeat("}", 5000) + "\n",
-       "variables are nested more than 64 deep; use fewer."},
-      {"include: [/dev/zero]\n", "the file has more than 16 MiB."},
+      {"x-a: " + Repeat("${GYRE_N:-", 5000) + Repeat("}", 5000) + "\n", "@variables-nested-more-deep"},
+      {"include: [/dev/zero]\n", "@file-more-mib"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text.substr(0, 60));
-    CHECK(Sentence(project, Concat(row.text, kService)) == row.expected);
+    CHECK(Sentence(project, Concat(row.text, kService)) == Golden(row.expected));
   }
 }
 
 TEST_CASE("the limits of variables") {
   const compose_test::Project project;
   project.Write(".env", "GYRE_0=xx\n" + Repeat("GYRE_THIS=${GYRE_PREV}${GYRE_PREV}\n", 40));
-  CHECK(Sentence(project, std::string(kService)) ==
-        "line 25: the variables expand to more than 32 MiB in all; put large values in files.");
+  CHECK(Sentence(project, std::string(kService)) == Golden("@line-variables-expand-more"));
   project.Write(".env", Repeat("GYRE_THIS=1\n", 10001));
-  CHECK(Sentence(project, std::string(kService)) == "line 10001: the file has more than 10,000 variables.");
+  CHECK(Sentence(project, std::string(kService)) == Golden("@line-file-more-variables"));
 }
 
 TEST_CASE("the limits of a project") {
@@ -74,18 +73,16 @@ TEST_CASE("the limits of a project") {
   }
   const std::string large = Concat("services:\n  a: {image: app, command: ", std::string(1 << 20, 'x'), "}\n");
   const Row rows[] = {
-      {"include: [deep1]", "include is nested more than 64 deep."},
-      {"include: [wide1]", "with include and extends, the project has more than 1,000 files or documents."},
-      {"services:\n" + Repeat("  sTHIS: {extends: sNEXT}\n", 70), "extends is nested more than 64 deep."},
-      {large + Repeat("  sTHIS: {extends: a}\n", 40),
-       "with include and extends, the project has more than 500,000 values or 32 MiB of text."},
-      {"services:\n" + Repeat("  sTHIS: {image: app, scale: 501}\n", 2), "the project has more than 1,000 containers."},
-      {"services:\n  a: {image: app, ports: [" + Repeat("1-65535:1-65535, ", 16) + "]}",
-       "the port ranges have more than 1,000,000 ports in all; make them smaller."},
+      {"include: [deep1]", "@include-nested-more-deep"},
+      {"include: [wide1]", "@include-extends-files-documents"},
+      {"services:\n" + Repeat("  sTHIS: {extends: sNEXT}\n", 70), "@extends-nested-more-deep"},
+      {large + Repeat("  sTHIS: {extends: a}\n", 40), "@include-extends-values-mib-text"},
+      {"services:\n" + Repeat("  sTHIS: {image: app, scale: 501}\n", 2), "@project-more-containers"},
+      {"services:\n  a: {image: app, ports: [" + Repeat("1-65535:1-65535, ", 16) + "]}", "@port-ranges-more-ports"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text.substr(0, 60));
-    CHECK(Sentence(project, row.text) == row.expected);
+    CHECK(Sentence(project, row.text) == Golden(row.expected));
   }
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::network_test {
 namespace {
@@ -44,7 +45,6 @@ std::string Names(const Container& container) { return Concat(" ", absl::StrJoin
 std::string Ipv6(const Container& container) { return container.network.has_ipv6 ? " yes" : " no"; }
 
 TEST_CASE("the syntax of ports") {
-  const std::string not_a_port = "\" is not a port from 1 to 65535, or a range such as 8080-8089.";
   const Row rows[] = {
       {"[8080:80, 22:22]", "a: 8080>80 22>22"},
       {"[53:53/udp, 53:53/TCP, 54:54/]", "a: 53>53/udp 53>53 54>54"},
@@ -53,41 +53,37 @@ TEST_CASE("the syntax of ports") {
       {R"([127.0.0.1:1:1, 0.0.0.0:2:2, "[::1]:3:3", "::1:4:4", "[::]:2:2"])", "a: 1>1 2>2 3>3 4>4"},
       {R"([80, 80-89, "127.0.0.1::80", "0:80", ":80", {target: 80}])", "a:"},
       {"[{target: 80, published: 8080, protocol: udp, host_ip: 127.0.0.1, mode: host, name: web}]", "a: 8080>80/udp"},
-      {"[10.1.1.1:80:80]", "a:; 4:13: ports on 10.1.1.1 are not published: a test reaches ports on localhost."},
-      {"[80:80/sctp]", "a:; 4:13: SCTP ports are not published."},
-      {"[70000:80]", "4:13: \"70000" + not_a_port},
-      {"[80:0]", "4:13: \"0" + not_a_port},
-      {"[81-80]", "4:13: \"81-80" + not_a_port},
-      {"[8080:80-81]", "4:13: 8080 and 80-81 must have the same number of ports."},
-      {"[localhost:80:80]", "4:13: \"localhost\" is not an IP address; write 127.0.0.1, or leave it out."},
-      {"[80/http]", "4:13: \"http\" is not a protocol; write tcp or udp."},
-      {"[{published: 80}]", "4:13: this entry of ports has no container port; write \"8080:80\", or give it a target."},
-      {"8080:80", "4:12: ports takes a list, such as [\"8080:80\"]."},
+      {"[10.1.1.1:80:80]", "@ports-not-published-test"},
+      {"[80:80/sctp]", "@sctp-ports-not-published"},
+      {"[70000:80]", "@not-port-range-such"},
+      {"[80:0]", "@not-port-range-such-2"},
+      {"[81-80]", "@not-port-range-such-3"},
+      {"[8080:80-81]", "@must-same-number-ports"},
+      {"[localhost:80:80]", "@localhost-not-ip-address"},
+      {"[80/http]", "@http-not-protocol-write"},
+      {"[{published: 80}]", "@entry-ports-no-container"},
+      {"8080:80", "@ports-takes-list-such"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
-    CHECK(Describe("services:\n  a:\n    image: app\n    ports: " + row.text, Ports) == row.expected);
+    CHECK(Describe("services:\n  a:\n    image: app\n    ports: " + row.text, Ports) == Golden(row.expected));
   }
 }
 
 TEST_CASE("a port of localhost leads to one container") {
   const Row rows[] = {
-      {"a: {image: app, ports: [80:80]}\n  b: {image: app, ports: [80:81]}",
-       "3:27: port 80 is already published by a; give b another port, or a range such as \"8080-8089:81\"."},
-      {"a: {image: app, ports: [80:80], scale: 2}",
-       "2:27: port 80 is already published by a-1; give a-2 another port, or a range such as \"8080-8089:80\"."},
+      {"a: {image: app, ports: [80:80]}\n  b: {image: app, ports: [80:81]}", "@port-already-published-give"},
+      {"a: {image: app, ports: [80:80], scale: 2}", "@port-already-published-give-2"},
       {"a: {image: app, ports: [80-82:80], scale: 2}\n  b: {image: app, ports: [81:1]}",
        "a-1: 80>80; a-2: 82>80; b: 81>1"},
-      {"a: {image: app, ports: [80-81:80], scale: 3}",
-       "2:27: no port from 80 to 81 is left for a-3; make the range larger."},
+      {"a: {image: app, ports: [80-81:80], scale: 3}", "@no-port-left-make"},
       {"a: {image: app, ports: [80:80], network_mode: none}\n  b: {image: app, ports: [80:80]}", "a:; b: 80>80"},
       {"a: {image: app, ports: [127.0.0.1:80:80]}\n  b: {image: app, ports: [\"[::1]:80:80\"]}",
-       "a: 80>80; b:; 3:27: a port of localhost leads to the same container over IPv4 and IPv6, so b does not get the "
-       "ports that a has."},
+       "@port-localhost-leads-same"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
-    CHECK(Describe("services:\n  " + row.text, Ports) == row.expected);
+    CHECK(Describe("services:\n  " + row.text, Ports) == Golden(row.expected));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::relations_test {
 namespace {
@@ -17,7 +18,7 @@ struct Row {
 void CheckRows(const compose_test::Project& project, std::initializer_list<Row> rows) {
   for (const Row& row : rows) {
     CAPTURE(row.text);
-    CHECK(project.Told(row.text) == row.told);
+    CHECK(project.Told(row.text) == Golden(row.told));
   }
 }
 
@@ -29,18 +30,14 @@ TEST_CASE("dependencies") {
        {"services:\n  a: {image: app, depends_on: {b: {condition: service_completed_successfully}}}\n  b: {image: app, "
         "scale: 2}\n",
         "a\n  after b-1 ends well\n  after b-2 ends well\nb-1\n  also b\nb-2\n  also b\n"},
-       {"services:\n  a: {image: app, depends_on: [bee]}\n  beer: {image: app}\n",
-        "docker-compose.yaml:2:32: there is no service \"bee\"; the nearest is \"beer\"."},
+       {"services:\n  a: {image: app, depends_on: [bee]}\n  beer: {image: app}\n", "@no-service-bee-nearest"},
        {"services:\n  a: {image: app, depends_on: {b: {required: false}}}\n", "a\n"},
        {"services:\n  a: {image: app, depends_on: {b: {condition: healthy}}}\n  b: {image: app}\n",
-        "docker-compose.yaml:2:47: there is no condition \"healthy\": write service_started, service_healthy or "
-        "service_completed_successfully."},
+        "@no-condition-healthy-write"},
        {"services:\n  a: {image: app, depends_on: {b: {condition: service_healthy}}}\n  b: {image: app}\n",
-        "docker-compose.yaml:2:32: b has no health check, so it is never healthy: give it a healthcheck, or wait for "
-        "service_started."},
+        "@no-health-check-never"},
        {"services:\n  z: {image: app, depends_on: [a]}\n  a: {image: app, depends_on: [b]}\n  b: {image: app, links: "
-        "[\"a:db\"]}\n",
-        "docker-compose.yaml:3:3: these services wait for each other: a, b, a; remove one of depends_on."}});
+        "[\"a:db\"]}\n", "@services-wait-each-other"}});
 }
 
 TEST_CASE("names") {
@@ -49,19 +46,12 @@ TEST_CASE("names") {
               "b, c]}}}\n",
               "a\n  after b starts\nb\n  also c\n  also db\n"},
              {"services:\n  a: {image: app, deploy: {replicas: 2}}\n", "a-1\n  also a\na-2\n  also a\n"},
-             {"services:\n  a: {image: app, scale: 4000000000}\n",
-              "docker-compose.yaml:2:26: a service has up to 1000 replicas."},
-             {"services:\n  a: {image: app, scale: many}\n",
-              "docker-compose.yaml:2:26: scale takes a whole number, not \"many\"."},
+             {"services:\n  a: {image: app, scale: 4000000000}\n", "@service-up-replicas"},
+             {"services:\n  a: {image: app, scale: many}\n", "@scale-takes-whole-number"},
              {"services:\n  a: {image: app, scale: 0}\n  b: {image: app}\n", "b\n"},
-             {"services:\n  a: {image: app, scale: 2}\n  a-2: {image: app}\n",
-              "docker-compose.yaml:3:3: there are two nodes called a-2; choose another name."},
-             {"services:\n  a: {image: app, hostname: my db}\n",
-              "docker-compose.yaml:2:3: \"my db\" cannot be a name in a network: write letters, digits, \"-\", \".\" "
-              "and \"_\"."},
-             {"services:\n  c0: {image: app}\n",
-              "docker-compose.yaml:2:3: a service cannot be called c0, as c0, c1, ... are gyre's clients; choose "
-              "another name."}});
+             {"services:\n  a: {image: app, scale: 2}\n  a-2: {image: app}\n", "@two-nodes-called-choose"},
+             {"services:\n  a: {image: app, hostname: my db}\n", "@my-db-cannot-name"},
+             {"services:\n  c0: {image: app}\n", "@service-cannot-called-clients"}});
 }
 
 TEST_CASE("names for addresses") {
@@ -72,8 +62,7 @@ TEST_CASE("names for addresses") {
                                       {fixed + "[db=10.5.0.9]}\n", told},
                                       {fixed + "{db: 10.5.0.9}}\n", told},
                                       {fixed + "[\"host.docker.internal:host-gateway\"]}\n",
-                                       "b\n  address 10.5.0.9\na\ndocker-compose.yaml:3:33: host.docker.internal is "
-                                       "outside of the cluster, where nothing answers.\n"}});
+                                       "@address-host-internal-outside"}});
 }
 
 TEST_CASE("addresses are those of the file, or the next ones in its subnets") {
@@ -86,19 +75,15 @@ TEST_CASE("addresses are those of the file, or the next ones in its subnets") {
              {"networks: {default: {ipam: {config: [{subnet: 10.5.0.0/16}]}}}\nservices:\n  a: {image: app}\n",
               "a\n  address 10.5.0.2\n"},
              {network + "  a: {image: app, networks: {net: {ipv4_address: 10.5.0.3}}}\n  b: {image: app, networks: "
-                        "{net: {ipv4_address: 10.5.0.3}}}\n",
-              "docker-compose.yaml:6:50: a has the address 10.5.0.3 already; give b another one."},
-             {network + "  a: {image: app, networks: {net: {ipv4_address: 10.6.0.3}}}\n",
-              "docker-compose.yaml:5:50: 10.6.0.3 is not in the subnet of its network, which begins with 10.5.0.0."},
-             {network + "  a: {image: app, networks: {net: {ipv4_address: 10.5.3}}}\n",
-              "docker-compose.yaml:5:50: \"10.5.3\" is no IPv4 address such as 10.5.0.2."},
-             {network + "  a: {image: app, scale: 6, networks: [net]}\n",
-              "docker-compose.yaml:5:3: the network net has no address left for a-6."},
+                        "{net: {ipv4_address: 10.5.0.3}}}\n", "@address-already-give-another"},
+             {network + "  a: {image: app, networks: {net: {ipv4_address: 10.6.0.3}}}\n", "@not-subnet-network-begins"},
+             {network + "  a: {image: app, networks: {net: {ipv4_address: 10.5.3}}}\n", "@no-address-such"},
+             {network + "  a: {image: app, scale: 6, networks: [net]}\n", "@network-net-no-address"},
              {"networks: {default: {ipam: {config: [{subnet: 10.1.0.0/30}, {subnet: 10.2.0.0/24}]}}}\nservices:\n"
               "  a: {image: app, scale: 2}\n  b: {image: app, networks: {default: {ipv4_address: 10.2.0.9}}}\n",
               "a-1\n  also a\n  address 10.1.0.2\na-2\n  also a\n  address 10.2.0.2\nb\n  address 10.2.0.9\n"},
              {"networks: {net: {ipam: {config: [{subnet: 10.5.0.0}]}}}\nservices:\n  a: {image: app}\n",
-              "docker-compose.yaml:1:43: \"10.5.0.0\" is no subnet such as 10.5.0.0/16."}});
+              "@no-subnet-such"}});
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::compose_test {
 namespace {
@@ -19,7 +20,7 @@ template <size_t kSize>
 void CheckRows(const Project& project, const ServiceRow (&rows)[kSize]) {
   for (const ServiceRow& row : rows) {
     CAPTURE(row.lines);
-    CHECK(project.ToldOfService(row.lines) == row.told);
+    CHECK(project.ToldOfService(row.lines) == Golden(row.told));
   }
 }
 
@@ -35,11 +36,9 @@ TEST_CASE("the program") {
                 {"command: >\n  sh -c\n  'a\n  b'", "  runs /bin/app|sh|-c|a b\n"},
                 {"command: []", "  runs /bin/app|--from-image\n"},
                 {"command:", "  runs /bin/app|--from-image\n"},
-                {"command: a && b",
-                 "  runs /bin/app|a\ndocker-compose.yaml:4:14: command ends before \"&& b\", as with Docker: no shell "
-                 "runs it. Write [sh, -c, \"...\"] for one.\n"},
-                {"command: a 'b", "docker-compose.yaml:4:14: command: a quote does not close."},
-                {"command: {a: b}", "docker-compose.yaml:4:14: command takes a list, not a map."},
+                {"command: a && b", "@runs-bin-app-command"},
+                {"command: a 'b", "@command-quote-not-close"},
+                {"command: {a: b}", "@command-takes-list-not"},
                 {"entrypoint: /own", "  runs /own\n"},
                 {"entrypoint: [/own, 1.10]\ncommand: \"2\"", "  runs /own|1.10|2\n"},
                 {"entrypoint: []", "  runs --from-image\n"},
@@ -49,7 +48,7 @@ TEST_CASE("the program") {
   project.app().command = {};
   CheckRows(project,
             {
-                {"entrypoint: []", "docker-compose.yaml:2:3: the image app names no program; give a a command."},
+                {"entrypoint: []", "@image-app-names-no"},
             });
 }
 
@@ -79,13 +78,13 @@ TEST_CASE("the environment") {
           {"environment: {OF_IMAGE: 12:30:45}", "  env OF_IMAGE=12:30:45\n"},
           {"environment: {OF_IMAGE: 2026-12-23}", "  env OF_IMAGE=2026-12-23\n"},
           {"environment: {OF_IMAGE: 3f2a}", "  env OF_IMAGE=3f2a\n"},
-          {"environment: {OF_IMAGE: [1]}", "docker-compose.yaml:4:29: OF_IMAGE takes text or a number, not a list."},
+          {"environment: {OF_IMAGE: [1]}", "@image-takes-text-number"},
           {"env_file: a.env", "  env FROM=file\n  env OF_IMAGE=2\n  env QUOTED=a b\n"},
           {"env_file: [a.env, b.env]\nenvironment: {QUOTED: c}",
            "  env FROM=other\n  env OF_IMAGE=2\n  env QUOTED=c\n"},
           {"env_file: {path: none.env, required: false}", "  env OF_IMAGE=1\n"},
-          {"env_file: none.env", "docker-compose.yaml:4:15: there is no none.env."},
-          {"env_file: bad.env", "bad.env: line 2: \"no name\" is no name of a variable; write NAME=value."},
+          {"env_file: none.env", "@no-none-env"},
+          {"env_file: bad.env", "@bad-env-line-no"},
       });
 }
 
@@ -99,8 +98,8 @@ TEST_CASE("users are those of the image") {
                 {"user: postgres:daemon", "  user 999:1 in /var/lib/postgresql\n"},
                 {"user: \"1000:1001\"", "  user 1000:1001 in /\n"},
                 {"user: \"1000\"\ngroup_add: [ssl, 5]", "  user 1000:0+101+5 in /\n"},
-                {"user: nobody", "docker-compose.yaml:2:3: there is no user nobody in its /etc/passwd (image app)."},
-                {"user: root:wheel", "docker-compose.yaml:2:3: there is no group wheel in its /etc/group (image app)."},
+                {"user: nobody", "@no-user-nobody-etc"},
+                {"user: root:wheel", "@no-group-wheel-etc"},
             });
   project.app().user = "postgres";
   CheckRows(project, {
@@ -122,12 +121,9 @@ TEST_CASE("health checks") {
                  "  health a|b every 90.000s up to 0.500s, 9 times, from 1.500s each 1.000s\n"},
                 {"healthcheck: {test: [CMD, a], interval: 0s, retries: 0}",
                  "  health a every 30.000s up to 30.000s, 3 times, from 0.000s each 5.000s\n"},
-                {"healthcheck: {test: [curl, -f]}",
-                 "docker-compose.yaml:4:25: test takes a text, or a list that begins with CMD, CMD-SHELL or NONE."},
-                {"healthcheck: {test: a, interval: 30}",
-                 "docker-compose.yaml:4:38: interval takes a time such as 30s or 1m30s, not \"30\"."},
-                {"healthcheck: {test: a, retris: 3}",
-                 "docker-compose.yaml:4:28: healthcheck has no key \"retris\"; the nearest is \"retries\"."},
+                {"healthcheck: {test: [curl, -f]}", "@test-takes-text-list"},
+                {"healthcheck: {test: a, interval: 30}", "@interval-takes-time-such"},
+                {"healthcheck: {test: a, retris: 3}", "@healthcheck-no-key-retris"},
             });
   project.app().shell = {"/bin/bash", "-ec"};
   project.app().health = {.command = {"of-image"}, .interval = Seconds(2)};
@@ -154,25 +150,16 @@ TEST_CASE("volumes and other mounts") {
           {"volumes: [./files:/var/lib/app/]", "  mount files files:/var/lib/app\n"},
           {"volumes: [./files/b.conf:/etc/b.conf:ro, /etc/z]",
            "  mount files files/b.conf:/etc/b.conf read-only\n  mount volume :/etc/z\n  mount volume :/var/lib/app\n"},
-          {"volumes: [files:/a]",
-           "docker-compose.yaml:4:15: there is no volume \"files\": name it below volumes at the end of the "
-           "file, or write ./files for a folder."},
-          {"volumes: [./new/data:/var/lib/app]",
-           "  mount volume _new_data:/var/lib/app\ndocker-compose.yaml:4:15: there is no new/data; an empty "
-           "volume stands in for it.\n"},
-          {"volumes: [./new.conf:/etc/b.conf]", "docker-compose.yaml:4:15: there is no new.conf; create it first."},
+          {"volumes: [files:/a]", "@no-volume-files-name"},
+          {"volumes: [./new/data:/var/lib/app]", "@mount-volume-new-data"},
+          {"volumes: [./new.conf:/etc/b.conf]", "@no-new-conf-create"},
           {"volumes:\n  - {type: bind, source: files, target: /a, read_only: true, bind: {create_host_path: true}}\n  "
            "- type: tmpfs\n    target: /b",
            "  mount files files:/a read-only\n  mount memory :/b\n  mount volume :/var/lib/app\n"},
-          {"volumes: [{type: npipe, source: a, target: /b}]",
-           "docker-compose.yaml:4:15: a volume of the type \"npipe\" is not possible: use bind, volume or tmpfs."},
-          {"volumes: [./files:data]",
-           "docker-compose.yaml:4:15: a volume has an absolute path in the container, not \"data\"."},
-          {"volumes: [a:b:c:d]",
-           "docker-compose.yaml:4:15: \"a:b:c:d\" is no volume such as ./data:/var/lib/data or data:/var/lib/data:ro."},
-          {"volumes: [/var/run/docker.sock:/var/run/docker.sock]",
-           "docker-compose.yaml:4:15: a run cannot reach Docker through its socket: remove this volume, and what uses "
-           "it."},
+          {"volumes: [{type: npipe, source: a, target: /b}]", "@volume-type-npipe-not"},
+          {"volumes: [./files:data]", "@volume-absolute-path-container"},
+          {"volumes: [a:b:c:d]", "@no-volume-such-data"},
+          {"volumes: [/var/run/docker.sock:/var/run/docker.sock]", "@run-cannot-reach-through"},
           {"tmpfs: /run", "  mount memory :/run\n  mount volume :/var/lib/app\n"},
           {"tmpfs: [\"/run:size=64m,mode=1777\", /tmp]",
            "  mount memory :/run\n  mount memory :/tmp\n  mount volume :/var/lib/app\n"},
@@ -193,22 +180,16 @@ TEST_CASE("what else a service says") {
           {"restart: on-failure:5", "  restart on failure, 5 times\n"},
           {"restart: no", ""},
           {"restart: \"no\"", ""},
-          {"restart: never",
-           "docker-compose.yaml:4:14: there is no restart \"never\": write no, always, unless-stopped, on-failure or "
-           "on-failure:3."},
+          {"restart: never", "@no-restart-never-write"},
           {"deploy: {restart_policy: {condition: on-failure, max_attempts: 3}}", "  restart on failure, 3 times\n"},
           {"deploy: {restart_policy: {condition: on-failure, max_attempts: 2}}\nrestart: always",
            "  restart on failure, 2 times\n"},
           {"restart: on-failure:5\ndeploy: {restart_policy: {condition: any}}", "  restart always\n"},
           {"deploy: {restart_policy: {condition: \"no\"}}", ""},
-          {"deploy: {restart_policy: {condition: never}}",
-           "docker-compose.yaml:4:42: there is no restart condition \"never\": write none, on-failure or any."},
+          {"deploy: {restart_policy: {condition: never}}", "@no-restart-condition-never"},
           {"post_start: [{command: mkdir -p /data/primary, user: root}]", "  then mkdir|-p|/data/primary\n"},
-          {"post_start: [{command: a, user: postgres}]",
-           "  then a\ndocker-compose.yaml:4:18: this command runs as the user of a, not as postgres.\n"},
-          {"post_start: [{command: a, working_dir: /b}]",
-           "docker-compose.yaml:4:18: post_start: a command has the environment and the directory of its service; for "
-           "others write [sh, -c, \"cd /there && NAME=value program\"]."},
+          {"post_start: [{command: a, user: postgres}]", "@then-command-runs-user"},
+          {"post_start: [{command: a, working_dir: /b}]", "@post-start-command-environment"},
           {"labels: [\"com.antithesis.exclude_from_faults=network,kill\"]", "  spared network\n  spared kill\n"},
           {"labels: {com.antithesis.exclude_from_faults: \"network, pause\", other: 1}",
            "  spared network\n  spared pause\n"},
@@ -217,10 +198,9 @@ TEST_CASE("what else a service says") {
           {"labels: {com.antithesis.exclude_from_faults: yes}",
            "docker-compose.yaml:4:13: com.antithesis.exclude_from_faults takes clock, disk, kill, network, pause, "
            "stop, throttle, not \"yes\"."},
-          {"networks: {default: {ipv6_address: \"fd00::3\"}}",
-           "docker-compose.yaml:4:40: ipv6_address is not supported; use the service's name, or ipv4_address."},
+          {"networks: {default: {ipv6_address: \"fd00::3\"}}", "@address-not-supported-use"},
           {"ports: [22:22]\nexpose: [1]\nlogging: {driver: none}\ninit: true\ntty: false\ncap_drop: []", ""},
-          {"tty: true", "docker-compose.yaml:4:5: gyre ignores tty: programs have no terminal.\n"},
+          {"tty: true", "@ignores-tty-programs-no"},
           {"x-mine: {anything: 1}", ""},
       });
 }
@@ -252,12 +232,11 @@ TEST_CASE("limits") {
   CheckRows(
       project,
       {
-          {"mem_limit: much", "docker-compose.yaml:4:16: mem_limit takes a size such as 256m or 1.5g, not \"much\"."},
-          {"cpus: -1", "docker-compose.yaml:4:11: cpus takes a number such as 2 or 0.5, not \"-1\"."},
-          {"ulimits: {nofile: {soft: 2, hard: 1}}",
-           "docker-compose.yaml:4:15: the ulimit nofile: soft must not be greater than hard."},
-          {"ulimits: {core: 0}", "docker-compose.yaml:4:15: gyre ignores the ulimit core.\n"},
-          {"sysctls: {kernel.shmmax: 1}", "docker-compose.yaml:4:14: gyre ignores the sysctl kernel.shmmax.\n"},
+          {"mem_limit: much", "@mem-limit-takes-size"},
+          {"cpus: -1", "@cpus-takes-number-such"},
+          {"ulimits: {nofile: {soft: 2, hard: 1}}", "@ulimit-nofile-soft-must"},
+          {"ulimits: {core: 0}", "@ignores-ulimit-core"},
+          {"sysctls: {kernel.shmmax: 1}", "@ignores-sysctl-kernel-shmmax"},
       });
 }
 
@@ -278,7 +257,7 @@ TEST_CASE("options of mounts") {
   CHECK(mount_of("configs: [{source: c, mode: 0400, uid: '3'}]", "configs: {c: {content: 'a=1'}}") ==
         Mount{.kind = Mount::Kind::kText, .target = "/c", .content = "a=1", .mode = 0400, .user = 3});
   CheckRows(project, {{"volumes: [{type: volume, source: v, target: /d, volume: {subpath: a/../..}}]",
-                       "docker-compose.yaml:4:71: subpath takes a relative path inside the volume."}});
+                       "@subpath-takes-relative-path"}});
 }
 
 TEST_CASE("what a run cannot have") {
@@ -286,26 +265,17 @@ TEST_CASE("what a run cannot have") {
   CheckRows(
       project,
       {
-          {"privileged: true",
-           "docker-compose.yaml:4:17: privileged: nothing in a run has rights on this machine; remove it."},
+          {"privileged: true", "@privileged-nothing-run-rights"},
           {"privileged: false", ""},
-          {"devices: [/dev/kvm]",
-           "docker-compose.yaml:4:14: devices: a run has no devices of this machine; remove it."},
+          {"devices: [/dev/kvm]", "@devices-run-no-devices"},
           {"devices: []", ""},
-          {"network_mode: host",
-           "docker-compose.yaml:4:19: each node has an address of its own: remove network_mode, and call other "
-           "services by their names instead of localhost."},
+          {"network_mode: host", "@each-node-address-own"},
           {"network_mode: bridge", ""},
-          {"pid: host",
-           "docker-compose.yaml:4:10: pid: each node has namespaces of its own, so \"host\" is not possible; remove "
-           "it."},
+          {"pid: host", "@pid-each-node-namespaces"},
           {"platform: windows/amd64", ""},
-          {"platform: linux/s390x",
-           "docker-compose.yaml:4:15: this machine cannot run programs for linux/s390x: leave platform out, and use an "
-           "image for linux/amd64."},
-          {"enviroment: {}",
-           "docker-compose.yaml:4:5: a service has no key \"enviroment\"; the nearest is \"environment\"."},
-          {"foo: {}", "docker-compose.yaml:4:5: a service has no key \"foo\"; remove it."},
+          {"platform: linux/s390x", "@machine-cannot-run-programs"},
+          {"enviroment: {}", "@service-no-key-enviroment"},
+          {"foo: {}", "@service-no-key-foo"},
       });
 }
 

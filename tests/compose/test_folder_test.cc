@@ -9,6 +9,7 @@
 
 #include "sim/base/concat.h"
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::test_folder_test {
 namespace {
@@ -49,31 +50,17 @@ TEST_CASE("a file that could never run is refused") {
   const compose_test::Project project;
   project.Write("tests/main/first_fill.sh", "");
   const std::string mount = "volumes: [\"./tests:/opt/antithesis/test/v1\"]";
-  CHECK(project.ToldOfService(mount) ==
-        "docker-compose.yaml:2:3: /opt/antithesis/test/v1/main/first_fill.sh of a is not executable: run chmod +x "
-        "tests/main/first_fill.sh");
+  CHECK(project.ToldOfService(mount) == Golden("@opt-antithesis-run-chmod-tests"));
   project.Write("tests/main/finally_look it", "");
-  CHECK(project.ToldOfService(mount) ==
-        "docker-compose.yaml:2:3: /opt/antithesis/test/v1/main/finally_look it of a and 1 more are not executable: run "
-        "chmod +x "
-        "'tests/main/finally_look it' tests/main/first_fill.sh");
+  CHECK(project.ToldOfService(mount) == Golden("@opt-antithesis-finally-look-more"));
   project.WriteProgram("tests/main/fill.sh");
-  CHECK(project.ToldOfService(mount) ==
-        "docker-compose.yaml:2:3: /opt/antithesis/test/v1/main/fill.sh of a is no test command: the name of one begins "
-        "with first_, "
-        "parallel_driver_, serial_driver_, singleton_driver_, anytime_, eventually_ or finally_, and that of a file "
-        "which these use "
-        "with helper_.");
+  CHECK(project.ToldOfService(mount) == Golden("@opt-antithesis-fill-sh-no"));
 
   project.Write("image" + kFolder + "main/first_fill.sh", "");
-  CHECK(project.ToldOfService("") ==
-        "docker-compose.yaml:2:3: /opt/antithesis/test/v1/main/first_fill.sh of a is not executable: add RUN chmod +x "
-        "to the Dockerfile, "
-        "and build the image again.");
+  CHECK(project.ToldOfService("") == Golden("@opt-antithesis-add-run-chmod"));
   std::filesystem::remove(Concat(project.path(), "/image", kFolder, "main/first_fill.sh"));
   REQUIRE(symlink("/etc/hostname", Concat(project.path(), "/image", kFolder, "main/first_fill.sh").c_str()) == 0);
-  CHECK(project.ToldOfService("") ==
-        "docker-compose.yaml:2:3: /opt/antithesis/test/v1/main/first_fill.sh of a is a symbolic link to nothing.");
+  CHECK(project.ToldOfService("") == Golden("@opt-antithesis-symbolic-link"));
 }
 
 }  // namespace

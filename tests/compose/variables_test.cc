@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::compose::variables_test {
 namespace {
@@ -33,18 +34,17 @@ TEST_CASE("a dollar sign begins a variable") {
       {"$$V $${V} $$$$", "$V ${V} $$"},
       // A shell in the container may make something of these.
       {"$(date) $1 $? 5$", "$(date) $1 $? 5$"},
-      {"${UNSET?}", "the variable UNSET must have a value; set it in the environment or in .env"},
-      {"${EMPTY:?say $V}", "the variable EMPTY must have a value: say value; set it in the environment or in .env"},
-      {"${V", "\"${V\" is no variable such as ${NAME} or ${NAME:-default}; for a dollar sign write $$"},
-      {"${V%x} and more of it",
-       "\"${V%x} and more o...\" is no variable such as ${NAME} or ${NAME:-default}; for a dollar sign write $$"},
-      {"${1}", "\"${1}\" is no variable such as ${NAME} or ${NAME:-default}; for a dollar sign write $$"},
+      {"${UNSET?}", "@variable-unset-must-value"},
+      {"${EMPTY:?say $V}", "@variable-empty-must-value"},
+      {"${V", "@no-variable-such-name"},
+      {"${V%x} and more of it", "@more-no-variable-such"},
+      {"${1}", "@no-variable-such-name-2"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
     std::vector<std::string> unset;
     const absl::StatusOr<std::string> text = Interpolate(row.text, SomeVariables(), &unset);
-    CHECK((text.ok() ? *text : std::string(text.status().message())) == row.expected);
+    CHECK((text.ok() ? *text : std::string(text.status().message())) == Golden(row.expected));
   }
 }
 
@@ -53,7 +53,7 @@ TEST_CASE("files of variables") {
       {"A=1\n\n# comment\n  B = 2  # two\nC=a#b\nD=\nE='$V'\nF=$V\nG=\"${V} \\$V\"",
        "A=1 B=2 C=a#b D= E=$V F=value G=value $V"},
       {"export A=1\nexported=2", "A=1 exported=2"},
-      {"A='it''s'", "line 1: \"'s'\" is no name of a variable; write NAME=value."},
+      {"A='it''s'", "@line-no-name-variable"},
       {"A=\"two\nlines\"\nB=\"\\n\\t\\\"\"", "A=two\nlines B=\n\t\""},
       {"A=#ff0000\nB= # c\nC=a\t#b", "A=#ff0000 B=# c C=a\t#b"},
       {R"(A="a\0101b \0351 \0400 \01 \c" B='\0101')", "A=aAb \u00e9 \\0400 \\01 \\c B=\\0101"},
@@ -61,9 +61,9 @@ TEST_CASE("files of variables") {
       {"A: yaml", "A=yaml"},
       {"V\nUNSET\nB=1", "V=value B=1"},
       {"A=1\nB=${A}2", "A=1 B=12"},
-      {"A=1\nB=\"open", "line 2: a quote does not close."},
-      {"A=1\n=2", "line 2: there is no name before the value; write NAME=value."},
-      {"A=1\nB=${", "line 2: \"${\" is no variable such as ${NAME} or ${NAME:-default}; for a dollar sign write $$."},
+      {"A=1\nB=\"open", "@line-quote-not-close"},
+      {"A=1\n=2", "@line-no-name-before"},
+      {"A=1\nB=${", "@line-no-variable-such"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
@@ -75,7 +75,7 @@ TEST_CASE("files of variables") {
     if (variables.ok()) {
       for (const auto& [name, value] : *variables) told += Concat(told.empty() ? "" : " ", name, "=", value);
     }
-    CHECK(told == row.expected);
+    CHECK(told == Golden(row.expected));
   }
 }
 
@@ -84,16 +84,13 @@ TEST_CASE("the environment comes before .env, and a variable without a value cou
   project.Write(".env", "GYRE_COMPOSE_A=file\r\nGYRE_COMPOSE_B=file\r\n");
   setenv("GYRE_COMPOSE_A", "environment", 1);
   CHECK(project.ToldOfService("command: $GYRE_COMPOSE_A $GYRE_COMPOSE_B \"${GYRE_COMPOSE_C}\"") ==
-        "  runs /bin/app|environment|file|\n"
-        "docker-compose.yaml: the variable GYRE_COMPOSE_C is not set, and counts as empty.\n");
+        Golden("@runs-bin-app-environment"));
   unsetenv("GYRE_COMPOSE_A");
   CHECK(project.ToldOfService("command: $GYRE_COMPOSE_D $GYRE_COMPOSE_C $GYRE_COMPOSE_D") ==
-        "docker-compose.yaml: these variables are not set, and count as empty: GYRE_COMPOSE_C, GYRE_COMPOSE_D.\n");
-  CHECK(project.ToldOfService("command: ${GYRE_COMPOSE_C:?a port}") ==
-        "docker-compose.yaml:4:14: the variable GYRE_COMPOSE_C must have a value: a port; set it in the environment or "
-        "in .env.");
+        Golden("@variables-not-set-count"));
+  CHECK(project.ToldOfService("command: ${GYRE_COMPOSE_C:?a port}") == Golden("@variable-must-value-port"));
   project.Write(".env", "A=\"");
-  CHECK(project.ToldOfService("") == ".env: line 1: a quote does not close.");
+  CHECK(project.ToldOfService("") == Golden("@env-line-quote-not"));
 }
 
 TEST_CASE("an env_file sees the project's variables, then the service's environment, then earlier lines") {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/compose/project.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::compose::yaml_test {
 namespace {
@@ -72,39 +73,30 @@ struct Row {
 TEST_CASE("what is wrong with a file") {
   const compose_test::Project project;
   const Row rows[] = {
-      {"", "docker-compose.yaml: there are no services in it."},
-      {"services:\n", "docker-compose.yaml: there are no services in it."},
-      {"- a\n", "docker-compose.yaml:1:1: a compose file is a map with services in it."},
-      {"services:\n  a:\n    image: gr\xfc\xdf\n",
-       "docker-compose.yaml: line 3 has a byte that is not text in UTF-8; save the file as UTF-8."},
-      {"services:\n\ta:\n\t\timage: app\n",
-       "docker-compose.yaml:2:1: a tab indents this line, and YAML takes only spaces there."},
-      {"version:\u00a0'3'\nservices: {}\n",
-       "docker-compose.yaml:1:1: this line has a no-break space, as in text from a web page; replace it by an ordinary "
-       "one."},
-      {"```yaml\nservices: {}\n", "docker-compose.yaml:1:1: ``` belongs to Markdown; remove this line."},
-      {"services:\n  a:\n    image: app\n   command: x\n",
-       "docker-compose.yaml:4:4: this line is indented differently from the others of its map."},
-      {"services:\n  a:\n    image: app\n    command: [a\n", "docker-compose.yaml:5:1: a ] is missing."},
-      {"services:\n  a:\n    image: \"app\n", "docker-compose.yaml:3:5: a quote that opens after this does not close."},
-      {"services:\n  a:\n    image: app\n    command: a: b\n",
-       "docker-compose.yaml:4:15: a colon that is not expected here; put text with \": \" in it into quotes."},
-      {"services:\n  a:\n    image: app\n    image: app\n",
-       "docker-compose.yaml:4:5: \"image\" is there twice, first in line 3; leave one out."},
-      {"services:\n  a:\n    <<: *b\n", "docker-compose.yaml:3:9: there is no anchor of this name above."},
-      {"services:\n  a:\n    <<: b\n", "docker-compose.yaml:3:9: << takes a map, or a list of maps."},
-      {"services:\n  a: &a\n    b: *a\n", "docker-compose.yaml:3:8: an alias inside of what it stands for."},
-      {"service:\n  a:\n    image: app\n",
-       "docker-compose.yaml:1:1: a compose file has no key \"service\"; the nearest is \"services\"."},
-      {"services:\n  a:\n", "docker-compose.yaml:2:3: the service a has no image."},
-      {"services:\n  a:\n    command: x\n", "docker-compose.yaml:2:3: the service a has no image."},
+      {"", "@no-services"},
+      {"services:\n", "@no-services-2"},
+      {"- a\n", "@file-map-services"},
+      {"services:\n  a:\n    image: gr\xfc\xdf\n", "@line-byte-not-text"},
+      {"services:\n\ta:\n\t\timage: app\n", "@tab-indents-line-takes"},
+      {"version:\u00a0'3'\nservices: {}\n", "@line-no-break-space"},
+      {"```yaml\nservices: {}\n", "@belongs-markdown-remove-line"},
+      {"services:\n  a:\n    image: app\n   command: x\n", "@line-indented-differently-others"},
+      {"services:\n  a:\n    image: app\n    command: [a\n", "@missing"},
+      {"services:\n  a:\n    image: \"app\n", "@quote-opens-after-not"},
+      {"services:\n  a:\n    image: app\n    command: a: b\n", "@colon-not-expected-put"},
+      {"services:\n  a:\n    image: app\n    image: app\n", "@image-twice-first-line"},
+      {"services:\n  a:\n    <<: *b\n", "@no-anchor-name-above"},
+      {"services:\n  a:\n    <<: b\n", "@takes-map-list-maps"},
+      {"services:\n  a: &a\n    b: *a\n", "@alias-inside-stands"},
+      {"service:\n  a:\n    image: app\n", "@file-no-key-service"},
+      {"services:\n  a:\n", "@service-no-image"},
+      {"services:\n  a:\n    command: x\n", "@service-no-image-2"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
-    CHECK(project.Told(row.text) == row.error);
+    CHECK(project.Told(row.text) == Golden(row.error));
   }
-  CHECK(project.Told(std::vector<std::string>{"none.yaml"}) ==
-        "none.yaml: cannot open none.yaml: No such file or directory.");
+  CHECK(project.Told(std::vector<std::string>{"none.yaml"}) == Golden("@cannot-open-no-such-2"));
 }
 
 TEST_CASE("a question mark is part of unquoted text, also in brackets") {

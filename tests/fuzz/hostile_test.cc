@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/labelled.h"
 #include "tests/fuzz/sample_histories.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/anomaly.h"
 #include "workloads/judges.h"
 
@@ -172,7 +173,7 @@ TEST_CASE("large and deep texts") {
     CHECK(Refused(Concat("{\"history\":[", json(value), "]}"), Notation::kCases).empty());
   }
   const std::string bottomless(1'000'000, '[');
-  CHECK(Refused(edn(bottomless), Notation::kEdn).ends_with("nested more than 512 deep"));
+  CHECK(Refused(edn(bottomless), Notation::kEdn) == GoldenExcerpt("@nested-more-deep"));
   CHECK(!Refused(json(bottomless), Notation::kJson).empty());
   for (const std::string& cut : {text, list, deep}) {
     CHECK(!Refused(json(cut.substr(0, cut.size() / 2)), Notation::kJson).empty());
@@ -187,9 +188,8 @@ TEST_CASE("large and deep texts") {
 
 TEST_CASE("times at the ends of 64 bits") {
   CHECK(Refused("{\"type\":\"ok\",\"time\":-9223372036854775808}", Notation::kJson) ==
-        "entry 0 of the history is at -9223372036.854775808s, more than 73 years from its zero");
-  CHECK(Refused("{:type :ok :time 9223372036854775807}", Notation::kEdn) ==
-        "entry 0 of the history is at 9223372036.854775807s, more than 73 years from its zero");
+        Golden("@entry-history-more-years"));
+  CHECK(Refused("{:type :ok :time 9223372036854775807}", Notation::kEdn) == Golden("@entry-history-more-years-2"));
 }
 
 }  // namespace

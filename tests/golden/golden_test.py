@@ -84,7 +84,7 @@ class Catalogs(unittest.TestCase):
         sources = [path.read_text(encoding="utf-8", errors="replace") for pattern in ("*/*.py", "*/*.cc", "*/*/*_test.cc")
                    for path in tests.glob(pattern) if path.parent != golden.CATALOGS.parent]
         uses = [use for source in sources for use in re.findall(
-            r'(?:"@|\bMessage\(")([a-z][a-z0-9-]+)"(?:[^()\n]*\)\.(assert_not_in|is_in))?', source)]
+            r'(?:["\']@|\bMessage\(")([a-z][a-z0-9-]+)["\'](?:[^()\n]*\)\.(assert_not_in|is_in))?', source)]
         defined = [name for path in golden.CATALOGS.glob("*.txt")
                    for name in re.findall(r"^([^\s:]+):", path.read_text(encoding="utf-8", errors="replace"), re.M)]
         self.assertEqual([name for name in set(defined) if defined.count(name) > 1], [])

@@ -58,7 +58,7 @@ def similarity(old: Counter[str], new: Counter[str]) -> float:
 def clause_ends(text: str) -> dict[int, bool]:
     """The offsets at which a clause ends, and whether its sentence or line ends there too."""
     ends = {0: True, len(text): True}
-    for match in re.finditer(r"[.?!:;,](?=\s)|\S(?=  )", text):
+    for match in re.finditer(r"[.?!:;,](?=\s)|\S(?=  |</)|\">", text):
         ends[match.end()] = match.group() in ".?!"
     for match in re.finditer(r"^(.*)\n(?=( *\S*))", text, re.M):
         is_wrapped = len(match[1]) <= 80 and match[2].strip() and len(match[1] + match[2].strip()) >= WRAP_COLUMN
@@ -140,7 +140,12 @@ def propose(entry: str, seen: Observation) -> str:
     if may_vary:
         text = VOLATILE.sub(lambda match: match.group() if match.group() in entry else r"{{\S+}}", text)
     text = text.strip() if is_whole else closest_excerpt(entry, text)
-    return masked(text, entry) if may_vary else text
+    if may_vary:
+        return masked(text, entry)
+    if is_whole:
+        return text
+    # C++ has no wildcards, so the excerpt must not include a temporary path.
+    return max(VOLATILE.split(text), key=lambda part: similarity(features(entry), features(part))).strip()
 
 
 def common_part(first: str, second: str, is_whole: bool) -> str:
@@ -163,11 +168,11 @@ def rewrite(entry: str, observations: Sequence[Observation]) -> str | None:
     proposals = sorted(dict.fromkeys(propose(entry, seen) for seen in observations),
                        key=lambda text: -similarity(wanted, features(text)))
     candidates = list(proposals)
-    if len(proposals) > 1 and not any(seen.mode.startswith("c++") for seen in observations):
+    if len(proposals) > 1:
         shared = proposals[0]
         for seen in observations:
             if not seen.accepts(shared):
-                shared = common_part(shared, propose(shared, seen), seen.mode == "whole")
-        candidates.append(shared)
+                shared = common_part(shared, propose(entry, seen), seen.mode == "whole")
+        candidates += shared.split(ANY) if observations[0].mode.startswith("c++") else [shared]
     fitting = [text for text in candidates if features(text) and all(seen.accepts(text) for seen in observations)]
     return max(fitting, key=lambda text: similarity(wanted, features(text)), default=None)

@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/history/edn_json.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::edn_test {
 namespace {
@@ -46,9 +47,9 @@ TEST_CASE("what is read is written Clojure's way") {
       {"0.5M", "0.5"},
       {R"("\u00e9\ud83d\ude00")", "\"\xc3\xa9\xf0\x9f\x98\x80\""},
       {R"([\a \space \newline])", R"(["a" " " "\n"])"},
-      {"(a)b", "<not EDN at line 1, column 4: more after the value>"},
+      {"(a)b", "@not-edn-more-after-value"},
   };
-  for (const auto& row : kRows) CHECK(Parsed(row.text) == row.expected);
+  for (const auto& row : kRows) CHECK(Parsed(row.text) == Golden(row.expected));
 }
 
 TEST_CASE("errors in full") {
@@ -56,29 +57,29 @@ TEST_CASE("errors in full") {
     std::string text;
     const char* expected;
   } const kRows[] = {
-      {"", "<not EDN at line 1, column 1: the text ends where a value is due>"},
-      {"[1\n 2", "<not EDN at line 1, column 1: a '[' that is not closed>"},
-      {"{:a\n  #{1}", "<not EDN at line 1, column 1: a '{' that is not closed>"},
-      {"\n #{1", "<not EDN at line 2, column 2: a '#{' that is not closed>"},
-      {"[1 2)", "<not EDN at line 1, column 5: a ')' that closes nothing>"},
-      {"[\n {:a}]", "<not EDN at line 2, column 2: a map whose last key has no value>"},
-      {"[12x]", "<not EDN at line 1, column 2: '12x' is not a number>"},
-      {"[007]", "<not EDN at line 1, column 2: '007' is not a number>"},
-      {"-012345678901234567890N", "<not EDN at line 1, column 1: '-012345678901234567890N' is not a number>"},
-      {"1/x", "<not EDN at line 1, column 1: '1/x' is not a number>"},
-      {"\"abc", "<not EDN at line 1, column 1: a string that does not end>"},
-      {"\"a\\qb\"", "<not EDN at line 1, column 3: a bad escape in a string>"},
-      {"\"\\ud800\\u0041\"", "<not EDN at line 1, column 2: half of a surrogate pair>"},
-      {"\"\xff\"", "<not EDN at line 1, column 1: a string that is not UTF-8>"},
-      {":", "<not EDN at line 1, column 1: a ':' without a name>"},
-      {"# a", "<not EDN at line 1, column 1: a '#' without a tag>"},
-      {"#a\xff 1", "<not EDN at line 1, column 1: a tag that is not UTF-8>"},
-      {":a\xff", "<not EDN at line 1, column 1: a name that is not UTF-8>"},
-      {"##Infinity", "<not EDN at line 1, column 1: '##Infinity' is not ##Inf, ##-Inf or ##NaN>"},
-      {"\\unknown", "<not EDN at line 1, column 1: an unknown character>"},
-      {std::string(600, '['), "<not EDN at line 1, column 513: nested more than 512 deep>"},
+      {"", "@not-edn-text-ends-where"},
+      {"[1\n 2", "@not-edn-not-closed"},
+      {"{:a\n  #{1}", "@not-edn-not-closed-2"},
+      {"\n #{1", "@not-edn-not-closed-3"},
+      {"[1 2)", "@not-edn-closes-nothing"},
+      {"[\n {:a}]", "@not-edn-map-whose-last"},
+      {"[12x]", "@not-edn-not-number"},
+      {"[007]", "@not-edn-not-number-2"},
+      {"-012345678901234567890N", "@not-edn-not-number-3"},
+      {"1/x", "@not-edn-not-number-4"},
+      {"\"abc", "@not-edn-not-end"},
+      {"\"a\\qb\"", "@not-edn-bad-escape-string"},
+      {"\"\\ud800\\u0041\"", "@not-edn-half-surrogate-pair"},
+      {"\"\xff\"", "@not-edn-not-utf"},
+      {":", "@not-edn-without-name"},
+      {"# a", "@not-edn-without-tag"},
+      {"#a\xff 1", "@not-edn-tag-not-utf"},
+      {":a\xff", "@not-edn-name-not-utf"},
+      {"##Infinity", "@not-edn-infinity-not-inf"},
+      {"\\unknown", "@not-edn-unknown-character"},
+      {std::string(600, '['), "@not-edn-nested-more-deep"},
   };
-  for (const auto& row : kRows) CHECK(Parsed(row.text) == row.expected);
+  for (const auto& row : kRows) CHECK(Parsed(row.text) == Golden(row.expected));
 }
 
 TEST_CASE("no text whatever is a crash") {
@@ -125,8 +126,8 @@ TEST_CASE("items of a list one by one") {
   CHECK(Entered("[1\n [2] (3)] 4") == "1 at line 1, column 2; [2] at line 2, column 2; (3) at line 2, column 6; "
                                       "4 at line 2, column 11; ");
   CHECK(Entered("()") == "");
-  CHECK(Entered(" ; x\n(1") == "1 at line 2, column 2; <not EDN at line 2, column 1: a '(' that is not closed>");
-  CHECK(Entered("[1)") == "1 at line 1, column 2; <not EDN at line 1, column 3: a ')' that closes nothing>");
+  CHECK(Entered(" ; x\n(1") == Golden("@line-column-not-closed"));
+  CHECK(Entered("[1)") == Golden("@line-column-closes-nothing"));
 }
 
 TEST_CASE("long values are broken as clojure.pprint breaks them") {
@@ -218,7 +219,7 @@ TEST_CASE("errors and exceptions") {
 }
 
 TEST_CASE("JSON has no infinity") {
-  CHECK(ToJson(*ParseEdn("[##Inf]")).status().message() == "##Inf is no JSON number");
+  CHECK(ToJson(*ParseEdn("[##Inf]")).status().message() == Golden("@inf-no-json-number"));
 }
 
 }  // namespace

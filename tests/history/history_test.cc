@@ -12,6 +12,7 @@
 #include "sim/history/history_files.h"
 #include "sim/history/message.h"
 #include "sim/history/op.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::history_test {
 namespace {
@@ -55,29 +56,26 @@ TEST_CASE("invocations are paired with completions") {
       {"o0 i0 o0", "-21"},
       {"i0 n0 o0", "10-"},
       {"nN i0 nN o0 nN", "2301-"},
-      {"i0 i0", "<entry 1 of the history: process 0 invokes read while its operation of entry 0 is open>"},
+      {"i0 i0", "@entry-history-read-while"},
   };
-  for (const auto& row : kRows) CHECK(Pairs(History::Make(Ops(row.ops))) == row.expected);
+  for (const auto& row : kRows) CHECK(Pairs(History::Make(Ops(row.ops))) == Golden(row.expected));
 }
 
 TEST_CASE("what is no history is refused") {
   std::vector<Op> ops = Ops("i0 o0");
   ops[1].index = OpIndex(2);
-  CHECK(Pairs(History::Make(ops)) == "<entry 1 of the history has index 2: indices must be 0, 1, 2, ...>");
+  CHECK(Pairs(History::Make(ops)) == Golden("@entry-history-index-indices"));
   ops = Ops("i0 o0");
   ops[0].time = Instant(Seconds(2).ns());
-  CHECK(Pairs(History::Make(ops)) ==
-        "<entry 1 of the history is at 0.00000001s, before the entry in front of it, at 2.000s>");
+  CHECK(Pairs(History::Make(ops)) == Golden("@entry-history-before-entry"));
   ops = Ops("i0");
   ops[0].time = Instant(INT64_MIN);
-  CHECK(Pairs(History::Make(ops)) ==
-        "<entry 0 of the history is at -9223372036.854775808s, more than 73 years from its zero>");
+  CHECK(Pairs(History::Make(ops)) == Golden("@entry-history-more-years-3"));
   ops[0].time = Instant(INT64_MAX);
-  CHECK(Pairs(History::Make(ops)) ==
-        "<entry 0 of the history is at 9223372036.854775807s, more than 73 years from its zero>");
+  CHECK(Pairs(History::Make(ops)) == Golden("@entry-history-more-years-4"));
   ops = Ops("i0");
   ops[0].process = ProcessId(-2);
-  CHECK(Pairs(History::Make(ops)) == "<entry 0 of the history has process -2, which is negative>");
+  CHECK(Pairs(History::Make(ops)) == Golden("@entry-history-process-negative"));
 }
 
 TEST_CASE("the digest sees every field") {
@@ -224,34 +222,26 @@ TEST_CASE("errors in full") {
     const char* text;
     const char* expected;
   } const kRows[] = {
-      {HistoryFormat::kJsonLines, "", "line 1: not a history of gyre: it must be {\"gyre-history\":1}"},
-      {HistoryFormat::kJsonLines, "{\"index\":0}", "line 1: not a history of gyre: it must be {\"gyre-history\":1}"},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":2}",
-       "line 1: the history has format version 2; this gyre reads version 1"},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n\n{\"type\":",
-       "line 3: not valid JSON at byte 8: a missing or misplaced comma, colon, bracket, name or value"},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n[7]", "line 2: an entry must be an object"},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"type\":\"done\"}",
-       "line 2: \"type\" must be \"invoke\", \"ok\", \"fail\" or \"info\""},
+      {HistoryFormat::kJsonLines, "", "@line-not-history-must"},
+      {HistoryFormat::kJsonLines, "{\"index\":0}", "@line-not-history-must-2"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":2}", "@line-history-format-version"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n\n{\"type\":", "@line-not-valid-json"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n[7]", "@line-entry-must-object"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"type\":\"done\"}", "@line-type-must-invoke"},
       {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"process\":-1,\"type\":\"ok\"}",
-       "line 2: \"process\" must be a number from 0 or \"nemesis\""},
-      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"time\":0.5,\"type\":\"ok\"}",
-       "line 2: \"time\" must be an integer, in nanoseconds"},
-      {HistoryFormat::kEdn, "{:type :ok}\n{:type :ok", "not EDN at line 2, column 1: a '{' that is not closed"},
-      {HistoryFormat::kEdn, "{:type :ok}\n{:type :done}",
-       "line 2, column 1: entry 1: :type must be :invoke, :ok, :fail or :info"},
-      {HistoryFormat::kEdn, "[{:type :ok} 7]", "line 1, column 14: entry 1: an entry must be a map"},
-      {HistoryFormat::kEdn, "{:process 1.5}",
-       "line 1, column 1: entry 0: :process must be a number from 0 or a keyword"},
-      {HistoryFormat::kEdn, "{:type :ok :value ##NaN}", "line 1, column 1: entry 0: ##NaN is no JSON number"},
+       "@line-process-number-nemesis"},
+      {HistoryFormat::kJsonLines, "{\"gyre-history\":1}\n{\"time\":0.5,\"type\":\"ok\"}", "@line-time-must-integer"},
+      {HistoryFormat::kEdn, "{:type :ok}\n{:type :ok", "@not-edn-not-closed-4"},
+      {HistoryFormat::kEdn, "{:type :ok}\n{:type :done}", "@line-column-entry-type"},
+      {HistoryFormat::kEdn, "[{:type :ok} 7]", "@line-column-entry-entry"},
+      {HistoryFormat::kEdn, "{:process 1.5}", "@line-column-entry-process"},
+      {HistoryFormat::kEdn, "{:type :ok :value ##NaN}", "@line-column-entry-nan"},
   };
   for (const auto& row : kRows) {
-    CHECK(std::string(ParseHistory(row.text, row.format).status().message()) == row.expected);
+    CHECK(std::string(ParseHistory(row.text, row.format).status().message()) == Golden(row.expected));
   }
-  CHECK(ReadHistory("/nowhere/history.txt").status().message() ==
-        "cannot read /nowhere/history.txt: a history.txt is for people; give history.jsonl or history.edn instead");
-  CHECK(ReadHistory("/nowhere/history.edn").status().message() ==
-        "cannot open /nowhere/history.edn: No such file or directory");
+  CHECK(ReadHistory("/nowhere/history.txt").status().message() == Golden("@cannot-read-nowhere-history"));
+  CHECK(ReadHistory("/nowhere/history.edn").status().message() == Golden("@cannot-open-nowhere-history"));
 }
 
 TEST_CASE("files are written and read by their names") {

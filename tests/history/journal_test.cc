@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::journal_test {
 namespace {
@@ -195,9 +196,9 @@ TEST_CASE("torn anywhere, all whole records are read and the tear is named") {
     clean_ends += reading.problem.empty();
     const bool has_header = size >= 12;
     if (!has_header) {
-      CHECK(reading.problem == Concat(d / "torn", " is not a journal of gyre: it does not begin with gyre-jnl"));
+      CHECK(reading.problem == Golden("@not-journal-not-begin", {{"path", d / "torn"}}));
     } else if (!reading.problem.empty()) {
-      CHECK(reading.problem.find(": a torn record at byte ") != std::string::npos);
+      CHECK(reading.problem == GoldenExcerpt("@torn-record-byte"));
     }
   }
   CHECK(clean_ends == Sample().size());  // between records, the file's own end left out
@@ -208,8 +209,7 @@ TEST_CASE("a tear in full text") {
   Write(d / "journal", Sample());
   const std::string bytes = *ReadFile(d / "journal");
   REQUIRE(WriteFileAtomically(d / "torn", std::string_view(bytes).substr(0, bytes.size() - 1)).ok());
-  CHECK(Read(d / "torn", Sample()).problem ==
-        Concat("journal ", d / "torn", ": a torn record at byte 186; the records before it are good"));
+  CHECK(Read(d / "torn", Sample()).problem == Golden("@journal-torn-record-byte", {{"path", d / "torn"}}));
 }
 
 TEST_CASE("any changed bit is noticed") {
@@ -235,9 +235,8 @@ TEST_CASE("another version, another file, no file") {
   CHECK(Read(d / "journal", {}).problem == "");
   bytes[8] = 9;
   REQUIRE(WriteFileAtomically(d / "other", bytes).ok());
-  CHECK(Read(d / "other", {}).problem ==
-        Concat("journal ", d / "other", " has format version 9; this gyre reads version 1"));
-  CHECK(Read(d / "none", {}).problem == Concat("cannot open ", d / "none", ": No such file or directory"));
+  CHECK(Read(d / "other", {}).problem == Golden("@journal-format-version-reads", {{"path", d / "other"}}));
+  CHECK(Read(d / "none", {}).problem == Golden("@cannot-open-no-such-3", {{"path", d / "none"}}));
   CHECK(JournalWriter::Open(d / "journal").status().message() ==
         Concat("cannot create ", d / "journal", ": File exists"));
 }

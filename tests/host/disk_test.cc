@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "sim/host/host.h"
+#include "tests/golden/golden.h"
 #include "tests/host/file_model.h"
 #include "tools/explain/words/findings.h"
 
@@ -345,83 +346,73 @@ constexpr int64_t kAll = INT64_MAX;
 const Rule kRules[] = {
     {"nothing is lost when nothing is chosen", DiskModel::kPosix, 0, {"create a", "write a 0 3 x"}, "a=3x", ""},
     {"what was synced stays, and an fsync commits earlier names", DiskModel::kExt4, kAll,
-     {"create a", "create b", "write b 0 3 x", "fsync b", "write b 3 2 y"}, "a= b=3x",
-     "n1 lost the only unsynced write to b, from byte 3 on\n"},
+     {"create a", "create b", "write b 0 3 x", "fsync b", "write b 3 2 y"}, "a= b=3x", "@lost-only-unsynced-write"},
     {"an fsync of a file commits no names where they need their directory's", DiskModel::kPosix, kAll,
-     {"create a", "write a 0 3 x", "fsync a"}, "", "n1 lost the creation of a\n"},
+     {"create a", "write a 0 3 x", "@fsync"}, "", "@lost-creation"},
     {"the directory's fsync does", DiskModel::kPosix, kAll,
      {"create a", "write a 0 3 x", "fsync a", "fsync ."}, "a=3x", ""},
     {"an fdatasync commits names only if the size has changed", DiskModel::kExt4, kAll,
      {"create a", "write a 0 9 x", "fsync a", "create b", "write a 0 3 y", "fdatasync a"}, "a=3y6x",
-     "n1 lost the creation of b\n"},
+     "@lost-creation-2"},
     {"a file loses its newest writes", DiskModel::kExt4, 2,
      {"create a", "fsync a", "append a 0 4 w", "append a 0 3 x", "append a 0 2 y", "append a 0 1 z"}, "a=4w3x",
-     "n1 lost the last 2 of 4 unsynced writes to a, from byte 7 on\n"},
+     "@lost-last-writes-byte"},
     {"a new name without its data is an empty file", DiskModel::kExt4, 1,
-     {"create a", "write a 0 3 x", "create b"}, "a=",
-     "n1 lost the creation of b; the only unsynced write to a, from byte 0 on\n"},
+     {"create a", "write a 0 3 x", "create b"}, "a=", "@lost-creation-only-unsynced"},
     {"a rename over a file takes its data along", DiskModel::kExt4, 1,
      {"create a", "write a 0 3 x", "fsync a", "create b", "write b 0 2 y", "rename b a", "create c"}, "a=2y",
-     "n1 lost the creation of c\n"},
+     "@lost-creation-3"},
     {"and without it the old file is there", DiskModel::kExt4, 1,
      {"create a", "write a 0 3 x", "fsync a", "create b", "write b 0 2 y", "fsync b", "rename b a"}, "a=3x b=2y",
-     "n1 lost the renaming of b to a\n"},
+     "@lost-renaming"},
     {"where nothing ties them together the new name may lead to no data", DiskModel::kPosix, kAll,
      {"create a", "write a 0 3 x", "fsync a", "create b", "write b 0 2 y", "rename b a", "fsync ."}, "a=",
-     "n1 lost the only unsynced write to a, from byte 0 on\n"},
+     "@lost-only-unsynced-write-2"},
     {"but not what was written to a block that had its place", DiskModel::kExt4, kAll,
      {"create a", "write a 0 3 x", "fsync a", "create b", "write b 0 2 y", "fsync b", "append b 0 1 z", "rename b a",
-      "sleep 6000"}, "a=2y1.", "n1 lost the only unsynced write to a, from byte 2 on\n"},
+      "sleep 6000"}, "a=2y1.", "@lost-only-unsynced-write-3"},
     {"an append has its size before its data", DiskModel::kExt4, kAll,
-     {"create a", "write a 0 3 x", "fsync a", "append a 0 2 y", "sleep 6000"}, "a=3x2.",
-     "n1 lost the only unsynced write to a, from byte 3 on\n"},
+     {"create a", "write a 0 3 x", "fsync a", "append a 0 2 y", "sleep 6000"}, "a=3x2.", "@lost-only-unsynced-write-4"},
     {"but where it fills new blocks", DiskModel::kExt4, kAll,
      {"create a", "write a 0 4096 x", "fsync a", "append a 0 2 y", "sleep 6000"}, "a=4096x",
-     "n1 lost the only unsynced write to a, from byte 4096 on\n"},
+     "@lost-only-unsynced-write-5"},
     {"no part of a long append comes back once the file was cut", DiskModel::kExt4, 1,
      {"create a", "fsync a", "append a 0 80000 x", "truncate a 0", "sleep 6000"}, "a=", ""},
     {"blocks are written in any order", DiskModel::kExt4, kAll,
      {"create a", "write a 0 8192 x", "fsync a", "write a 4096 3 y", "write a 0 3 z"}, "a=3z8189x",
-     "n1 lost 1 of 2 unsynced writes to a, from byte 4096 on\n"},
+     "@lost-unsynced-writes-byte"},
     {"a file that is written anew and closed is the old one or the new one", DiskModel::kExt4, kAll,
-     {"create a", "write a 0 3 x", "fsync a", "empty a", "write a 0 2 y"}, "a=3x",
-     "n1 lost all 2 unsynced writes to a, from byte 0 on\n"},
+     {"create a", "write a 0 3 x", "fsync a", "empty a", "write a 0 2 y"}, "a=3x", "@lost-unsynced-writes-byte-2"},
     {"and the new one after 5 s", DiskModel::kExt4, kAll,
      {"create a", "write a 0 3 x", "fsync a", "empty a", "write a 0 2 y", "sleep 6000"}, "a=2y", ""},
     {"all is as at one moment", DiskModel::kOrdered, 2,
      {"create a", "write a 0 3 x", "create b", "write b 0 2 y", "write a 1 1 z"}, "a=3x b=",
-     "n1 lost the last of 2 unsynced writes to a, from byte 1 on; the only unsynced write to b, from byte 0 on\n"},
+     "@lost-last-only-unsynced-write"},
     {"names are safe after 5 s, and data after 35", DiskModel::kExt4, kAll,
-     {"create a", "write a 0 3 x", "sleep 6000", "create b"}, "a=",
-     "n1 lost the creation of b; the only unsynced write to a, from byte 0 on\n"},
+     {"create a", "write a 0 3 x", "sleep 6000", "create b"}, "a=", "@lost-creation-only-unsynced-2"},
     {"data after 35 s", DiskModel::kExt4, kAll, {"create a", "write a 0 3 x", "sleep 35000", "create b"}, "a=3x",
-     "n1 lost the creation of b\n"},
+     "@lost-creation-4"},
     {"O_DSYNC and RWF_DSYNC are durable at the return", DiskModel::kExt4, kAll,
-     {"create a", "dsync a 0 3 x", "rwf-dsync a 3 2 y", "write a 0 1 z"}, "a=3x2y",
-     "n1 lost the only unsynced write to a, from byte 0 on\n"},
+     {"create a", "dsync a 0 3 x", "rwf-dsync a 3 2 y", "write a 0 1 z"}, "a=3x2y", "@lost-only-unsynced-write-6"},
     {"each way to write counts", DiskModel::kExt4, kAll,
      {"create a", "fsync a", "writev a 0 3 x", "pwritev a 3 3 y", "splice a 2 s", "create b", "fsync b", "copy a b",
-      "sendfile a b"}, "a= b=",
-     "n1 lost all 3 unsynced writes to a, from byte 0 on; all 2 unsynced writes to b, from byte 0 on\n"},
+      "sendfile a b"}, "a= b=", "@lost-unsynced-unsynced-writes"},
     {"and each way to set a size", DiskModel::kExt4, kAll,
      {"create a", "write a 0 9 x", "fsync a", "truncate a 8", "truncate-path a 7", "allocate a 12", "punch a 0 2",
-      "empty a"}, "a=9x", "n1 lost all 5 unsynced writes to a, from byte 0 on\n"},
+      "empty a"}, "a=9x", "@lost-unsynced-writes-byte-3"},
     {"mapped files lose pages that were not synced", DiskModel::kExt4, kAll,
      {"create a", "write a 0 9 x", "fsync a", "map a 0 2 y", "msync a", "map a 2 2 z"}, "a=2y7x",
-     "n1 lost the only unsynced write to a, from byte 0 on\n"},
+     "@lost-only-unsynced-write-7"},
     {"what was removed is there again, with its links", DiskModel::kExt4, kAll,
      {"mkdir d", "create d/a", "write d/a 0 3 x", "link d/a b", "symlink b c", "sync", "remove b", "remove d/a",
-      "rmdir d", "remove c"}, "b=3x c->b d/ d/a=3x",
-     "n1 lost the removal of c; the removal of d; the removal of a; 1 earlier changes of names\n"},
+      "rmdir d", "remove c"}, "b=3x c->b d/ d/a=3x", "@lost-removal-removal-removal"},
     {"an exchange and an unnamed file that got a name", DiskModel::kExt4, kAll,
      {"create a", "write a 0 3 x", "create b", "sync", "exchange a b", "unnamed c 3 u"}, "a=3x b=",
-     "n1 lost the creation of c; the exchange of a and b\n"},
+     "@lost-creation-exchange"},
     {"what was submitted by io_submit is lost as other writes are", DiskModel::kExt4, kAll,
-     {"create a", "submit a 0 3 x", "submit-fsync a", "submit a 3 2 y"}, "a=3x",
-     "n1 lost the only unsynced write to a, from byte 3 on\n"},
+     {"create a", "submit a 0 3 x", "submit-fsync a", "submit a 3 2 y"}, "a=3x", "@lost-only-unsynced-write-8"},
     {"and durable where it asks for that", DiskModel::kExt4, kAll,
-     {"create a", "fsync a", "submit-dsync a 0 3 x", "submit a 0 1 y"}, "a=3x",
-     "n1 lost the only unsynced write to a, from byte 0 on\n"},
+     {"create a", "fsync a", "submit-dsync a 0 3 x", "submit a 0 1 y"}, "a=3x", "@lost-only-unsynced-write-9"},
     {"syncfs is for all", DiskModel::kPosix, kAll, {"create a", "write a 0 3 x", "syncfs a"}, "a=3x", ""},
 };
 
@@ -430,7 +421,7 @@ TEST_CASE("each call changes files as the kernel does, and loses what was not sy
     CAPTURE(std::string(rule.rule));
     const Found found = CutPowerOf(rule.ops, rule.model, rule.most);
     CHECK(found.after == rule.after);
-    CHECK(found.findings == rule.words);
+    CHECK(found.findings == Golden(rule.words));
     const Found again = CutPowerOf(rule.ops, rule.model, rule.most, true);
     CHECK(again.after == found.after);
     CHECK(again.call_digest == found.call_digest);
@@ -501,20 +492,14 @@ std::vector<std::string> LivesWith(DiskFault fault) {
 TEST_CASE("a bad disk fails, stalls or forgets, and is good again afterwards") {
   using Lines = std::vector<std::string>;
   const std::string good = "append ok, sync ok ok after 0 ms, read ok ok";
-  const auto report = [](const char* error, const char* call) {
-    return absl::StrCat("node n1 got ", error, " from ", call, " of log: a fault of its disk");
-  };
   CHECK(LivesWith(DiskFault::kNone) == Lines{good, good, "found 3 bytes"});
   // The next write to the block takes the byte of the failed sync along.
-  CHECK(LivesWith(DiskFault::kFsyncError) ==
-        Lines{"append ok, sync EIO ok after 0 ms, read ok ok", report("EIO", "fsync"), good, "found 3 bytes"});
+  CHECK(absl::StrJoin(LivesWith(DiskFault::kFsyncError), "\n") == Golden("@disk-fsync-error", {{"good", good}}));
   CHECK(LivesWith(DiskFault::kFull) == Lines{good, good, "found 3 bytes"});  // the last block has room
-  CHECK(LivesWith(DiskFault::kReadError) ==
-        Lines{"append ok, sync ok ok after 0 ms, read EIO ok", report("EIO", "pread64"), good, "found 3 bytes"});
+  CHECK(absl::StrJoin(LivesWith(DiskFault::kReadError), "\n") == Golden("@disk-read-error", {{"good", good}}));
   CHECK(LivesWith(DiskFault::kSlow) ==
         Lines{"append ok, sync ok ok after 400 ms, read ok ok", good, "found 3 bytes"});
-  CHECK(LivesWith(DiskFault::kFlippedBit) ==
-        Lines{"on the disk of n1 bit 2 of byte 0 of log was flipped", good, good, "found 3 bytes"});
+  CHECK(absl::StrJoin(LivesWith(DiskFault::kFlippedBit), "\n") == Golden("@disk-flipped-bit", {{"good", good}}));
 }
 
 TEST_CASE("a node ends before the n-th change or sync of a file") {
@@ -523,7 +508,7 @@ TEST_CASE("a node ends before the n-th change or sync of a file") {
   for (const auto& [changes, after] : kEnds) {
     const Found found = CutPowerOf(ops, DiskModel::kExt4, 0, false, changes);
     CHECK(found.after == after);
-    CHECK(found.findings.find("node n1 ended before its call of ") == 0);
+    CHECK(found.findings == GoldenExcerpt("@node-ended-before-call"));
   }
   CHECK(CutPowerOf(ops, DiskModel::kExt4, kAll, false, 3).after == "");
   CHECK(CutPowerOf(ops, DiskModel::kExt4, kAll, false, 4).after == "a=3x");

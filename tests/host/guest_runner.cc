@@ -2,7 +2,7 @@
 // compares. Usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]; -r interleaves its
 // threads at random, -g runs it where pidfd_getfd is denied, -c where all is denied that default containers deny. Exit
 // status 0 when both runs ended with status 0, printed the same and have the same call digest, and took far less wall
-// time than virtual time; and when both are exact or, with -l, leaky for a reason in which TEXT stands. (With -c all
+// time than virtual time; and when both are exact or, with -l, leaky with each word of TEXT in the facts. (With -c all
 // are leaky.) With -t it is 77, skipped, where reads of the counter cannot be made to fault. With -s a third of the
 // calls at least must have made no stop in the first run.
 #include <linux/filter.h>
@@ -19,6 +19,7 @@
 #include <cstring>
 #include <filesystem>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -196,7 +197,7 @@ int Main(int argc, char** argv) {
     return 77;
   }
   const bool spares_stops = flag("-s");
-  std::string leak = contained ? "no pid namespace" : "";
+  std::string leak = contained ? "pid namespace" : "";
   if (flag("-l") && argc > first) leak = argv[first++];
   if (argc <= first) {
     std::fprintf(stderr, "usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]\n");
@@ -228,7 +229,13 @@ int Main(int argc, char** argv) {
   const GuestRun b = RunGuest(bin, args, random, true);
   const bool same = a.out == b.out && a.report.call_digest == b.report.call_digest && a.end == b.end;
   const auto graded = [&](const GuestRun& run) {
-    return run.report.leak.is_null() == leak.empty() && Told(run.report.leak).find(leak) != std::string::npos;
+    // The facts of a leak are stable, unlike its sentence. Each expected word must be among them.
+    const std::string facts = run.report.leak.Dump();
+    std::istringstream words(leak);
+    for (std::string word; words >> word;) {
+      if (facts.find(word) == std::string::npos) return false;
+    }
+    return run.report.leak.is_null() == leak.empty();
   };
   const bool is_spared = !spares_stops || 3 * a.report.stops <= 2 * a.report.calls;
   const bool good = a.good && b.good && same && !a.out.empty() && graded(a) && graded(b) && is_spared;

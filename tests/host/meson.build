@@ -24,11 +24,11 @@ test('disk_histories', disk_test, env: {'GUESTS': guest_dir, 'DISK_HISTORIES': '
 guest_runner = executable('guest_runner', 'guest_runner.cc', dependencies: [host, words])
 seed_instruction = host_arch == 'arm64' ? 'RNDRRS' : 'rdseed'
 guest_leaks = {
-  'jit_dual': 'wrote ' + seed_instruction + ' into executable memory, where no call shows it (/memfd:code (deleted), 0x',
-  'jit_writable': 'wrote ' + seed_instruction + ' into executable memory, where no call shows it (memory without a file, 0x',
-  'proc_telling': 'opened /proc/buddyinfo, which reveals the machine\'s state (thread ',
-  'spin_memory_mixes': 'counts how often it looks at memory until another thread changes it',
-  'terminal': 'opened /dev/ptmx',
+  'jit_dual': 'unseen-code memfd:code ' + seed_instruction,
+  'jit_writable': 'unseen-code ' + seed_instruction,
+  'proc_telling': 'revealing-file /proc/buddyinfo',
+  'spin_memory_mixes': 'counting-loop',
+  'terminal': '/dev/ptmx',
 }
 foreach i : range(guest_names.length())
   leak = guest_names[i] in guest_leaks ? ['-l', guest_leaks[guest_names[i]]] : []

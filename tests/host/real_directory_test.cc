@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/start/real_directory.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::real_directory_test {
 namespace {
@@ -92,8 +93,7 @@ TEST_CASE("what is in the way is named") {
   Write(parent.path());
   RealDirectories directories(parent.path());
   CHECK(directories.For(0, Files::kEmpty).status().message() ==
-        absl::StrCat("cannot start a node: no directory can be made in ", parent.path(),
-                     ": Not a directory; remove what is there"));
+        Golden("@cannot-start-node-no", {{"path", parent.path()}}));
 }
 
 }  // namespace

@@ -24,6 +24,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/tracee/host_config.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::sandbox_test {
 namespace {
@@ -226,25 +227,17 @@ TEST_CASE("programs that cannot be run") {
     const char* reason;
   };
   const Row rows[] = {
-      {at + "/none", "No such file or directory: there is no such file; check the path"},
-      {at, "Permission denied: it is a directory; name the program in it"},
-      {scratch.Write("plain", "#!/bin/sh\n"), "Permission denied: it is not executable; chmod +x it"},
-      {scratch.Write("interpreter", "#! /none/python3 -u\n", 0755),
-       "No such file or directory: its first line names the interpreter \"/none/python3\", which does not exist; "
-       "install it or correct the line"},
-      {scratch.Write("windows", "#!/bin/sh\r\n", 0755),
-       "No such file or directory: its first line ends in a carriage return, which becomes part of the interpreter's "
-       "name; save it with Unix line ends"},
-      {scratch.Write("words", "echo hello\n", 0755),
-       "Exec format error: it is neither a program for this machine nor a script that begins with #!; give a script a "
-       "first line such as #!/bin/sh"},
-      {scratch.Write("empty", "", 0755),
-       "Exec format error: it is neither a program for this machine nor a script that begins with #!; give a script a "
-       "first line such as #!/bin/sh"},
-      {at + "/plain/x", "Not a directory: a part of its path is not a directory; check the path"},
+      {at + "/none", "@no-such-no-such-file"},
+      {at, "@permission-denied-directory-name"},
+      {scratch.Write("plain", "#!/bin/sh\n"), "@permission-denied-not-executable"},
+      {scratch.Write("interpreter", "#! /none/python3 -u\n", 0755), "@no-such-names-interpreter-none"},
+      {scratch.Write("windows", "#!/bin/sh\r\n", 0755), "@no-such-ends-carriage-return"},
+      {scratch.Write("words", "echo hello\n", 0755), "@exec-format-error-neither"},
+      {scratch.Write("empty", "", 0755), "@exec-format-error-neither-2"},
+      {at + "/plain/x", "@not-directory-part-path"},
   };
   const size_t before = CountDescriptors();
-  for (const Row& row : rows) CHECK(Output(ConfigOf(row.bin, {})) == "cannot run \"" + row.bin + "\": " + row.reason);
+  for (const Row& row : rows) CHECK(Output(ConfigOf(row.bin, {})) == Golden(row.reason, {{"bin", row.bin}}));
   CHECK(CountDescriptors() == before);
 }
 
@@ -345,16 +338,7 @@ TEST_CASE("where namespaces are refused the node runs without, and each loss is 
     RefuseNamespaces();
     return Output(ConfigOf("/bin/sh", {"-c", "pwd; (sleep 1000 >/dev/null 2>&1 &)"}), true);
   });
-  CHECK(text ==
-        "no pid namespace: process ids are made up, and a node sees the machine's processes in /proc\n"
-        "no mount namespace: a node's directory is a real one below /tmp/gyre-node, at another path while another gyre "
-        "runs, all else in /tmp is shared, and nodes may write wherever the caller may\n"
-        "no network namespace: nodes reach the machine's network\n"
-        "no IPC namespace: nodes share the machine's System V IPC and message queues\n"
-        "no host name namespace: nodes see the machine's host name\n"
-        "address randomization could not be turned off (personality: Operation not permitted): what depends on "
-        "addresses differs from run to run\n"
-        "/tmp/gyre-node\n");
+  CHECK(text == Golden("@no-pid-namespace-process"));
   if (!existed) rmdir(kNodeDirectory);
 }
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/host/host.h"
+#include "tests/golden/golden.h"
 #include "tools/containers/images/image_config.h"
 #include "tools/containers/images/reference.h"
 
@@ -60,8 +61,7 @@ TEST_CASE("a configuration is read, with what it leaves out") {
   CHECK(empty.command.empty());
   CHECK(empty.directory == "/");
   CHECK(empty.shell == std::vector<std::string>{"/bin/sh", "-c"});
-  CHECK(ReadImageConfig("{").status().message() ==
-        "its configuration is not valid JSON at byte 0: a missing or misplaced comma, colon, bracket, name or value");
+  CHECK(ReadImageConfig("{").status().message() == Golden("@configuration-not-valid-json"));
 }
 
 TEST_CASE("the time of a build has a time zone") {

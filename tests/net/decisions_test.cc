@@ -1,4 +1,5 @@
 #include "sim/net/decisions.h"
+#include "tests/golden/golden.h"
 
 #include <doctest/doctest.h>
 
@@ -28,24 +29,21 @@ TEST_CASE("a line is written as it is read") {
 }
 
 TEST_CASE("bad lines, in full text") {
-  const std::string shape =
-      R"(; expected {"kind": "delay", "key": "16 hexadecimal digits", "value": 1000})"
-      R"( or {"kind": "reseed", "at": 0, "value": 7})";
   const std::pair<std::string, std::string> rows[] = {
-      {R"({})", "no \"kind\""},
-      {R"([])", "no \"kind\""},
-      {R"({"kind":"delay","key":"00000000000000ff"})", "no integer \"value\""},
-      {R"({"kind":"delay","key":"00000000000000ff","value":1.5})", "no integer \"value\""},
-      {R"({"kind":"delay","value":1})", "\"key\" is neither 16 hexadecimal digits nor \"*\""},
-      {R"({"kind":"delay","key":"ff","value":1})", "\"key\" is neither 16 hexadecimal digits nor \"*\""},
-      {R"({"kind":"reseed","value":1})", "a reseed without an integer \"at\""},
+      {R"({})", "@no-kind"},
+      {R"([])", "@no-kind-2"},
+      {R"({"kind":"delay","key":"00000000000000ff"})", "@no-integer-value"},
+      {R"({"kind":"delay","key":"00000000000000ff","value":1.5})", "@no-integer-value-2"},
+      {R"({"kind":"delay","value":1})", "@key-neither-hexadecimal-digits"},
+      {R"({"kind":"delay","key":"ff","value":1})", "@key-neither-hexadecimal-digits-2"},
+      {R"({"kind":"reseed","value":1})", "@reseed-without-integer"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.first);
-    CHECK(std::string(ParseDecision(row.first).status().message()) == row.second + shape);
+    CHECK(std::string(ParseDecision(row.first).status().message()) == Golden(row.second));
   }
   const auto overrides = ParseOverrides("\n{\"kind\":\"reseed\",\"at\":1,\"value\":2}\n\n{}\n");
-  CHECK(std::string(overrides.status().message()) == "override line 4: no \"kind\"" + shape);
+  CHECK(std::string(overrides.status().message()) == Golden("@override-line-no-kind"));
 }
 
 int64_t Seven(Draw&) { return 7; }

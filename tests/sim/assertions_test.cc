@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/findings.h"
 
 namespace gyre::assertions_test {
@@ -48,44 +49,32 @@ TEST_CASE("what becomes of a line") {
       {"{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\", \"hit\": false}}\n",
        "-always \"m\""},
       {"{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\", \"details\": {\"term\": 3}}}\n",
-       "+always \"m\"; WRONG assertion: n2 asserts \"m\", which was false: {\"term\":3}"},
+       "@always-wrong-false-term"},
       {"{AA: {\"assert_type\": \"always\", \"must_hit\": false, \"condition\": false, \"message\": \"m\","
-       " \"location\": {\"file\": \"b.go\", \"begin_line\": 9}}}\n",
-       "+always or unreachable \"m\" (b.go:9); WRONG assertion: n2 asserts \"m\", which was false (b.go:9)"},
+       " \"location\": {\"file\": \"b.go\", \"begin_line\": 9}}}\n", "@always-unreachable-go-wrong"},
       {"{AA: {\"assert_type\": \"reachability\", \"message\": \"m\"}}\n", "+reachable \"m\""},
       {"{AA: {\"assert_type\": \"reachability\", \"must_hit\": false, \"hit\": false, \"message\": \"m\"}}\n",
        "-unreachable \"m\""},
       {"{AA: {\"assert_type\": \"reachability\", \"must_hit\": false, \"message\": \"m\"}}\n",
-       "+unreachable \"m\"; WRONG assertion: n2 reached \"m\", which must never be reached"},
+       "@unreachable-wrong-assertion"},
       // A logger's own words may stand before it.
       {"12:00 INFO  { AA: {\"assert_type\": \"always\", \"message\": \"m\"}}\n", "+always \"m\""},
       {"INFO AA is the member that matters\n", ""},
       // Nothing is known of it, and the program's author should hear that.
-      {"{AA: {\"assert_type\": \"never\", \"message\": \"m\"}}\n",
-       "DOUBTFUL bad-assertion: n2 wrote an assertion that cannot be read: its assert_type is not always, sometimes or "
-       "reachability: {\"antithesis_assert\": {\"assert_type\": \"never\", \"message\": \"m\"}}"},
-      {"{AA: {\"assert_type\": \"never\", \"message\": \"m\", \"hit\": false}}\n",
-       "bad-assertion: n2 wrote an assertion that cannot be read: its assert_type is not always, sometimes or "
-       "reachability: {\"antithesis_assert\": {\"assert_type\": \"never\", \"message\": \"m\", \"hit\": false}}"},
-      {"{AA: 7}\n",
-       "DOUBTFUL bad-assertion: n2 wrote an assertion that cannot be read: its assert_type is not always, sometimes or "
-       "reachability: {\"antithesis_assert\": 7}"},
+      {"{AA: {\"assert_type\": \"never\", \"message\": \"m\"}}\n", "@doubtful-bad-assert-type-never"},
+      {"{AA: {\"assert_type\": \"never\", \"message\": \"m\", \"hit\": false}}\n", "@bad-assertion-wrote-assertion"},
+      {"{AA: 7}\n", "@doubtful-bad-antithesis-assert"},
       {"{AA: {\"assert_type\": \"always\", \"condition\": 0, \"message\": \"m\"}}\n",
-       "DOUBTFUL bad-assertion: n2 wrote an assertion that cannot be read: its condition is neither true nor false: "
-       "{\"antithesis_assert\": {\"assert_type\": \"always\", \"condition\": 0, \"message\": \"m\"}}"},
+       "@doubtful-bad-assert-type-always"},
       // JavaScript leaves out what is undefined.
-      {"{AA: {\"hit\": true, \"assert_type\": \"always\", \"message\": \"m\"}}\n",
-       "DOUBTFUL bad-assertion: n2 wrote an assertion that cannot be read: its condition is neither true nor false: "
-       "{\"antithesis_assert\": {\"hit\": true, \"assert_type\": \"always\", \"message\": \"m\"}}"},
-      {"{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\n",
-       "DOUBTFUL bad-assertion: n2 wrote an assertion that cannot be read: not valid JSON: a string that does not end: "
-       "{\"antithesis_assert\": {\"assert_type\": \"always\", \"condition\": false, \"message"},
+      {"{AA: {\"hit\": true, \"assert_type\": \"always\", \"message\": \"m\"}}\n", "@doubtful-bad-hit-true-assert"},
+      {"{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\n", "@doubtful-bad-not-valid-json"},
       {"{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"\", \"id\": \"i\"}}\n",
-       "+always \"i\"; WRONG assertion: n2 asserts \"i\", which was false"},
+       "@always-wrong-asserts-false"},
   };
   for (const auto& [text, expected] : kRows) {
     CAPTURE(text);
-    CHECK(Told({text}) == expected);
+    CHECK(Told({text}) == Golden(expected));
   }
 }
 
@@ -101,25 +90,25 @@ TEST_CASE("what SDKs write that is no JSON") {
   for (const auto& [details, told] : kDetails) {
     const std::string line = Concat("{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\", "
                                     "\"details\": ", details, "}}\n");
-    CHECK(Told({line}) == Concat("+always \"m\"; WRONG assertion: n2 asserts \"m\", which was false: ", told));
+    CHECK(Told({line}) == Golden("@always-wrong-asserts-false-2", {{"told", told}}));
   }
 }
 
 TEST_CASE("what a logger writes around an assertion") {
   const std::string assertion = "AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\"}";
-  const std::string failed = "+always \"m\"; WRONG assertion: n2 asserts \"m\", which was false";
-  CHECK(Told({"INFO {" + assertion + "} logger=x\n"}) == failed);
-  CHECK(Told({"{\"time\": {\"s\": 1}, \"level\": \"INFO\", " + assertion + "}\n"}) == failed);
-  CHECK(Told({"{\"record\": {" + assertion + "}}\n"}) == failed);
+  const std::string failed = "@assertion-false-without-details";
+  CHECK(Told({"INFO {" + assertion + "} logger=x\n"}) == Golden(failed));
+  CHECK(Told({"{\"time\": {\"s\": 1}, \"level\": \"INFO\", " + assertion + "}\n"}) == Golden(failed));
+  CHECK(Told({"{\"record\": {" + assertion + "}}\n"}) == Golden(failed));
 }
 
 TEST_CASE("a line of any length, and one without an end") {
   const std::string begin = "{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\", \"x\": \"";
   const std::string long_text(700'000, 'x');
-  const std::string failed = "+always \"m\"; WRONG assertion: n2 asserts \"m\", which was false";
-  CHECK(Told({begin, long_text, long_text, "\"}}\n"}) == failed);
-  CHECK(Told({long_text, long_text, begin, "\"}}\n"}) == failed);
-  CHECK(Told({begin + "\"}}"}) == failed);
+  const std::string failed = "@assertion-false-without-details";
+  CHECK(Told({begin, long_text, long_text, "\"}}\n"}) == Golden(failed));
+  CHECK(Told({long_text, long_text, begin, "\"}}\n"}) == Golden(failed));
+  CHECK(Told({begin + "\"}}"}) == Golden(failed));
   CHECK(Told({begin}) == "");
 }
 
@@ -138,7 +127,7 @@ TEST_CASE("a line may come in pieces, cut anywhere") {
 
 TEST_CASE("an assertion that is false again and again is one finding of each node") {
   const std::string line = "{AA: {\"assert_type\": \"always\", \"condition\": false, \"message\": \"m\"}}\n";
-  CHECK(Told({line, line + line}) == "+always \"m\"; WRONG assertion: n2 asserts \"m\", which was false");
+  CHECK(Told({line, line + line}) == Golden("@always-wrong-asserts-false-3"));
 }
 
 }  // namespace

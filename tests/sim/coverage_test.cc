@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/fault_plan.h"
+#include "tests/golden/golden.h"
 #include "tests/sim/tiny_run.h"
 
 namespace gyre::coverage_test {
@@ -95,7 +96,7 @@ TEST_CASE("coverage as Json reads back equal; what is none is refused") {
                                 R"({"types":[],"next":[],"faults":[1]})"};
   for (const char* text : kWrong) {
     CAPTURE(text);
-    CHECK(CoverageFromJson(ParseJson(text).value()).status().message() == "its \"coverage\" is none");
+    CHECK(CoverageFromJson(ParseJson(text).value()).status().message() == Golden("@coverage-none"));
   }
 }
 

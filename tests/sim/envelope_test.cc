@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/base/rng.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/findings.h"
 
 namespace gyre::envelope_test {
@@ -63,7 +64,7 @@ TEST_CASE("lines that real programs write") {
   Door door;
   for (const auto& row : rows) {
     CAPTURE(row.first);
-    CHECK(door.Read(row.first) == row.second);
+    CHECK(door.Read(row.first) == Golden(row.second));
   }
 }
 
@@ -82,40 +83,22 @@ TEST_CASE("a message in the name of another node is read, with a warning") {
 
 TEST_CASE("bad lines, in full text") {
   const std::pair<std::string, std::string> rows[] = {
-      {R"({"src":"n1","dest":"n9","body":{}})",
-       "unknown-destination: sent a message to \"n9\", and there is no such node: "
-       "{\"src\":\"n1\",\"dest\":\"n9\",\"body\":{}}\n"
-       "The nodes' names come with init; reply to the \"src\" of a request."},
-      {R"({"src":"n9","dest":"n1","body":{}})",
-       "bad-line: wrote a line whose \"src\" is \"n9\": {\"src\":\"n9\",\"dest\":\"n1\",\"body\":{}}\n"
-       "It must be the node's own name, \"n1\" (or a client's, to forward a request)."},
-      {R"({"src":"c1","dest":"n1","body":{"in_reply_to":1}})",
-       "bad-line: wrote a line whose \"src\" is the client \"c1\", though it is a reply: "
-       "{\"src\":\"c1\",\"dest\":\"n1\",\"body\":{\"in_reply_to\":1}}\n"
-       "In a reply, \"src\" is the node's own name, \"n1\", and \"dest\" is the \"src\" of the request."},
-      {R"({"src":1,"dest":"n1","body":{}})",
-       "bad-line: wrote a line whose \"src\" is not a string: {\"src\":1,\"dest\":\"n1\",\"body\":{}}\n"
-       "It must be the node's own name, \"n1\"."},
-      {R"({"src":"n1","body":{}})",
-       "bad-line: wrote a line without a string \"dest\": {\"src\":\"n1\",\"body\":{}}\n"
-       "Every message names its destination."},
-      {R"({"src":"n1","dest":"n2"})",
-       "bad-line: wrote a line without a \"body\": {\"src\":\"n1\",\"dest\":\"n2\"}\n"
-       "A message looks like {\"src\": \"n1\", \"dest\": \"c1\", \"body\": {\"type\": \"echo_ok\"}}."},
-      {R"({"src":"n1","dest":"n2","body":[]})",
-       "bad-line: wrote a line whose \"body\" is not an object: {\"src\":\"n1\",\"dest\":\"n2\",\"body\":[]}\n"
-       "A message looks like {\"src\": \"n1\", \"dest\": \"c1\", \"body\": {\"type\": \"echo_ok\"}}."},
-      {"[1]",
-       "bad-line: wrote a line that is JSON, but not an object: [1]\n"
-       "stdout carries messages only, one JSON object a line: write logs to stderr."},
+      {R"({"src":"n1","dest":"n9","body":{}})", "@unknown-destination-no-such-node"},
+      {R"({"src":"n9","dest":"n1","body":{}})", "@bad-line-src-dest-body"},
+      {R"({"src":"c1","dest":"n1","body":{"in_reply_to":1}})", "@bad-line-client-though-reply"},
+      {R"({"src":1,"dest":"n1","body":{}})", "@bad-line-not-string-src"},
+      {R"({"src":"n1","body":{}})", "@bad-line-string-dest-src"},
+      {R"({"src":"n1","dest":"n2"})", "@bad-line-body-src-dest"},
+      {R"({"src":"n1","dest":"n2","body":[]})", "@bad-line-body-not-object"},
+      {"[1]", "@bad-line-json-not-object"},
   };
   Door door;
   for (const auto& row : rows) {
     CAPTURE(row.first);
-    CHECK(door.Read(row.first) == row.second);
+    CHECK(door.Read(row.first) == Golden(row.second));
   }
   const std::string noise = door.Read("starting \x1b[1mup\xff");
-  CHECK(noise.starts_with("bad-line: wrote a line that is no message: "));
+  CHECK(noise == GoldenExcerpt("@bad-line-no-message"));
   CHECK(noise.find(": starting \\x1b[1mup\\xff\n") != std::string::npos);
   CHECK(noise.find('\x1b') == std::string::npos);
 }
@@ -123,39 +106,32 @@ TEST_CASE("bad lines, in full text") {
 TEST_CASE("mistakes that many make are named") {
   struct Row {
     const char* line;
-    const char* what;
-    const char* remedy;
+    const char* text;
   };
-  constexpr char kNoObject[] = "that is an object, but not JSON: ";
-  constexpr char kEncode[] = "Encode it: json.dumps(message) in Python, JSON.stringify(message) in JavaScript.";
+  constexpr char kNotJson[] = "@object-not-json";
   const Row rows[] = {
-      {"{'src': 'n1'}", kNoObject, kEncode},
-      {"{ src: 'n1' }", kNoObject, kEncode},
-      {"{src=n1}", kNoObject, kEncode},
-      {"map[src:n1]", kNoObject, kEncode},
-      {"{", "that is only the beginning of an object: ",
-       "Write each message on one line, without indentation: in Python json.dumps(message)."},
-      {"got it", "that is no message: ",
-       "stdout carries messages only. Write all else to stderr: in Python print(..., file=sys.stderr)."},
+      {"{'src': 'n1'}", kNotJson},
+      {"{ src: 'n1' }", kNotJson},
+      {"{src=n1}", kNotJson},
+      {"map[src:n1]", kNotJson},
+      {"{", "@only-beginning-object"},
+      {"got it", "@line-no-message"},
   };
   Door door;
   for (const Row& row : rows) {
     CAPTURE(row.line);
     const std::optional<LineProblem> problem = door.reader.Read(door.n1, row.line, &door.message);
     REQUIRE(problem.has_value());
-    CHECK(Told(*problem) == std::string("wrote a line ") + row.what + row.line + "\n" + row.remedy);
+    CHECK(Told(*problem) == Golden(row.text, {{"line", row.line}}));
   }
-  CHECK(door.Read(" ") == "bad-line: wrote an empty line.\nEnd each message with one newline (Python's print adds it), "
-                          "and write none before it.");
-  CHECK(door.Read(R"({"dest":"lin_kv","body":{}})") ==
-        "unknown-destination: sent a message to \"lin_kv\", and there is no such node: "
-        "{\"dest\":\"lin_kv\",\"body\":{}}\nDid you mean lin-kv?");
+  CHECK(door.Read(" ") == Golden("@bad-line-wrote-empty"));
+  CHECK(door.Read(R"({"dest":"lin_kv","body":{}})") == Golden("@unknown-destination-lin-kv-no"));
 }
 
 TEST_CASE("a line above the limit is named by its size, not shown whole") {
   Door door;
   const std::string text = door.Read(R"({"src":"n1","dest":"n2","body":{"x":")" + std::string(1000, 'y') + "\"}}");
-  CHECK(text.substr(0, 66) == "bad-line: wrote a line of 1040 bytes, above the limit of 1000: {\"s");
+  CHECK(text == GoldenExcerpt("@bad-line-bytes-above-limit"));
   CHECK(text.size() < 350);
 }
 

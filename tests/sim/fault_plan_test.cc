@@ -9,6 +9,7 @@
 #include <string>
 
 #include "sim/faults/some_nodes.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::fault_plan_test {
 namespace {
@@ -259,44 +260,30 @@ TEST_CASE("a fault as Json reads back equal; what is none is named") {
   }
   CHECK(Read(R"({"at": 1, "f": "kill", "nodes": ["n1"]})").kind == "by-hand");
   const std::pair<const char*, const char*> kWrong[] = {
-      {"7", R"(a fault has no "f" that gyre knows; expected one of skew-clock, reset-clock, start-disk-fault, )"
-            R"(stop-disk-fault, kill, start, start-lag, stop-lag, leave, join, start-partition, stop-partition, )"
-            R"(pause, resume, power-off, power-on, start-slow, stop-slow)"},
-      {R"({"at": -1, "f": "stop-partition"})",
-       R"(a fault has no "at" of nanoseconds from 0; expected {"at": 0, "f": "stop-partition"})"},
-      {R"({"at": 1, "f": "start-disk-fault", "nodes": ["n1"]})",
-       R"(a fault has a "kind" that is no fault of a disk; )"},
-      {R"({"at": 1, "f": "kill", "kind": "one"})", R"(a fault has no "nodes" that are the run's; )"},
-      {R"({"at": 1, "f": "pause", "kind": "one", "nodes": ["n9"]})", R"(a fault has no "nodes" that are the run's; )"},
-      {R"({"at": 1, "f": "kill", "kind": "one", "nodes": ["n1"], "changes": 0})",
-       R"(a fault has "changes" that are no number from 1; )"},
-      {R"({"at": 1, "f": "power-on", "nodes": ["n9"]})", R"(a fault has no "nodes" that are the run's; )"},
-      {R"({"at": 1, "f": "start-disk-fault", "kind": "rust", "nodes": ["n1"]})",
-       R"(a fault has a "kind" that is no fault of a disk; )"},
-      {R"({"at": 1, "f": "start", "files": "some"})", R"(a fault has no "files" that are kept or wiped; )"},
-      {R"({"at": 1, "f": "start", "files": "kept", "after": {"n9": 1}})",
-       R"(a fault has an "after" that does not give nanoseconds for the run's nodes; )"},
-      {R"({"at": 1, "f": "start-slow", "kind": "one", "nodes": ["n1"], "times": 0})",
-       R"(a fault has no "times" from 1 to 1000000; )"},
-      {R"({"at": 1, "f": "skew-clock", "kind": "one", "clocks": {"n9": {"jump": 1}}})",
-       R"(a fault has "clocks" that are not of the run's nodes; )"},
-      {R"({"at": 1, "f": "skew-clock", "kind": "one", "clocks": {"n1": {"strobe": 1}}})",
-       R"(a fault has a clock without a "jump" (ns), a "drift-ppm" (to 100000), or a "strobe" and its "every" (ns); )"},
-      {R"({"at": 1, "f": "start-lag", "kind": "one", "nodes": ["n1"], "by": 1})",
-       R"(a fault has no "way" that is into or out-of; )"},
-      {R"({"at": 1, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into"})",
-       R"(a fault has no "by" of nanoseconds from 0; )"},
-      {R"({"at": 1, "f": "start-partition", "kind": "one"})", R"(a fault has no "grudge"; )"},
-      {R"({"at": 1, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n9"]}})",
-       R"(a fault has a "grudge" that is not about the run's nodes; )"},
-      {R"({"at": 1, "f": "start-partition", "kind": "one", "grudge": {"n1": "n2"}})",
-       R"(a fault has a "grudge" that is not about the run's nodes; )"},
+      {"7", "@fault-no-knows-expected"},
+      {R"({"at": -1, "f": "stop-partition"})", "@fault-no-nanoseconds-expected"},
+      {R"({"at": 1, "f": "start-disk-fault", "nodes": ["n1"]})", "@fault-kind-no-fault"},
+      {R"({"at": 1, "f": "kill", "kind": "one"})", "@fault-no-nodes-run"},
+      {R"({"at": 1, "f": "pause", "kind": "one", "nodes": ["n9"]})", "@fault-no-nodes-run-2"},
+      {R"({"at": 1, "f": "kill", "kind": "one", "nodes": ["n1"], "changes": 0})", "@fault-changes-no-number"},
+      {R"({"at": 1, "f": "power-on", "nodes": ["n9"]})", "@fault-no-nodes-run-3"},
+      {R"({"at": 1, "f": "start-disk-fault", "kind": "rust", "nodes": ["n1"]})", "@fault-kind-no-fault-2"},
+      {R"({"at": 1, "f": "start", "files": "some"})", "@fault-no-files-kept"},
+      {R"({"at": 1, "f": "start", "files": "kept", "after": {"n9": 1}})", "@fault-after-not-give"},
+      {R"({"at": 1, "f": "start-slow", "kind": "one", "nodes": ["n1"], "times": 0})", "@fault-no-times"},
+      {R"({"at": 1, "f": "skew-clock", "kind": "one", "clocks": {"n9": {"jump": 1}}})", "@fault-clocks-not-run"},
+      {R"({"at": 1, "f": "skew-clock", "kind": "one", "clocks": {"n1": {"strobe": 1}}})", "@fault-clock-without-jump"},
+      {R"({"at": 1, "f": "start-lag", "kind": "one", "nodes": ["n1"], "by": 1})", "@fault-no-way-into"},
+      {R"({"at": 1, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into"})", "@fault-no-nanoseconds"},
+      {R"({"at": 1, "f": "start-partition", "kind": "one"})", "@fault-no-grudge"},
+      {R"({"at": 1, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n9"]}})", "@fault-grudge-not-about"},
+      {R"({"at": 1, "f": "start-partition", "kind": "one", "grudge": {"n1": "n2"}})", "@fault-grudge-not-about-2"},
   };
   for (const auto& [text, error] : kWrong) {
     CAPTURE(std::string(text));
     const absl::StatusOr<Fault> fault = FaultFromJson(ParseJson(text).value(), kNodes);
     REQUIRE_FALSE(fault.ok());
-    CHECK(std::string(fault.status().message()).starts_with(error));
+    CHECK(std::string(fault.status().message()) == GoldenExcerpt(error));
   }
 }
 
@@ -310,44 +297,37 @@ TEST_CASE("faults in words, and without a node") {
       {R"({"at": 0, "f": "kill", "kind": "one", "nodes": ["n1"]})", "kill (one): n1", nullptr},
       {R"({"at": 0, "f": "pause", "kind": "minority", "nodes": ["n1", "n3"]})", "pause (minority): n1 n3",
        "pause (minority): n3"},
-      {R"({"at": 0, "f": "power-off", "kind": "one", "nodes": ["n1"], "changes": 3})",
-       "power-off (one): n1, each before its change 3 of files", nullptr},
-      {R"({"at": 0, "f": "power-on", "nodes": ["n2"]})", "power-on: n2", "power-on: n2"},
+      {R"({"at": 0, "f": "power-off", "kind": "one", "nodes": ["n1"], "changes": 3})", "@power-off-one-each", nullptr},
+      {R"({"at": 0, "f": "power-on", "nodes": ["n2"]})", "@power", "@power-2"},
       {R"({"at": 0, "f": "start-disk-fault", "kind": "full", "nodes": ["n1", "n2"]})",
        "start-disk-fault (full): n1 n2", "start-disk-fault (full): n2"},
-      {R"({"at": 0, "f": "start", "files": "wiped"})", "start: with empty files", "start: with empty files"},
+      {R"({"at": 0, "f": "start", "files": "wiped"})", "@start-empty-files", "@start-empty-files-2"},
       {R"({"at": 0, "f": "start", "files": "kept"})", "start", "start"},
       {R"({"at": 0, "f": "start", "files": "kept", "after": {"n1": 1000000, "n2": 1500000000}})",
-       "start: n1 after 0.001s, n2 after 1.500s", "start: n2 after 1.500s"},
+       "@start-after-after", "@start-after"},
       {R"({"at": 0, "f": "start-slow", "kind": "one", "nodes": ["n1"], "times": 40})",
        "start-slow (one): n1 by 40 times", nullptr},
       {R"({"at": 0, "f": "skew-clock", "kind": "minority", "clocks": {"n1": {"jump": -2000000000}, )"
-       R"("n2": {"strobe": 100000000, "every": 10000000}, "n3": {"drift-ppm": -300}}})",
-       "skew-clock (minority): n1 jumps back by 2.000s; n2 strobes forwards by 0.100s every 0.010s; "
-       "n3 is slow by 300 ppm",
-       "skew-clock (minority): n2 strobes forwards by 0.100s every 0.010s; n3 is slow by 300 ppm"},
+       R"("n2": {"strobe": 100000000, "every": 10000000}, "n3": {"drift-ppm": -300}}})", "@skew-clock-minority-jumps",
+       "@skew-clock-minority-strobes"},
       {R"({"at": 0, "f": "skew-clock", "kind": "one", "clocks": {"n1": {"drift-ppm": 300}}})",
-       "skew-clock (one): n1 is fast by 300 ppm", nullptr},
+       "@skew-clock-one-fast", nullptr},
       {R"({"at": 0, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into", "by": 1250000000})",
-       "start-lag (one): into n1 by 1.250s", nullptr},
+       "@start-lag-one-into", nullptr},
       {R"({"at": 0, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into", "by": 1250000000, )"
-       R"("over": 2500000000})",
-       "start-lag (one): into n1 by 1.250s, growing over 2.500s", nullptr},
+       R"("over": 2500000000})", "@start-lag-growing-over", nullptr},
       {R"({"at": 0, "f": "start-lag", "kind": "minority", "nodes": ["n1", "n2"], "way": "out-of", "by": 1250000000, )"
-       R"("over": 2500000000, "breaks-after": 3000000000})",
-       "start-lag (minority): out of n1 n2 by 1.250s, growing over 2.500s; nothing into them after 3.000s",
-       "start-lag (minority): out of n2 by 1.250s, growing over 2.500s; nothing into it after 3.000s"},
+       R"("over": 2500000000, "breaks-after": 3000000000})", "@start-lag-them-after", "@start-lag-into-after"},
       {R"({"at": 0, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n2", "n3"], "n2": ["n1"], )"
        R"("n3": ["n1"]}})",
        "start-partition (one): n1 | n2 n3", nullptr},
       {R"({"at": 0, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n2"], "n2": ["n1", "n3"]}})",
-       "start-partition (one): n2 does not hear n1 n3; n1 does not hear n2",
-       "start-partition (one): n2 does not hear n3"},
+       "@start-partition-not-hear", "@start-partition-not-hear-2"},
   };
   for (const Row& row : rows) {
-    CHECK(InWords(Read(row.fault)) == row.words);
+    CHECK(InWords(Read(row.fault)) == Golden(row.words));
     const std::optional<Fault> rest = WithoutNode("n1", Read(row.fault));
-    CHECK((rest.has_value() ? InWords(*rest) : "") == (row.without_n1 == nullptr ? "" : row.without_n1));
+    CHECK((rest.has_value() ? InWords(*rest) : "") == Golden(row.without_n1 == nullptr ? "" : row.without_n1));
   }
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/fault_plan.h"
+#include "tests/golden/golden.h"
 #include "tests/sim/tiny_run.h"
 #include "tools/explain/words/findings.h"
 
@@ -445,18 +446,14 @@ TEST_CASE("a node that does not answer init after its start is at fault, unless 
   REQUIRE(result.findings.size() == 1);
   CHECK(result.findings[0].kind == "restart");
   CHECK(result.findings[0].invalidates);
-  CHECK(InWords(result.findings[0]) ==
-        "n1 did not answer init within 3.000s of virtual time after it was started again; it must answer init_ok with "
-        "in_reply_to = the request's msg_id.");
+  CHECK(InWords(result.findings[0]) == Golden("@not-answer-after-started-again"));
   run = TinyRun(1, [](uint32_t) { return std::make_unique<OnceNode>(); });
   result = FaultyRun(run, {{Milliseconds(500), kKill},
                            {Milliseconds(1000), kStart},
                            {Milliseconds(1500), kKill},
                            {Milliseconds(2000), kStart}});
   REQUIRE(result.findings.size() == 1);
-  CHECK(InWords(result.findings[0]) ==
-        "n1 answered init with {\"type\":\"init_no\",\"in_reply_to\":3} after it was started again; it must answer "
-        "init_ok.");
+  CHECK(InWords(result.findings[0]) == Golden("@answered-init-no-reply-after"));
 }
 
 TEST_CASE("all faults are healed before the final phase, and a run with them is the same twice") {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "tests/golden/golden.h"
 #include "tests/sim/test_nodes.h"
 #include "tests/sim/tiny_run.h"
 #include "tools/explain/words/findings.h"
@@ -46,36 +47,24 @@ TEST_CASE("why init failed is said once for all nodes, with what to mend") {
     NodeProgress progress;
     std::string text;
   } kRows[] = {
-      {silent, has_read,
-       "n1 to n3 read init and wrote nothing. Is the reply still in a buffer?\n"
-       "Flush stdout after each line: in Python print(..., flush=True)."},
-      {silent, sleeps, "n1 to n3 did not answer init within 10.000s of virtual time, still in sleep."},
-      {silent, unfinished,
-       "n1 answered init without a newline at the end, which was not sent: {\"dest\"\n"
-       "End each message with a newline, and flush stdout.\nSo did n2 and n3."},
+      {silent, has_read, "@read-init-wrote-nothing"},
+      {silent, sleeps, "@not-answer-still-sleep"},
+      {silent, unfinished, "@answered-init-without-newline"},
       {[](const std::string&, const Json&) { return InitOk(""); },
-       {},
-       "n1 answered init with {\"type\":\"init_ok\"}, which has no in_reply_to.\n"
-       "Set in_reply_to to the msg_id of the request, here 1.\nSo did n2 and n3."},
+       {}, "@answered-init-no-reply-set"},
       {[](const std::string&, const Json& id) { return InitOk(",\"in_reply_to\":\"" + id.Dump() + "\""); },
-       {},
-       "n1 answered init with {\"type\":\"init_ok\",\"in_reply_to\":\"1\"}, whose in_reply_to is a string.\n"
-       "Set in_reply_to to the msg_id of the request, here 1.\nSo did n2 and n3."},
+       {}, "@answered-init-string-set-reply"},
       {[](const std::string&, const Json&) { return InitOk(",\"in_reply_to\":1"); },
-       {},
-       "n2 answered init with {\"type\":\"init_ok\",\"in_reply_to\":1}, whose in_reply_to is that of another request.\n"
-       "Set in_reply_to to the msg_id of the request, here 2.\nSo did n3."},
+       {}, "@answered-init-another-request"},
       {[](const std::string& node, const Json&) { return "{'src': '" + node + "'}"; },
-       {},
-       "n1 did not answer init. It wrote a line that is an object, but not JSON: {'src': 'n1'}\n"
-       "Encode it: json.dumps(message) in Python, JSON.stringify(message) in JavaScript.\nSo did n2 and n3."},
+       {}, "@not-answer-init-wrote"},
   };
   for (const auto& row : kRows) {
     CAPTURE(row.text);
     TinyRun run(3, [&](uint32_t) { return std::make_unique<OddInitNode>(row.line, row.progress); });
     const SimulationResult result = run.Run();
     CHECK(result.reason == EndReason::kSetupFailed);
-    CHECK(EndInWords(result.end_facts) == row.text);
+    CHECK(EndInWords(result.end_facts) == Golden(row.text));
   }
 }
 
@@ -114,27 +103,17 @@ TEST_CASE("what a node was doing at the end is a finding where it explains a bad
   NodeProgress progress;
   CHECK(FoundAtEnd(progress, false) == "");
   progress.empty_polls = 2'000'000;
-  CHECK(FoundAtEnd(progress, false) ==
-        "busy-loop: n1 asked 2000000 times whether there is input, which makes the run slow.\n"
-        "Let it wait: read without O_NONBLOCK, or poll with a time-out.\n");
+  CHECK(FoundAtEnd(progress, false) == Golden("@busy-loop-asked-times"));
   progress.empty_polls = 0;
   progress.lines_unread = 28;
-  CHECK(FoundAtEnd(progress, false) ==
-        "unread-input: n1 has read nothing since 0.001s; 28 lines of its stdin are unread\n");
-  CHECK(FoundAtEnd(progress, true) ==
-        "unread-input: n1 has read nothing since 0.001s; 28 lines of its stdin are unread; it seems to wait for "
-        "n1's answer.\nThe answer comes on stdin, too: the loop that reads it must go on while a handler waits, in a "
-        "thread of its own.\n");
+  CHECK(FoundAtEnd(progress, false) == Golden("@unread-input-stdin-unread"));
+  CHECK(FoundAtEnd(progress, true) == Golden("@unread-input-seems-wait-answer"));
   progress.lines_unread = 1;
   progress.sleeps = true;
-  CHECK(FoundAtEnd(progress, false) ==
-        "unread-input: n1 has read nothing since 0.001s; 1 line of its stdin is unread; it was in sleep.\n"
-        "While a handler sleeps, the node reads nothing: let another thread wait.\n");
+  CHECK(FoundAtEnd(progress, false) == Golden("@unread-input-sleep-while-handler"));
   progress.sleeps = false;
   progress.loops = true;
-  CHECK(FoundAtEnd(progress, false) ==
-        "unread-input: n1 has read nothing since 0.001s; 1 line of its stdin is unread; one of its threads is in a "
-        "loop until another thread changes a variable.\nIf that other thread waits, too, neither ever goes on.\n");
+  CHECK(FoundAtEnd(progress, false) == Golden("@unread-input-one-threads-loop"));
 }
 
 }  // namespace

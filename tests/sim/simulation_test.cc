@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "tests/golden/golden.h"
 #include "tests/sim/test_nodes.h"
 #include "tests/sim/tiny_run.h"
 #include "tools/explain/words/findings.h"
@@ -113,45 +114,36 @@ TEST_CASE("every end but the good one says why") {
   };
   int interrupted = 1;
   std::vector<Row> rows;
-  rows.push_back({"silent", EndReason::kSetupFailed,
-                  "n1 did not answer init within 10.000s of virtual time; it must answer init_ok with in_reply_to = "
-                  "the request's msg_id.",
+  rows.push_back({"silent", EndReason::kSetupFailed, "@not-answer-must-answer-init",
                   OddRun(2, [] { return std::make_unique<SilentNode>(); })});
-  rows.push_back({"dies at init", EndReason::kSetupFailed, "n1 ended (exit 3) before answering init.",
+  rows.push_back({"dies at init", EndReason::kSetupFailed, "@ended-exit-before-answering",
                   OddRun(2, [] { return std::make_unique<DyingNode>(0, NodeDeath{false, 3, false}); })});
   rows.push_back({"odd setup reply", EndReason::kSetupFailed,
                   R"(n1 answered echo with {"type":"echo_ok","echo":1,"in_reply_to":3}; it must answer topology_ok.)",
                   TinyRun(2, Echo)});
   rows.back().run.load.setup.push_back({"n1", Json::ObjectOf({{"type", "echo"}, {"echo", 1}}), "topology_ok"});
-  rows.push_back({"message limit", EndReason::kMessageLimit,
-                  "the run had sent 100 messages at 0.002401275s, its limit; of the nodes n1 sent the most, 49. Look "
-                  "for messages that call forth each other without end, or raise --max-messages.",
+  rows.push_back({"message limit", EndReason::kMessageLimit, "@run-sent-messages-limit",
                   TinyRun(2, [](uint32_t) { return std::make_unique<ChatterNode>(1); })});
   rows.back().run.config.max_messages = 100;
   rows.back().run.config.network.jitter = Microseconds(1);
-  rows.push_back({"livelock", EndReason::kLivelock,
-                  "5000 events happened at 0.000s and time did not move on; of the nodes n1 sent the most, 1667. Give "
-                  "messages a delay (--jitter, --latency).",
+  rows.push_back({"livelock", EndReason::kLivelock, "@events-happened-time-not",
                   TinyRun(2, [](uint32_t) { return std::make_unique<ChatterNode>(1, Nanoseconds(0)); })});
   rows.back().run.config.max_events_at_one_instant = 5000;
   rows.back().run.config.network.jitter = Nanoseconds(0);
-  rows.push_back({"livelock of clients", EndReason::kLivelock,
-                  "5000 events happened at 0.00005s and time did not move on; of the nodes n1 sent the most, 1. Give "
-                  "messages a delay (--jitter, --latency).",
+  rows.push_back({"livelock of clients", EndReason::kLivelock, "@events-happened-time-not-2",
                   TinyRun(1, Echo)});
   rows.back().run.config.max_events_at_one_instant = 5000;
   rows.back().run.config.network.jitter = Nanoseconds(0);
   rows.back().run.load.generator = Some("at-once", UINT64_MAX, Nanoseconds(0));
-  rows.push_back({"stuck", EndReason::kStuck, "node n1: thread 1 was still running when a signal ended the run",
+  rows.push_back({"stuck", EndReason::kStuck, "@node-thread-still-running",
                   OddRun(2, [] { return std::make_unique<StuckNode>(); })});
-  rows.push_back({"interrupted", EndReason::kInterrupted,
-                  "a signal asked for it; what was seen until then is kept", TinyRun(2, Echo)});
+  rows.push_back({"interrupted", EndReason::kInterrupted, "@signal-asked-seen-until", TinyRun(2, Echo)});
   rows.back().run.interrupted = &interrupted;
   for (Row& row : rows) {
     CAPTURE(std::string(row.name));
     const SimulationResult result = row.run.Run();
     CHECK(std::string(ToString(result.reason)) == std::string(ToString(row.reason)));
-    CHECK(EndInWords(result.end_facts) == row.text);
+    CHECK(EndInWords(result.end_facts) == Golden(row.text));
   }
 }
 
@@ -163,9 +155,7 @@ TEST_CASE("a run that is invalid ends when it drowns in messages; one that may b
   };
   const SimulationResult invalid = storm(true);
   CHECK(ToString(invalid.reason) == "message-storm");
-  CHECK(EndInWords(invalid.end_facts) ==
-        "the run has been invalid since 0.001199612s, and 127064 messages were sent since then, 63532 for each "
-        "operation; of the nodes n2 sent the most, 52066. Look for a node that answers each message with several.");
+  CHECK(EndInWords(invalid.end_facts) == Golden("@run-been-invalid-since"));
   CHECK(storm(false).reason == EndReason::kMessageLimit);
 }
 
@@ -189,11 +179,9 @@ TEST_CASE("a bad line is a finding, and the rest goes on") {
   CHECK(first.kind == "bad-line");
   CHECK(first.node == "n1");
   CHECK(first.invalidates);
-  const std::string start = "n1 at " + ToString(first.time) + " wrote a line that is no message: got it!\n";
-  CHECK(InWords(first).starts_with(start));
+  CHECK(InWords(first) == GoldenExcerpt("@wrote-line-no-message", {{"time", ToString(first.time)}}));
   CHECK(result.findings.back().kind == "more-findings");
-  CHECK(InWords(result.findings.back()) ==
-        "n1 was found at fault 50 times (bad-line); the first 20 are listed, the journal has all.");
+  CHECK(InWords(result.findings.back()) == Golden("@found-fault-times-bad"));
   CHECK(run.logs.substr(0, 26) == "n1: got it!n1: \nn1: got it");
   size_t oks = 0;
   for (const Op& op : result.history.ops()) oks += op.type == OpType::kOk;
@@ -232,15 +220,7 @@ TEST_CASE("replies that nobody asked for are told, and harm nobody") {
     text.erase(at, text.find(':', at) - at);
     absl::StrAppend(&shown, finding.kind, ": ", text, "\n");
   }
-  CHECK(shown ==
-        "reply-to-nobody: n1 sent c1 {\"type\":\"echo_ok\",\"in_reply_to\":\"1\"}: c1 has sent no request \"1\". "
-        "Clients take replies only: set in_reply_to to the msg_id of the request.\n"
-        "reply-to-nobody: n1 sent c1 {\"type\":\"echo_ok\",\"in_reply_to\":1000}: c1 has sent no request 1000. "
-        "Clients take replies only: set in_reply_to to the msg_id of the request.\n"
-        "reply-to-nobody: n1 sent c1 {\"type\":\"echo_ok\"}: it has no in_reply_to. Clients take replies only: set "
-        "in_reply_to to the msg_id of the request.\n"
-        "second-reply: n2 sent c2 {\"type\":\"echo_ok\",\"echo\":1,\"in_reply_to\":1}: request 1 of c2 was answered "
-        "before. Answer each request once.\n");
+  CHECK(shown == Golden("@reply-nobody-sent-type"));
   size_t oks = 0;
   for (const Op& op : result.history.ops()) oks += op.type == OpType::kOk;
   CHECK(oks == 2);
@@ -268,12 +248,7 @@ TEST_CASE("a node that dies is noticed at once; its clients time out, the rest g
   REQUIRE(result.findings.size() == 1);
   const RunFinding& death = result.findings[0];
   CHECK(death.kind == "signal");
-  CHECK(InWords(death) == "n1 ended with signal 11 (SIGSEGV) at " + ToString(death.time) +
-                          ": a node must run until the end of the test.\n"
-                          "last lines on stdout:\n"
-                          R"(  {"src":"n1","dest":"c0","body":{"type":"init_ok","in_reply_to":1}})" "\n"
-                          R"(  {"src":"n1","dest":"c1","body":{"type":"echo_ok","echo":0,"in_reply_to":1}})" "\n"
-                          "last lines on stderr:\nout of cheese\n");
+  CHECK(InWords(death) == Golden("@ended-signal-sigsegv-node", {{"time", ToString(death.time)}}));
   CHECK(run.journal.find(" death n1 signal 11 (SIGSEGV)\n") != std::string::npos);
   CHECK(run.journal.find(" drop n1 c1 3:1 node-down\n") != std::string::npos);
   // The third operation is for n1: it times out after 5 s, and its process retires.
@@ -460,9 +435,9 @@ TEST_CASE("a reseed changes what comes after it, and only that") {
 
 TEST_CASE("names that cannot be, in full text") {
   const std::pair<std::vector<std::string>, std::string> rows[] = {
-      {{"n1", "c1"}, "the node name \"c1\" is taken: c0, c1, ... are the clients; choose another, such as n1"},
-      {{"n1", "n1"}, "the node name \"n1\" is given twice: names must differ"},
-      {{"n1", ""}, "a node's name is empty: give every node a name"},
+      {{"n1", "c1"}, "@node-name-taken-clients"},
+      {{"n1", "n1"}, "@node-name-given-twice"},
+      {{"n1", ""}, "@node-name-empty-give"},
   };
   for (const auto& [names, text] : rows) {
     TinyRun run(2, Echo);
@@ -474,7 +449,7 @@ TEST_CASE("names that cannot be, in full text") {
     hooks.decisions = &decisions;
     const auto result = Simulate(run.config, run.nodes, std::move(run.load), hooks);
     REQUIRE(!result.ok());
-    CHECK(std::string(result.status().message()) == text);
+    CHECK(std::string(result.status().message()) == Golden(text));
   }
 }
 
@@ -490,7 +465,7 @@ TEST_CASE("a node that cannot be started ends the run with its name") {
   hooks.decisions = &decisions;
   const auto result = Simulate(run.config, run.nodes, std::move(run.load), hooks);
   REQUIRE(!result.ok());
-  CHECK(std::string(result.status().message()) == "starting n1: no program ./x");
+  CHECK(std::string(result.status().message()) == Golden("@starting-no-program"));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/store/comparison.h"
 #include "tools/run/store/store.h"
@@ -64,10 +65,9 @@ TEST_CASE("a damaged file of calls is refused in a sentence, wherever it ends") 
     CHECK_FALSE(ReadCalls(path).ok());
   }
   REQUIRE(WriteFileAtomically(path, whole.substr(0, head + 3)).ok());
-  CHECK(ReadCalls(path).status().message() == Concat(path, " is damaged, 16 bytes from its start."));
+  CHECK(ReadCalls(path).status().message() == Golden("@damaged-bytes-start", {{"path", path}}));
   REQUIRE(WriteFileAtomically(path, "gyre calls 2\n").ok());
-  CHECK(ReadCalls(path).status().message() ==
-        Concat(path, " is not a file of system calls of this version of gyre."));
+  CHECK(ReadCalls(path).status().message() == Golden("@not-file-system-calls", {{"path", path}}));
 }
 
 TEST_CASE("two stored runs: the first system call that differs is named") {
@@ -91,14 +91,11 @@ TEST_CASE("two stored runs: the first system call that differs is named") {
   b.result.call_digest = "y";
   b.nodes[1].call_digest = "cc";
   const std::string left = Concat(scratch->path(), "/a"), right = Concat(scratch->path(), "/b");
-  const std::string node = "The first node whose system calls differ is n2:\n"
-                           "  recorded  bb, 2 calls\n  replayed  cc, 2 calls\n";
   CHECK(Compare(ComparedIn("recorded", a, left), ComparedIn("replayed", b, right)).text ==
-        node + "The first of them that differs is number 2:\n"
-               "  recorded  at 0.0025s thread 3: getrandom, answered with 8\n"
-               "  replayed  at 0.0025s thread 3: getrandom, answered with -22\n");
+        Golden("@first-node-recorded-bb-calls"));
   // A run that was stored without its calls.
-  CHECK(Compare(ComparedIn("recorded", a, scratch->path()), ComparedIn("replayed", b, right)).text == node);
+  CHECK(Compare(ComparedIn("recorded", a, scratch->path()), ComparedIn("replayed", b, right)).text ==
+        Golden("@differing-node-without-calls"));
 }
 
 }  // namespace

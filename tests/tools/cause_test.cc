@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/words/log_line.h"
 #include "tools/search/cause/blame.h"
@@ -81,50 +82,40 @@ TEST_CASE("facts of a run, in words") {
     const char* sentence;
   } kRows[] = {
       {"overtaken", "1 send n0 n1 {'type':'sum','n':1}; 2 send n0 n1 {'type':'sum','n':2}; 3 get 1; 9 get 0",
-       "n1 got sum (n 1) from n0, sent at 0.001 s, after sum (n 2), sent at 0.002 s."},
+       "@got-sum-sent-after"},
       {"overtaken", "1 send n0 n1 {'type':'sum'}; 2 send n0 n1 {'type':'sum'}; 3 get 0; 9 get 1", ""},
-      {"twice", "1 send n0 n1 {'type':'add'}; 3 get 0; 9 get 0",
-       "n1 got add from n0 twice, at 0.003 s and at 0.009 s: the network had duplicated it."},
-      {"lost-for-good", "1 send n0 n1 {'type':'\\u001b[2J{e}'}; 1 drop 0",
-       "n0 sent \\x1b[2J{e} to n1 at 0.001 s. It was lost, and was never sent again."},
+      {"twice", "1 send n0 n1 {'type':'add'}; 3 get 0; 9 get 0", "@got-add-twice-network"},
+      {"lost-for-good", "1 send n0 n1 {'type':'\\u001b[2J{e}'}; 1 drop 0", "@sent-lost-never-sent"},
       {"lost-for-good", "1 send n0 n1 {'type':'a','msg_id':1}; 1 drop 0; 5 send n0 n1 {'type':'a','msg_id':2}", ""},
       {"asked-again",
        "1 send n0 n1 {'type':'add'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 2 drop 1; 8 send n0 n1 {'type':'add'}; "
-       "9 get 2",
-       "n1 got add from n0 twice, at 0.002 s and at 0.009 s: n0 sent it again, as the answer was lost."},
+       "9 get 2", "@got-add-twice-sent"},
       {"asked-again",
        "1 send n0 n1 {'type':'hi'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 3 get 1; 8 send n0 n1 {'type':'hi'}; 9 get 2",
        ""},
       {"answered-early",
        "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 c1 {'type':'ok'}; 9 get 1",
-       "n0 answered c1 with ok at 0.002 s, before copy from n0 had reached n1: that arrived only at 0.009 s."},
+       "@answered-ok-before-copy"},
       {"answered-early",  // with a majority
        "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 n2 {'type':'copy'}; 3 get 2; "
        "3 send n2 n0 {'type':'ok'}; 4 get 3; 4 send n0 c1 {'type':'ok'}; 9 get 1",
        ""},
       {"asked-twice",
        "1 send n0 n1 {'type':'add'}; 8 send n0 n1 {'type':'add'}; 9 get 1; 9 send n1 n0 {'type':'ok'}; 10 get 2; "
-       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3",
-       "n1 got add from n0 twice, at 0.009 s and at 0.020 s: n0 had no answer yet, and sent it again."},
+       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3", "@got-add-twice-no"},
       {"asked-twice",
        "0 start n1; 1 send n0 n1 {'type':'add'}; 2 get 0; 3 death n1; 5 start n1; 8 send n0 n1 {'type':'add'}; 9 get 1",
-       "n1 got add from n0 twice, at 0.002 s and, after its restart at 0.005 s, at 0.009 s: n0 had no answer yet, and "
-       "sent it again."},
+       "@got-add-twice-after"},
       {"skipped",
        "1 send n0 n1 {'type':'a','n':1}; 1 drop 0; 2 send n0 n1 {'type':'a','n':2}; 3 get 1; "
-       "8 send n0 n1 {'type':'a','n':1}; 9 get 2",
-       "n1 got a (n 2) from n0 at 0.003 s, before the earlier a (n 1): that was lost at 0.001 s, and came again at "
-       "0.009 s."},
+       "8 send n0 n1 {'type':'a','n':1}; 9 get 2", "@got-before-earlier-lost"},
       {"not-made-up",
        "1 send c1 n0 {'type':'add'}; 2 get 0; 2 send n0 n1 {'type':'hint','e':7}; 2 drop 1; "
        "5 send n0 n1 {'type':'hint','e':6}; 5 drop 2; 8 send n0 n1 {'type':'repair','all':[6]}; 9 get 3",
-       "Other lost messages like hint (e 7) are made up for by repair, but not the one that n1 missed at 0.002 s. The "
-       "last repair reached n1 at 0.009 s."},
+       "@other-lost-messages-like"},
       {"unanswered",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
-       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
-       "n0 sent copy to n1 at 0.002 s and got no answer: the request was lost. 500 ms later it answered c1 with ok all "
-       "the same."},
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}", "@sent-copy-got-no"},
       {"unanswered",  // the second attempt is answered
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
        "300 send n0 n1 {'type':'copy','msg_id':2}; 301 get 2; 301 send n1 n0 {'in_reply_to':2}; 302 get 3; "
@@ -137,38 +128,31 @@ TEST_CASE("facts of a run, in words") {
       {"asked-another",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'do','msg_id':1}; 3 get 1; "
        "3 send n1 n0 {'in_reply_to':1}; 3 drop 2; 302 send n0 n2 {'type':'do','msg_id':2}; "
-       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
-       "n0 sent do to n1 at 0.002 s and got no answer: the answer was lost. 300 ms later it sent the same to n2."},
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}", "@sent-do-got-no"},
       {"refused",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 3 get 1; "
-       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}",
-       "n0 answered put of c1 with error (code 11) at 0.502 s, which says that it had no effect. But it had: n0 sent "
-       "copy to n1 at 0.002 s, and did not wait for the outcome."},
+       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}", "@answered-put-error-code"},
       {"refused", "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error','code':11}", ""},
       {"restarted", "0 start n0; 1 send n0 n1 {}; 2000 death n0; 2500 start n0; 2500 log n0 has 0 entries",
-       R"(n0 ended at 2.000 s and started again 500 ms later. It logged "has 0 entries".)"},
+       "@ended-started-again-later"},
       {"restarted", "0 start n0; 1 death n0; 5 start n0", ""},  // it had nothing to forget
       {"all-restarted", "0 start n0; 0 start n1; 1 send n1 n0 {}; 5 death n0; 5 death n1; 7 start n1; 9 start n0",
-       "n0 and n1 ended together at 0.005 s and started again, first n1, 2.0 ms later."},
+       "@ended-together-started-again"},
       {"forgets", "0 start n0; 1 log n0 in term 8; 2 death n0; 3 start n0; 4 log n0 in term 2",
-       R"(After its restart at 0.003 s, n0 logged "in term 2" at 0.004 s, though at 0.001 s it logged "in term 8".)"},
+       "@after-restart-logged-term"},
       {"falls", "1 send n0 n1 {'type':'a','key':1,'v':5}; 2 send n0 n1 {'type':'a','key':2,'v':1}", ""},
-      {"two-nodes", "1 log n0 leads term 3; 5 log n1 leads term 3",
-       R"(Two nodes claimed the same term: n0 logged "leads term 3" at 0.001 s, and n1 logged "leads term 3" at )"
-       "0.005 s."},
+      {"two-nodes", "1 log n0 leads term 3; 5 log n1 leads term 3", "@two-nodes-claimed-same"},
       {"old-trigger", "1 send n2 n1 {'type':'vote','term':2}; 7 get 0; 7 log n1 leads term 3",
-       R"(n1 logged "leads term 3" at 0.007 s upon an outdated vote (term 2) from n2, sent at 0.001 s.)"},
+       "@logged-leads-term-upon"},
       {"clock-back", "1 fault {'f':'skew-clock','clocks':{'n1':{'jump':2000000000}}}; 5 fault {'f':'reset-clock'}",
-       "The clock of n1 went back by 2.0 s at 0.005 s."},
+       "@clock-went-back"},
       {"replaced",
        "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 log n2 * MASTER MODE enabled; "
        "9 fault {'f':'stop-partition'}; 20 send c1 n0 {'type':'put'}; 21 get 0; 21 send n0 c1 {'type':'ok'}",
-       "n0 answered c1 with ok at 0.021 s, though n2 had taken over at 0.005 s, while a partition cut n0 off."},
+       "@answered-ok-though-taken"},
       {"cut-off",
        "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
-       "21 send n0 c1 {'type':'ok'}",
-       "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
-       "for 20 ms."},
+       "21 send n0 c1 {'type':'ok'}", "@answered-ok-without-waiting"},
       {"cut-off",  // after it has waited for a message
        "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
        "21 send n0 n0 {'type':'copy'}; 25 get 1; 25 send n0 c1 {'type':'ok'}",
@@ -180,18 +164,15 @@ TEST_CASE("facts of a run, in words") {
       {"cut-off",
        "2 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 5 send c1 n1 {'type':'put'}; 6 get 0; "
        "6 send n1 c1 {'type':'ok'}; 20 send c1 n0 {'type':'read'}; 21 get 2; 21 send n0 c1 {'type':'ok'}",
-       "n0 answered c1 with ok at 0.021 s without waiting for anybody, when a partition had cut it off from n1 and n2 "
-       "for 19 ms."},
+       "@answered-ok-without-waiting-2"},
       {"bad-disk",
        "0 start n0; 1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error'}; "
        "2 find n0 {'what':'disk-error','error':'EIO','call':'fsync','file':'log'}; 5 send c1 n0 {'type':'put'}; "
-       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up",
-       "At 0.002 s n0 got EIO from fsync of log: a fault of its disk. It answered c1 with error at 0.002 s. It started "
-       "again at 0.008 s."},
+       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up", "@got-eio-fsync-log"},
   };
   for (const auto& row : kRows) {
     CAPTURE(std::string(row.script));
-    CHECK(SentenceOf(row.script, row.pattern) == row.sentence);
+    CHECK(SentenceOf(row.script, row.pattern) == Golden(row.sentence));
   }
 }
 
@@ -297,8 +278,7 @@ TEST_CASE("the turning point is a step from passing to failing") {
     cause.turning_point = TurningPointOf(peers);
     return InWords(cause).evidence;
   };
-  CHECK(words(".x....xxxx") ==
-        "With other chances from 5.000 s or earlier on, 1 of 6 runs fail; from 6.000 s or later on, 4 of 4.");
+  CHECK(words(".x....xxxx") == Golden("@other-chances-earlier-runs"));
   for (const char* none : {"xxxxxxxx", "........", "xxxx....", ".x.x.x.x.x."}) CHECK(words(none).empty());
 }
 
@@ -308,7 +288,7 @@ TEST_CASE("numbers of a log line are named by the word before them") {
   CHECK(line.Find("term")->value == Json(3));
   CHECK(line.Find("last")->value == Json(17));
   CHECK(line.Find("term 2")->value == Json(1));
-  CHECK(MeaningOfLogLine("2af2725a469ab74d became leader at term 31") == "becomes leader of term 31");
+  CHECK(MeaningOfLogLine("2af2725a469ab74d became leader at term 31") == Golden("@becomes-leader-term"));
   CHECK(MeaningOfLogLine("leads term 3").empty());
 }
 

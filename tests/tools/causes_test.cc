@@ -7,6 +7,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/history/journal.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 
 namespace gyre::causes_test {
@@ -48,13 +49,12 @@ JournalRecord Message(Kind kind, uint32_t node, uint32_t peer, std::string_view 
 
 TEST_CASE("why an element was lost") {
   const JournalRecord to_client = Message(Kind::kSend, 0, 2, R"({"type":"read_ok","messages":[5]})");
-  CHECK(SaidOf5({to_client}) == "The nodes sent no messages to one another.");
+  CHECK(SaidOf5({to_client}) == Golden("@nodes-sent-no-messages"));
   const JournalRecord other = Message(Kind::kSend, 0, 1, R"({"type":"learn","msg_id":5,"values":[15]})");
-  CHECK(SaidOf5({other}) == "Until the end of the run, no node sent a message with it to another.");
+  CHECK(SaidOf5({other}) == Golden("@until-end-run-no"));
   const JournalRecord drop = Message(Kind::kDrop, 1, 0, "loss");
   const JournalRecord send = Message(Kind::kSend, 0, 1, R"({"type":"learn","values":[5]})");
-  CHECK(SaidOf5({send, drop}) ==
-        "A message with it from n1 to n2 was lost at 0.000s (loss): does n1 send it again until n2 answers?");
+  CHECK(SaidOf5({send, drop}) == Golden("@message-lost-loss-send"));
   // What may have it in another form is not said to lack it.
   for (const char* const body : {R"({"values":[5]})", R"({"values":"4,5,6"})", R"({"values":{"5":true}})"}) {
     CHECK(SaidOf5({Message(Kind::kSend, 0, 1, body)}).empty());

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::changes_test {
 namespace {
@@ -33,11 +34,11 @@ TEST_CASE("each kind of decision is told in words of its own") {
     const char* told;
   };
   const Row rows[] = {
-      {"delay", "n1 -> n2 {}", 5'000'000, "n1 -> n2 {}, sent at 0.001s: arrives after 0.005s, not lost"},
-      {"loss", "n1 -> n2 {}", 1, "n1 -> n2 {}, sent at 0.001s: lost, not arrives after 0.003s"},
-      {"thread", "", 2, "the choice of a thread at 0.001s: out of turn by 2, not in its turn"},
-      {"preempt", "", 229, "when a thread is preempted at 0.001s: after 229 instructions, not never"},
-      {"service", "", 3, "which state a service answers from at 0.001s: number 3, not the newest"},
+      {"delay", "n1 -> n2 {}", 5'000'000, "@sent-arrives-after-not"},
+      {"loss", "n1 -> n2 {}", 1, "@sent-lost-not-arrives"},
+      {"thread", "", 2, "@choice-thread-out-turn"},
+      {"preempt", "", 229, "@when-thread-not-never"},
+      {"service", "", 3, "@state-service-answers-number"},
       {"operation", "", 1, ""},
       {"reseed", "", 7, ""},
   };
@@ -46,7 +47,7 @@ TEST_CASE("each kind of decision is told in words of its own") {
   config.network.jitter = Milliseconds(2);
   for (const Row& row : rows) {
     CAPTURE(row.kind);
-    CHECK(Told(ChanceOtherwise(config, Decided(row.kind, row.value, row.what))) == row.told);
+    CHECK(Told(ChanceOtherwise(config, Decided(row.kind, row.value, row.what))) == Golden(row.told));
   }
 }
 
@@ -60,14 +61,10 @@ TEST_CASE("what only one of two runs decided is a difference, as is what they de
   const Trial early = Decided("preempt", 229);
   const Trial late = Decided("preempt", 500);
   CHECK(Told(DifferencesByChance(early, early)) == "");
-  CHECK(Told(DifferencesByChance(early, late)) ==
-        "when a thread is preempted at 0.001s: after 229 instructions, not after 500 instructions");
-  CHECK(Told(DifferencesByChance(early, Trial())) ==
-        "when a thread is preempted at 0.001s: after 229 instructions, not never");
-  CHECK(Told(DifferencesByChance(Trial(), early)) ==
-        "when a thread is preempted at 0.001s: never, not after 229 instructions");
-  CHECK(Told(DifferencesByChance(Trial(), Decided("delay", 5'000'000, "n1 -> n2 {}"))) ==
-        "n1 -> n2 {}, sent at 0.001s: not sent, not arrives after 0.005s");
+  CHECK(Told(DifferencesByChance(early, late)) == Golden("@when-thread-after-instructions"));
+  CHECK(Told(DifferencesByChance(early, Trial())) == Golden("@when-thread-not-never-2"));
+  CHECK(Told(DifferencesByChance(Trial(), early)) == Golden("@when-thread-preempted-never"));
+  CHECK(Told(DifferencesByChance(Trial(), Decided("delay", 5'000'000, "n1 -> n2 {}"))) == Golden("@sent-not-sent-not"));
 }
 
 }  // namespace

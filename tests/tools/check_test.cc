@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/history/labelled.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/run/expectation.h"
 #include "workloads/judges.h"
@@ -44,39 +45,27 @@ TEST_CASE("notations") {
       {"", "edn", "0;"},
       {"{:type :invoke :f :read :process 1}\n{:type :ok :f :read :process 1 :value 3}", "edn", "2;"},
       {"[{:type :ok}]", "edn", "1;"},
-      {" ; a comment\n({:type :ok}\n{:type 7})", "edn",
-       "line 3, column 1: entry 1: :type must be :invoke, :ok, :fail or :info;"},
-      {"[{:type :ok}\n {:a}]", "edn", "not EDN at line 2, column 2: a map whose last key has no value;"},
+      {" ; a comment\n({:type :ok}\n{:type 7})", "edn", "@line-column-entry-type-2"},
+      {"[{:type :ok}\n {:a}]", "edn", "@not-edn-map-whose-last-2"},
       {"{'gyre-history':1}\n{'type':'invoke','f':'x'}\n", "gyre", "1;"},
-      {"{'gyre-history':1}\n{'type':'ok','index':7}\n", "gyre",
-       "entry 0 of the history has index 7: indices must be 0, 1, 2, ...;"},
+      {"{'gyre-history':1}\n{'type':'ok','index':7}\n", "gyre", "@entry-history-index-indices-2"},
       {"{'type':'ok','index':7}\n\n{'type':'info','time':-1}\n", "json", "2;"},
       {"[{'type':'ok','f':null},\n{'type':'ok','index':-1}]", "json", "2;"},
-      {"{'type':'ok'}\n{'type':'never'}\n", "json",
-       "line 2: 'type' must be 'invoke', 'ok', 'fail' or 'info';"},
-      {"{'type':'ok'", "json",
-       "line 1: not valid JSON at byte 8: a missing or misplaced comma, colon, bracket, name or value;"},
-      {"{'history':[{'type':'ok'}]}\n{'history':[]}\n{'history':7}\n{}\n", "cases",
-       "1;0;line 3: the history must be an array of entries;line 4: a case must have a 'history';"},
+      {"{'type':'ok'}\n{'type':'never'}\n", "json", "@line-type-must-invoke-2"},
+      {"{'type':'ok'", "json", "@line-not-valid-json-2"},
+      {"{'history':[{'type':'ok'}]}\n{'history':[]}\n{'history':7}\n{}\n", "cases", "@line-history-must-array"},
       {"{\n 'kind': 'echo',\n 'history': [\n{'type':'ok'}]}\n", "cases", "1;"},
       {"{'history':[{'type':'invoke'},{'type':'invoke'}]}", "cases", "2;"},
-      {"{'type':'invoke'}\n{'type':'invoke'}", "json",
-       "entry 1 of the history: process 0 invokes  while its operation of entry 0 is open;"},
-      {"{'history':[{'type':'ok','process':-2}]}", "cases",
-       "line 1: entry 0 of the history: 'process' must be a number from 0, a name or 'nemesis';"},
+      {"{'type':'invoke'}\n{'type':'invoke'}", "json", "@entry-history-while-operation"},
+      {"{'history':[{'type':'ok','process':-2}]}", "cases", "@line-entry-history-process"},
       {"INFO  jepsen.util - 4\t:invoke\t:write\t1\nINFO jepsen.core - hello\n"
        "INFO  jepsen.util - 4\t:info\t:write\t:timed-out\n", "log", "2;"},
-      {"INFO  jepsen.util - 4\t:invoke\t:write\n", "log",
-       "line 1: an entry has four words: process, :type, :f and value;"},
-      {"INFO  jepsen.util - x\t:invoke\t:write 3\n", "log",
-       "line 1: :process must be a number from 0 or a keyword;"},
+      {"INFO  jepsen.util - 4\t:invoke\t:write\n", "log", "@line-entry-four-words"},
+      {"INFO  jepsen.util - x\t:invoke\t:write 3\n", "log", "@line-process-number-keyword"},
       {"r 1 7\nw 2 0\n-----\nr 2 0\n=====\n\nw 1 7", "awdit", "6;"},
-      {"w 1 7\n--\n", "awdit",
-       "line 2: '--' is not 'r KEY VALUE', 'w KEY VALUE', -----, which ends a transaction, or =====, which ends a "
-       "session;"},
+      {"w 1 7\n--\n", "awdit", "@line-not-key-value-ends"},
       {"w(1,7,0,0)\nr(1,7,1,0)\nw(2,3,0,0)\n", "plume", "4;"},
-      {"w(1,7,0,0)\nr(1,7)\n", "plume",
-       "line 2: 'r(1,7)' is not 'r(KEY,VALUE,SESSION,TRANSACTION)' or 'w(KEY,VALUE,SESSION,TRANSACTION)';"},
+      {"w(1,7,0,0)\nr(1,7)\n", "plume", "@line-not-session-transaction-key"},
   };
   for (const Row& row : kRows) {
     CAPTURE(row.text);
@@ -87,7 +76,7 @@ TEST_CASE("notations") {
       shown += labelled.history.ok() ? Concat(labelled.history->size(), ";")
                                      : Concat(labelled.history.status().message(), ";");
     });
-    CHECK(shown == Json2(row.entries));
+    CHECK(shown == Golden(Json2(row.entries)));
   }
 }
 
@@ -100,12 +89,12 @@ TEST_CASE("what is expected and what came") {
   const Row kRows[] = {
       {"{}", "{'valid?':true}", ""},
       {"{'valid?':true}", "{'valid?':true}", ""},
-      {"{'valid':true}", "{'valid?':false}", "valid? should be true, but is false;"},
+      {"{'valid':true}", "{'valid?':false}", "@valid-should-true-false"},
       {"{'not':['b','a']}", "{'not':['a','b']}", ""},
-      {"{'not':['a']}", "{'not':[]}", "not should be ['a'], but is [];"},
-      {"{'anomaly_types':['G0']}", "{'anomaly-types':['G1c']}", "anomaly-types should be ['G0'], but is ['G1c'];"},
+      {"{'not':['a']}", "{'not':[]}", "@not-should"},
+      {"{'anomaly_types':['G0']}", "{'anomaly-types':['G1c']}", "@anomaly-types-should"},
       {"{'anomaly-types':['G0','PL-1-cycle-exists']}", "{'anomaly-types':['G0']}", ""},
-      {"{'lost':[1],'lost-count':1}", "{'lost':[2],'lost-count':1}", "lost should be [1], but is [2];"},
+      {"{'lost':[1],'lost-count':1}", "{'lost':[2],'lost-count':1}", "@lost-should"},
       {"{'other':1}", "{'other':2}", ""},
   };
   for (const Row& row : kRows) {
@@ -115,7 +104,7 @@ TEST_CASE("what is expected and what came") {
                                                "lost lost-count")) {
       shown += each + ";";
     }
-    CHECK(shown == Json2(row.differences));
+    CHECK(shown == Golden(Json2(row.differences)));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "doctest/doctest.h"
+#include "tests/golden/golden.h"
 #include "tools/run/container_json.h"
 
 namespace gyre {
@@ -45,10 +46,10 @@ TEST_CASE("a container's record that is wrong is refused by its member") {
     json.Set(name, std::move(value));
     return std::string(ContainerFromJson(json).status().message());
   };
-  CHECK(refusal("digest", "") == "has a wrong 'digest'");
-  CHECK(refusal("mounts", Json::Array{Json::ObjectOf({{"kind", "tape"}})}) == "has a wrong 'kind'");
-  CHECK(refusal("address", -1) == "has a wrong 'address'");
-  CHECK(refusal("user", "root") == "has a wrong 'user'");
+  CHECK(refusal("digest", "") == Golden("@wrong-digest"));
+  CHECK(refusal("mounts", Json::Array{Json::ObjectOf({{"kind", "tape"}})}) == Golden("@wrong-kind"));
+  CHECK(refusal("address", -1) == Golden("@wrong-address"));
+  CHECK(refusal("user", "root") == Golden("@wrong-user"));
 }
 
 // "db start after 3", one a request.

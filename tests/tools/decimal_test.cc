@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::decimal_test {
 namespace {
@@ -53,13 +54,13 @@ TEST_CASE("lengths of time: exact, in the option's unit or in one of their own")
       {"20", Seconds(1), 20'000'000'000, ""},
       {"31622400", Seconds(1), 31622400'000'000'000, ""},
       {"0", Seconds(1), 0, ""},
-      {"0.0000001", Milliseconds(1), -1, "'0.0000001' is finer than a nanosecond"},
-      {"0.5ns", Seconds(1), -1, "'0.5ns' is finer than a nanosecond"},
-      {"31622401", Seconds(1), -1, "'31622401' is more than a year"},
-      {"999999999999999999s", Seconds(1), -1, "'999999999999999999s' is more than a year"},
-      {"-1", Seconds(1), -1, "'-1' is not a length of time such as 10, 0.5 or 50us"},
-      {"s", Seconds(1), -1, "'s' is not a length of time such as 10, 0.5 or 50us"},
-      {"10m", Seconds(1), -1, "'10m' is not a length of time such as 10, 0.5 or 50us"},
+      {"0.0000001", Milliseconds(1), -1, "@finer-nanosecond"},
+      {"0.5ns", Seconds(1), -1, "@finer-nanosecond-2"},
+      {"31622401", Seconds(1), -1, "@more-year"},
+      {"999999999999999999s", Seconds(1), -1, "@more-year-2"},
+      {"-1", Seconds(1), -1, "@not-length-time-such"},
+      {"s", Seconds(1), -1, "@not-length-time-such-2"},
+      {"10m", Seconds(1), -1, "@not-length-time-such-3"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.text);
@@ -69,7 +70,7 @@ TEST_CASE("lengths of time: exact, in the option's unit or in one of their own")
       CHECK(duration->ns() == row.ns);
       CHECK(*ParseDuration(FormatDuration(*duration, row.unit), row.unit) == *duration);
     } else {
-      CHECK(std::string(duration.status().message()) == row.why);
+      CHECK(std::string(duration.status().message()) == Golden(row.why));
     }
   }
 }
@@ -81,9 +82,8 @@ TEST_CASE("whole numbers") {
     CAPTURE(text);
     CHECK_FALSE(ParseWhole(text, 1, 5).ok());
   }
-  CHECK(std::string(ParseWhole("0", 1, UINT64_MAX).status().message()) ==
-        "'0' is not a whole number from 1 to 18446744073709551615");
-  CHECK(std::string(ParseWhole("9", 1, 5).status().message()) == "'9' is not a whole number from 1 to 5");
+  CHECK(std::string(ParseWhole("0", 1, UINT64_MAX).status().message()) == Golden("@not-whole-number"));
+  CHECK(std::string(ParseWhole("9", 1, 5).status().message()) == Golden("@not-whole-number-2"));
 }
 
 }  // namespace

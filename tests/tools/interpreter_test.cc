@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 
 namespace gyre::interpreter_test {
@@ -98,8 +99,8 @@ TEST_CASE("shims of version managers are looked through, once") {
     CHECK(BehindShim(wrapper, &notes) == wrapper);
     CHECK(BehindShim("/bin/cat", &notes) == "/bin/cat");
   }
-  CHECK(notes == Texts{Concat("tool is a shim of anyenv: nodes run ", real, " itself."),
-                       Concat("other is a shim of anyenv: nodes run ", real, " itself.")});
+  REQUIRE(notes.size() == 2);
+  CHECK(notes[0] + "\n" + notes[1] == Golden("@tool-shim-anyenv-nodes", {{"real", real}}));
   CHECK(*ReadFile(here + "/calls") == "which tool\nwhich other\nwhich gone\n");
 }
 

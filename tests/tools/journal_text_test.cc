@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 
 namespace gyre::journal_text_test {
@@ -77,8 +78,7 @@ TEST_CASE("a journal in lines, whole and in parts") {
                                     Printed(path, drops), "\nfrom 0.003 to 0.005\n", Printed(path, middle)));
   JournalFilter nobody;
   nobody.node = "n9";
-  CHECK(PrintJournal(path, nobody, [](std::string_view) {}).message() ==
-        "There is no node or client 'n9' in this run; its nodes are n1 and n2.");
+  CHECK(PrintJournal(path, nobody, [](std::string_view) {}).message() == Golden("@no-node-client-run"));
 }
 
 TEST_CASE("where two journals part") {

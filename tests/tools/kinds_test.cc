@@ -135,8 +135,8 @@ std::string Problem(const Row& row, const std::string& kind, const std::string& 
   if (valid != Json("unknown")) return "";
   if (why.empty() && told.Find("anomaly-types")->AsArray().empty()) return Concat("gives no reason: ", told.Dump());
   if (row.fits[0] == '\0' || Names(row.fits, kind) || kind == "exceptions" || kind == "stats") return "";
-  const std::string named = Concat("-w ", row.fits, " judges this one");
-  const bool is_named = why.find(named) != why.npos || why.find("--keyed judges") != why.npos;
+  const std::string named = Concat("-w ", row.fits);
+  const bool is_named = why.find(named) != why.npos || why.find("--keyed") != why.npos;
   // Nothing that succeeded: a kind that fits as well says that.
   const bool is_missing = failed && why.find("nothing was checked") != why.npos;
   return is_named || is_missing ? "" : Concat("should name ", named, ", but says: ", why);

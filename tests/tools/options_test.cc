@@ -8,10 +8,12 @@
 #include <string>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "checkers/transactions/consistency_models.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
@@ -182,23 +184,15 @@ TEST_CASE("words after -- are the program's, whatever they look like") {
 
 TEST_CASE("options of other workloads change nothing, and say so") {
   const ParsedRun line = Parsed({"--key-count", "4", "--topology", "line", "--no-ssh"});
-  CHECK(line.notes == std::vector<std::string>{
-                          "--no-ssh has no effect: gyre never uses ssh.",
-                          "--key-count has no effect: it belongs to the workloads kafka, txn-list-append, "
-                          "txn-rw-register.",
-                          "--topology has no effect: it belongs to the workload broadcast."});
+  CHECK(absl::StrJoin(line.notes, "\n") == Golden("@no-ssh-no-effect"));
   CHECK(Parsed({"-w", "broadcast", "--topology", "line"}).notes.empty());
 }
 
 TEST_CASE("options of faults that are not asked for change nothing, and say so") {
   const Words both = {"--partition-kinds", "one", "--restart-files", "wiped"};
-  CHECK(Parsed(both).notes ==
-        std::vector<std::string>{"--partition-kinds has no effect: it belongs to --nemesis partition.",
-                                 "--restart-files has no effect: it belongs to --nemesis kill."});
-  CHECK(Parsed({"--crash-at", "call", "--disk-faults", "full", "--disk", "posix"}).notes ==
-        std::vector<std::string>{"--crash-at has no effect: it belongs to --nemesis kill and --nemesis power.",
-                                 "--disk-faults has no effect: it belongs to --nemesis disk.",
-                                 "--disk has no effect: it belongs to --nemesis power."});
+  CHECK(absl::StrJoin(Parsed(both).notes, "\n") == Golden("@partition-kinds-no-effect"));
+  CHECK(absl::StrJoin(Parsed({"--crash-at", "call", "--disk-faults", "full", "--disk", "posix"}).notes, "\n") ==
+        Golden("@crash-no-effect-belongs"));
   CHECK(Parsed({"--crash-at", "call", "--disk", "posix", "--nemesis", "power"}).notes.empty());
   Words asked = both;
   asked.insert(asked.end(), {"--nemesis", "partition,kill", "--nemesis-interval", "1ms"});
@@ -206,20 +200,17 @@ TEST_CASE("options of faults that are not asked for change nothing, and say so")
 }
 
 TEST_CASE("a number of nodes replaces names, and says so") {
-  CHECK(Parsed({"--nodes", "a,b,c", "--node-count", "2", "--node", "d"}).notes ==
-        std::vector<std::string>{"--node has no effect: --node-count names the nodes itself: n0, n1 and so on.",
-                                 "--nodes has no effect: --node-count names the nodes itself: n0, n1 and so on."});
+  CHECK(absl::StrJoin(Parsed({"--nodes", "a,b,c", "--node-count", "2", "--node", "d"}).notes, "\n") ==
+        Golden("@node-no-effect-node"));
   CHECK(Parsed({"--nodes", "a,b,c"}).notes.empty());
-  CHECK(Parsed({"--nodes", "3"}).notes ==
-        std::vector<std::string>{"There is one node, called 3. For a number of nodes: --node-count 3"});
+  CHECK(absl::StrJoin(Parsed({"--nodes", "3"}).notes, "\n") == Golden("@one-node-called-number"));
 }
 
 TEST_CASE("partitions that can cut nobody off change nothing, and say so") {
-  CHECK(Parsed({"--nemesis", "partition", "--nodes", "n1,n2,n3", "--partition-kinds", "minority-third,one"}).notes ==
-        std::vector<std::string>{"--partition-kinds minority-third has no effect: it needs at least 4 nodes, "
-                                 "and there are 3."});
-  CHECK(Parsed({"--nemesis", "partition", "--nodes", "n1"}).notes ==
-        std::vector<std::string>{"--nemesis partition has no effect: a single node cannot be cut off."});
+  const Words third = {"--nemesis", "partition", "--nodes", "n1,n2,n3", "--partition-kinds", "minority-third,one"};
+  CHECK(absl::StrJoin(Parsed(third).notes, "\n") == Golden("@partition-kinds-minority-third"));
+  CHECK(absl::StrJoin(Parsed({"--nemesis", "partition", "--nodes", "n1"}).notes, "\n") ==
+        Golden("@nemesis-partition-no-effect"));
 }
 
 TEST_CASE("consistency models by name") {
@@ -367,7 +358,7 @@ TEST_CASE("programs and workloads that are not there, in full text") {
                                   Refusal({"-w", "echo"}), "\n", Refusal({"-w", "echo", "--bin", "/nonexistent/node"}),
                                   "\n", Refusal({"-w", "echo", "--bin", "/usr"}), "\n");
   CheckGolden("bad-programs.txt", text);
-  CHECK(absl::StrContains(Refusal({"-w", "echo", "--bin", directory.path() + "/plain"}), "not executable"));
+  CHECK(absl::StrContains(Refusal({"-w", "echo", "--bin", directory.path() + "/plain"}), "chmod +x"));
   const std::string nowhere = Refusal({"-w", "echo", "--bin", "gyre-no-such-program"});
   CHECK_MESSAGE(absl::StrContains(nowhere, "PATH"), nowhere);
 }
@@ -466,7 +457,7 @@ TEST_CASE("a config that lacks an option has its default, but for what no run ca
     }
     const absl::StatusOr<RunConfig> config = ConfigFromJson(part);
     if (name == "bin" || name == "seed" || name == "workload") {
-      CHECK(std::string(config.status().message()) == Concat("the config of run.json lacks '", name, "'"));
+      CHECK(std::string(config.status().message()) == Golden("@config-run-json-lacks", {{"name", name}}));
       continue;
     }
     REQUIRE(config.ok());
@@ -483,9 +474,9 @@ TEST_CASE("a config with something wrong is refused, and says where") {
     wrong.Set(name, std::move(value));
     return std::string(ConfigFromJson(wrong).status().message());
   };
-  CHECK(refusal("rate", "fast") == "the config of run.json has a wrong 'rate': 'fast' is not a decimal number");
-  CHECK(refusal("ratio", "1") == "the config of run.json has 'ratio', which this gyre does not know");
-  CHECK(refusal("store", "x") == "the config of run.json has 'store', which this gyre does not know");
+  CHECK(refusal("rate", "fast") == Golden("@config-run-json-wrong"));
+  CHECK(refusal("ratio", "1") == Golden("@config-run-json-ratio"));
+  CHECK(refusal("store", "x") == Golden("@config-run-json-store"));
 }
 
 TEST_CASE("the shell line of a run gives the same run") {

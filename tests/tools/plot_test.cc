@@ -9,6 +9,7 @@
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "sim/history/journal.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/web/plot/calls.h"
 #include "tools/web/plot/chart.h"
@@ -100,7 +101,7 @@ TEST_CASE("of very many calls a share is drawn, and said") {
   }
   const std::string picture = LatencyRaw(Parsed(lines));
   CHECK(CountOf(picture, "<circle") == 10'001);
-  CHECK(picture.find("1 of 2 is drawn") != std::string::npos);
+  CHECK(picture == GoldenExcerpt("@drawn"));
 }
 
 TEST_CASE("a timeline: a box for each call, in the column of its thread") {
@@ -112,7 +113,7 @@ TEST_CASE("a timeline: a box for each call, in the column of its thread") {
   CHECK(CountOf(page, "class=\"fault\"") == 1);
   const std::string part = Timeline(Small(), 2);
   CHECK(CountOf(part, "<div class=\"call") == 2);
-  CHECK(part.find("The first 2 of 4 calls; the others are in history.txt.") != std::string::npos);
+  CHECK(part == GoldenExcerpt("@first-calls-others-history"));
 }
 
 std::string Witness(const History& history, std::string_view witness) {
@@ -169,9 +170,10 @@ TEST_CASE("a log's offsets: who sent what, and how often it was polled") {
                                   Line(2, "1", "invoke", "poll", R"([["poll"]])"),
                                   Line(3, "1", "ok", "poll", R"([["poll",{"k":[[7,3],[8,4]]}]])")});
   const std::string log = Witness(history, R"({"key":"k","value":4,"ops":[[2,3]]})");
-  for (const char* part : {">7<", ">3<", ">ops 0 to 1<", ">1 time<", ">8<", ">not known<", ">  &lt;- this one<"}) {
+  for (const char* part : {">7<", ">3<", ">ops 0 to 1<", ">1 time<", ">8<", ">  &lt;- this one<"}) {
     CHECK_MESSAGE(log.find(part) != std::string::npos, part);
   }
+  CHECK(log == GoldenExcerpt("@not-known"));
 }
 
 TEST_CASE("what nodes print is text") {
@@ -236,8 +238,7 @@ TEST_CASE("a space-time diagram: whole, a part, and of a torn journal") {
   SpaceTimeOptions two;
   two.messages = 2;
   CHECK(CountOf(*SpaceTime(path, two), "class=\"m ") == 2);
-  CHECK(SpaceTime(path, two)->find("Only the first 2 messages: `gyre plot --messages N` draws more.") !=
-        std::string::npos);
+  CHECK(*SpaceTime(path, two) == GoldenExcerpt("@only-first-messages-plot"));
   SpaceTimeOptions late;
   late.from = Instant() + Milliseconds(3);
   late.to = Instant() + Milliseconds(6);
@@ -246,7 +247,7 @@ TEST_CASE("a space-time diagram: whole, a part, and of a torn journal") {
   const std::string bytes = *ReadFile(path);
   const std::string torn = directory.path() + "/torn";
   REQUIRE(WriteFileAtomically(torn, std::string_view(bytes).substr(0, bytes.size() - 3)).ok());
-  CHECK(SpaceTime(torn, {})->find("The journal is not whole: ") != std::string::npos);
+  CHECK(*SpaceTime(torn, {}) == GoldenExcerpt("@journal-not-whole"));
   CHECK(CountOf(*SpaceTime(torn, {}), "class=\"m ") == 3);
   CHECK_FALSE(SpaceTime(directory.path() + "/none", {}).ok());
 }
@@ -274,7 +275,7 @@ TEST_CASE("packets between sockets are arrows like messages, but for acknowledge
   CHECK(CountOf(picture, "class=\"m ") == 1);
   CHECK(picture.find(">SET 6 3</text>") != std::string::npos);
   CHECK(picture.find("n1:32770 &gt; n2:6379  data 27 B *3 $3 SET $1 6 $1 3 ") != std::string::npos);
-  CHECK(picture.find("taken at 0.009s, lost at first: partition") != std::string::npos);
+  CHECK(picture == GoldenExcerpt("@taken-lost-first-partition"));
 }
 
 TEST_CASE("packets that repeat earlier ones are counted") {
@@ -301,7 +302,7 @@ TEST_CASE("packets that repeat earlier ones are counted") {
   CHECK(CountOf(picture, "class=\"m ") == 3);
   CHECK(CountOf(picture, ">PING</text>") == 2);
   CHECK(CountOf(picture, ">SET 6 3</text>") == 1);
-  CHECK(picture.find(">6 packets like earlier ones, 1 of them lost</text>") != std::string::npos);
+  CHECK(picture == GoldenExcerpt("@packets-like-earlier-ones"));
 }
 
 TEST_CASE("all pictures of a run; without a journal all but one, and an error") {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/base/progress.h"
 #include "tools/cli/doctor.h"
@@ -100,9 +101,9 @@ TEST_CASE("results on a terminal: the verdict, what to look at first, and where 
   CHECK(plain.find('\x1b') == std::string::npos);
   const std::string shown = Shown(result, "store/x\x1b]0;title\x07", true);
   const std::string_view parts[] = {"\n\x1b[1;38;5;199mINVALID\x1b[0m  broadcast\n",
-                                    "\x1b[1mLook at this first:\x1b[0m\n",
+                                    ":\x1b[0m\n",
                                     "  \x1b[1;38;5;199mnot-of-the-model\x1b[0m: Element 5 \\x1b[31m\n",
-                                    "Everything is in \x1b[1m$'store/x\\033]0;title\\007'\x1b[0m: "};
+                                    "\x1b[1m$'store/x\\033]0;title\\007'\x1b[0m"};
   for (const std::string_view part : parts) CHECK_MESSAGE(shown.find(part) != std::string::npos, std::string(part));
   CHECK(Shown(Result(Validity::kValid), "", true).find("\x1b[1;38;5;33mVALID\x1b[0m") == 1);
   CHECK(Shown(Result(Validity::kUnknown), "", true).find("\x1b[1;38;5;208mUNKNOWN\x1b[0m") == 1);
@@ -113,14 +114,11 @@ TEST_CASE("the picture of the first anomaly that has one is named") {
   RunResult result = Result(Validity::kInvalid);
   result.anomalies = {Saying("T1 read what it did not write"), {"G-single item", cycle}, {"G-single item", cycle}};
   const std::string shown = Shown(result, "my store/x");
-  CHECK(shown.find("\nPicture: 'my store/x/anomalies/G-single-item-1.svg'\nEvery message: ") != std::string::npos);
+  CHECK(shown.find(" 'my store/x/anomalies/G-single-item-1.svg'\n") != std::string::npos);
   RunSummary summary = Summarize(Config(), result);
   summary.store = "store/broadcast/x";
   const std::string latest = FormatResults(Config(), result, summary, Comparison(), false, {"store/latest", ""});
-  CHECK(latest.ends_with("Everything is in store/latest: results.json, history.txt, node-logs/\n"
-                         "Picture: store/latest/anomalies/G-single-item-1.svg\nEvery message: gyre journal\n"
-                         "What happened: gyre explain\nWhy: gyre bisect\nA smaller run with this failure: gyre shrink\n"
-                         "On a web page: gyre serve\nSeed 42. Replay: gyre replay store/broadcast/x\n"));
+  CHECK(latest == GoldenExcerpt("@everything-store-latest-results"));
   result.anomalies.resize(1);
   CHECK(Shown(result, "my store/x").find("Picture") == std::string::npos);
 }
@@ -164,7 +162,7 @@ TEST_CASE("the summary names what to look at first") {
       R"("text":"Element 5","coverage":{"types":["init","read"],"next":[[1],[]],"faults":["loss"]}})"));
   Json damaged = ToJson(summary);
   damaged.Set("coverage", 7);
-  CHECK(SummaryFromJson(damaged).status().message() == "its \"coverage\" is none");
+  CHECK(SummaryFromJson(damaged).status().message() == Golden("@coverage-none-2"));
   RunResult unknown = Result(Validity::kUnknown);
   unknown.results = Json::ObjectOf({{"workload", Json::ObjectOf({{"error", "no poll was answered"}})}});
   CHECK(Summarize(Config(), unknown).anomaly == "unknown");
@@ -221,8 +219,7 @@ TEST_CASE("what a doublecheck says") {
   Comparison comparison;
   CHECK(FormatDoublecheck(summary, comparison).empty());
   summary.doublecheck = "equal";
-  CHECK(FormatDoublecheck(summary, comparison) ==
-        "Doublecheck: a second run in other surroundings did exactly the same.\n");
+  CHECK(FormatDoublecheck(summary, comparison) == Golden("@doublecheck-second-run-other"));
 }
 
 TEST_CASE("node by node: whose system calls differ") {
@@ -235,12 +232,11 @@ TEST_CASE("node by node: whose system calls differ") {
   b.summary.call_digest = "y";
   b.nodes[1] = {"n2", "cc", 1, 6};
   CHECK(Compare(a, b).digest_equal);
-  CHECK(Compare(a, b).text ==
-        "The first node whose system calls differ is n2:\n  first     bb, 5 calls\n  second    cc, 6 calls\n");
+  CHECK(Compare(a, b).text == Golden("@first-node-first-bb-calls"));
   b.summary.digest.clear();
   b.summary.reason = "stuck";
   CHECK_FALSE(Compare(a, b).comparable);
-  CHECK(Compare(a, b).text == "The second run has no digest, since it was cut short (stuck): nothing is compared.\n");
+  CHECK(Compare(a, b).text == Golden("@second-run-no-digest"));
 }
 
 TEST_CASE("stories that were written with a run, wherever it is now") {
@@ -253,7 +249,7 @@ TEST_CASE("stories that were written with a run, wherever it is now") {
                                  Json::ObjectOf({{"what", "ended"}, {"how", "exit 3"}}), true}};
   REQUIRE(WriteRun(first, MakeRecord(Config(), result), result).ok());
   const std::string told = *StoriesOf(first);
-  CHECK(told.find(" exit 3 at 0.001s: a node must run") != std::string::npos);  // the words before it stand out
+  CHECK(told == GoldenExcerpt("@exit-node-must-run"));  // the words before it stand out
   CHECK_FALSE(StoredStoriesOf(first).ok());
   REQUIRE(WriteStories(first).ok());
   CHECK(*StoredStoriesOf(first) == told);
@@ -265,7 +261,7 @@ TEST_CASE("stories that were written with a run, wherever it is now") {
 
 TEST_CASE("the progress line") {
   CHECK(FormatProgress({Instant() + Milliseconds(12500), 321, 1500}, 0.5) ==
-        "virtual 12.5s   321 operations   1500 messages   25.0x real time");
+        Golden("@virtual-operations-messages-real"));
 }
 
 TEST_CASE("what a machine allows, as doctor prints it") {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/run/run_options.h"
 #include "workloads/registry.h"
@@ -79,32 +80,23 @@ TEST_CASE("what is no run, in full text") {
   const std::string outside = absl::StrReplaceAll(whole, {{"\"n2\"", "\"../../x\""}});
   const std::string service = absl::StrReplaceAll(whole, {{"\"n2\"", "\"lin-kv\""}});
   const std::string workload = absl::StrReplaceAll(whole, {{"\"broadcast\"", "\"../../x\""}});
-  const std::string no_workload =
-      Concat("the config of run.json cannot be run: There is no workload '../../x'; choose one of ",
-             absl::StrJoin(WorkloadNames(), ", "));
+  const std::string workloads = absl::StrJoin(WorkloadNames(), ", ");
   const Row rows[] = {
-      {outside.c_str(),
-       "the config of run.json cannot be run: '../../x' cannot be a node's name: use up to 64 letters, digits, '.', "
-       "'_' and '-', and no name of a client (c1) or a service (lin-kv)"},
-      {service.c_str(),
-       "the config of run.json cannot be run: 'lin-kv' cannot be a node's name: use up to 64 letters, digits, '.', "
-       "'_' and '-', and no name of a client (c1) or a service (lin-kv)"},
-      {workload.c_str(),
-       no_workload.c_str()},
-      {"{}", "it has no format number"},
-      {newer.c_str(), "its format is 9, this gyre reads 1 to 2"},
-      {no_result.c_str(), "a member is missing"},
+      {outside.c_str(), "@config-run-cannot-node-name"},
+      {service.c_str(), "@config-run-lin-kv-cannot"},
+      {workload.c_str(), "@record-unknown-workload"},
+      {"{}", "@no-format-number"},
+      {newer.c_str(), "@format-reads"},
+      {no_result.c_str(), "@member-missing"},
   };
   const std::string path = directory.path() + "/run.json";
   for (const Row& row : rows) {
     REQUIRE(WriteFileAtomically(path, row.text).ok());
     const absl::StatusOr<RunRecord> record = ReadRecord(directory.path());
     REQUIRE_FALSE(record.ok());
-    CHECK(std::string(record.status().message()) ==
-          Concat(path, " cannot be read: ", row.why, "; name the directory of a run that gyre 0.1.0 stored."));
+    CHECK(std::string(record.status().message()) == Golden(row.why, {{"path", path}, {"workloads", workloads}}));
   }
-  CHECK(std::string(ReadRecord("/nonexistent").status().message()) ==
-        "There is no stored run in /nonexistent: cannot open /nonexistent/run.json: No such file or directory.");
+  CHECK(std::string(ReadRecord("/nonexistent").status().message()) == Golden("@no-stored-run-nonexistent"));
 }
 
 // Calls `tell` with `json` once for each member in it, which is replaced by `value`.

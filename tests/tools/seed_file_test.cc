@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 
 namespace gyre::seed_file_test {
@@ -81,29 +82,25 @@ TEST_CASE("what is no seed file, in full text") {
   const std::string path = directory.path() + "/x.json";
   const std::string whole = ToText(Sample("/nowhere"), path);
   const auto with = [&](const char* from, const char* to) { return absl::StrReplaceAll(whole, {{from, to}}); };
-  const std::string expectation = R"(it has no "expect" such as {"valid": false, "anomaly": "lost"})";
+  const std::string expectation = "@seed-no-expect";
   const std::pair<std::string, std::string> rows[] = {
-      {"{}", "it has no story"},
-      {"[]", "it has no story"},
-      {with("\"story\"", "\"tale\""), "it has no story"},
+      {"{}", "@no-story"},
+      {"[]", "@no-story-2"},
+      {with("\"story\"", "\"tale\""), "@no-story-3"},
       {with("\"expect\"", "\"expected\""), expectation},
       {with("\"expect\": {\n    \"valid\": false", "\"expect\": {\n    \"valid\": 0"), expectation},
-      {with("\"format\": 2", "\"format\": 9"), "its format is 9, this gyre reads 1 to 2"},
-      {with("\"bin\"", "\"bun\""), "the config of run.json lacks 'bin'"},
-      {with("\"args\"", "\"arts\""), "the config of run.json has 'arts', which this gyre does not know"},
-      {with("\"result\"", "\"other\""), "a member is missing"},
+      {with("\"format\": 2", "\"format\": 9"), "@format-reads-2"},
+      {with("\"bin\"", "\"bun\""), "@config-run-lacks-bin"},
+      {with("\"args\"", "\"arts\""), "@config-run-json-arts"},
+      {with("\"result\"", "\"other\""), "@member-missing-2"},
   };
   for (const auto& [text, why] : rows) {
     CAPTURE(why);
     REQUIRE(WriteFileAtomically(path, text).ok());
-    CHECK(std::string(ReadSeedFile(path).status().message()) ==
-          Concat(path, " cannot be read: ", why, "; name a file that `gyre save` of gyre 0.1.0 wrote."));
+    CHECK(std::string(ReadSeedFile(path).status().message()) == Golden(why, {{"path", path}}));
   }
-  CHECK(std::string(ReadSeedFile("/nonexistent").status().message()) ==
-        "cannot open /nonexistent: No such file or directory; name a file that `gyre save` wrote.");
-  CHECK(std::string(SeedFilesIn("/proc/self/task").status().message()) ==
-        "There is neither a stored run nor a seed file in /proc/self/task: name a directory of the store, or one with "
-        "files that `gyre save` wrote.");
+  CHECK(std::string(ReadSeedFile("/nonexistent").status().message()) == Golden("@cannot-open-name-file-save"));
+  CHECK(std::string(SeedFilesIn("/proc/self/task").status().message()) == Golden("@neither-stored-run-nor"));
 }
 
 TEST_CASE("what is expected, in words") {

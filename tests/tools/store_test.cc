@@ -10,6 +10,7 @@
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/run/run_files.h"
 
@@ -98,9 +99,7 @@ TEST_CASE("a place that cannot be written, in full text") {
   REQUIRE(WriteFileAtomically(directory.path() + "/file", "").ok());
   const absl::StatusOr<StoreEntry> entry = StoreEntry::Create(directory.path() + "/file/store", "echo");
   REQUIRE_FALSE(entry.ok());
-  CHECK(std::string(entry.status().message()) ==
-        "The run cannot be stored: cannot make directory " + directory.path() +
-            "/file: Not a directory; free some space or name another place with --store DIR.");
+  CHECK(std::string(entry.status().message()) == Golden("@run-cannot-stored-cannot", {{"path", directory.path()}}));
 }
 
 TEST_CASE("what is streamed while a run goes on") {

@@ -8,6 +8,7 @@
 #include "sim/base/file.h"
 #include "sim/base/json.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/node_log.h"
@@ -26,20 +27,20 @@ TEST_CASE("operations in words") {
     const char* value;
     const char* words;
   } kRows[] = {
-      {"lin-kv", "write", "[1,4]", "writes 4 to key 1"},
-      {"lin-kv", "cas", "[1,[2,4]]", "changes key 1 from 2 to 4"},
-      {"lin-kv", "read", "[1,null]", "reads nothing from key 1"},
+      {"lin-kv", "write", "[1,4]", "@writes-key"},
+      {"lin-kv", "cas", "[1,[2,4]]", "@changes-key"},
+      {"lin-kv", "read", "[1,null]", "@reads-nothing-key"},
       {"lin-kv", "delete", "[1]", "delete [1]"},
-      {"lin-kv", "write", "7", "writes nothing to key nothing"},
+      {"lin-kv", "write", "7", "@writes-nothing-key-nothing"},
       {"broadcast", "read", "[1,2,3]", "reads 3 elements"},
-      {"kafka", "send", R"([["send","8",[3,5]]])", R"(sends 5 to key "8")"},
-      {"kafka", "send", R"([["send","8",5]])", R"(sends 5 to key "8")"},
-      {"txn-list-append", "txn", R"([["append",3,1],["r",4,[1,2]]])", "appends 1 to key 3, reads [1,2] from key 4"},
-      {"unique-ids", "generate", "\"a\\u001b\"", R"(gets the id "a\u001b")"},
+      {"kafka", "send", R"([["send","8",[3,5]]])", "@sends-key"},
+      {"kafka", "send", R"([["send","8",5]])", "@sends-key-2"},
+      {"txn-list-append", "txn", R"([["append",3,1],["r",4,[1,2]]])", "@appends-key-reads-key"},
+      {"unique-ids", "generate", "\"a\\u001b\"", "@gets-id"},
   };
   for (const auto& row : kRows) {
     CAPTURE(row.words);
-    CHECK(InWords(FindWorkload(row.workload)->phrases, row.f, *ParseJson(row.value), "nothing") == row.words);
+    CHECK(InWords(FindWorkload(row.workload)->phrases, row.f, *ParseJson(row.value), "nothing") == Golden(row.words));
   }
 }
 
@@ -51,44 +52,38 @@ TEST_CASE("the headline of each sort of anomaly names keys, values and nodes") {
     const char* kind;
     const char* headline;
   } kRows[] = {
-      {"lin-kv", "0:write[1,4] 0:ok @50 1:r[1,null] 1:ok[1,2]", "nonlinearizable",
-       "Key 1 had become 4. 49 ms later, a read at n2 returned 2."},
-      {"lin-kv", "0:write[1,4] 0:ok 1:cas[1,[2,3]] 1:ok", "nonlinearizable",
-       "Key 1 had become 4. 1.0 ms later, a compare-and-set at n2 still found 2."},
+      {"lin-kv", "0:write[1,4] 0:ok @50 1:r[1,null] 1:ok[1,2]", "nonlinearizable", "@key-become-later-read"},
+      {"lin-kv", "0:write[1,4] 0:ok 1:cas[1,[2,3]] 1:ok", "nonlinearizable", "@key-become-later-compare"},
       {"lin-kv", "0:write[1,4] 1:write[1,5] 0:ok 1:ok 2:r[1,null] 2:ok[1,3]", "nonlinearizable",
-       "Key 1 could only be 4 or 5, but a read at n1 returned 3."},
-      {"g-set", "0:add1 0:ok 1:r 1:ok[1] @50 1:r 1:ok[]", "lost",
-       "Element 1 was stored at n1. 49 ms later, n2 answered without it."},
-      {"unique-ids", "0:gen 0:ok7 1:gen 1:ok7", "duplicated",
-       "The id 7 was given twice: by n1, and 2.0 ms later by n2."},
+       "@key-could-only-read"},
+      {"g-set", "0:add1 0:ok 1:r 1:ok[1] @50 1:r 1:ok[]", "lost", "@element-stored-later-answered"},
+      {"unique-ids", "0:gen 0:ok7 1:gen 1:ok7", "duplicated", "@id-given-twice-later"},
       {"txn-rw-register", "0:txn[['w','x',1]] 0:fail 1:txn[['r','x',null]] 1:ok[['r','x',1]]", "G1a",
-       "c2 at n2 read 1 from key \"x\", which c1 at n1 had written in a transaction that was aborted."},
+       "@read-key-written-transaction"},
       {"txn-rw-register", "0:txn[['w','x',1],['w','x',2]] 0:ok 1:txn[['r','x',null]] 1:ok[['r','x',1]]", "G1b",
-       "c2 at n2 read 1 from key \"x\" before c1 at n1 had finished its writes to that key."},
+       "@read-key-before-finished"},
       {"txn-rw-register", "0:txn[['w','x',1]] 0:ok 1:txn[['r','x',null]] 1:ok[['r','x',7]]", "unwritten-read",
-       "c2 at n2 read 7 from key \"x\", and nobody ever wrote that."},
+       "@read-key-nobody-ever"},
       {"txn-rw-register", "0:txn[['w','x',1],['r','x',null]] 1:txn[['w','x',2]] 1:ok 0:ok[['w','x',1],['r','x',2]]",
-       "internal", "In one transaction, c1 at n1 wrote 1 to key \"x\" and then read 2."},
+       "internal", "@one-transaction-wrote-key"},
       {"txn-rw-register",
        "0:txn[['r','x',null],['w','x',1]] 1:txn[['r','x',null],['w','x',2]] 0:ok 1:ok", "lost-update",
-       "c1 at n1 and c2 at n2 both read nothing from key \"x\" and then wrote to it: 1 and 2. One overwrote the other "
-       "unseen."},
+       "@both-read-nothing-key"},
       {"txn-list-append",
        "0:txn[['r','x',null],['append','y',1]] 1:txn[['r','y',null],['append','x',2]] 0:ok 1:ok "
        "2:txn[['r','x',null],['r','y',null]] 2:ok[['r','x',[2]],['r','y',[1]]]",
-       "G2-item", "c1 at n1 did not see c2's 2 in key \"x\", and c2 at n2 did not see c1's 1 in key \"y\"."},
+       "G2-item", "@not-see-key-not"},
       {"txn-list-append",
        "0:txn[['append','x',1],['append','y',2]] 1:txn[['r','x',null],['r','y',null]] "
        "0:ok 1:ok[['r','x',[1]],['r','y',null]] 2:txn[['r','y',null]] 2:ok[['r','y',[2]]]",
-       "G-single-item",
-       "c2 at n2 saw 1 in key \"x\", but not 2 in key \"y\", though c1 wrote both in one transaction."},
+       "G-single-item", "@saw-key-not-key"},
       {"txn-list-append",
        "0:txn[['append','x',1]] 0:ok @50 1:txn[['r','x',null]] 1:ok 2:txn[['r','x',null]] 2:ok[['r','x',[1]]]",
-       "G-single-item-realtime", "c1 wrote 1 to key \"x\" at n1. 49 ms later, c2 did not see that at n2."},
+       "G-single-item-realtime", "@wrote-key-later-not"},
       {"txn-list-append",
        "0:txn[['append','x',1],['r','y',null]] 1:txn[['append','y',2],['r','x',null]] "
        "0:ok[['append','x',1],['r','y',[2]]] 1:ok[['append','y',2],['r','x',[1]]]",
-       "G1c", "c2 at n2 saw c1's 1 in key \"x\", and c1 at n1 saw c2's 2 in key \"y\"."},
+       "G1c", "@saw-key-saw-key"},
   };
   for (const auto& row : kRows) {
     CAPTURE(row.history);
@@ -104,7 +99,7 @@ TEST_CASE("the headline of each sort of anomaly names keys, values and nodes") {
     for (const Anomaly& anomaly : FindWorkload(row.workload)->check(history, options).anomalies) {
       if (anomaly.kind == row.kind && told.empty()) told = HeadlineOf(anomaly, config, history);
     }
-    CHECK(told == row.headline);
+    CHECK(told == Golden(row.headline));
   }
 }
 
@@ -113,12 +108,11 @@ TEST_CASE("a value that nobody wrote, or that only a refused operation asked for
     const char* history;
     const char* why;
   } kRows[] = {
-      {"0:write[1,4] 0:ok 0:cas[1,[3,2]] 0:fail 1:r[1,null] 1:ok[1,2]",
-       "Only a compare-and-set that n1 had refused asked for 2."},
-      {"0:write[1,4] 0:ok 0:write[1,2] 0:fail 1:r[1,null] 1:ok[1,2]", "Only a write that n1 had refused asked for 2."},
+      {"0:write[1,4] 0:ok 0:cas[1,[3,2]] 0:fail 1:r[1,null] 1:ok[1,2]", "@only-compare-set-refused"},
+      {"0:write[1,4] 0:ok 0:write[1,2] 0:fail 1:r[1,null] 1:ok[1,2]", "@only-write-refused-asked"},
       {"0:write[1,4] 0:ok 0:write[1,2] 0:fail 0:cas[1,[3,2]] 0:fail 1:r[1,null] 1:ok[1,2]",
-       "Only operations that had been refused asked for 2."},
-      {"0:write[1,4] 0:ok 0:write[2,2] 0:ok 1:r[1,null] 1:ok[1,2]", "Nobody ever wrote 2."},
+       "@only-operations-been-refused"},
+      {"0:write[1,4] 0:ok 0:write[2,2] 0:ok 1:r[1,null] 1:ok[1,2]", "@nobody-ever-wrote"},
       {"0:write[1,2] 0:ok 0:write[1,4] 0:ok 0:cas[1,[3,2]] 0:fail 1:r[1,null] 1:ok[1,2]", ""},
   };
   for (const auto& row : kRows) {
@@ -130,7 +124,7 @@ TEST_CASE("a value that nobody wrote, or that only a refused operation asked for
     const History history = Parse(row.history);
     const std::vector<Anomaly> anomalies = FindWorkload("lin-kv")->check(history, CheckOptions()).anomalies;
     REQUIRE(!anomalies.empty());
-    CHECK(TellAnomaly(anomalies[0], "", Evidence(config, history, nullptr, "")).why == row.why);
+    CHECK(TellAnomaly(anomalies[0], "", Evidence(config, history, nullptr, "")).why == Golden(row.why));
   }
 }
 
@@ -148,8 +142,7 @@ TEST_CASE("an anomaly without a teller is told in its words, with clients and wi
   const std::vector<Anomaly> anomalies = FindWorkload("lock")->check(history, CheckOptions()).anomalies;
   REQUIRE(anomalies.size() == 1);
   const MarkedText headline = TellAnomaly(anomalies[0], "", Evidence(config, history, nullptr, "")).headline;
-  CHECK(headline.text ==
-        "c2 at n2 got the lock, with token 2, while c1 at n1 had it, with token 1, and had not asked to release it.");
+  CHECK(headline.text == Golden("@got-lock-token-while"));
   REQUIRE(headline.marks.size() == 1);
   CHECK(headline.text.substr(headline.marks[0].begin, headline.marks[0].size) == "while c1 at n1 had it");
 }
@@ -161,15 +154,14 @@ TEST_CASE("a test command is run by its container, and not by the client that wa
             R"(1:ok["tests/parallel_driver_read.sh",3,"1\nlost:a"] 2:run"tests/anytime_look.sh" 2:info)");
   const Evidence evidence(config, history, nullptr, "");
   CHECK(evidence.Tell(evidence.DeedAt(0)) == "tests runs first_fill.sh.");
-  CHECK(evidence.Tell(evidence.DeedAt(3)) == "tests runs parallel_driver_read.sh, which ends with status 3.");
-  CHECK(evidence.Tell(evidence.DeedAt(4)) == "tests runs anytime_look.sh, which does not end.");
+  CHECK(evidence.Tell(evidence.DeedAt(3)) == Golden("@tests-runs-parallel-driver"));
+  CHECK(evidence.Tell(evidence.DeedAt(4)) == Golden("@tests-runs-anytime-look"));
   const std::vector<Anomaly> anomalies = FindWorkload("commands")->check(history, CheckOptions()).anomalies;
   REQUIRE(anomalies.size() == 1);
   const Story story = TellAnomaly(anomalies[0], "", evidence);
-  CHECK(story.headline.text == "tests/parallel_driver_read.sh ended with status 3.");
+  CHECK(story.headline.text == Golden("@tests-parallel-ended-status"));
   CHECK(story.printed == "1\nlost:a");
-  CHECK(ToMarkdown(story, evidence, "store/latest")
-            .starts_with("# tests/parallel_driver_read.sh ended with status 3.\n\n    1\n    lost:a\n\nWorkload"));
+  CHECK(ToMarkdown(story, evidence, "store/latest") == GoldenExcerpt("@tests-parallel-lost-workload"));
 }
 
 TEST_CASE("an anomaly that an earlier gyre stored with fewer facts is told with its text as it stands") {
@@ -238,7 +230,7 @@ TEST_CASE("what a key could hold") {
 
 TEST_CASE("one of several values") {
   CHECK(OneOf({"4"}) == "4");
-  CHECK(OneOf({"absent", "10", "4"}) == "4, 10 or absent");
+  CHECK(OneOf({"absent", "10", "4"}) == Golden("@absent"));
   CHECK(OneOf({}).empty());
 }
 

@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/run/cores.h"
 #include "tools/run/worker_pool.h"
@@ -37,7 +38,7 @@ SweepOutcome Outcome(uint64_t seed, ExitStatus status, std::string anomaly, std:
 
 TEST_CASE("a sweep's reports") {
   SweepReport report(true);
-  CHECK(report.Summary() == "\n0 seeds: none ended; 0 run twice\n");
+  CHECK(report.Summary() == Golden("@seeds-none-ended-run"));
   const SweepOutcome outcomes[] = {
       Outcome(1, ExitStatus::kValid, "", ""),
       Outcome(4, ExitStatus::kInvalid, "lost", "Element 4 was lost"),
@@ -62,14 +63,10 @@ TEST_CASE("a sweep's reports") {
 TEST_CASE("a loss that nobody asked for is named") {
   SweepOutcome outcome = Outcome(4, ExitStatus::kInvalid, "lost", "Element 4 was lost");
   outcome.drawn = "--p-loss 0.05";
-  CHECK(FormatFailure(outcome) ==
-        "seed 4  invalid  lost with --p-loss 0.05, which the sweep drew: Element 4 was lost\n"
-        "  gyre replay store/echo/4\n");
+  CHECK(FormatFailure(outcome) == Golden("@seed-invalid-lost-loss"));
   SweepReport report(false);
   report.Add(outcome);
-  CHECK(report.Summary().ends_with(
-      "\n  lost, 1 seed, for instance seed 4 with --p-loss 0.05, which the sweep drew: Element 4 was lost\n"
-      "    gyre replay store/echo/4\n"));
+  CHECK(report.Summary() == GoldenExcerpt("@lost-seed-instance-seed"));
 }
 
 TEST_CASE("what a sweep covered does not depend on the order in which its seeds ended") {
@@ -84,12 +81,10 @@ TEST_CASE("what a sweep covered does not depend on the order in which its seeds 
   for (const uint64_t step : {1, 7, 249}) {
     SweepCoverage coverage;
     for (uint64_t i = 0; i < 250; ++i) coverage.Add(i * step % 250 + 1, of(i * step % 250 + 1));
-    CHECK(coverage.Text() ==
-          "3 orders of messages (1 new in the last 100 seeds), faults: kill (1 kind), loss");
+    CHECK(coverage.Text() == Golden("@orders-messages-kind-loss"));
     CHECK(coverage.Unseen() == "");
     coverage.Expect({"kill all", "kill one", "loss", "pause one"});
-    CHECK(coverage.Text() ==
-          "3 orders of messages (1 new in the last 100 seeds), faults: kill (1 of its 2 kinds), loss");
+    CHECK(coverage.Text() == Golden("@orders-messages-kinds-loss"));
     CHECK(coverage.Unseen() == "kill all, pause one");
     CHECK(coverage.Table() ==
           "   seeds  for instance\n"
@@ -113,9 +108,7 @@ TEST_CASE("commands that never succeeded") {
     CHECK(*read == outcome.summary.coverage);
     report.Add(outcome);
   }
-  CHECK(report.Summary() ==
-        "\n2 seeds: 2 valid; 0 run twice\n"
-        "commands that never succeeded: a/parallel_driver_read.sh, b/finally_read.sh (never ran)\n");
+  CHECK(report.Summary() == Golden("@seeds-valid-commands-never"));
   CHECK(!CoverageFromJson(*ParseJson(R"({"types":[],"next":[],"faults":[],"commands":[["a",true]]})")).ok());
 }
 
@@ -130,9 +123,7 @@ TEST_CASE("assertions that no run met") {
                                            {"unreachable", "e", "", false}};
     report.Add(outcome);
   }
-  CHECK(report.Summary() ==
-        "\n3 seeds: 3 valid; 0 run twice\nassertions that no run met:\n  reachable \"c\" (x.py:3)\n"
-        "  sometimes \"d\\x1b\"\n");
+  CHECK(report.Summary() == Golden("@seeds-valid-assertions-no-run"));
   CHECK(report.coverage().Table() ==
         "   seeds  for instance\n"
         "       0          none  assertion: always or unreachable \"b\"\n"
@@ -152,16 +143,15 @@ TEST_CASE("coverage of few seeds, and of none") {
   coverage.Expect({});
   CHECK(coverage.Text() == "");
   coverage.Expect({"loss"});
-  CHECK(coverage.Text() == "no fault took effect");
+  CHECK(coverage.Text() == Golden("@no-fault-took-effect"));
   SweepReport report(false);
   report.coverage().Expect({"loss", "wipe"});
-  CHECK(report.Summary() == "\n0 seeds: none ended; 0 run twice\n");
+  CHECK(report.Summary() == Golden("@seeds-none-ended-run-2"));
   SweepOutcome outcome = Outcome(1, ExitStatus::kValid, "", "");
   outcome.summary.coverage = {{{"a", "b"}, {"b", "b"}}, {"wipe"}};
   report.Add(outcome);
   CHECK(report.Progress() == "0 failures in 0 groups; faults: wipe");
-  CHECK(report.Summary() ==
-        "\n1 seed: 1 valid; 0 run twice\nfaults: wipe\nfaults that no run had: loss\n");
+  CHECK(report.Summary() == Golden("@seed-valid-run-twice"));
 }
 
 TEST_CASE("the faults that a configuration may have") {
@@ -212,7 +202,7 @@ TEST_CASE("a sweep's record in the store") {
   }
   REQUIRE(WriteFileAtomically(store + "/file", "").ok());
   const absl::Status refused = SweepRecord::Create(store + "/file", subject).status();
-  CHECK(refused.message().find("The run cannot be stored: ") == 0);
+  CHECK(refused.message() == GoldenExcerpt("@run-cannot-stored"));
 }
 
 TEST_CASE("an annotation is one command, whatever a node printed") {

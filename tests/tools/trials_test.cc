@@ -6,6 +6,7 @@
 
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::trials_test {
 namespace {
@@ -28,7 +29,7 @@ void CheckStopped(const RunConfig& config, absl::StatusCode code, std::string_vi
   CHECK(trials.stopped());
   CHECK(trials.runs() == 1);
   CHECK(trials.failure().code() == code);
-  CHECK_MESSAGE(absl::StrContains(trials.failure().message(), ToAbsl(why)), std::string(trials.failure().message()));
+  CHECK(std::string(trials.failure().message()) == GoldenExcerpt(why));
   // Nothing is said of runs that were not made.
   CHECK(trials.All(20, [&](size_t) { return config; }).empty());
   CHECK(trials.runs() == 1);
@@ -37,7 +38,7 @@ void CheckStopped(const RunConfig& config, absl::StatusCode code, std::string_vi
 TEST_CASE("a search ends at a run without a result, which is none that passes") {
   CheckStopped(Echo("/nonexistent/node", "n1"), absl::StatusCode::kFailedPrecondition, "/nonexistent/node");
   // No command lets this through: it ends in a failed CHECK, as a bug in gyre does.
-  CheckStopped(Echo("/bin/cat", "lin-kv"), absl::StatusCode::kInternal, "a bug in gyre");
+  CheckStopped(Echo("/bin/cat", "lin-kv"), absl::StatusCode::kInternal, "@bug");
 }
 
 }  // namespace

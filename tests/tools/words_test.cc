@@ -8,6 +8,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
 #include "tools/cli/first_program.h"
 #include "tools/explain/words/finding_sentences.h"
@@ -29,12 +30,10 @@ TEST_CASE("a finding in words, with its time or without") {
                                                    {"how", "exit 3"},
                                                    {"stdout", Json::Array{"{}", "{\"a\":1}"}},
                                                    {"stderr", "boom\n"}}));
-  CHECK(InWords(death) ==
-        "n1 ended with exit 3 at 1.500s: a node must run until the end of the test.\nlast lines on stdout:\n  {}\n"
-        "  {\"a\":1}\nlast lines on stderr:\nboom\n");
-  CHECK(DeedInWords(death).starts_with("ended with exit 3 at 1.500s: "));
-  CHECK(InWords(death, {.says_when = false}).starts_with("n1 ended with exit 3: "));
-  CHECK(Wrong(death) == "ended with");
+  CHECK(InWords(death) == Golden("@ended-exit-node-must"));
+  CHECK(DeedInWords(death) == GoldenExcerpt("@ended-exit"));
+  CHECK(InWords(death, {.says_when = false}) == GoldenExcerpt("@ended-exit-2"));
+  CHECK(Wrong(death) == Golden("@ended"));
 }
 
 TEST_CASE("a finding of another release is told as it is") {
@@ -52,14 +51,15 @@ TEST_CASE("advice is in the language of the program") {
     const std::string text = InWords(silent, wording);
     return text.substr(text.find("line: ") + 6);
   };
-  CHECK(advice({}) == "in Python print(..., flush=True).");
-  CHECK(advice({.program = {"/a/node.py"}}) == "in Python print(..., flush=True).");
+  CHECK(advice({}) == Golden("@python-print-flush-true"));
+  CHECK(advice({.program = {"/a/node.py"}}) == Golden("@python-print-flush-true-2"));
   CHECK(advice({.program = {.bin = "/a/node", .interpreter = {"/usr/bin/python3.11"}}}) ==
-        "in Python print(..., flush=True).");
-  CHECK(advice({.program = {"/usr/bin/java"}}) == "in Java System.out.flush().");
-  CHECK(advice({.program = {"/usr/bin/java"}, .own_programs = {{"n1", {"/a/server.rb"}}}}) == "in Ruby $stdout.flush.");
+        Golden("@python-print-flush-true-3"));
+  CHECK(advice({.program = {"/usr/bin/java"}}) == Golden("@java-system-out-flush"));
+  CHECK(advice({.program = {"/usr/bin/java"}, .own_programs = {{"n1", {"/a/server.rb"}}}}) ==
+        Golden("@ruby-stdout-flush"));
   CHECK(advice({.program = {"/usr/bin/java"}, .own_programs = {{"n2", {"/a/server.rb"}}}}) ==
-        "in Java System.out.flush().");
+        Golden("@java-system-out-flush-2"));
   CHECK(LanguageOf({"/a/nodes"}) == "");
   const TemporaryDirectory directory;
   const std::string program = directory.path() + "/program";

@@ -17,6 +17,7 @@
 #include "sim/base/file.h"
 #include "sim/base/json.h"
 #include "sim/base/rng.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/story/chains.h"
 #include "tools/explain/story/traffic.h"
 #include "tools/web/windows.h"
@@ -174,11 +175,11 @@ TEST_CASE("packets: types, fates, what belongs to an operation, and what there i
   CHECK(KeptBack(*index, 0, Instant(0), Instant(400'000'000), {0}).empty());
   const std::vector<Traffic> others = TrafficOf(*index, Instant(0), Instant(500'000'000), {0, 1, 3, 4});
   REQUIRE(others.size() == 2);
-  CHECK(InWords(others[0]) == "1 packet, 1 new connection");
-  CHECK(InWords(others[1]) == "1 packet, 14 B");
+  CHECK(InWords(others[0]) == Golden("@packet-new-connection"));
+  CHECK(InWords(others[1]) == Golden("@packet"));
   const std::vector<Traffic> late = TrafficOf(*index, Instant(0), Instant(3'200), {});
   REQUIRE(late.size() == 1);
-  CHECK(InWords(late[0]) == "1 packet, 24 B, 1 lost at first, up to 200 ms under way");
+  CHECK(InWords(late[0]) == Golden("@packet-lost-first-up"));
   CHECK(ClientOf(*index, ProcessId(0), 5) == "c1");
   CHECK(ClientOf(*index, ProcessId(10), 5) == "c1");  // the third process of that thread
   CHECK(ClientOf(true, ProcessId(10), 5) == "c1");
@@ -194,17 +195,17 @@ TEST_CASE("a torn journal is indexed up to there; what is none is an error") {
   const std::string bytes = *ReadFile(path);
   REQUIRE(WriteFileAtomically(scratch / "torn", std::string_view(bytes).substr(0, bytes.size() - 40)).ok());
   const std::unique_ptr<JournalIndex> torn = Built(scratch / "torn");
-  CHECK(torn->damage().find("a torn record at byte") != std::string::npos);
+  CHECK(torn->damage() == GoldenExcerpt("@torn-record-byte-2"));
   CHECK(torn->messages().size() == 5);
   JournalIndex::Progress progress;
   REQUIRE(WriteFileAtomically(scratch / "text", "some text that is no journal").ok());
   CHECK(JournalIndex::Build(scratch / "text", {}, &progress).status().message() ==
-        Concat(scratch / "text", " is not a journal of gyre: it does not begin with gyre-jnl"));
+        Golden("@not-journal-not-begin-2", {{"path", scratch / "text"}}));
   std::string other = bytes;
   other[8] = 9;
   REQUIRE(WriteFileAtomically(scratch / "other", other).ok());
   CHECK(JournalIndex::Build(scratch / "other", {}, &progress).status().message() ==
-        Concat("journal ", scratch / "other", " has format version 9; this gyre reads version 1"));
+        Golden("@journal-format-version-reads-2", {{"path", scratch / "other"}}));
 }
 
 // What a drawn journal's windows must have, from every message.

@@ -8,6 +8,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "tests/golden/golden.h"
 #include "tools/web/sweep_list.h"
 
 namespace gyre::store_list_test {
@@ -61,8 +62,8 @@ TEST_CASE("whole, broken and half-written runs, as the store grows and shrinks")
   CHECK(runs[0].Dump() == R"({"id":"echo/20300101T120000-7-aaaaaa","workload":"echo",)"
                           R"("name":"20300101T120000-7-aaaaaa",)"
                           R"("valid":true,"seed":7,"text":null,"nodes":1,"nemesis":""})");
-  CHECK(*runs[1].Find("error") == Json("run.json is not whole, or not one of this version of gyre"));
-  CHECK(runs[2].Find("error")->AsString().find("cannot open") == 0);
+  CHECK(runs[1].Find("error")->AsString() == Golden("@run-json-not-whole"));
+  CHECK(runs[2].Find("error")->AsString() == GoldenExcerpt("@cannot-open"));
   std::filesystem::remove_all(store.root() + "/echo/20300101T120001-8-bbbbbb");
   store.Write("echo/20300101T120002-9-cccccc/run.json", kRun);
   json = Listed(list);
@@ -224,7 +225,7 @@ TEST_CASE("a request finds the records of sweeps and nothing else") {
                            "/etc/passwd"}) {
     CHECK_MESSAGE(!list.SweepFile(name).ok(), name);
   }
-  CHECK(list.SweepFile("none").status().message() == "There is no sweep none in this store.");
+  CHECK(list.SweepFile("none").status().message() == Golden("@no-sweep-none-store"));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/findings.h"
 #include "workloads/kafka_generator.h"
 
@@ -193,36 +194,22 @@ TEST_CASE("replies that are not the answer to their request") {
   const char* kSent = "[['send','a',7]]";
   const char* kPolled = "[['poll']]";
   const Row kRows[] = {
-      {{kSend}, kSent, "{'type':'poll_ok','msgs':{}}", "wrong-reply",
-       R"(its type is "poll_ok", not "send_ok": that answers a "poll")"},
-      {{kSend}, kSent, "{'type':'send_ok'}", "missing-field",
-       R"(it has no "offset")"},
-      {{kSend}, kSent, "{'type':'send_ok','offset':1.5}", "fractional-integer",
-       R"(its "offset" should be an offset, an integer of 64 bits, but is 1.5)"},
-      {{kSend}, kSent, "{'type':'send_ok','offset':1e19}", "wrong-type",
-       R"(its "offset" should be an offset, an integer of 64 bits, but is 1e+19)"},
-      {{kSend}, kSent, "{'type':'send_ok','offset':'1'}", "wrong-type",
-       R"(its "offset" should be an offset, an integer of 64 bits, but is a string)"},
-      {{kSend}, kSent, "{'type':'send_ok','offset':null}", "wrong-type",
-       R"(its "offset" should be an offset, an integer of 64 bits, but is null)"},
-      {kPoll, kPolled, "{'type':'poll_ok','msgs':[]}", "wrong-type",
-       R"(its "msgs" should be {key: [[offset, message], ...], ...}, but is a list)"},
-      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[1,2]}}", "wrong-type",
-       R"(its "msgs" should be {key: [[offset, message], ...], ...}, but has {"a":[1,2]})"},
-      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[[1]]}}", "wrong-type",
-       R"(its "msgs" should be {key: [[offset, message], ...], ...}, but has {"a":[[1]]})"},
-      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[['1',2]]}}", "wrong-type",
-       R"(its "msgs" should be {key: [[offset, message], ...], ...}, but has {"a":[["1",2]]})"},
-      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'b':[[1,2]]}}", "unasked-key",
-       R"(it has key "b", which was not asked for)"},
-      {kCommit, kPolled, "{'type':'commit_offsets','offsets':{}}", "wrong-reply",
-       R"(its type is "commit_offsets", not "commit_offsets_ok": that is a request)"},
-      {kAssign, "['a']", "{'type':'list_committed_offsets_ok','offsets':{'c':1}}", "unasked-key",
-       R"(it has key "c", which was not asked for)"},
+      {{kSend}, kSent, "{'type':'poll_ok','msgs':{}}", "wrong-reply", "@type-poll-ok-not"},
+      {{kSend}, kSent, "{'type':'send_ok'}", "missing-field", "@no-offset"},
+      {{kSend}, kSent, "{'type':'send_ok','offset':1.5}", "fractional-integer", "@offset-should-integer-bits"},
+      {{kSend}, kSent, "{'type':'send_ok','offset':1e19}", "wrong-type", "@offset-should-integer-bits-2"},
+      {{kSend}, kSent, "{'type':'send_ok','offset':'1'}", "wrong-type", "@offset-should-bits-string"},
+      {{kSend}, kSent, "{'type':'send_ok','offset':null}", "wrong-type", "@offset-should-bits-null"},
+      {kPoll, kPolled, "{'type':'poll_ok','msgs':[]}", "wrong-type", "@msgs-should-message-list"},
+      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[1,2]}}", "wrong-type", "@msgs-should-offset-message"},
+      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[[1]]}}", "wrong-type", "@msgs-should-offset-message-2"},
+      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'a':[['1',2]]}}", "wrong-type", "@msgs-should-offset-message-3"},
+      {kPoll, kPolled, "{'type':'poll_ok','msgs':{'b':[[1,2]]}}", "unasked-key", "@key-not-asked"},
+      {kCommit, kPolled, "{'type':'commit_offsets','offsets':{}}", "wrong-reply", "@type-commit-offsets-not"},
+      {kAssign, "['a']", "{'type':'list_committed_offsets_ok','offsets':{'c':1}}", "unasked-key", "@key-not-asked-2"},
       {kAssign, "['a']", "{'type':'list_committed_offsets_ok','offsets':{'a':null}}", "wrong-type",
-       R"(its "offsets" should be {key: offset, ...}, but has {"a":null})"},
-      {kAssign, "['a']", "{'type':'list_committed_offsets_ok'}", "missing-field",
-       R"(it has no "offsets")"},
+       "@offsets-should-key-offset"},
+      {kAssign, "['a']", "{'type':'list_committed_offsets_ok'}", "missing-field", "@no-offsets"},
   };
   for (const Row& row : kRows) {
     CAPTURE(row.reply);
@@ -234,7 +221,7 @@ TEST_CASE("replies that are not the answer to their request") {
       REQUIRE(talk.fault().has_value());
       CHECK(talk.fault()->invalidates == !parity);
       const std::string line = talk.ToldFault().substr(0, talk.ToldFault().find('\n'));
-      CHECK(line.substr(line.find("_ok: ") + 5) == std::string(row.what) + ".");
+      CHECK(line == GoldenExcerpt(row.what));
     }
   }
 }
@@ -245,13 +232,7 @@ TEST_CASE("the error for a node's author, in full") {
   talk.Do("poll [['poll']]");
   talk.Do("reply {'type':'poll_ok','msgs':{'b':[[1,2]]}}");
   REQUIRE(talk.fault().has_value());
-  CHECK(talk.ToldFault() ==
-        "answered poll with something other than poll_ok: it has key \"b\", which was not asked for.\n"
-        "  sent:     {\"type\":\"poll\",\"offsets\":{\"a\":0}}\n"
-        "  expected: {\"type\": \"poll_ok\", \"msgs\": {key: [[offset, message], ...], ...}} or {\"type\": \"error\", "
-        "\"code\": integer, \"text\": string (optional)}\n"
-        "  received: {\"type\":\"poll_ok\",\"msgs\":{\"b\":[[1,2]]}}\n"
-        "  to do:    answer each poll with keys that it names, and no others.");
+  CHECK(talk.ToldFault() == Golden("@answered-poll-something-other"));
 }
 
 // What clients are asked to do, with nodes that keep one log a key and clients that see all of it at once.

@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/findings.h"
 
 namespace gyre::txn_test {
@@ -96,40 +97,24 @@ TEST_CASE("replies that are not the answer to their request") {
   };
   const char* kTwo = "[['r',8,null],['append',9,3]]";
   const Row kRows[] = {
-      {true, kTwo, "null", "null-list", "its \"txn\" should be [[f, key, value], ...], but is null"},
-      {true, kTwo, "{'8':[1]}", "wrong-type", "its \"txn\" should be [[f, key, value], ...], but is an object"},
-      {true, kTwo, "[]", "missing-micro-op", "it has 0 micro-operations, but 2 were sent"},
-      {true, kTwo, "[['r',8,[1]]]", "missing-micro-op", "it has 1 micro-operations, but 2 were sent"},
-      {true, kTwo, "[['r',8,[1]],['append',9,3],['r',8,[1]]]", "extra-micro-op",
-       "it has 3 micro-operations, but 2 were sent"},
-      {true, kTwo, "[['append',9,3],['r',8,[1]]]", "wrong-micro-op",
-       R"(micro-operation 1, ["r",8,null], came back as ["append",9,3]: its f is "append", not "r")"},
-      {true, kTwo, "[['append',8,1],['append',9,3]]", "wrong-micro-op",
-       R"(micro-operation 1, ["r",8,null], came back as ["append",8,1]: its f is "append", not "r")"},
-      {true, kTwo, "[['r',8,[1]],['append',9]]", "wrong-micro-op",
-       R"(micro-operation 2, ["append",9,3], came back as ["append",9]: it is no list of f, key and value)"},
-      {true, kTwo, "[['r',8,[1]],{'append':9}]", "wrong-micro-op",
-       R"(micro-operation 2, ["append",9,3], came back as {"append":9}: it is no list of f, key and value)"},
-      {true, kTwo, "[['r',8,[1],true],['append',9,3]]", "wrong-micro-op",
-       R"(micro-operation 1, ["r",8,null], came back as ["r",8,[1],true]: it is no list of f, key and value)"},
-      {true, kTwo, "[['r','8',[1]],['append',9,3]]", "changed-key",
-       R"(micro-operation 1, ["r",8,null], came back as ["r","8",[1]]: its key is "8", not 8)"},
-      {true, kTwo, "[['r',8,[1]],['append',8,3]]", "changed-key",
-       R"(micro-operation 2, ["append",9,3], came back as ["append",8,3]: its key is 8, not 9)"},
-      {true, kTwo, "[['r',8,[1]],['append',9,[1,3]]]", "changed-write",
-       R"(micro-operation 2, ["append",9,3], came back as ["append",9,[1,3]]: its value is [1,3], not 3)"},
-      {true, kTwo, "[['r',8,[1]],['append',9,null]]", "changed-write",
-       R"(micro-operation 2, ["append",9,3], came back as ["append",9,null]: its value is null, not 3)"},
-      {true, kTwo, "[['r',8,1],['append',9,3]]", "wrong-read",
-       R"(micro-operation 1, ["r",8,null], came back as ["r",8,1]: what it read should be a list or null, but is 1)"},
-      {false, "[['r',8,null]]", "[['r',8,[1]]]", "wrong-read",
-       R"(micro-operation 1, ["r",8,null], came back as ["r",8,[1]]: what it read should be a value that was written, )"
-       "or null, but is [1]"},
-      {false, "[['r',8,null]]", "[['r',8,{}]]", "wrong-read",
-       R"(micro-operation 1, ["r",8,null], came back as ["r",8,{}]: what it read should be a value that was written, )"
-       "or null, but is {}"},
-      {false, "[['w',8,1]]", "[['r',8,1]]", "wrong-micro-op",
-       R"(micro-operation 1, ["w",8,1], came back as ["r",8,1]: its f is "r", not "w")"},
+      {true, kTwo, "null", "null-list", "@txn-should-value-null"},
+      {true, kTwo, "{'8':[1]}", "wrong-type", "@txn-should-value-object"},
+      {true, kTwo, "[]", "missing-micro-op", "@micro-operations-sent"},
+      {true, kTwo, "[['r',8,[1]]]", "missing-micro-op", "@micro-operations-sent-2"},
+      {true, kTwo, "[['r',8,[1]],['append',9,3],['r',8,[1]]]", "extra-micro-op", "@micro-operations-sent-3"},
+      {true, kTwo, "[['append',9,3],['r',8,[1]]]", "wrong-micro-op", "@micro-operation-append-append"},
+      {true, kTwo, "[['append',8,1],['append',9,3]]", "wrong-micro-op", "@micro-operation-append-append-2"},
+      {true, kTwo, "[['r',8,[1]],['append',9]]", "wrong-micro-op", "@micro-operation-no-list-key"},
+      {true, kTwo, "[['r',8,[1]],{'append':9}]", "wrong-micro-op", "@micro-operation-no-list-key-2"},
+      {true, kTwo, "[['r',8,[1],true],['append',9,3]]", "wrong-micro-op", "@micro-operation-true-no-list"},
+      {true, kTwo, "[['r','8',[1]],['append',9,3]]", "changed-key", "@micro-operation-key-not"},
+      {true, kTwo, "[['r',8,[1]],['append',8,3]]", "changed-key", "@micro-operation-key-not-2"},
+      {true, kTwo, "[['r',8,[1]],['append',9,[1,3]]]", "changed-write", "@micro-operation-value-not"},
+      {true, kTwo, "[['r',8,[1]],['append',9,null]]", "changed-write", "@micro-operation-null-value-null"},
+      {true, kTwo, "[['r',8,1],['append',9,3]]", "wrong-read", "@micro-operation-list-null"},
+      {false, "[['r',8,null]]", "[['r',8,[1]]]", "wrong-read", "@micro-operation-value-written"},
+      {false, "[['r',8,null]]", "[['r',8,{}]]", "wrong-read", "@micro-operation-value-written-2"},
+      {false, "[['w',8,1]]", "[['r',8,1]]", "wrong-micro-op", "@micro-operation-came-back"},
   };
   for (const Row& row : kRows) {
     CAPTURE(row.came);
@@ -140,8 +125,7 @@ TEST_CASE("replies that are not the answer to their request") {
     REQUIRE(end.fault.has_value());
     CHECK(end.fault->kind == row.kind);
     CHECK(end.fault->invalidates);
-    CHECK(Told(*end.fault).substr(0, Told(*end.fault).find('\n')) ==
-          std::string("answered txn with something other than txn_ok: ") + row.what + ".");
+    CHECK(Told(*end.fault).substr(0, Told(*end.fault).find('\n')) == Golden(row.what));
     CHECK(end.exception.Find("class")->AsString() == "malformed-reply");
     // As Maelstrom, the run is no worse for it; and there a register may hold anything.
     const std::optional<ReplyFault> theirs = End(Make(row.lists, true), row.txn, reply).fault;
@@ -154,14 +138,7 @@ TEST_CASE("replies that are not the answer to their request") {
 TEST_CASE("the error for a node's author, in full") {
   const Completion end = End(Make(true), "[['r',8,null],['append',9,3]]", "{'type':'txn_ok','txn':[['r',8,[1]]]}");
   REQUIRE(end.fault.has_value());
-  CHECK(Told(*end.fault) ==
-        "answered txn with something other than txn_ok: it has 1 micro-operations, but 2 were sent.\n"
-        "  sent:     {\"type\":\"txn\",\"txn\":[[\"r\",8,null],[\"append\",9,3]]}\n"
-        "  expected: {\"type\": \"txn_ok\", \"txn\": [[f, key, value], ...]} or {\"type\": \"error\", "
-        "\"code\": integer, \"text\": string (optional)}\n"
-        "  received: {\"type\":\"txn_ok\",\"txn\":[[\"r\",8,[1]]]}\n"
-        "  to do:    answer each txn with its own micro-operations, in their order: the same f and key, what is "
-        "written as it was sent, and only the null of each read replaced by what was read.");
+  CHECK(Told(*end.fault) == Golden("@answered-txn-something-other"));
 }
 
 TEST_CASE("clients are kept, and wait as long as Maelstrom's") {

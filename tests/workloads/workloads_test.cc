@@ -12,6 +12,7 @@
 
 #include "sim/base/file.h"
 #include "tests/checkers/notation.h"
+#include "tests/golden/golden.h"
 #include "tools/explain/words/findings.h"
 #include "workloads/registry.h"
 #include "workloads/rpc.h"
@@ -155,21 +156,19 @@ TEST_CASE("replies that do not fit") {
       {"{'type':'read_ok','messages':[1,'a',null],'msg_id':4,'in_reply_to':2,'extra':1}", "", ""},
       {"{'type':'error','code':11}", "", ""},
       {"{'type':'error','code':11.0,'text':'x','more':{}}", "", ""},
-      {"7", "wrong-type", "it is an integer, not an object"},
-      {"{'messages':[]}", "missing-field", "it has no \"type\""},
-      {"{'type':1,'messages':[]}", "wrong-type", "its \"type\" should be a string, but is an integer"},
-      {"{'type':'read_ok'}", "missing-field", "it has no \"messages\""},
+      {"7", "wrong-type", "@integer-not-object"},
+      {"{'messages':[]}", "missing-field", "@no-type"},
+      {"{'type':1,'messages':[]}", "wrong-type", "@type-should-string-integer"},
+      {"{'type':'read_ok'}", "missing-field", "@no-messages"},
       {"{'type':'read_ok','messages':null}", "", ""},  // FillNullLists
-      {"{'type':'read_ok','messages':{'1':true}}", "wrong-type",
-       "its \"messages\" should be [any, ...], but is an object"},
-      {"{'type':'broadcast_ok'}", "wrong-reply",
-       "its type is \"broadcast_ok\", not \"read_ok\": that answers a \"broadcast\""},
-      {"{'type':'read'}", "wrong-reply", "its type is \"read\", not \"read_ok\": that is a request"},
-      {"{'type':'readok','messages':[]}", "wrong-reply", "its type is \"readok\", not \"read_ok\""},
-      {"{'type':'error'}", "missing-field", "it has no \"code\""},
-      {"{'type':'error','code':'11'}", "wrong-type", "its \"code\" should be an integer, but is a string"},
-      {"{'type':'error','code':11.5}", "fractional-integer", "its \"code\" should be an integer, but is 11.5"},
-      {"{'type':'error','code':11,'text':7}", "wrong-type", "its \"text\" should be a string, but is an integer"},
+      {"{'type':'read_ok','messages':{'1':true}}", "wrong-type", "@messages-should-any-object"},
+      {"{'type':'broadcast_ok'}", "wrong-reply", "@type-broadcast-ok-not"},
+      {"{'type':'read'}", "wrong-reply", "@type-read-not-read"},
+      {"{'type':'readok','messages':[]}", "wrong-reply", "@type-readok-not-read"},
+      {"{'type':'error'}", "missing-field", "@no-code"},
+      {"{'type':'error','code':'11'}", "wrong-type", "@code-should-integer-string"},
+      {"{'type':'error','code':11.5}", "fractional-integer", "@code-should-integer"},
+      {"{'type':'error','code':11,'text':7}", "wrong-type", "@text-should-string-integer"},
   };
   constexpr size_t kRead = 2;
   for (const Row& row : kRows) {
@@ -180,9 +179,8 @@ TEST_CASE("replies that do not fit") {
                   &census);
     CHECK(fault.has_value() == (row.kind[0] != '\0'));
     if (!fault.has_value()) continue;
-    const std::string begin = "answered read with something other than read_ok: ";
-    CHECK(fault->kind + ": " + Told(*fault).substr(0, Told(*fault).find('\n')) ==
-          std::string(row.kind) + ": " + begin + row.fault + ".");
+    CHECK(fault->kind == row.kind);
+    CHECK(Told(*fault).substr(0, Told(*fault).find('\n')) == Golden(row.fault));
   }
 }
 
@@ -192,14 +190,7 @@ TEST_CASE("the error for a node's author, in full") {
       FindFault(*FindWorkload("broadcast")->protocol, 2, FromJson("{'type':'read','msg_id':7}"),
                 FromJson("{'type':'read_ok','in_reply_to':7,'values':[1]}"), &census);
   REQUIRE(fault.has_value());
-  CHECK(Told(*fault) ==
-        "answered read with something other than read_ok: it has no \"messages\".\n"
-        "  sent:     {\"type\":\"read\",\"msg_id\":7}\n"
-        "  expected: {\"type\": \"read_ok\", \"messages\": [any, ...]} or {\"type\": \"error\", \"code\": integer, "
-        "\"text\": string (optional)}\n"
-        "  received: {\"type\":\"read_ok\",\"in_reply_to\":7,\"values\":[1]}\n"
-        "  to do:    answer each read with that shape (more members are allowed), and set in_reply_to to the msg_id of "
-        "the very request that is answered.");
+  CHECK(Told(*fault) == Golden("@answered-read-something-other"));
 }
 
 TEST_CASE("numbers that float64 rounded") {
@@ -211,12 +202,10 @@ TEST_CASE("numbers that float64 rounded") {
   const Row kRows[] = {
       {"1", "{'type':'echo_ok','echo':1}", ""},
       {"9007199254740993", "{'type':'echo_ok','echo':9007199254740993}", ""},
-      {"9007199254740993", "{'type':'echo_ok','echo':9007199254740992}",
-       "answered echo with \"echo\" 9007199254740992, but 9007199254740993 was sent: "},
+      {"9007199254740993", "{'type':'echo_ok','echo':9007199254740992}", "@answered-echo-echo-sent"},
       {"9007199254740993", "{'type':'echo_ok','echo':1}", ""},
-      {"1", "{'type':'echo_ok','id':1e17}", "answered echo with \"id\" 1e+17, a float64 beyond 2^53: "},
-      {"1", "{'type':'echo_ok','ids':[1,{'a':-1e17}]}",
-       "answered echo with \"ids\" that has -1e+17, a float64 beyond 2^53: "},
+      {"1", "{'type':'echo_ok','id':1e17}", "@answered-echo-id-beyond"},
+      {"1", "{'type':'echo_ok','ids':[1,{'a':-1e17}]}", "@answered-echo-ids-beyond"},
       {"1", "{'type':'echo_ok','id':1.5}", ""},
   };
   for (const Row& row : kRows) {
@@ -228,9 +217,7 @@ TEST_CASE("numbers that float64 rounded") {
     if (!fault.has_value()) continue;
     CHECK(fault->kind == "float64-integer");
     CHECK(!fault->invalidates);
-    CHECK(Told(*fault).substr(0, Told(*fault).find('\n')) ==
-          std::string(row.text) + "a JSON library that reads or writes integers as float64 rounds neighbouring ones to "
-                                  "one number. Have it keep integers, or use strings.");
+    CHECK(Told(*fault).substr(0, Told(*fault).find('\n')) == Golden(row.text));
   }
 }
 

@@ -15,6 +15,7 @@
 #include "sim/base/rng.h"
 #include "sim/host/arch/instructions.h"
 #include "sim/host/code/trap_site_files.h"
+#include "tests/golden/golden.h"
 
 namespace gyre::instructions_test {
 namespace {
@@ -286,9 +287,8 @@ TEST_CASE("the same as objdump, in files of the system") {
 }
 
 TEST_CASE("files that are none") {
-  CHECK(FindTrapSitesInFile("/nonexistent", 0, 1).status().message() ==
-        "cannot open /nonexistent: No such file or directory");
-  CHECK(FindTrapSitesInFile("/tmp", 0, 1).status().message() == "cannot search /tmp: it is not a regular file");
+  CHECK(FindTrapSitesInFile("/nonexistent", 0, 1).status().message() == Golden("@cannot-open-file-directory"));
+  CHECK(FindTrapSitesInFile("/tmp", 0, 1).status().message() == Golden("@cannot-search-tmp-not"));
 }
 
 }  // namespace

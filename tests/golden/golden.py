@@ -72,9 +72,10 @@ def log(*fields: str) -> bool:
     return True
 
 
-def updates_file(path: str, text: str) -> bool:
-    """During an update, makes `text` the content of a golden file and returns True. The test then skips its comparison."""
-    return log("file", os.path.abspath(path), text)
+def update_file(path: str, text: str) -> None:
+    """Replaces a whole golden file. tests/golden/update does the writing if it runs, because a test may lack permission."""
+    if not log("file", os.path.abspath(path), text):
+        Path(path).write_text(text, encoding="utf-8")
 
 
 class Message:

@@ -74,7 +74,7 @@ class Busybox(ClusterTest):
         self.addCleanup(os.environ.pop, "SYNC")
         run = self.run_cluster(1, "--nemesis", "power")
         self.assertEqual(run.returncode, 1, run.stdout + run.stderr)
-        self.assertRegex(run.stdout, "client/eventually_all_there.sh failed: lost: ")
+        self.assertRegex(run.stdout, r"client/eventually_all_there.sh\b.*: lost: ")
 
 
 class Etcd(ClusterTest):
@@ -85,7 +85,7 @@ class Etcd(ClusterTest):
         self.addCleanup(os.environ.pop, "SERIALIZABLE")
         runs = (self.run_cluster(seed, "--nemesis", "partition") for seed in range(1, 21))
         run = next(each for each in runs if each.returncode != 0)
-        self.assertRegex(run.stdout, r"failed: etcd\d confirmed \d+, and etcd\d does not")
+        self.assertRegex(run.stdout, r": etcd\d confirmed \d+, and etcd\d does not")
 
 
 class Nats(ClusterTest):

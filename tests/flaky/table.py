@@ -69,9 +69,9 @@ def search(gyre: str, command: list[str]) -> tuple[int | None, float, str]:
     words = [gyre, "run", *DATE, "--jobs", "1", "--time-budget", "300", "--", *command]
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as run:
         assert run.stdout is not None
-        seed = re.match(r"Seed (\d+) fails", run.stdout.readline())
+        seed = re.match(r"Seed (\d+) fail", run.stdout.readline())
         seconds = processor_seconds(run.pid)
-        why = re.search(r"It is the same each time: .*\n\n(.*)", run.stdout.read())
+        why = re.search(r":  \S*gyre run .*\n\n(.*)", run.stdout.read())
     return int(seed.group(1)) if seed else None, seconds, why.group(1) if why else ""
 
 

@@ -28,8 +28,7 @@ class Golden {
   explicit Golden(std::string_view reference, Values values = {}) : Golden(reference, std::move(values), true) {}
 
   // `Text` is a std::string or any kind of string view.
-  template <typename Text>
-    requires requires(const Text& text) { std::string_view(text.data(), text.size()); }
+  template <typename Text, typename = decltype(std::declval<const Text&>().data())>
   friend bool operator==(const Text& text, const Golden& golden) {
     return golden.Check(std::string_view(text.data(), text.size()));
   }
@@ -46,7 +45,7 @@ class Golden {
  private:
   // __FILE__ is relative to the build directory, which is one of the directories above the executable.
   static std::filesystem::path Catalogs() {
-    const std::filesystem::path relative = std::filesystem::path(__FILE__).parent_path() / "messages";
+    std::filesystem::path relative = std::filesystem::path(__FILE__).parent_path() / "messages";
     std::filesystem::path above = std::filesystem::read_symlink("/proc/self/exe");
     while (above.has_relative_path()) {
       above = above.parent_path();

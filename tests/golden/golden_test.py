@@ -59,7 +59,7 @@ class Rewriting(unittest.TestCase):
                 ("nodes do not get your variables: --env {{name}} passes this one on.",
                  "Hint: nodes do not inherit environment variables. Pass --env {{name}} to set one."),
                 ("Element 39 was stored at n2. {{#}} s later, n1 answered without it.",
-                 "Element 39 was acknowledged by n2, but a read at n1 did not return it {{#}} s\nlater."),
+                 "Element 39 was acknowledged by n{{#}}, but a read at n{{#}} did not return it {{#}} s\nlater."),
                 ("A message was lost", "The message to n{{#}} was dropped at {{#}}s."),
                 ("{{^}}All results are in{{$}}", r"{{^}}Results: {{\S+}}{{$}}")]:
             with self.subTest(old):

@@ -61,7 +61,7 @@ def clause_ends(text: str) -> dict[int, bool]:
     for match in re.finditer(r"[.?!:;,](?=\s)|\S(?=  |</)|\">", text):
         ends[match.end()] = match.group() in ".?!"
     for match in re.finditer(r"^(.*)\n(?=( *\S*))", text, re.M):
-        is_wrapped = len(match[1]) <= 80 and match[2].strip() and len(match[1] + match[2].strip()) >= WRAP_COLUMN
+        is_wrapped = 50 <= len(match[1]) <= 80 and match[2].strip() and len(match[1] + match[2].strip()) >= WRAP_COLUMN
         if not is_wrapped:
             ends[match.end(1)] = True
     return dict(sorted(ends.items()))
@@ -95,7 +95,9 @@ def closest_excerpt(entry: str, text: str) -> str:
     """Looks for each part between wildcards separately, so that the text between the parts stays unpinned."""
     parts = [part for part in entry.split(ANY) if features(part)] or [entry]
     spans: list[tuple[int, int]] = []
-    for begin, end in sorted(closest_span(part, text) for part in parts):
+    for part in parts:
+        start = spans[-1][0] if spans else 0
+        begin, end = (start + offset for offset in closest_span(part, text[start:]))
         if spans and not text[spans[-1][1]:begin].strip():
             spans[-1] = (spans[-1][0], max(end, spans[-1][1]))
         else:
@@ -120,16 +122,25 @@ def with_placeholders(text: str, values: Mapping[str, str]) -> str:
 
 def masked(text: str, entry: str) -> str:
     """Replaces the numbers that the old entry did not pin with placeholders, and restores its choices such as (a|b)."""
-    pinned = set(tokens(PLACEHOLDER.sub(" ", entry)))
+    old, new = [token for token in tokens(entry) if token.strip()], tokens(text)
+    words = ["", *(token for token in new if token.strip()), ""]
+    neighbors = iter(zip(words, words[2:]))
+    pairs = set(zip(["", *old], [*old, ""]))
+    has_varying_numbers = bool(re.search(r"\{\{(#|\\d|\\S|\[)", entry))
     choices = [part for part in PLACEHOLDER.findall(entry) if re.fullmatch(r"\((\?:)?\w+(\|\w+)+\)", part)]
 
     def mask(token: str) -> str:
-        if token in pinned or token.startswith("{{"):
+        if not token.strip():
+            return token
+        before, after = next(neighbors)
+        # If some numbers vary, one of them may equal a pinned number by accident. Then the next word must match too.
+        is_pinned = (token, after) in pairs and ((before, token) in pairs or after.isalpha())
+        if token.startswith("{{") or is_pinned or (token in old and not has_varying_numbers):
             return token
         choice = next((choice for choice in choices if re.fullmatch(choice, token)), None)
         return "{{" + choice + "}}" if choice else re.sub(r"\d+(\.\d+)?", "{{#}}", token)
 
-    return "".join(map(mask, tokens(text)))
+    return "".join(map(mask, new))
 
 
 def propose(entry: str, seen: Observation) -> str:
@@ -145,7 +156,8 @@ def propose(entry: str, seen: Observation) -> str:
     if is_whole:
         return text
     # C++ has no wildcards, so the excerpt must not include a temporary path.
-    return max(VOLATILE.split(text), key=lambda part: similarity(features(entry), features(part))).strip()
+    parts: list[str] = VOLATILE.split(text)
+    return max(parts, key=lambda part: similarity(features(entry), features(part))).strip()
 
 
 def common_part(first: str, second: str, is_whole: bool) -> str:
@@ -175,4 +187,4 @@ def rewrite(entry: str, observations: Sequence[Observation]) -> str | None:
                 shared = common_part(shared, propose(entry, seen), seen.mode == "whole")
         candidates += shared.split(ANY) if observations[0].mode.startswith("c++") else [shared]
     fitting = [text for text in candidates if features(text) and all(seen.accepts(text) for seen in observations)]
-    return max(fitting, key=lambda text: similarity(wanted, features(text)), default=None)
+    return max(fitting, key=lambda text: similarity(wanted, features(text))) if fitting else None

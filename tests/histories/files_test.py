@@ -7,6 +7,7 @@ import unittest
 from typing import Any, Callable
 
 from checking import Record, check, entries, gyre_in, lines
+from golden import Message
 
 LOG_PREFIXES = ["", " INFO  jepsen.util - ", "INFO [2019-03-04 11:00:01,100] jepsen worker 0 - jepsen.util ",
                 "2025-03-04 11:00:01,100{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ",
@@ -81,7 +82,7 @@ class Files(unittest.TestCase):
         self.assertRegex(check(f"```clojure\n{spellings(1)[0]}```\n"), "^INVALID")
 
     def test_members_that_are_not_read_are_named(self) -> None:
-        self.assertIn('  Not read: "lost".\n', check(lines([operation(0, "write", 1, 1, 5, lost=True)])))
+        Message("not-read-lost").assert_in(check(lines([operation(0, "write", 1, 1, 5, lost=True)])))
 
     def test_short_forms_of_elle(self) -> None:
         self.assertIn("  G1c: ", check("[{:type :ok :value [[:append :x 1] [:r :y [1]]]}\n"
@@ -97,8 +98,7 @@ class Files(unittest.TestCase):
                "\tat jepsen.util$f.invoke\n@:nemesis :info :start #object[Foo 0x1f \"x\"]\n@1 :invoke :cas [:a :b]\n"
                "@1 :fail :cas [:a :b] :refused\n@1 :invoke :read nil\n@1 :ok :read :a\n"
                "Analysis:\n1 :invoke :read nil\n1 :ok :read 7\n").replace("@", "INFO jepsen.util: ")
-        self.assertEqual(check(run * 2), "VALID    h  (cas-register, by its operations)\n"
-                         "VALID    h:13  (cas-register, by its operations)\n\n2 histories: 2 valid, 0 invalid, 0 unknown.\n")
+        self.assertEqual(check(run * 2), Message("valid-cas-register-operations"))
 
     def test_a_store_of_jepsen(self) -> None:
         files = {"s/a/1/history.edn": spellings(2)[0], "s/a/1/history.txt": "", "s/register/1/jepsen.log": spellings(1)[7]}
@@ -107,21 +107,19 @@ class Files(unittest.TestCase):
 
     def test_refusals(self) -> None:
         header = "process;f;value;start;end\n"
-        rows: list[tuple[str | bytes, str]] = [
-            (gzip.compress(b"{}", mtime=0), "it is compressed with gzip; unpack it first"),
-            ("{:valid? true}", "these are the results of a run; give its history.edn"),
-            ("{'type': 'ok'}", "JSON has no single quotes; in Python, write each record with json.dumps"),
-            ('[{"type": "ok"},\n', "line 2: the file ends before the ']' of its array"),
-            ("0 :invoke :cas [1\n2]", "line 1: the value [1 is not EDN; was the line cut off or wrapped?"),
-            (header + "0;read;1;1,74E+18;2", "line 2: a spreadsheet has rounded 1,74E+18; save the column with all its digits"),
-            (header + "0;read;1;5;2", "line 2: the operation ends before it starts; if it never ended, leave its end out"),
-            (header + "0;read;1;1s;2", "line 2: the time 2 has no unit, unlike those before it; write all times alike"),
-            (header + "0;read;1;1,250;2", 'line 2: the time "1,250" may have a decimal comma or one between thousands; '
-                                          "write times without commas"),
-            ("hello", "no history begins with 'hello'; expected maps of EDN, objects of JSON, a table with a header, "
-                      "or a log of Jepsen with operations")]
+        rows: list[tuple[str | bytes, Message]] = [
+            (gzip.compress(b"{}", mtime=0), Message("compressed-gzip-unpack-first")),
+            ("{:valid? true}", Message("results-run-give-history")),
+            ("{'type': 'ok'}", Message("json-no-single-quotes")),
+            ('[{"type": "ok"},\n', Message("line-file-ends-before")),
+            ("0 :invoke :cas [1\n2]", Message("line-value-not-edn")),
+            (header + "0;read;1;1,74E+18;2", Message("line-spreadsheet-rounded-save")),
+            (header + "0;read;1;5;2", Message("line-operation-ends-before")),
+            (header + "0;read;1;1s;2", Message("line-time-no-unit")),
+            (header + "0;read;1;1,250;2", Message("line-time-may-decimal")),
+            ("hello", Message("no-history-begins-hello"))]
         for content, sentence in rows:
-            self.assertEqual(check(content), f"gyre: h: {sentence}\n")
+            self.assertEqual(check(content), sentence)
 
     def test_other_text_files(self) -> None:
         # The fault is refused, in words that show that both files were read.
@@ -129,7 +127,7 @@ class Files(unittest.TestCase):
         for save in SAVINGS:
             told = gyre_in({"n": save("one\ntwo\n"), "f": save(faults)},
                            "test", "-w", "echo", "--bin", "true", "--nodes-file", "n", "--faults", "f")
-            self.assertIn('there is no fault "strat"; the nearest is "start"', told)
+            Message("no-fault-strat-nearest").assert_in(told)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import unittest
 from typing import Any, Callable
 
 from checking import Record, check, convicted, entries, gyre_in, lines
+from golden import Message
 
 # Kind, a history that lacks its last answer, a right answer, a wrong one, and its anomaly.
 BANK = "0 read; 0 ok {'a':5,'b':5}; 0 transfer {'from':'a','to':'b','amount':2}; 0 ok; 1 read"
@@ -108,9 +109,9 @@ def report(calls: list[tuple[Record, Record]]) -> dict[str, str]:
 class Kinds(unittest.TestCase):
     def test_the_kind_is_found(self) -> None:
         for kind, begin, right, wrong, anomaly in KINDS:
-            heading = f"h  ({kind}, by its operations)\n"
-            self.assertEqual(check(lines(entries(f"{begin}; 1 ok {right}"))), f"VALID    {heading}")
-            self.assertIn(f"INVALID  {heading}  {anomaly}: ", check(lines(entries(f"{begin}; 1 ok {wrong}"))))
+            self.assertEqual(check(lines(entries(f"{begin}; 1 ok {right}"))), Message("valid-operations", kind=kind))
+            Message("invalid-operations", kind=kind, anomaly=anomaly).assert_in(
+                check(lines(entries(f"{begin}; 1 ok {wrong}"))))
 
     def test_random_histories_agree_with_the_definitions(self) -> None:
         makers: dict[str, Callable[[random.Random], tuple[list[Record], bool]]] = {
@@ -125,12 +126,12 @@ class Kinds(unittest.TestCase):
         for last, verdict in [(listing(5, ("b", "2", 2)), "VALID"), (listing(5, ("b", "3", 2)), "INVALID"),
                               (listing(4, ("a", "1", 2), ("b", "2", 2)), "INVALID"), (listing(5), "INVALID")]:
             self.assertRegex(gyre_in(report([*ETCD, last]), "check", "r"), rf"^{verdict} +r  \(etcd, ")
-        self.assertIn("no first revision shows", gyre_in(report(ETCD[3:]), "check", "r"))
+        Message("no-first-revision-shows").assert_in(gyre_in(report(ETCD[3:]), "check", "r"))
         first_put = (txn(put("b", "2")), {"Txn": {"Results": [{}]}, "Revision": 2})  # as up to etcd 3.6
         stale = gyre_in(report([first_put, listing(2, ("b", "3", 2))]), "check", "r")
-        self.assertIn('-> "b"="3", revision 2 of process', stale)
-        self.assertIn("Watches and reads at old revisions were not judged.", stale)
-        self.assertIn("give the whole report, FOLDER/r", gyre_in(report(ETCD), "check", "r/client-0/operations.json"))
+        Message("revision-process").assert_in(stale)
+        Message("watches-reads-old-revisions").assert_in(stale)
+        Message("give-whole-report-folder").assert_in(gyre_in(report(ETCD), "check", "r/client-0/operations.json"))
 
     def test_null_and_then_a_value(self) -> None:
         for write, value in [("w", "1"), ("append", "[1]")]:
@@ -148,18 +149,18 @@ class Kinds(unittest.TestCase):
 
     def test_stricter_rules_are_named(self) -> None:
         stale = "0 txn [['w','x',1]]; 0 ok; 0 txn [['w','x',2]]; 0 ok; 1 txn [['r','x',null]]; 1 ok [['r','x',1]]"
-        self.assertRegex(check(lines(entries(stale))), r"^VALID .*\n  By stricter rules it is INVALID .*--parity ours")
-        self.assertIn("INVALID (nonlinearizable): --nil-read absent", check(lines(entries("0 write 1; 0 ok; 1 read; 1 ok"))))
+        Message("valid-stricter-rules-invalid").assert_in(check(lines(entries(stale))))
+        Message("invalid-nonlinearizable-nil-read").assert_in(check(lines(entries("0 write 1; 0 ok; 1 read; 1 ok"))))
 
     def test_causes(self) -> None:
-        rows = [(entries("0 write 7; 0 fail"), "7 was written only by process 0 .*, which failed; if it timed out, its type"),
-                (entries("0 write 7; 0 ok")[1:], "7 was written by process 0 .*, but that completion has no invocation"),
-                (entries("0 write 1; 0 ok"), r"Nobody had written 7\."),
-                ([], "if the register began with it, say so with --initial"),
-                (entries("0 write 7; 0 ok; 0 write 1; 0 ok"), "nobody can have written 7 since")]
+        rows = [(entries("0 write 7; 0 fail"), Message("written-only-process-failed")),
+                (entries("0 write 7; 0 ok")[1:], Message("written-process-completion-no")),
+                (entries("0 write 1; 0 ok"), Message("nobody-written")),
+                ([], Message("if-register-began-say")),
+                (entries("0 write 7; 0 ok; 0 write 1; 0 ok"), Message("nobody-can-written-since"))]
         for begin, cause in rows:
             # One step is too few for any search.
-            self.assertRegex(check(lines(begin + entries("1 read; 1 ok 7")), "--opts", "{:steps 1}"), cause)
+            cause.assert_in(check(lines(begin + entries("1 read; 1 ok 7")), "--opts", "{:steps 1}"))
 
 
 if __name__ == "__main__":

@@ -12,6 +12,7 @@ import subprocess
 import unicodedata
 import unittest
 
+from golden import Message
 from make_image import File, Image, Layer, config_of, digits, docker_files, oci_files, pack, save
 from store_case import GYRE, SMALL, StoreTest
 
@@ -169,8 +170,9 @@ class Indexes(StoreTest):
     def test_only_another_platform_was_pulled(self) -> None:
         for has_manifest in (False, True):
             listed = [self.image(name, "", has_manifest, False) for name in (OURS, "s390x")] + [self.image(FOREIGN)]
-            self.assertEqual(self.chosen(listed), f"gyre: kv.tar cannot be unpacked: it is for {FOREIGN}, and this machine is {OURS}.")
-        self.assertIn("it lacks its file blobs/", self.chosen([self.image(name, "", False, False) for name in (OURS, FOREIGN)]))
+            self.assertEqual(self.chosen(listed), Message("kv-tar-unpacked-machine", foreign=FOREIGN, ours=OURS))
+        Message("lacks-file-blobs").assert_in(
+            self.chosen([self.image(name, "", False, False) for name in (OURS, FOREIGN)]))
 
     def test_the_baseline_is_preferred_to_variants(self) -> None:
         self.assertEqual(self.chosen([self.image(OURS, "v4"), self.image(OURS), self.image(OURS, "v3")]), OURS)
@@ -188,7 +190,7 @@ class Indexes(StoreTest):
         entry = self.image(OURS)
         for _ in range(5):
             entry = self.blob({"manifests": [entry] * 30})
-        self.assertEqual(self.chosen([entry]), "gyre: kv.tar cannot be unpacked: it lists more than 10,000 manifests.")
+        self.assertEqual(self.chosen([entry]), Message("kv-tar-lists-more-manifests"))
 
 
 class Owners(StoreTest):
@@ -225,8 +227,7 @@ class Owners(StoreTest):
         whole_path, self.env["PATH"] = self.path, self.place
         without = self.run_program(GYRE, "images", "add", "kv.tar")
         self.assertRegex(without.stdout, "^kv:1 ")
-        self.assertEqual(without.stderr, "gyre: All files of images belong to root, and their programs cannot become another "
-                         "user, since there is no newuidmap here. Root installs it by: apt-get install uidmap\n")
+        self.assertEqual(without.stderr, Message("files-images-belong-root"))
         self.assertEqual(self.owner(), (os.getuid(), os.getgid()))
         self.env["PATH"] = whole_path
         self.assertEqual(self.owner(), (users + 998, groups + 997))
@@ -238,8 +239,7 @@ class Owners(StoreTest):
         for words in ([], ["add", "kv.tar"], ["remove", "kv:1"]):
             self.env["GYRE_IMAGES"] = "/usr"
             done = self.run_program(GYRE, "images", *words)
-            self.assertEqual((done.returncode, done.stderr), (254, "gyre: The images in /usr belong to another user: set "
-                                                              "GYRE_IMAGES to a folder of your own.\n"))
+            self.assertEqual((done.returncode, done.stderr), (254, Message("images-usr-belong-another")))
 
 
 class Again(StoreTest):
@@ -259,7 +259,7 @@ class Again(StoreTest):
         self.assertEqual(self.add("kv.tar"), first)
         self.assertEqual(self.find("kv:1"), root)
         os.utime(archive)
-        self.assertIn("cannot be unpacked", self.add("kv.tar"))
+        Message("cannot-unpacked").assert_in(self.add("kv.tar"))
 
 
 class Names(StoreTest):
@@ -276,7 +276,7 @@ class Names(StoreTest):
         self.assertEqual(self.find("own"), self.find("localhost/own:latest"))
 
     def test_list_and_remove(self) -> None:
-        self.assertEqual(self.run_program(GYRE, "images").stdout, "There are no images yet.\n")
+        self.assertEqual(self.run_program(GYRE, "images").stdout, Message("no-images-yet"))
         for name in ("b:1", "a:1"):
             save(os.path.join(self.place, "image.tar"), Image(name, [SMALL]))
             self.add("image.tar")
@@ -286,14 +286,14 @@ class Names(StoreTest):
         self.assertEqual(self.run_program(GYRE, "images", "remove", "b:1").stderr, "")
         self.assertEqual(sorted(os.listdir(self.store)), [".lock", "names.json"])
         vague = self.run_program(GYRE, "images", "remove")
-        self.assertRegex(vague.stderr, r"^gyre: Which images\? \S+ images add FILE\.\.\., or remove NAME\.\.\.\n$")
+        self.assertEqual(vague.stderr, Message("images-images-add-file"))
         again = self.run_program(GYRE, "images", "remove", "b:1")
-        self.assertEqual((again.returncode, again.stderr), (254, "gyre: There is no image b:1 here.\n"))
+        self.assertEqual((again.returncode, again.stderr), (254, Message("no-image-3")))
 
 
 class BadInput(StoreTest):
-    def refused(self, name: str, why: str) -> None:
-        self.assertEqual(self.add(name), f"gyre: {name} cannot be unpacked: {why}.")
+    def refused(self, name: str, why: Message) -> None:
+        self.assertEqual(self.add(name), why)
         left = os.listdir(self.store) if os.path.exists(self.store) else []
         self.assertEqual([each for each in left if not each.startswith(("names", ".lock"))], [])
 
@@ -302,24 +302,23 @@ class BadInput(StoreTest):
         self.write("empty.tar", b"")
         self.write("files.tar", SMALL.tar())
         for name in ("notes.txt", "empty.tar", "files.tar"):
-            self.refused(name, "it is no archive of `docker save` or `podman save`, and no OCI layout")
-        self.assertEqual(self.add("absent.tar"), "gyre: There is no file absent.tar. What Docker or Podman has here need "
-                         "not be added.")
+            self.refused(name, Message("no-archive-save-podman", file=name))
+        self.assertEqual(self.add("absent.tar"), Message("no-file-absent-tar"))
 
     def test_another_processor(self) -> None:
         for files in (docker_files, oci_files):
             self.write("kv.tar", pack(files([Image("kv:1", [SMALL], architecture=FOREIGN)])))
-            self.refused("kv.tar", f"it is for {FOREIGN}, and this machine is {OURS}")
+            self.refused("kv.tar", Message("machine", foreign=FOREIGN, ours=OURS, file="kv.tar"))
 
     def test_a_way_out(self) -> None:
         self.write("outside", b"safe")
         bad = {
-            "a file in it leads out of the image: ../../outside": Layer({"../../outside": File(b"x")}),
-            "a file in it leads out of the image: a/../../../outside": Layer({"/b": File(link="a/../../../outside", hard=True)}),
-            "a file in it leads out of the image, through the link out": Layer({"/out": self.place, "/out/outside": File(b"x")}),
-            "its whiteout file .wh... does not name a file": Layer({"/.wh...": File()}),
-            "its whiteout file etc/.wh.. does not name a file": Layer({"/etc/.wh..": File()}),
-            "its whiteout file \\x1b/.wh. does not name a file": Layer({"/\x1b/.wh.": File()}),
+            Message("file-leads-image-outside"): Layer({"../../outside": File(b"x")}),
+            Message("file-leads-image-outside-2"): Layer({"/b": File(link="a/../../../outside", hard=True)}),
+            Message("file-leads-through-link-out"): Layer({"/out": self.place, "/out/outside": File(b"x")}),
+            Message("whiteout-file-wh-not"): Layer({"/.wh...": File()}),
+            Message("whiteout-file-etc-wh"): Layer({"/etc/.wh..": File()}),
+            Message("whiteout-file-wh-not-2"): Layer({"/\x1b/.wh.": File()}),
         }
         for why, layer in bad.items():
             save(os.path.join(self.place, "evil.tar"), Image("evil:1", [layer]))
@@ -329,17 +328,16 @@ class BadInput(StoreTest):
     def test_damage(self) -> None:
         whole = pack(docker_files([Image("kv:1", [BIG])]))
         self.write("kv.tar", whole[:len(whole) // 2])
-        self.refused("kv.tar", "it is cut off or damaged")
+        self.refused("kv.tar", Message("cut-off-damaged", file="kv.tar"))
         files = docker_files([Image("kv:1", [SMALL])])
         self.write("kv.tar", pack(files).replace(b"manifest.json", b"manifast.json", 1))  # the header's checksum is wrong
-        self.refused("kv.tar", "it is cut off or damaged")
+        self.refused("kv.tar", Message("cut-off-damaged", file="kv.tar"))
         self.write("kv.tar.gz", gzip.compress(whole)[:500000])
-        self.refused("kv.tar.gz", "it is cut off or damaged")
+        self.refused("kv.tar.gz", Message("cut-off-damaged", file="kv.tar.gz"))
         name = next(iter(files))
         other = Layer({"/bin/kv": b"changed"}).tar()
         self.write("kv.tar", pack({**files, name: other}))
-        self.refused("kv.tar", f"its layer {name} has the digest sha256:{digits(other)}, and its configuration says "
-                     f"sha256:{digits(files[name])}")
+        self.refused("kv.tar", Message("layer-digest-configuration-says", name=name, other=digits(other), name2=digits(files[name]), file="kv.tar"))
 
     def test_nonsense_in_descriptions(self) -> None:
         loop = "sha256:" + "a" * 64
@@ -347,12 +345,11 @@ class BadInput(StoreTest):
         config = b'{"architecture": "%s", "os": "linux"}' % OURS.encode()
         manifest = b'[{"Config": "c", "Layers": ["x"]}]'
         bad = {
-            "its indexes lead to one another without end": {"index.json": index, "blobs/sha256/" + "a" * 64: index},
-            "it has no image": {"manifest.json": b"[]"},
-            "it lacks its file c": {"manifest.json": manifest},
-            "its manifest names 1 layers, and its configuration 0": {"manifest.json": manifest, "c": config},
-            "its file manifest.json is not valid JSON at byte 0: a missing or misplaced comma, colon, bracket, name "
-            "or value": {"manifest.json": b"["},
+            Message("indexes-lead-one-another"): {"index.json": index, "blobs/sha256/" + "a" * 64: index},
+            Message("no-image-2"): {"manifest.json": b"[]"},
+            Message("lacks-file"): {"manifest.json": manifest},
+            Message("manifest-names-layers"): {"manifest.json": manifest, "c": config},
+            Message("file-manifest-json-not"): {"manifest.json": b"["},
         }
         for why, files in bad.items():
             self.write("bad.tar", pack(files))
@@ -369,7 +366,7 @@ class BadInput(StoreTest):
                 damaged[at:at + draw.choice((1, 1, 100))] = draw.randbytes(draw.choice((1, 1, 50)))
             with self.subTest(seed):
                 self.write("kv.tar", damaged)
-                self.assertRegex(self.add("kv.tar"), r"\A(\S+ +[0-9a-f]{12} .*\n|gyre: kv\.tar cannot be unpacked: .*\.)\Z")
+                self.assertRegex(self.add("kv.tar"), r"\A(\S+ +[0-9a-f]{12} .*\n|gyre: (?s:.*kv\.tar.*))\Z")
 
     def test_full_disk(self) -> None:
         save(os.path.join(self.place, "kv.tar"), Image("kv:1", [BIG]))
@@ -379,8 +376,7 @@ class BadInput(StoreTest):
         if self.run_program(*in_namespace, mount).returncode != 0:
             self.skipTest("this machine allows no mounts in a user namespace")
         done = self.run_program(*in_namespace, f"{mount} && {GYRE} images add kv.tar; /bin/ls images")
-        self.assertEqual((done.stdout, done.stderr), ("", "gyre: kv.tar cannot be unpacked: there is no space left in "
-                         f"{self.store}. Make some, or set GYRE_IMAGES to a folder elsewhere.\n"))
+        self.assertEqual((done.stdout, done.stderr), ("", Message("kv-tar-no-space-left", store=self.store)))
 
 
 class Interruptions(StoreTest):
@@ -400,7 +396,7 @@ class Interruptions(StoreTest):
                 pipe.write(whole[:1000000])  # returns when most of that was taken
                 killed.kill()
         partial, = [name for name in os.listdir(self.store) if name.startswith(".partial")]
-        self.assertEqual(self.run_program(GYRE, "images").stdout, "There are no images yet.\n")
+        self.assertEqual(self.run_program(GYRE, "images").stdout, Message("no-images-yet"))
         self.write("kv.tar", whole)
         self.assertRegex(self.add("kv.tar"), "^kv:1 ")
         self.assertNotIn(partial, os.listdir(self.store))

@@ -4,6 +4,7 @@ import json
 import os
 import unittest
 
+from golden import Message
 from make_image import Image, Layer, config_of, digits, docker_files, oci_files, pack, save
 from store_case import FIND_IMAGE, GYRE, SMALL, StoreTest
 
@@ -71,7 +72,7 @@ class Rebuilds(EngineTest):
         self.build("old")
         self.find("kv:1")
         self.install("docker", f"[ $2 = inspect ] && echo {'d' * 64} && exit; echo no space >&2; exit 1")
-        self.assertEqual(self.program("kv:1"), "The image kv:1 of docker cannot be unpacked: docker said: no space.")
+        self.assertEqual(self.program("kv:1"), Message("image-kv-cannot-unpacked"))
 
     def test_an_archive_of_this_command_wins_for_this_command(self) -> None:
         self.build("engine")
@@ -83,8 +84,7 @@ class Rebuilds(EngineTest):
         self.build("engine")
         save(self.place + "/own.tar", version("own"))
         self.add("own.tar")
-        self.assertEqual(self.program("kv:1"), "own kv:1 is the image from `gyre images add`. To use the one that docker has, "
-                         "run `gyre images remove kv:1`.")
+        self.assertEqual(self.program("kv:1"), Message("own-kv-image-images"))
         self.build("rebuilt")
         self.assertEqual(self.program("kv:1"), "rebuilt")
         self.add("own.tar")
@@ -113,9 +113,8 @@ class Pins(EngineTest):
     def test_without_an_engine_a_name_stands_for_one_digest(self) -> None:
         save(self.place + "/kv.tar", version("a"))
         self.add("kv.tar")
-        by_name = "a the archive of kv:1 does not confirm this digest, so the image is chosen by its name."
-        error = (f"kv:1@{self.B} would be the same image as {self.A}. Give each digest its own tag, save the images by those "
-                 "tags, and pass them with --images.")
+        by_name = Message("archive-kv-not-confirm")
+        error = Message("kv-would-same-image", b=self.B, a=self.A)
         self.assertEqual(self.program(f"kv:1@{self.A}"), by_name)
         self.assertEqual(self.program(f"kv:1@{self.B}"), error)
         self.assertEqual(self.program("--add", "kv.tar", f"kv:1@{self.A}", f"kv:1@{self.B}"), error)
@@ -137,11 +136,9 @@ class Engines(EngineTest):
         self.assertEqual(self.asked(), [f"save {other}"])
 
     def test_no_engine_has_it(self) -> None:
-        advice = ("Save it where it is by `docker save postgres:17 -o postgres.tar`, and pass it with --images postgres.tar.")
-        self.assertEqual(self.find("postgres:17"), "There is no image postgres:17 here. " + advice)
+        self.assertEqual(self.find("postgres:17"), Message("no-image-postgres-save"))
         self.install("docker", "echo 'Error response from daemon: reference does not exist' >&2; exit 1")
-        self.assertEqual(self.find("postgres:17"), "There is no image postgres:17 here. docker said: "
-                         "Error response from daemon: reference does not exist. " + advice)
+        self.assertEqual(self.find("postgres:17"), Message("no-image-postgres-said"))
         save(os.path.join(self.place, "kv.tar"), Image("localhost/kv:latest", [SMALL]))
         self.install("podman", f"exec /bin/cat {self.place}/kv.tar")
         self.assertEqual(self.read(self.find("kv") + "/bin/kv"), "a program")

@@ -9,6 +9,7 @@ import unittest
 import xml.etree.ElementTree as xml
 
 import runs
+from golden import Message
 
 # Does ACT, if the first thing that it is asked to echo ends in an odd digit: in some seeds, and not in others.
 NODE = """#!/usr/bin/env python3
@@ -34,51 +35,60 @@ class Against(runs.RunsTestCase):
         seeds = re.findall(r"^seed (s\d)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out, re.M)
         self.assertIn(len(seeds), range(2, 6))
         shutil.copy(self.path("wrong"), self.path("copy of wrong"))
-        for new, old, change, status in (("wrong", "right", "broke", 1), ("right", "wrong", "mended", 0),
-                                         ("dies", "wrong", "fails differently", 1),
-                                         ("wrong", "copy of wrong", "fails as before", 0)):
-            with self.subTest(change):
+        counts = {"count": len(seeds), "seeds": ", ".join(seeds), "others": 6 - len(seeds)}
+        for new, old, change, status in (
+                ("wrong", "right", Message("program-broke-seeds-valid", **counts), 1),
+                ("right", "wrong", Message("program-mended-seeds-valid", **counts), 0),
+                ("dies", "wrong", Message("program-fails-differently-seeds", **counts), 1),
+                ("wrong", "copy of wrong", Message("program-fails-before-seeds", **counts), 0)):
+            with self.subTest(change.name):
                 out = self.gyre(*SWEEP, "--bin", f"./{new}", "--against", f"./{old}", "--ci", "github", "--junit", "r.xml",
                                 status=status).out
-                self.assertIn(f"program:\n  {change:17}  {len(seeds)} seeds: {', '.join(seeds)}\n"
-                              f"  valid as before    {6 - len(seeds)} seed", out)
-                self.assertEqual(("::error" in out, "Nothing broke." in out), (status == 1, status == 0))
+                change.assert_in(out)
+                self.assertEqual("::error" in out, status == 1)
+                if status == 0:
+                    Message("nothing-broke").assert_in(out)
+                else:
+                    Message("nothing-broke").assert_not_in(out)
                 report = xml.parse(self.path("r.xml"))
                 self.assertEqual(len(report.findall(".//failure")), len(seeds) * status)
-                self.assertEqual(len(report.findall(".//skipped")), len(seeds) * (change == "fails as before"))
+                self.assertEqual(len(report.findall(".//skipped")), len(seeds) * (old == "copy of wrong"))
 
     def test_programs_that_never_work_pass_no_gate(self) -> None:
-        self.assertIn("No seed is valid with either program",
-                      self.gyre(*SWEEP, "--bin", "false", "--against", "false", status=2).out)
+        Message("no-seed-valid-either").assert_in(
+            self.gyre(*SWEEP, "--bin", "false", "--against", "false", status=2).out)
 
     def test_an_old_program_that_never_works_is_named(self) -> None:
-        self.assertIn("\nThe old program is valid with no seed: setup-failed.\n",
-                      self.gyre(*SWEEP, "--bin", "./right", "--against", "false", status=0).out)
+        Message("old-program-valid-no").assert_in(
+            self.gyre(*SWEEP, "--bin", "./right", "--against", "false", status=0).out)
 
     def test_arguments_of_its_own(self) -> None:
-        self.assertIn("  mended ", self.gyre(*SWEEP, "--bin", "python3", "--against", f"python3 {self.path('wrong')}",
-                                             "--", self.path("right"), status=0).out)
+        Message("mended").assert_in(
+            self.gyre(*SWEEP, "--bin", "python3", "--against", f"python3 {self.path('wrong')}",
+                      "--", self.path("right"), status=0).out)
 
     def test_resumed(self) -> None:
         words = (*SWEEP, "--bin", "./wrong", "--db", "r.db")
         self.gyre(*words, "--against", "./wrong", status=0)
-        self.assertIn("6 of these were done before", self.gyre(*words, "--against", "./wrong", "-o", "o", status=0).out)
+        Message("done-before").assert_in(self.gyre(*words, "--against", "./wrong", "-o", "o", status=0).out)
         for line in map(json.loads, self.read("o").splitlines()):
             self.assertEqual(line["against"]["status"], line["status"])
-        self.assertIn("fails as before", self.gyre("sweep", "status", "r.db", status=0).out)
-        self.assertIn("against is", self.gyre(*words, "--against", "./right", status=254).err)
-        self.assertIn("against is", self.gyre(*words, status=254).err)
+        Message("fails-before").assert_in(self.gyre("sweep", "status", "r.db", status=0).out)
+        Message("against").assert_in(self.gyre(*words, "--against", "./right", status=254).err)
+        Message("against").assert_in(self.gyre(*words, status=254).err)
 
     def test_no_such_program(self) -> None:
-        self.assertIn("--against: cannot run SCRATCH/old", self.gyre(*SWEEP, "--bin", "./right", "--against", "./old",
-                                                                     status=254).err)
-        self.assertIn("--against takes a program", self.gyre(*SWEEP, "--bin", "./right", "--against", "", status=254).err)
-        self.assertIn("not a commit", self.gyre(*SWEEP, "--bin", "./right", "--against", "HEAD~1", status=254).err)
+        Message("against-cannot-run-old").assert_in(
+            self.gyre(*SWEEP, "--bin", "./right", "--against", "./old",
+                      status=254).err)
+        Message("against-takes-program").assert_in(
+            self.gyre(*SWEEP, "--bin", "./right", "--against", "", status=254).err)
+        Message("not-commit").assert_in(self.gyre(*SWEEP, "--bin", "./right", "--against", "HEAD~1", status=254).err)
 
     def test_reports_name_a_command_for_any_checkout(self) -> None:
         for program in ("./wrong",), ("python3", "--", self.path("wrong")):
             out = self.gyre(*SWEEP, "--ci", "github", "--junit", "r.xml", "--bin", *program, status=1).out
-            command = re.search(r"^::error .*%0AReplay: (gyre test .*)", out, re.M).group(1)
+            command = re.search(r"^::error .*%0A[^%]*?(gyre test .*)", out, re.M).group(1)
             self.assertEqual(xml.parse(self.path("r.xml")).find(".//failure").text, command)
             self.assertNotIn("SCRATCH", command)
             digest = json.loads(self.read("store/latest/run.json"))["result"]["digest"]

@@ -3,14 +3,13 @@
 
 import json
 import os
-import re
 import unittest
 
 import runs
+from golden import Message
 
 ECHO = ("-w", "echo", "--bin", os.path.join(runs.HERE, "asserting_echo.py"), "--nodes", "n1,n2", "--rate", "20",
         "--time-limit", "3")
-FALSE = r'asserts "fewer than four requests", which was false: {"asked":4} \(asserting_echo.py:1\)'
 UNMET = 'sometimes "a thousand requests" (asserting_echo.py:1)'
 
 
@@ -21,36 +20,36 @@ class Assertions(runs.RunsTestCase):
         for how in ("stderr", "python", "go", "c++", "java", "javascript"):
             with self.subTest(how):
                 done = self.gyre("test", *ECHO, "--seed", 1, "--", how, status=1)
-                self.assertRegex(done.out, r"\nINVALID  echo\n\nWhat the nodes did:\n  \d\.\d+s n2 assertion: " + FALSE + "\n")
-                self.assertIn(f"\n  assertions  3; this run did not meet: {UNMET}\n", done.out)
+                Message("invalid-echo-assertion-asserts").assert_in(done.out)
+                Message("assertions-run-not-meet", unmet=UNMET).assert_in(done.out)
                 results = json.loads(self.read("store/latest/results.json"))
                 self.assertEqual([(seen["kind"], seen["message"], seen["met"]) for seen in results["assertions"]], [
                     ("always", "fewer than four requests", True), ("sometimes", "a thousand requests", False),
                     ("sometimes", "three requests", True)])
                 digests.add(done.digest())
                 told = self.gyre("explain", "store/latest", status=0)
-                self.assertRegex(told.out, r"\A# n2 " + FALSE)
+                Message("asserts-fewer-four-requests").assert_in(told.out)
         self.assertEqual(len(digests), 1, "where a program writes its assertions makes no other run")
 
     def test_an_assertion_that_cannot_be_read_may_have_failed(self):
         done = self.gyre("test", *ECHO, "--seed", 1, "--json", "--", "damaged", status=2)
         self.assertEqual((done.json()["valid"], done.json()["anomaly"]), ("unknown", "bad-assertion"))
-        self.assertRegex(done.report(), r"^What the nodes did:\n  \S+s n\d bad-assertion: wrote an assertion that cannot be read: ")
+        Message("bad-assertion-wrote-assertion-2").assert_in(done.report())
 
     def test_other_files_stay(self):
         """The variable may name another file, and a node that is killed begins it anew."""
         done = self.gyre("test", *ECHO, "--seed", 1, "--env", "ANTITHESIS_SDK_LOCAL_OUTPUT=/tmp/own.jsonl", "--nemesis", "kill",
                          "--keep-files", "--doublecheck", "--", "python", status=1)
-        self.assertIn("Doublecheck: a second run in other surroundings did exactly the same.", done.out)
+        Message("doublecheck-second-run-other-2").assert_in(done.out)
         self.assertIn('"fewer than four requests"', self.read("store/latest/node-files/n2/tmp/own.jsonl"))
 
     def test_sweep(self):
         done = self.gyre("sweep", *ECHO, "--fixed", "--seeds", "1-3", "--db", "all.db", "--", "python", status=1)
-        self.assertIn(f"\nassertions that no run met:\n  {UNMET}\n", done.out)
-        self.assertRegex(done.out, r"\n  assertion \(fewer than four requests\), 3 seeds, for instance seed 1: n2: n2 " + FALSE)
+        Message("assertions-no-run-met", unmet=UNMET).assert_in(done.out)
+        Message("assertion-fewer-four-requests").assert_in(done.out)
         covered = self.gyre("sweep", "coverage", "all.db", status=0).out
-        self.assertRegex(covered, r"\n       0          none  assertion: " + re.escape(UNMET) + "\n")
-        self.assertRegex(covered, r"\n       3             1  assertion: sometimes \"three requests\" ")
+        Message("none-assertion", unmet=UNMET).assert_in(covered)
+        Message("assertion-sometimes-three").assert_in(covered)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 
 class BadStores(runs.RunsTestCase):
@@ -17,11 +18,10 @@ class BadStores(runs.RunsTestCase):
     def test_store_in_a_file(self):
         self.write("file", "")
         done = self.gyre(*self.WORDS, "--bin", runs.built("cpp-broadcast-flood"), "--store", "file/store", status=0)
-        self.assertEqual(done.err, "gyre: The run cannot be stored: cannot make directory file: Not a directory; free "
-                                   "some space or name another place with --store DIR.\n")
+        self.assertEqual(done.err, Message("run-cannot-file-not-directory"))
         self.assertIs(done.json()["valid"], True)
         self.assertIsNone(done.json()["store"])
-        self.assertIn("Seed 1. Replay: gyre test -w broadcast ", done.out)
+        Message("seed-replay-test-broadcast").assert_in(done.out)
 
     def mounted(self, options):
         place = self.path("disk")
@@ -36,9 +36,7 @@ class BadStores(runs.RunsTestCase):
     def test_full_disk(self):
         disk = self.mounted("size=200k")
         done = self.gyre(*self.WORDS, "--bin", runs.built("cpp-broadcast-flood"), "--store", "disk", status=0)
-        self.assertRegex(done.err, r"^gyre: The run is not stored: cannot write disk/broadcast/\.partial-\w{6}/"
-                                   r"journal: No space left on device; free some space or name another place with "
-                                   r"--store DIR\.\n$")
+        self.assertEqual(done.err, Message("run-not-stored-cannot"))
         self.assertIs(done.json()["valid"], True)
         self.assertIsNone(done.json()["store"])
         self.assertEqual(os.listdir(f"{disk}/broadcast"), [], "what was half written is removed")
@@ -46,8 +44,7 @@ class BadStores(runs.RunsTestCase):
     def test_read_only_disk(self):
         self.mounted("ro")
         done = self.gyre(*self.WORDS, "--bin", runs.built("cpp-broadcast-flood"), "--store", "disk", status=0)
-        self.assertEqual(done.err, "gyre: The run cannot be stored: cannot make directory disk/broadcast: Read-only "
-                                   "file system; free some space or name another place with --store DIR.\n")
+        self.assertEqual(done.err, Message("run-cannot-disk-broadcast-read"))
         self.assertIs(done.json()["valid"], True)
 
 

@@ -7,17 +7,18 @@ import re
 import unittest
 
 import runs
+from golden import Message
 
 CACHE = "-w lin-kv --node-count 1 --time-limit 5 --rate 10 --concurrency 4"
 
 # Program, bug, options of a sweep, its seed; the sentence, and the experiment.
 ROWS = [
     ("cpp-txn-2pl", "frees-early", "-w txn-list-append --node-count 3 --time-limit 2 --rate 15", 3,
-     r"n1 answered c2 with txn_ok at \S+ s, before write \(key value-9, .* had reached lin-kv", "reaches lin-kv at once, this run passes"),
+     Message("answered-txn-ok-before"), Message("reaches-lin-kv-once")),
     ("cpp-disk-kv", "forgets-directory", "-w lin-kv --node-count 1 --time-limit 5 --nemesis kill,power --crash-at call", 20,
-     r"In a power failure at \S+ s, n0 lost the renaming of snapshot\.new", "If the power failure takes nothing, this run passes"),
+     Message("power-failure-lost-renaming"), Message("if-power-failure-takes")),
     ("cpp-block-ids", "saves-later", "-w unique-ids --node-count 5 --time-limit 10 --nemesis kill,power", 30,
-     r"n0 was killed at \S+ s, \d+ ms after it answered c\d+ with generate_ok", "If the kill comes 300 ms later, this run passes"),
+     Message("killed-after-answered-generate"), Message("if-kill-comes-later")),
 ]
 
 
@@ -37,34 +38,33 @@ class Cause(runs.RunsTestCase):
             with self.subTest(bug):
                 self.fail_once(program, bug, options, seed)
                 why, evidence, out = self.answer()
-                self.assertRegex(why, sentence)
-                self.assertIn(experiment, evidence)
+                sentence.assert_in(why)
+                experiment.assert_in(evidence)
                 self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", self.gyre("explain", status=0).out)
-                passing = re.search(r"\nThe run that passes: (\S+)\n", out)[1]
+                passing = re.search(r" diff \S+ (\S+)\n", out)[1]
                 again = self.gyre("replay", passing, "--strict").out
-                self.assertIn("\nReproduced: digest ", again)
+                Message("reproduced-digest").assert_in(again)
                 # With so few operations it may be that none of a kind succeeds.
-                self.assertRegex(again, r"\nVALID  |\nUNKNOWN  \S+\n\nLook at this first:\n  no-success: ")
+                self.assertRegex(again, r"\nVALID  |\nUNKNOWN  \S+\n\n.*:\n  no-success: ")
 
     def test_it_stays_with_one_of_two_failures_whatever_the_number_of_jobs(self) -> None:
         self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)
         self.assertRegex(self.gyre("explain").out, r"^# Key 0 ")
         why, evidence, out = self.answer("--jobs", "1")
         self.assertEqual(self.answer("--jobs", "3")[:2], (why, evidence))
-        self.assertEqual(why, "n0 got read_ok (value 2) from lin-kv, sent at 1.017 s, after write_ok, sent at 1.122 s.")
-        self.assertIn("this failure is gone, though the run has others; of 8 changes to other messages, none had", evidence)
+        self.assertEqual(why, Message("got-read-ok-value"))
+        Message("failure-gone-though-run").assert_in(evidence)
         story = self.gyre("explain").out
-        self.assertRegex(story, r"^# Key 1 had become 0\.")
+        Message("key-become").assert_in(story)
         self.assertRegex(story, r'\* lin-kv -> n0  \{"type":"read_ok","value":2,')
-        self.assertNotIn("Key 1", self.gyre("explain", re.search(r"\nThe run without it:  (\S+)\n", out)[1]).out)
+        self.assertNotIn("Key 1", self.gyre("explain", re.search(r" diff \S+ (\S+)\n", out)[1]).out)
 
         # A search without time keeps the answer that is there.
         self.gyre("bisect", "--time-budget", "0.001")
         self.assertIn(why, self.gyre("explain").out)
 
         self.write("store/latest/cause.json", json.dumps({"format": 1, "blame": {"event": {"time": "noon"}}}))
-        self.assertRegex(self.gyre("explain", status=254).err, r'^gyre: \S+/cause\.json cannot be read: its member "time" is '
-                                                               r"damaged; remove it, or run gyre bisect again")
+        Message("cause-json-cannot-read").assert_in(self.gyre("explain", status=254).err)
         self.assertEqual(self.answer()[0], why)
 
     def test_a_seed_file_gets_a_stored_run_with_the_answer(self) -> None:
@@ -72,7 +72,7 @@ class Cause(runs.RunsTestCase):
         self.gyre("save", "store/latest", "kept.json", status=0)
         why, _, out = self.answer("kept.json")
         self.assertFalse(os.path.exists(self.path("store/latest/cause.json")))
-        self.assertIn(why, self.gyre("explain", re.search(r"\nThe whole story: +\S+ explain (\S+)\n", out)[1]).out)
+        self.assertIn(why, self.gyre("explain", re.search(r" explain (\S+)\n", out)[1]).out)
 
     def test_it_compares_with_the_runs_that_a_sweep_has_counted(self) -> None:
         self.gyre("sweep", *CACHE.split(), "--latency", "50", "--latency-dist", "exponential", "--fixed",
@@ -92,7 +92,7 @@ class Cause(runs.RunsTestCase):
         self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-no-gossip"), "--node-count", "2", "--rate", "10",
                   "--time-limit", "2", "--seed", "1", status=1)
         out = self.gyre("bisect").out
-        self.assertIn("\n\nWhen: In ordinary operation: the failure needs no fault", out)
+        Message("when-ordinary-operation-failure").assert_in(out)
         self.assertNotIn("Why:", out)
 
 

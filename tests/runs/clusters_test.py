@@ -5,6 +5,7 @@ import json
 import unittest
 
 import runs
+from golden import Message
 
 FLOOD = ("-w", "broadcast", "--node-count", "3", "--time-limit", "3", "--rate", "20", "--latency", "10")
 
@@ -34,7 +35,7 @@ class Clusters(runs.RunsTestCase):
         again = self.gyre("replay", "store/latest", "--strict", status=1)
         self.assertEqual(again.digest(), first.digest())
         self.gyre("save", "store/latest", "seed.json", status=0)
-        self.assertIn("Reproduced: digest", self.gyre("replay", "seed.json", status=1).out)
+        Message("reproduced-digest-2").assert_in(self.gyre("replay", "seed.json", status=1).out)
         # The cluster is right where all run the same program.
         self.gyre("test", *FLOOD, "--bin", runs.built("cpp-broadcast"), "--seed", "7", status=0)
 
@@ -58,7 +59,7 @@ class Clusters(runs.RunsTestCase):
         self.assertEqual(self.read("store/latest/node-logs/probe.log"), "got from probe\n")
         self.assertEqual(self.gyre("replay", "store/latest", "--strict", status=0).digest(), first.digest())
         failed = self.gyre(*run, "--client", f"probe={client} 3", status=1)
-        self.assertIn("probe exit: failed: got from probe\n    It ended with exit 3", failed.out)
+        Message("probe-exit-failed-got").assert_in(failed.out)
         # No fault befalls it unless it is named.
         for targets, struck in ((), {"n0", "n1"}), (("--fault-targets", "probe"), {"probe"}):
             self.gyre(*run, "--client", f"probe={client} 0", "--nemesis", "pause", "--nemesis-interval", "0.1", *targets)

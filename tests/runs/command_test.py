@@ -13,6 +13,7 @@ import unittest
 import xml.etree.ElementTree as ElementTree
 
 import runs
+from golden import Message
 
 PYTHON = "/usr/bin/python3"
 DATE = ("--date", "2031-05-17")
@@ -121,10 +122,14 @@ os.kill(child, signal.SIGTSTP)
 await_state(child, "T")
 os.kill(child, signal.SIGKILL)
 """
-ENDED_WELL = "\nThe command ended with status 0.\n"
 
 
 class CommandTestCase(runs.RunsTestCase):
+    def assert_output(self, out, expected):
+        """The command printed exactly this, and gyre added only that it succeeded."""
+        self.assertEqual(out[:len(expected) + 1], expected + "\n")
+        self.assertEqual(out[len(expected):], Message("command-ended-status"))
+
     def once(self, *command, options=(), status=0, env=None):
         """What the command prints with the first seed, and gyre after it."""
         return self.gyre("run", "--seed", 1, *options, "--", *command, status=status, env=env).out
@@ -137,23 +142,23 @@ class Surroundings(CommandTestCase):
     def test_it_has_the_directory_and_changes_a_copy(self):
         self.write("given", "old\n")
         out = self.once("sh", "-c", 'pwd; cat given; echo new > given; cat given; touch "$HOME/made"; ls . store')
-        self.assertEqual(out, "SCRATCH\nold\nnew\n.:\ngiven\nstore\n\nstore:\n" + ENDED_WELL)
+        self.assert_output(out, "SCRATCH\nold\nnew\n.:\ngiven\nstore\n\nstore:\n")
         self.assertEqual(self.read("given"), "old\n")
         self.assertFalse(os.path.exists(os.path.expanduser("~/made")))
 
     def test_it_has_the_ids_no_input_and_one_output(self):
         out = self.once("sh", "-c", r"id -u; cat; echo 1 >&2; echo 2; echo 3 >&2; printf '\033[2J'")
-        self.assertEqual(out, f"{os.getuid()}\n1\n2\n3\n\\x1b[2J\n" + ENDED_WELL)
+        self.assert_output(out, f"{os.getuid()}\n1\n2\n3\n\\x1b[2J\n")
 
     def test_variables_are_passed_on_but_secrets_are_not(self):
         env = {**os.environ, "LEVEL": "3", "API_TOKEN": "s3cret", "DB": "pg://me:s3cret@db/x", "SSH_TTY": "/dev/pts/9"}
         show = ("sh", "-c", 'echo "$LEVEL,$API_TOKEN,$DB,$SSH_TTY"')
-        self.assertEqual(self.once(*show, env=env), "3,,,\n" + ENDED_WELL)
+        self.assert_output(self.once(*show, env=env), "3,,,\n")
         self.assertNotIn("s3cret", self.read("store/latest/run.json"))
-        self.assertEqual(self.once(*show, options=("--env", "API_TOKEN"), env=env), "3,s3cret,,\n" + ENDED_WELL)
+        self.assert_output(self.once(*show, options=("--env", "API_TOKEN"), env=env), "3,s3cret,,\n")
 
     def test_the_clock_begins_at_the_date(self):
-        self.assertEqual(self.once("date", "-u", "+%F %R", options=DATE), "2031-05-17 00:00\n" + ENDED_WELL)
+        self.assert_output(self.once("date", "-u", "+%F %R", options=DATE), "2031-05-17 00:00\n")
         before = int(subprocess.check_output(["date", "+%s"]))
         now = int(self.once("date", "+%s").split()[0])
         self.assertTrue(before <= now <= int(subprocess.check_output(["date", "+%s"])) + 3602, now)
@@ -168,11 +173,10 @@ class Surroundings(CommandTestCase):
         self.write("probe.py", AS_ON_LINUX)
         simulated = self.once(PYTHON, "probe.py")
         native = subprocess.run([PYTHON, "probe.py"], cwd=self.scratch, capture_output=True, text=True, check=True)
-        self.assertEqual(simulated, native.stdout + ENDED_WELL)
+        self.assert_output(simulated, native.stdout)
 
     def test_options_after_the_command_are_its_own(self):
-        self.assertEqual(self.gyre("run", "-j", 1, "--seed=1", "echo", "--json", "--", "-x", status=0).out,
-                         "--json -- -x\n" + ENDED_WELL)
+        self.assert_output(self.gyre("run", "-j", 1, "--seed=1", "echo", "--json", "--", "-x", status=0).out, "--json -- -x\n")
 
     def test_prepare_runs_once_and_outside(self):
         self.search("grep", "-c", "x", "made", options=("--prepare", "echo x >> made", "--seeds", "1-4"), status=0)
@@ -183,19 +187,21 @@ class Failures(CommandTestCase):
     def test_a_sleep_is_caught_repeated_and_explained(self):
         self.write("sleeps.py", SLEEPS)
         done = self.search(PYTHON, "sleeps.py", options=("--seeds", "1-400", "--json", "--junit", "junit.xml", "--ci", "github"))
-        self.assertIn("AssertionError: not done\n\nFailed: not done\nThe command ended with status 1.\n", done.out)
+        Message("assertionerror-not-done-failed").assert_in(done.out)
         # The worker has 80 ms to spare before its sleep, and 90 ms once that has begun.
-        late = re.search(r"This run fails only if (?:the process of )?thread \d \(python3\) is late by (\d+) ms at \S+\.py:\d+\.", done.out)
+        Message("run-fails-only-if").assert_in(done.out)
+        late = re.search(r"\(python3\)\D+(\d+) ms at \S+\.py:\d+", " ".join(done.out.split()))
         self.assertTrue(late and 79 <= int(late.group(1)) <= 91, done.out)
         self.assertRegex(done.out, r"thread 0 \(python3\) +sleeps.py:\S*11 +<module> +runs")
 
-        again = re.search(r"It is the same each time:  (gyre run .*)", done.out).group(1)
-        self.assertIn(f"Replay: {again}\n", done.out)
-        self.assertEqual(ElementTree.parse(self.path("junit.xml")).find("testcase/failure").text, again)
-        self.assertIn(late.group(), self.gyre("explain", status=0).out)
-        self.assertIn("Reproduced: digest", self.gyre("replay", "--strict", status=1).out)
+        again = ElementTree.parse(self.path("junit.xml")).find("testcase/failure").text
+        self.assertRegex(again, "^gyre run ")
+        Message("same-each-time", again=again).assert_in(done.out)
+        Message("replay", again=again).assert_in(done.out)
+        self.assertIn(late.group(), " ".join(self.gyre("explain", status=0).out.split()))
+        Message("reproduced-digest-2").assert_in(self.gyre("replay", "--strict", status=1).out)
         self.gyre("save", "store/latest", "kept.json", status=0)
-        self.assertIn("As expected", self.gyre("replay", "kept.json", status=1).out)
+        Message("expected").assert_in(self.gyre("replay", "kept.json", status=1).out)
         for _ in range(3):
             result = self.gyre("run", "--json", "--doublecheck", *again.split()[2:], status=1).json()
             self.assertEqual((result["digest"], result["doublecheck"]), (done.json()["digest"], "equal"))
@@ -204,13 +210,14 @@ class Failures(CommandTestCase):
     @runs.long
     def test_the_mended_test_and_shorter_pauses_pass(self):
         self.write("sleeps.py", SLEEPS)
-        self.assertIn("40 seeds passed", self.search(PYTHON, "sleeps.py", "fixed", options=("--seeds", "1-40"), status=0).out)
+        Message("seeds-passed").assert_in(
+            self.search(PYTHON, "sleeps.py", "fixed", options=("--seeds", "1-40"), status=0).out)
         self.search(PYTHON, "sleeps.py", options=("--seeds", "1-40", "--late", 5), status=0)
 
     def test_lines_of_compiled_code(self):
         self.write("wakes.cc", WAKES_READER)
         out = self.search("./wakes", options=("--prepare", "c++ -g -O1 -pthread wakes.cc -o wakes")).out
-        self.assertRegex(out, r"fails only if thread 0 \(wakes\) is late by 1.0 µs at wakes.cc:1[34]: just long enough")
+        Message("fails-only-if-thread").assert_in(out)
         self.assertRegex(out, r"\n  thread 1 \(wakes\) +wakes.cc:7\S* +Read +runs\n")
 
     @counts_bytecodes
@@ -218,7 +225,7 @@ class Failures(CommandTestCase):
         self.write("count.py", LOSES_UPDATES)
         out = self.search(PYTHON, "count.py").out
         self.assertIn("AssertionError: lost updates", out)
-        self.assertRegex(out, r"count.py:[3478] +(work|plus_one) +is late by")
+        Message("count-py-late").assert_in(out)
 
     @counts_bytecodes
     def test_time_passes_while_python_computes(self):
@@ -229,13 +236,11 @@ class Failures(CommandTestCase):
 
     def test_random_numbers_are_told_from_pauses(self):
         out = self.search(PYTHON, "-c", "import os; assert os.urandom(1)[0] > 100").out
-        self.assertIn("\nRandom numbers decide", out)
+        Message("random-numbers-decide").assert_in(out)
 
     def test_a_deadlock_is_a_verdict(self):
         self.write("hangs.py", "import threading\nlock = threading.Lock()\nlock.acquire()\nlock.acquire()\n")
-        self.assertIn("\nThe command is deadlocked: no thread can run, and none waits for a time.\n"
-                      "thread 0 (python3) waits in futex at hangs.py:4, in <module>\n",
-                      self.once(PYTHON, "hangs.py", status=1))
+        Message("command-deadlocked-no-thread").assert_in(self.once(PYTHON, "hangs.py", status=1))
         self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["anomaly"], "deadlock")
 
     @unittest.skipUnless(shutil.which("go"), "go is not installed")
@@ -249,35 +254,33 @@ class BadInput(CommandTestCase):
     def test_each_mistake_gets_one_sentence(self):
         self.write("plain", "echo")
         for words, sentence in (
-                ((), r"Which command\? It comes last, after --: gyre run -- go test ./cluster"),
-                (("--", "no-such"), r"The command cannot be run: .*no-such.*; name the command by its path, or by its name on PATH\."),
-                (("--", "echo hi"), r"The command cannot be run: .*; for a line of the shell write: -- sh -c 'echo hi'"),
-                (("--", "./plain"), r"The command cannot be run: .*plain.* not executable.*"),
-                (("--prepare", "exit 3", "true"), r"--prepare: 'exit 3' ended with status 3, so nothing was run\."),
-                (("--date", "2031-02-31", "true"), r"--date: '2031-02-31' is not a date from 1970 to 2199, such as .*"),
-                (("--seed", 1, "--seeds", "1-2", "true"), r"Give --seed or --seeds, not both\.")):
+                ((), Message("command-comes-last-after")),
+                (("--", "no-such"), Message("command-cannot-run-no")),
+                (("--", "echo hi"), Message("command-cannot-run-line")),
+                (("--", "./plain"), Message("command-cannot-run-plain")),
+                (("--prepare", "exit 3", "true"), Message("prepare-exit-ended-status")),
+                (("--date", "2031-02-31", "true"), Message("date-not-date-such")),
+                (("--seed", 1, "--seeds", "1-2", "true"), Message("give-seed-seeds-not"))):
             with self.subTest(words):
-                self.assertRegex(self.gyre("run", *words, status=254).err, rf"\Agyre: {sentence}\n\Z")
+                sentence.assert_in(self.gyre("run", *words, status=254).err)
 
     def test_a_command_that_always_fails(self):
-        self.assertIn("\nIt fails always: no chance is involved (20 seeds tried, also without pauses).\n",
-                      self.search("false").out)
+        Message("fails-always-no-chance").assert_in(self.search("false").out)
 
     def test_a_command_that_never_ends(self):
         out = self.once("sh", "-c", "while sleep 1; do :; done", options=("--time-limit", 5), status=1)
-        self.assertIn("The command has not ended after 5.000s of virtual time; --time-limit SECONDS allows more.\n", out)
+        Message("command-not-ended-after").assert_in(out)
         out = self.search("sh", "-c", "while :; do i=$((i + 1)); done", options=("--step-wall-limit", 1, "-j1"), status=2).out
-        self.assertIn("does it loop for ever? --step-wall-limit SECONDS allows more.", out)
+        Message("loop-ever-step-wall").assert_in(out)
 
     def test_a_command_that_needs_another_machine_or_a_service(self):
         connect = "import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])))"
-        self.assertIn("Hint: it tried to reach 192.0.2.1:443, and the simulation has no other machine.",
-                      self.once(PYTHON, "-c", connect, "192.0.2.1", 443, status=1))
-        self.assertIn("Hint: it did not find a host by its name,", self.once(PYTHON, "-c", connect, "db.invalid", 443, status=1))
+        Message("hint-tried-reach-simulation").assert_in(self.once(PYTHON, "-c", connect, "192.0.2.1", 443, status=1))
+        Message("hint-not-find-host").assert_in(self.once(PYTHON, "-c", connect, "db.invalid", 443, status=1))
         with socket.create_server(("127.0.0.1", 0)) as service:
             port = service.getsockname()[1]
-            self.assertIn(f"Hint: it tried to reach 127.0.0.1:{port}, a service of this machine,",
-                          self.search(PYTHON, "-c", connect, "127.0.0.1", port).out)
+            Message("hint-tried-reach-service", port=port).assert_in(
+                self.search(PYTHON, "-c", connect, "127.0.0.1", port).out)
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ import runs
 
 sys.path.insert(0, os.path.join(os.path.dirname(runs.HERE), "images"))
 from make_image import File, Image, Layer, busybox, save  # noqa: E402  pylint: disable=wrong-import-position
+from golden import Message  # noqa: E402
 
 TESTS = "/opt/antithesis/test/v1/main/"
 # Keeps one value; a client that writes it gets its answer before others can read it elsewhere.
@@ -108,10 +109,9 @@ class Containers(runs.RunsTestCase):
                      "parallel_driver_read.sh": "wget -qO- http://db/cgi-bin/get | grep 1 || { echo lost; exit 3; }",
                      "parallel_driver_spoil.sh": "wget -qO- 'http://db/cgi-bin/set?2'"})
         done = self.compose("--seed", 1, "--time-limit", 10, status=1)
-        self.assertIn("  command-failed: tests/parallel_driver_read.sh failed: lost\n    It exited with status 3.",
-                      done.out)
+        Message("command-failed-tests-parallel").assert_in(done.out)
         env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
-        self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1, env=env).out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1, env=env).out)
         shrunk = self.gyre("shrink", "store/latest", "--time-budget", 20, env=env, status=1).out
         self.assertRegex(shrunk, r"\n3 operations, 0 faults, 2 nodes")  # fill, spoil, read
 
@@ -122,20 +122,20 @@ services:
   dying: {image: "dying:1"}
   ready: {image: "ready:1"}
 """)
-        self.assertRegex(done.out, r"dying exit: ended with exit 7 at 3\.\d+s")
-        self.assertIn("    last lines on stderr:\n    gone\n", done.out)
+        Message("dying-exit-ended-exit").assert_in(done.out)
+        Message("last-lines-stderr-gone").assert_in(done.out)
         self.assertNotIn("await_ok", done.out)
 
     def test_what_never_gets_healthy_is_told(self):
         self.images({})
         done = self.compose("--seed", 1, status=1, text=COMPOSE.replace("/cgi-bin/get", "/cgi-bin/none"))
-        self.assertRegex(done.out, r"db did not get ready: its health check still fails after \d s: wget: server returned error: HTTP/1.1 404 Not Found")
+        Message("db-not-get-ready").assert_in(done.out)
 
     def test_power_failures_reach_what_containers_write(self):
         self.images({}, log="i=0; while sleep 0.1; do i=$((i+1)); echo $i >> /log; done")
         text = 'services: {log: {image: "log:1"}}'
         done = self.compose("--seed", 1, "--time-limit", 20, "--nemesis", "power", "--doublecheck", text=text)
-        self.assertRegex(done.out, r"log power \(not counted as an error\): lost .* writes to log")
+        Message("log-power-lost-writes").assert_in(done.out)
         self.assertIn("determinism exact", done.out)
 
     def test_any_user_has_a_directory_and_low_ports(self):
@@ -176,24 +176,24 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
         for expected, status in ((4, 0), (3, 1)):
             done = self.compose("--seed", 1, "--client", f"python3 test.py {expected}", "--doublecheck", status=status)
             self.assertIn("determinism exact", done.out)
-        self.assertIn("test/python3 failed: collected 1 item\n    It exited with status 1.", done.out)
+        Message("test-failed-collected-item").assert_in(done.out)
         self.assertFalse(os.path.exists(self.path("report")))
         env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
-        self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1, env=env).out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1, env=env).out)
 
     def test_an_existing_test_runs_in_the_service_that_it_names(self):
         self.images({})
         test = "tests=WORD=7 sh -c 'hostname; wget -qO- http://db/cgi-bin/get | grep $WORD'"
         done = self.compose("--seed", 1, "--client", test, status=1)
-        self.assertIn("tests/sh ended with status 1. The end of its output: tests", done.out)
+        Message("tests-sh-ended-status").assert_in(done.out)
         done = self.compose("--seed", 1, "--client", test.replace("=7", "=0"), "--nemesis", "kill")
-        self.assertIn("before the first fault", done.out)
+        Message("before-first-fault").assert_in(done.out)
 
     def test_a_command_that_does_not_end_is_no_success(self):
         for name in ("eventually_wait.sh", "first_wait.sh", "singleton_driver_wait.sh"):
             self.images({name: "sleep 9999", "finally_never.sh": "exit 1"} if name[0] != "e" else {name: "sleep 9999"})
             done = self.compose("--seed", 1, "--time-limit", 1, status=2)
-            self.assertIn(f"tests/{name} had not ended after 601 s", done.out)
+            Message("tests-not-ended-after", name=name).assert_in(done.out)
 
     def test_a_long_command_is_judged(self):
         self.images({"eventually_late.sh": "sleep 130; exit 1"})
@@ -204,12 +204,12 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
         self.compose("--seed", 1, "--time-limit", 1)
         self.assertIn("eventually_alone.sh", self.operations()[-1][3])
         self.images({"first_ok.sh": "true", "anytime_watch.sh": "exec sleep 9999", "finally_never.sh": "exit 1"})
-        self.assertIn("no finally_ command ran", self.compose("--seed", 1, "--time-limit", 1).out)
+        Message("no-finally-command-ran").assert_in(self.compose("--seed", 1, "--time-limit", 1).out)
 
     def test_a_job_that_is_done_does_not_run_again(self):
         self.images({}, job="[ ! -e /done ] && touch /done")
         done = self.compose("--seed", 1, "--time-limit", 30, "--nemesis", "kill,power", text='services: {job: {image: "job:1"}}')
-        self.assertIn("smoke test", done.err)
+        Message("smoke-test").assert_in(done.err)
         self.assertIn(":kill", self.read("store/latest/history.txt"))
 
     def test_commands_wait_for_setup_complete(self):
@@ -219,7 +219,7 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
         text = 'services: {slow: {image: "slow:1"}, tests: {image: "tests:1"}}'
         self.compose("--seed", 1, "--time-limit", 1, text=text)
         done = self.compose("--seed", 1, "--time-limit", 1, "--setup-timeout", 5, text=text, status=1)
-        self.assertIn("setup-complete was only reported at 40.", done.out)
+        Message("setup-complete-only-reported").assert_in(done.out)
 
     def test_assertions_outlive_an_emptied_tmp(self):
         false = '{"antithesis_assert": {"assert_type": "always", "condition": false, "message": "heard"}}'
@@ -236,7 +236,7 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
         s6 = Layer({"/init": command("exit 100"), "/package/admin/s6-overlay/version": File(b"3")})
         save(self.path("images.tar"), Image("s6:1", [self.shell, s6], {"Entrypoint": ["/init"]}))
         done = self.compose(status=254, text='services: {app: {image: "s6:1"}}')
-        self.assertIn("app starts s6-overlay, which must be process 1", done.err)
+        Message("app-starts-overlay-must").assert_in(done.err)
 
     def test_containers_share_a_volume_that_both_name(self):
         self.images({}, maker="echo word > /shared/key", reader="cat /shared/key && echo more >> /shared/key; exec sleep 9999")

@@ -8,6 +8,7 @@ import time
 import unittest
 
 import runs
+from golden import Message
 
 LONG = ("test", "-w", "broadcast", "--seed", "1", "--time-limit", "1000000", "--rate", "50", "--nodes", "n1,n2,n3")
 
@@ -89,8 +90,7 @@ class Endings(runs.RunsTestCase):
         self.assertEqual(done.status, 130, str(done))
         self.assertEqual((done.json()["valid"], done.json()["reason"], done.json()["digest"]),
                          ("unknown", "interrupted", None))
-        self.assertRegex(done.out, r"\nUNKNOWN  broadcast\n\nThe run ended early, at \S+s \(interrupted\): a signal "
-                                   r"asked for it; what was seen until then is kept\n")
+        Message("unknown-broadcast-interrupted").assert_in(done.out)
         ops = self.history()
         self.assertGreater(len(ops), 10, "what was seen until then is stored")
         self.assertEqual(done.json()["operations"], sum(op["type"] == "invoke" for op in ops))
@@ -108,7 +108,7 @@ class Endings(runs.RunsTestCase):
         run.send_signal(signal.SIGTERM)
         out, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, out + err)
-        self.assertIn(" was still running when a signal ended the run", out)
+        Message("still-running-when-signal").assert_in(out)
         self.assert_gone(made)
 
     def test_sigkill(self):
@@ -140,7 +140,7 @@ class Endings(runs.RunsTestCase):
             out, err = other.communicate(timeout=60)
         self.assertEqual(len(left), 1)
         self.assertEqual((other.returncode, err), (130, ""), out)
-        self.assertIn("\nEverything is in store/latest: ", out)
+        Message("everything-store-latest").assert_in(out)
 
     @runs.long
     def test_control_c_in_a_double_check(self):
@@ -152,8 +152,7 @@ class Endings(runs.RunsTestCase):
         out, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, out + err)
         self.assertIn("\nVALID  broadcast\n", out)
-        self.assertIn("\nDoublecheck: The second run has no digest, since it was cut short (interrupted): nothing is "
-                      "compared.\n", out)
+        Message("doublecheck-second-run-no").assert_in(out)
 
     def test_control_c_in_a_sweep(self):
         run, made = self.start("sweep", *LONG[1:3], *LONG[5:], "--seeds", "1-9", "--jobs", "2", "--out", "out.jsonl",
@@ -161,7 +160,7 @@ class Endings(runs.RunsTestCase):
         run.send_signal(signal.SIGINT)
         out, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, out + err)
-        self.assertEqual(err, "gyre: Interrupted: the summary covers the seeds that had ended.\n")
+        self.assertEqual(err, Message("interrupted-summary-covers-seeds"))
         self.assert_gone(made)
         self.assertEqual(os.listdir(self.path("store/broadcast")), [])
 

@@ -10,6 +10,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 from cluster import NEEDED, Cluster
 
 ECHO = ("sweep", "-w", "echo", "--node-count", "1", "--time-limit", "2", "--rate", "10", "--doublecheck-ratio", "0", "--fixed",
@@ -57,7 +58,7 @@ class Engines(runs.RunsTestCase):
         out, err = sweep.communicate(timeout=120)
         self.assertEqual(sweep.returncode, 0, out + err)
         self.assertEqual(self.seeds("all.db"), list(range(1, 65)))
-        self.assertRegex(out, r"^Slurm job array \d+: 8 jobs of 8 seeds\n")
+        Message("slurm-job-array-jobs").assert_in(out)
         self.assertIn("64 valid", out)
         # Interrupted, it cancels its jobs and keeps what they did; once more, it goes on.
         sweep = self.started(cluster.env, *ECHO, "--seeds", "1-32", *slurm, "--db", "again.db")
@@ -105,7 +106,7 @@ class Engines(runs.RunsTestCase):
 
     def test_what_is_refused(self):
         self.assertEqual(self.gyre(*ECHO, "--seeds", "1-2", "--engine", "slurm", status=254).err,
-                         "gyre: --engine: which file for the results? Name one with --db.\n")
+                         Message("engine-file-results-name"))
 
 
 if __name__ == "__main__":

@@ -3,15 +3,18 @@
 rare bugs, and of those of real servers, also what happened, message by message.
 With GYRE_UPDATE_GOLDEN=1 it writes these files; read the difference before committing it."""
 
+import json
 import os
 import re
 import unittest
 
 import runs
+from golden import Message, update_file
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 SERVERS = "workloads/adapters/seeds"
-WHOLE = "\n## The same run again"  # The heading behind what happened.
+# Matches the heading of the commands that repeat the run, which follows what happened.
+WHOLE = r"\n## .*\n(?:(?!## ).*\n)*?.*gyre replay "
 # A broadcast whose gossip ends by a mistake in its first round.
 DYING_GOSSIP = """#!/usr/bin/env python3
 import json, sys, threading
@@ -39,7 +42,8 @@ class Explain(runs.RunsTestCase):
         if "adapters/install" in done.stdout + done.stderr:
             print(f"SKIPPED: {seed} needs a server that is not installed")
             return None
-        is_another = done.returncode == 3 or "digests are not compared" in done.stdout + done.stderr
+        with open(seed, encoding="utf-8") as file:
+            is_another = done.returncode == 3 or json.load(file)["result"]["digest"] not in done.stdout
         # With another version of Python, which adapters run on, a run of real servers may end in any way.
         if not is_another or not seed.startswith(SERVERS):
             self.assertIn(done.returncode, (1, 3), done.stdout + done.stderr)
@@ -54,15 +58,14 @@ class Explain(runs.RunsTestCase):
             self.skipTest("seeds name programs in build/, and this is another build directory")
         seeds = sorted(name for name in os.listdir(os.path.join(ROOT, folder)) if name.endswith(".json"))
         told = {name: self.explained(os.path.join(folder, name)) for name in seeds}
-        told = {name: text and runs.timeless(text[:text.index(end_of(name))]) for name, text in told.items()}
+        told = {name: text and runs.timeless(text[:re.search(end_of(name), text).start()]) for name, text in told.items()}
         path = os.path.join(ROOT, "tests/golden", golden_name)
         with open(path, encoding="utf-8") as file:
             golden = dict(re.findall(r"^<!-- ([^\n]*) -->\n(.*?)(?=\n<!-- |\Z)", file.read(), re.M | re.S))
         if os.environ.get("GYRE_UPDATE_GOLDEN"):
             # A run that this machine cannot repeat keeps its story.
             golden = {name: text or golden[name] for name, text in told.items()}
-            with open(path, "w", encoding="utf-8") as file:
-                file.write("\n".join(f"<!-- {name} -->\n{text}" for name, text in golden.items()))
+            update_file(path, "\n".join(f"<!-- {name} -->\n{text}" for name, text in golden.items()))
         self.assertEqual(sorted(golden), seeds)
         for name, text in told.items():
             with self.subTest(name):
@@ -72,8 +75,7 @@ class Explain(runs.RunsTestCase):
         self.write("node.py", DYING_GOSSIP, 0o755)
         self.gyre("test", "-w", "broadcast", "--bin", "./node.py", "--node-count", "2", "--time-limit", "10",
                   "--seed", "1", status=1)
-        self.assertRegex(self.gyre("explain", status=0).out,
-                         r"\*\*1\.0\d+ s\*\* +A thread of n\d dies: IndexError: list index out of range\n")
+        Message("thread-dies-indexerror-list").assert_in(self.gyre("explain", status=0).out)
 
     @runs.long
     def test_the_kept_seeds(self):
@@ -87,9 +89,10 @@ class Explain(runs.RunsTestCase):
         """What happened has the messages, and the commands do the run again."""
         store = self.convict("lin-kv", "cpp-raft", "leader-reads-locally", runs.CUT)
         text = self.gyre("explain", store, status=0).out
-        self.assertRegex(text, r"^# Key \d+ (had become|was|could only be) .*\.\n")
-        for part in ("## What happened", "## The same run again", f"gyre replay {store}", "## What the checker says",
-                     "fault begins: partition", " -> "):
+        Message("key").assert_in(text)
+        for part in Message("happened"), Message("same-run-again"), Message("checker-says"), Message("fault-begins-partition"):
+            part.assert_in(text)
+        for part in f"gyre replay {store}", " -> ":
             self.assertIn(part, text)
 
     def test_servers_that_talk_over_sockets(self):
@@ -97,10 +100,10 @@ class Explain(runs.RunsTestCase):
         self.write("cut.jsonl", runs.CUT_OFF)
         self.gyre("test", "-w", "lin-kv", "--bin", runs.TCP_REPLICAS, *runs.TCP_RUN, "--faults", "cut.jsonl", status=1)
         text = self.gyre("explain", "store/latest", status=0).out
-        self.assertRegex(text, r"^# Key \d+ had become \d\. ")
-        happened = text[text.index("## What happened"):text.index("## The same run again")]
-        for part in (r"n1 -> n0  port 7000: SET \d \d  \(arrives", r"n0 -> n1  port 7000: \+OK", r"n0 -> n2  port 7000: SET \d \d  ",
-                     r"\n    n0 -> n1  port 7000: \d+ packets, \d+ B", r"\n    n0 -> n2  port 7000: .* up to [\d.]+ s under way"):
+        Message("key-become-2").assert_in(text)
+        happened = text[text.index("\n## "):re.search(WHOLE, text).start()]
+        for part in (r"n1 -> n0  port 7000: SET \d \d  \(", r"n0 -> n1  port 7000: \+OK", r"n0 -> n2  port 7000: SET \d \d  ",
+                     r"\n    n0 -> n1  port 7000: \d+ packets, \d+ B", r"\n    n0 -> n2  port 7000: .* [\d.]+ s"):
             self.assertRegex(happened, part)
         self.assertNotIn("PING", happened)
         self.gyre("plot", "store/latest", status=0)
@@ -108,7 +111,7 @@ class Explain(runs.RunsTestCase):
 
     def test_bad_input(self):
         self.gyre("test", "-w", "echo", "--bin", runs.node("python/echo.py"), "--time-limit", "1", "--seed", "1", status=0)
-        self.assertEqual(self.gyre("explain", "store/latest", status=0).out, "Nothing is wrong in this run.\n")
+        self.assertEqual(self.gyre("explain", "store/latest", status=0).out, Message("nothing-wrong-run"))
         self.assertIn("run.json", self.gyre("explain", self.scratch, status=254).err)
 
 

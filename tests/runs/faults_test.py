@@ -5,6 +5,7 @@ import json
 import unittest
 
 import runs
+from golden import Message
 
 IDS = ("-w", "unique-ids", "--bin", f"{runs.NODES}/python/clock-ids.py", "--rate", "200", "--time-limit", "10")
 COUNTER = ("-w", "pn-counter", "--bin", f"{runs.NODES}/python/primary-counter.py", "--rate", "50", "--time-limit", "10")
@@ -80,9 +81,10 @@ class Faults(runs.RunsTestCase):
         self.assertEqual(self.planned(), [json.loads(KILL), json.loads(START)])
         happened = [op["value"] for op in self.history() if op["process"] == "nemesis"]
         self.assertEqual(happened, ["one", {"n1": "killed"}, "all", {"n1": "started"}])
-        again = done.out.splitlines()[1].removeprefix("Run it again: gyre ").split()
+        again = done.out.splitlines()[1].partition(": gyre ")[2].split()
         self.assertEqual(self.gyre(*again, status=0).digest(), done.digest())
-        self.assertIn(f"Reproduced: digest {done.digest()}", self.gyre("replay", "store/latest", status=0).out)
+        Message("reproduced-digest-3", digest=done.digest()).assert_in(
+            self.gyre("replay", "store/latest", status=0).out)
         # With random ones around them.
         self.gyre(*echo, "--nemesis", "pause", "--nemesis-interval", "1", status=0)
         planned = self.planned()
@@ -104,27 +106,24 @@ class Faults(runs.RunsTestCase):
 
     def test_wrong_files(self):
         wrong = [
-            ("\n" + KILL.replace("n1", "n9"), "--faults: faults, line 2: a fault has no \"nodes\" that are the run's; expected "
-                                              '{"at": 0, "f": "kill", "kind": "one", "nodes": ["n1"]}.'),
-            (KILL + "what", "--faults: faults, line 2: "),
-            (KILL.replace("1000000000", "1"), '--faults: faults, line 1: "at": 1 has no unit, and would be nanoseconds; write "1s" '
-                                              'or "1ms".'),
-            (KILL.replace("}", ', "fils": "wiped"}'), '--faults: faults, line 1: "kill" has no member "fils"; the nearest is '
-                                                      '"files", of "start".'),
+            ("\n" + KILL.replace("n1", "n9"), Message("faults-faults-line-fault")),
+            (KILL + "what", Message("faults-faults-line")),
+            (KILL.replace("1000000000", "1"), Message("faults-faults-line-no")),
+            (KILL.replace("}", ', "fils": "wiped"}'), Message("faults-faults-line-kill")),
             (KILL.replace("1000000000", "100000000000000000"),
-             "A fault or the delay of a message is more than a year away."),
+             Message("fault-delay-message-more")),
         ]
         for text, error in wrong:
             self.write("faults", text)
             done = self.gyre("test", *ECHO, "--bin", runs.built("cpp-echo"), "--faults", "faults", status=254)
-            self.assertTrue(done.err.startswith(f"gyre: {error}"), done.err)
+            error.assert_in(done.err)
         done = self.gyre("test", *ECHO, "--bin", runs.built("cpp-echo"), "--faults", "none", status=254)
-        self.assertTrue(done.err.startswith("gyre: --faults: cannot "), done.err)
+        Message("faults-cannot").assert_in(done.err)
 
     def test_a_sweep_without_any_effect(self):
         self.write("faults", KILL.replace('["n1"]', "[]"))
         done = self.gyre("sweep", *ECHO, "--bin", runs.built("cpp-echo"), "--seeds", "1-2", "--faults", "faults", status=0)
-        self.assertIn("\nno fault took effect\nfaults that no run had: kill one\n", done.out)
+        Message("no-fault-took-effect-2").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 SEEDS = os.path.join(ROOT, "seeds")
@@ -22,7 +23,7 @@ class KeptSeeds(runs.RunsTestCase):
         lines = [line for line in done.stdout.splitlines() if line.startswith(SEEDS)]
         self.assertGreaterEqual(len(lines), 20)
         for line in lines:
-            self.assertRegex(line, r"^\S+  (invalid \([^)]+\)|valid), as expected; ", done.stdout)
+            Message("expected-2").assert_in(line)
         # 3: the machine that kept them had other digests. Their verdicts are the same, which is all that may be asked.
         self.assertIn(done.returncode, (0, 3))
 

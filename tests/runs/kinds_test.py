@@ -11,6 +11,7 @@ import urllib.request
 import xml.etree.ElementTree
 
 import runs
+from golden import Message
 from kinds import KINDS
 
 # Cells that do not apply, with the reason.
@@ -71,7 +72,10 @@ class Project:
             return json.load(file)
 
     def assert_names_failure(self, text):
-        self.case.assertRegex(text, self.kind.failure)
+        if "-w unique-ids" in self.kind.options:  # then gyre's checker names it, not a test's own program
+            Message("id-given-twice").assert_in(text)
+        else:
+            self.case.assertRegex(text, self.kind.failure)
 
     def assert_same_run(self, line, directory=None):
         self.sh(line, directory, status=1)
@@ -84,7 +88,7 @@ class Project:
         reports = "--ci github --junit ../junit.xml"
         line = f"run --jobs 1 --time-budget 600 {reports}" if self.is_command else f"sweep {SEEDS} --db ../sweep.db {reports}"
         self.printed = self.sh(f"gyre {line} {self.kind.options}", status=1)
-        self.seed = re.search(r"(?mi)^seed (s?\d+) +(?:invalid|fails)", self.printed).group(1)
+        self.seed = re.search(r"(?mi)^seed (s?\d+) +(?:invalid|fail)", self.printed).group(1)
         self.assert_names_failure(re.search(r"(?m)^(?:seed s\d+  invalid|Failed:).*", self.printed).group(0))
         # store/latest is the smallest run by now.
         runs_of_seed = sorted(os.scandir(f"{self.home}/store/commands"), key=lambda entry: entry.stat().st_mtime_ns) if self.is_command else []
@@ -108,16 +112,16 @@ class Project:
         shutil.move(self.home, self.home + ".away")
         try:
             printed = self.sh("gyre replay seeds/bug.json", self.elsewhere, status=1)
-            self.case.assertIn("1 as expected", self.sh("gyre replay seeds", self.elsewhere))
+            Message("expected-3").assert_in(self.sh("gyre replay seeds", self.elsewhere))
         finally:
             shutil.move(self.home + ".away", self.home)
-        self.case.assertRegex(printed, r"(?m)^Reproduced")
-        self.case.assertNotIn("Changed since", printed)
+        Message("reproduced").assert_in(printed)
+        Message("changed-since-run-recorded-2").assert_not_in(printed)
 
     def replay_with_the_fix(self):
         self.fixed = self.copy("fixed", has_bug=False)
         printed = self.sh("gyre replay seeds/bug.json", self.fixed)
-        self.case.assertRegex(printed, r"Changed since the run was recorded: (the image ids:1|\S*/fixed/)")
+        Message("changed-since-run-recorded").assert_in(printed)
 
     def git_bisect(self):
         build = "./build.py && " if self.kind.has_images else ""
@@ -145,9 +149,9 @@ class Project:
     def bisect(self):
         printed = self.sh(f"gyre bisect {self.run} {SEARCH}")
         if self.is_command:
-            return self.case.assertRegex(printed, r"fails only if .* is late by ")
+            return Message("fails-only-if-late").assert_in(printed)
         self.assert_names_failure(printed.splitlines()[0])
-        passing = re.search(r"(?m)^The run (?:that passes|without it): +(\S+)", printed).group(1)
+        passing = re.search(r" diff \S+ (\S+)\n", printed).group(1)
         return self.case.assertIsNot(self.record(passing)["result"]["valid"], False)
 
     def explain(self):
@@ -174,15 +178,15 @@ class Project:
 
     def against(self):
         printed = self.sh(f"gyre sweep --seed {self.seed} --against {self.fixed}/{self.kind.against} {self.kind.options}", status=1)
-        self.case.assertRegex(printed, rf"broke +1 seed: {self.seed}\n")
+        Message("broke-seed", seed=self.seed).assert_in(printed)
 
     def db_after_a_change(self):
         line = f"gyre sweep {SEEDS} --db ../sweep.db {self.kind.options}"
         self.write_sources(self.home, has_bug=True)
-        self.case.assertIn("3 of these were done before", self.sh(line, status=1))
+        Message("done-before-2").assert_in(self.sh(line, status=1))
         self.write_sources(self.home, has_bug=False)
         self.build(self.home)
-        self.case.assertIn("holds the seeds of another program", self.sh(line, status=254))
+        Message("holds-seeds-another-program").assert_in(self.sh(line, status=254))
 
 
 CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",

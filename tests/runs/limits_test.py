@@ -10,6 +10,7 @@ import threading
 import unittest
 
 import runs
+from golden import Message
 
 # A node that first does what `before` says, in Python.
 NODE = """#!/usr/bin/python3
@@ -33,28 +34,26 @@ class Limits(runs.RunsTestCase):
                              ("unshare", 272)]:
             with self.subTest(name):
                 done = self.told(f"assert call({number}, 0, 0, 0, 0, 0) == -1 and ctypes.get_errno() == 1", "--doublecheck")
-                self.assertIn(f" called {name} and was refused (EPERM): it would leave the node's surroundings",
-                              done.out)
+                Message("called-refused-eperm-would", name=name).assert_in(done.out)
                 self.assertIn("determinism exact", done.out)
 
     def test_a_leak_is_told_with_its_place(self):
         done = self.told("name = b'/proc/buddyinfo'; call(257, -100, ctypes.c_char_p(name), 0, 0)")
         self.assertIn("determinism leaky", done.out)
-        self.assertRegex(done.out, r"first leak  n1: node n1 opened /proc/buddyinfo, which reveals the machine's state "
-                                   r"\(thread 0 \(node\.py\) in libc\.so\.6 syscall\+0x\w+, called from "
-                                   r"\S+.*, virtual time 0\.\d+s\)")
+        Message("first-leak-node-opened").assert_in(done.out)
 
     def test_memory(self):
         hungry = "try:\n    bytearray(500 << 20)\n    sys.exit(7)\nexcept MemoryError:\n    pass"
         done = self.told(hungry, "--max-memory", "300", "--doublecheck")
-        self.assertIn(": was refused memory: each of its processes may have 300 MiB of it (--max-memory)", done.out)
+        Message("refused-memory-each-processes").assert_in(done.out)
         self.assertIn("determinism exact", done.out)
-        self.assertNotIn("refused memory", self.told("bytearray(200 << 20)", "--max-memory", "300").out)
-        self.assertIn("Reproduced", self.gyre("replay", "store/latest", "--strict", status=0).out)
+        Message("refused-memory-each-processes").assert_not_in(
+            self.told("bytearray(200 << 20)", "--max-memory", "300").out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", "--strict", status=0).out)
 
     def test_threads_and_files(self):
         done = self.told("pids = [os.fork() for _ in range(2)]", "--max-threads", "3", status=1)
-        self.assertRegex(done.out, r": has 3 threads and processes")
+        Message("threads-processes").assert_in(done.out)
         full = ("try:\n    open('/tmp/big', 'wb').write(bytes(3 << 20))\n    sys.exit(7)\n"
                 "except OSError as error:\n    assert error.errno == 28")
         self.told(full, "--max-files", "2")
@@ -72,20 +71,17 @@ class Limits(runs.RunsTestCase):
                 threading.Thread(target=self.greet, args=[outside], daemon=True).start()
                 asks = f"s = socket.create_connection(({here!r}, {port}), 5)\n"
                 refused = self.told("try:\n    " + asks + "    sys.exit(7)\nexcept PermissionError:\n    pass")
-                self.assertIn(f": tried to connect to {here}:{port} and was refused (EACCES): that is no node "
-                              "of the run; --allow-network lets it out", refused.out)
+                Message("tried-connect-allow-network-lets", here=here, port=port).assert_in(refused.out)
                 self.assertIn("determinism exact", refused.out)
                 let = self.told(asks + "assert s.recv(5) == b'hello'", "--allow-network")
-                self.assertRegex(let.out, rf"first leak  n1: node n1 was let out of the simulation, to connect to {here}:"
-                                          rf"{port} \(--allow-network\) \(thread 0 ")
+                Message("first-leak-connect-allow-network", here=here, port=port).assert_in(let.out)
 
     def test_what_is_let_out_is_leaky_by_whatever_call(self):
         for send in ("s.sendto(b'x', a)", "s.sendmsg([b'x'], [], 0, a)", "s.connect(a)", "s.bind(a)"):
             with self.subTest(send):
                 # The machine's services listen on its loopback addresses, too.
                 before = f"s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); a = ('127.0.0.1', 9999); {send}"
-                self.assertRegex(self.told(before, "--allow-network").out, r"first leak  n1: node n1 was let out of the "
-                                 r"simulation, to (send|connect|bind) to 127\.0\.0\.1:9999 \(--allow-network\) ")
+                Message("first-leak-allow-network").assert_in(self.told(before, "--allow-network").out)
 
     def test_services_of_the_machine_are_not_there(self):
         elsewhere = tempfile.mkdtemp(dir=os.path.expanduser("~"))  # and not below /tmp, which is private
@@ -112,25 +108,18 @@ class Limits(runs.RunsTestCase):
     def test_doublecheck_names_the_first_call_that_differs(self):
         path = self.changing_file()
         done = self.told(f"for _ in range(int(open({path!r}).read()) % 97): os.stat('/')", "--doublecheck", status=3)
-        self.assertRegex(done.out, r"The first node whose system calls differ is n1:\n  first     \w{32}, \d+ calls\n"
-                                   r"  second    \w{32}, \d+ calls\nThe first of them that differs is number \d+:\n"
-                                   r"  first     at 0\.\d+s thread 0: \w+.*\n  second    at 0\.\d+s thread 0: \w+.*\n")
+        Message("first-node-whose-system").assert_in(done.out)
 
     def test_replay_names_the_first_call_that_differs(self):
         # The time of a file that was not opened is in no manifest.
         path = self.write("touched", "")
         os.utime(path, (3, 3))
         self.told(f"[os.stat('/') for _ in range(int(os.stat({path!r}).st_mtime))]; os.getrandom(4)", "--json")
-        self.assertRegex(self.gyre("replay", "store/latest", "--strict", status=0).out, r"\nReproduced: digest \w{32}\n$")
+        Message("reproduced-digest-4").assert_in(self.gyre("replay", "store/latest", "--strict", status=0).out)
         os.utime(path, (2, 2))
         for option, status in ((), 0), (("--strict",), 3):
             done = self.gyre("replay", "store/latest", *option, status=status)
-            self.assertRegex(done.out,
-                             r"\nReproduced, with other system calls \(a failure with --strict\)\.\n"
-                             r"The first node whose system calls differ is n1:\n  recorded  \w{32}, \d+ calls\n"
-                             r"  replayed  \w{32}, \d+ calls\nThe first of them that differs is number \d+:\n"
-                             r"  recorded  at 0\.\d+s thread 0: newfstatat, made by the kernel\n"
-                             r"  replayed  at 0\.\d+s thread 0: getrandom, answered with 4\n$")
+            Message("reproduced-other-system-calls").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -16,6 +16,7 @@ import runs
 
 sys.path.insert(0, os.path.join(os.path.dirname(runs.HERE), "images"))
 from make_image import File, Image, Layer, busybox, save  # noqa: E402  pylint: disable=wrong-import-position
+from golden import Message  # noqa: E402
 
 PYTHON = "/usr/bin/python3"
 
@@ -156,7 +157,7 @@ class Containers(Project):
         self.compose(services, rest=rest, TOKEN="the-token")
         self.assertEqual(self.log("b"), "a=1 the-token 444 0\n 400 7\n 750 0\na\n")
         done = self.gyre("test", "--compose", "compose.yaml", status=254, env={"GYRE_IMAGES": self.path("store-of-images")})
-        self.assertIn('the secret "s" needs the environment variable TOKEN, which is not set.', done.err)
+        Message("secret-needs-environment").assert_in(done.err)
 
     def test_any_user_reaches_the_log_by_path(self):
         script = "echo a > /dev/stdout; echo b > /dev/stderr; ln -s /proc/1/fd/2 /tmp/log; (echo c > /proc/1/fd/1; echo d >> /tmp/log) > /dev/null"
@@ -180,7 +181,7 @@ class Containers(Project):
         done = self.compose({"app": (script, "mem_limit: 256m, deploy: {resources: {limits: {cpus: '0.5'}}}, pids_limit: 4, shm_size: 1m,"
                                              "ulimits: {nofile: {soft: 100, hard: 200}}, sysctls: [net.ipv4.tcp_keepalive_probes=3]")})
         self.assertEqual(self.log("app").split(), "268435456 50000 100000 4 1 63677270 100 200 1 3 1048576 1 2".split())
-        self.assertIn("does not kill a container", done.err)
+        Message("not-kill-container").assert_in(done.err)
 
     def test_sockets_get_the_keepalive_time_of_the_container(self):
         save(self.path("images.tar"), Image("box:1", [busybox(), with_libraries("perl")], {}))
@@ -200,7 +201,7 @@ class Containers(Project):
         done = self.compose({"app": (script, "read_only: true, working_dir: /new, tmpfs: '/tmp:mode=770,uid=7', volumes: [/data]")},
                             "--nemesis", "power", "--nemesis-interval", 2)
         self.assertTrue(self.log("app").startswith("/tmp/x\n/data/x\n770 7\n/tmp/x\n"), self.log("app"))
-        self.assertRegex(done.out, r"app power \(not counted as an error\): lost ")
+        Message("app-power-not-counted").assert_in(done.out)
 
 
 class Commands(Project):

@@ -9,6 +9,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 FILE = """workload = "echo"
 bin = "echo/echo.py"
@@ -54,7 +55,7 @@ class NamedTests(runs.RunsTestCase):
         typed = self.gyre("test", "-w", "echo", "--bin", "echo/echo.py", "--node-count", 2, "--time-limit", 0.3, "--seed", 7)
         self.assertEqual(self.gyre("test", "-w", "echo", "--json", "echo", status=0).digest(), typed.digest())
         self.assertIn("2 seeds: 2 valid", self.gyre("sweep", "echo", status=0).out)
-        self.assertIn("1 valid; 1 run twice", self.gyre("sweep", "failures", "--seeds", "1-1", status=0).out)
+        Message("valid-run-twice").assert_in(self.gyre("sweep", "failures", "--seeds", "1-1", status=0).out)
 
     def test_what_is_typed_goes_first(self) -> None:
         self.gyre("test", "failures", "--node-count", 1, "--nemesis", "clock", "--env", "A=2", "--", "c", status=0)
@@ -71,22 +72,22 @@ class NamedTests(runs.RunsTestCase):
         os.makedirs(self.path("src/deep"))
         done = subprocess.run([runs.GYRE, "test", "a"], cwd=self.path("src/deep"), capture_output=True, text=True,
                               check=False)
-        self.assertIn(f"; run it in {os.path.realpath(self.scratch)}, which has.", done.stderr)
+        Message("run", scratch=os.path.realpath(self.scratch)).assert_in(done.stderr)
 
     def test_mistakes(self) -> None:
         for text, complaint in (
-                ("[b]\n[c]", "There is no test 'a'; gyre.toml has b, c."),
-                ("rate = 1", "gyre.toml has no test; each begins with a line such as [partitions]."),
-                ("[a]\nnode_count = 3", "gyre.toml, line 2: there is no option 'node_count'; the nearest is node-count."),
-                ("w = 'echo'\n[a]", "gyre.toml, line 1: there is no option 'w'; the nearest is workload."),
-                ("[a]\nseeds = [1, 9]", "gyre.toml, line 2: seeds takes one value, not a list."),
-                ("[a]\nfixed = 'yes'", "gyre.toml, line 2: fixed: 'yes' is neither true nor false."),
-                ("[a]\nargs = '-v 3'", 'gyre.toml, line 2: args is a list, such as ["--level", "3"].')):
+                ("[b]\n[c]", Message("no-such-named-test")),
+                ("rate = 1", Message("no-test-each-begins")),
+                ("[a]\nnode_count = 3", Message("line-no-option-node")),
+                ("w = 'echo'\n[a]", Message("line-no-option-nearest")),
+                ("[a]\nseeds = [1, 9]", Message("line-seeds-takes-one")),
+                ("[a]\nfixed = 'yes'", Message("line-fixed-yes-neither")),
+                ("[a]\nargs = '-v 3'", Message("line-args-list-such"))):
             self.write("gyre.toml", text)
-            self.assertEqual(self.gyre("test", "a", status=254).err, f"gyre: {complaint}\n")
+            self.assertEqual(self.gyre("test", "a", status=254).err, complaint)
         for text in "seeds = 1-100", "bin = ./a", "[a]", "[", "[=", "x = [}]", "latency = 5ms", "bin = “a”":
             self.write("gyre.toml", f"[a]\n{text}\n")
-            self.assertRegex(self.gyre("test", "a", status=254).err, r"^gyre: gyre.toml, line 2: this is not TOML .*\n$")
+            Message("toml-line-not-toml").assert_in(self.gyre("test", "a", status=254).err)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 TOOLS = {"cpp": "g++", "go": "go", "java": "javac", "javascript": "node", "python": "python3", "rust": "rustc"}
 COMPILED = {"cpp", "go", "java", "rust"}
@@ -45,18 +46,18 @@ class New(runs.RunsTestCase):
                 self.assertIn(f"\nVALID  {workload}\n", done)
                 self.assertNotIn("Warning", done)
         self.assertEqual(self.gyre("new", "go", "echo", "--server", status=254).err,
-                         "gyre: Adapters are in Python, whatever the language of the server: gyre new python echo --server\n")
+                         Message("adapters-python-whatever"))
 
     def test_mistakes_in_an_adapter(self) -> None:
         self.gyre("new", "python", "lin-kv", "--server", "mine", status=0)
         text = self.read("mine/lin-kv-adapter.py")
         for old, new, said in (
-                ("node.run(*command)", 'node.run("sever")', "sever was not found; check its name"),
-                ("node.run(*command)", 'node.run("true")', "it must stay in the foreground"),
-                ('request["key"]', 'request["kee"]', "KeyError('kee') at wrong.py:")):
-            with self.subTest(said):
+                ("node.run(*command)", 'node.run("sever")', Message("sever-not-found-check")),
+                ("node.run(*command)", 'node.run("true")', Message("must-stay-foreground")),
+                ('request["key"]', 'request["kee"]', Message("keyerror-kee-wrong-py"))):
+            with self.subTest(new):
                 self.write("mine/wrong.py", text.replace(old, new), 0o755)
-                self.assertIn(said, self.gyre("test", "-w", "lin-kv", "--bin", "mine/wrong.py", "--node-count", "1",
+                said.assert_in(self.gyre("test", "-w", "lin-kv", "--bin", "mine/wrong.py", "--node-count", "1",
                                               "--time-limit", "1", "--rate", "20", "--seed", "1").out)
 
     def make_and_run(self, pair):
@@ -78,19 +79,17 @@ class New(runs.RunsTestCase):
         with open(path, "a", encoding="utf-8") as file:
             file.write("# My own.\n")
         refused = self.gyre("new", "python", "echo", "mine", status=254)
-        self.assertEqual(refused.err, "gyre: mine/echo.py exists already: choose another directory.\n")
+        self.assertEqual(refused.err, Message("mine-echo-py-exists"))
         with open(path, encoding="utf-8") as file:
             self.assertTrue(file.read().endswith("# My own.\n"))
 
     def test_other_names_of_languages(self):
-        self.assertIn("Wrote echo.js", self.gyre("new", "js", "echo", "js", status=0).out)
-        self.assertIn("Wrote echo.go", self.gyre("new", "golang", "echo", "go", status=0).out)
+        Message("wrote-echo-js").assert_in(self.gyre("new", "js", "echo", "js", status=0).out)
+        Message("wrote-echo-go").assert_in(self.gyre("new", "golang", "echo", "go", status=0).out)
 
     def test_wrong_words(self):
-        self.assertIn("There is no library for 'cobol'; choose one of cpp, ",
-                      self.gyre("new", "cobol", "echo", status=254).err)
-        self.assertIn("There is no workload 'ecco'; choose one of broadcast, ",
-                      self.gyre("new", "python", "ecco", status=254).err)
+        Message("no-library-cobol-choose").assert_in(self.gyre("new", "cobol", "echo", status=254).err)
+        Message("no-workload-ecco-choose").assert_in(self.gyre("new", "python", "ecco", status=254).err)
 
 
 if __name__ == "__main__":

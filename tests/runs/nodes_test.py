@@ -10,6 +10,7 @@ import json
 import unittest
 
 import runs
+from golden import Message
 
 # Workload, program.
 RIGHT = [
@@ -94,7 +95,8 @@ class Nodes(runs.RunsTestCase):
         for workload, program in rows:
             with self.subTest(f"{workload} {program}"):
                 done, _ = self.sweep(workload, find(program), seeds, status=0)
-                self.assertRegex(done.out, r"^\n(\d+) seeds?: \1 valid; \d+ run twice\n" + runs.COVERED + "$")
+                Message("seed-valid-run-twice-2").assert_in(done.out)
+                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
 
     def wrong(self, rows, find, seeds, *words):
         for workload, program, bug, anomaly, *options in rows:
@@ -124,7 +126,8 @@ class Nodes(runs.RunsTestCase):
         for program, options in KAFKA_RIGHT:
             with self.subTest(f"kafka {program}"):
                 done, _ = self.sweep("kafka", find(program), seeds, *options, status=0)
-                self.assertRegex(done.out, r"^\n(\d+) seeds?: \1 valid; \d+ run twice\n" + runs.COVERED + "$")
+                Message("seed-valid-run-twice-2").assert_in(done.out)
+                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
 
     def kafka_wrong(self, find, *words):
         rows = [("kafka", program, bug, anomaly, *options) for program, options, bug, anomaly in KAFKA_WRONG]

@@ -10,6 +10,7 @@ import unittest
 import xml.etree.ElementTree
 
 import runs
+from golden import Message
 
 FLOOD = ("-w", "broadcast", "--time-limit", "2", "--rate", "20", "--latency", "10", "--nodes", "n1,n2,n3")
 ECHO = ("test", "-w", "echo", "--seed", "1", "--nodes", "n1,n2", "--time-limit", "1", "--rate", "5")
@@ -36,9 +37,9 @@ class Test(runs.RunsTestCase):
     def test_seed_is_drawn_and_told(self):
         done = self.gyre(*ECHO[:3], *ECHO[5:], "--bin", runs.built("cpp-echo"), "--json", status=0)
         seed = done.json()["seed"]
-        self.assertTrue(done.out.startswith(f"Seed {seed}: echo, 2 nodes, "), done.out)
-        self.assertIn(f"\nSeed {seed}. Replay: gyre replay {done.json()['store']}\n", done.out)
-        command = done.out.splitlines()[1].removeprefix("Run it again: gyre ")
+        Message("seed-echo-nodes", seed=seed).assert_in(done.out)
+        Message("seed-replay-replay", seed=seed, store=done.json()["store"]).assert_in(done.out)
+        command = done.out.splitlines()[1].partition(": gyre ")[2]
         self.assertEqual(self.gyre(*shlex.split(command), status=0).digest(), done.digest())
 
     def test_count(self):
@@ -46,7 +47,7 @@ class Test(runs.RunsTestCase):
                          runs.built("cpp-broadcast"), status=0)
         self.assertEqual([line for line in done.out.splitlines() if line.startswith("VALID")], ["VALID  broadcast"] * 3)
         for seed in (5, 6, 7):
-            self.assertIn(f"\nSeed {seed}. Replay: ", done.out)
+            Message("seed-replay", seed=seed).assert_in(done.out)
         self.assertEqual(len(os.listdir(self.path("store/broadcast"))), 3)
 
     def test_wrapper_scripts(self):
@@ -84,9 +85,7 @@ class Sweep(runs.RunsTestCase):
         told, summary = done.out.split("\n\n", 1)
         # A failure is two lines: what it is, and the command that repeats it.
         self.assertEqual(len(told.splitlines()), 12)
-        self.assertRegex(summary, rf"^6 seeds: 6 invalid; 0 run twice\n{runs.COVERED}\n  lost, 6 seeds, for instance seed s1: "
-                                  r"Element \d+ was stored at n\d\. .*\n    gyre (replay|test) .*\n\n"
-                                  r"What happened in seed s1: gyre explain\n$")
+        Message("seeds-invalid-run-twice").assert_in(summary)
         lines = [json.loads(line) for line in self.read("out.jsonl").splitlines()]
         self.assertEqual(sorted(line["seed"] for line in lines), [1, 2, 3, 4, 5, 6])
         for line in lines:
@@ -123,20 +122,19 @@ class Sweep(runs.RunsTestCase):
 
     def test_good_nodes_store_nothing(self):
         done = self.sweep("cpp-broadcast", "--seeds", "1-4", "--doublecheck", status=0)
-        self.assertRegex(done.out, rf"^\n4 seeds: 4 valid; 4 run twice\n{runs.COVERED}$")
+        Message("seeds-valid-run-twice").assert_in(done.out)
+        self.assertRegex(done.out, runs.ONE_PARAGRAPH)
         self.assertEqual(os.listdir(self.path("store/broadcast")), [])
 
     def test_leak_is_not_reproduced(self):
         done = self.gyre("sweep", *ECHO[1:3], *ECHO[5:], "--seeds", "1-2", "--doublecheck", "--bin", runs.READS_FILE,
                          "--", self.changing_file(), status=3)
-        self.assertRegex(done.out, rf"\n2 seeds: 2 not reproduced; 2 run twice\n{runs.COVERED}\n  not-reproduced, 2 seeds, for "
-                                   r"instance seed s1: Changed during the two runs: SCRATCH/changing "
-                                   r"The first difference is record \d+ of the journal:")
+        Message("seeds-not-reproduced-run").assert_in(done.out)
 
     def test_program_that_cannot_start(self):
         self.write("node", "no program", 0o755)
         done = self.gyre("sweep", *FLOOD, "--seeds", "1-9", "--bin", "./node", status=254)
-        self.assertIn('gyre: starting n1: cannot run "SCRATCH/node": Exec format error', done.err)
+        Message("starting-cannot-format-error").assert_in(done.err)
 
 
 if __name__ == "__main__":

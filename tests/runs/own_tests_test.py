@@ -7,6 +7,7 @@ import unittest
 import xml.etree.ElementTree
 
 import kinds
+from golden import Message
 from stack import StackTestCase
 
 ECHO = "-w echo --bin ./node.py --node-count 1 --time-limit 1"
@@ -35,7 +36,7 @@ class OwnTests(StackTestCase):
 
     def test_client_that_never_ends_has_no_verdict(self):
         printed = self.sh(f"gyre test {ECHO} --client 'sleep 1000' --seed 1", status=2)
-        self.assertIn("was still running 600.000s after the workload had finished", printed)
+        Message("still-running-after-workload").assert_in(printed)
         self.sh(f"gyre test {ECHO} --client 'sleep 1000' --seed 1 --rpc-timeout 1000")
 
     def test_client_that_sends_messages_may_run_forever(self):
@@ -54,7 +55,7 @@ class OwnTests(StackTestCase):
         self.project("  web: {image: busybox, volumes: ['./check.sh:/check.sh']}\n", {"check.sh": "#!/bin/sh\n" + check})
         for options in (f"{ECHO} --client ./check.sh", f"{COMPOSE} --client ./check.sh", f"{COMPOSE} --client web=/check.sh"):
             printed = self.sh(f"gyre sweep {options} --seeds 1-8 --doublecheck-ratio 0", status=1)
-            groups = re.findall(r"(?m)^  \S+ \(\S+: (.*)\), \d seeds?, for instance", printed)
+            groups = re.findall(r"(?m)^  \S+ \(\S+: (.*)\)[,:] \d seeds?\b", printed)
             self.assertEqual(groups, ["TestSeats: no response in # s", "TestSeats: seat # was sold twice"], printed)
 
     def test_run_explains_the_test_that_it_reports(self):
@@ -101,11 +102,11 @@ class Suite(unittest.TestCase):
         self.project(COMMANDS, {"t/parallel_driver_soak.sh": "#!/bin/sh\nsleep 300\n"})
         printed = self.sh(f"gyre sweep {COMPOSE} --setup-timeout 0 --seeds 1-2 --stop-after 1", status=2)
         self.assertIn("2 seeds: 2 unknown", printed)
-        self.assertIn("too short for this driver: raise --time-limit", printed)
+        Message("too-short-driver-raise").assert_in(printed)
 
     def test_service_can_be_the_test(self):
         self.project(IDLE + "  tests: {image: busybox, command: sleep 3}\n")
-        self.assertIn("If the service tests is your test, add --client tests.", self.sh(f"gyre test {COMPOSE} --seed 1"))
+        Message("if-service-tests-your").assert_in(self.sh(f"gyre test {COMPOSE} --seed 1"))
         self.sh(f"gyre test {COMPOSE} --client tests --nemesis kill --nemesis-interval 0.1 --seed 1")
         record = self.record()
         self.assertEqual({node for fault in record["config"]["faults"] for node in fault.get("nodes", [])}, {"web"})
@@ -118,15 +119,15 @@ class Suite(unittest.TestCase):
             printed = self.sh(f"gyre {command} --seed 1 --ci github --junit junit.xml {options}; gyre explain")
             self.assertEqual(re.findall(r"(?m)^\s*::\w+ ?\w*|##\[", printed), ["::error title"], printed)
             self.assertIn("is wrong", xml.etree.ElementTree.parse(self.path("junit.xml")).find(".//failure").get("message"))
-        self.assertIn("The output is incomplete", self.sh("gyre explain > /dev/full", status=254))
+        Message("output-incomplete").assert_in(self.sh("gyre explain > /dev/full", status=254))
 
     def test_run_passes_on_variables_that_are_not_secrets(self):
         self.script("check.sh", '[ "$CASSANDRA_KEYSPACE $GIT_AUTHOR_NAME" = "shop Ann Lee" ] && [ -n "$API_TOKEN" ]')
         line = "CASSANDRA_KEYSPACE=shop GIT_AUTHOR_NAME='Ann Lee' API_TOKEN=MARK1 gyre run --seeds 1-2"
-        self.assertIn("If the test needs them, add: --env API_TOKEN\n", self.sh(f"{line} ./check.sh", status=1))
+        Message("if-test-needs-them").assert_in(self.sh(f"{line} ./check.sh", status=1))
         self.sh("API_TOKEN=MARK1 CASSANDRA_KEYSPACE=shop GIT_AUTHOR_NAME='Ann Lee' gyre run --seed 1 --env API_TOKEN ./check.sh")
         self.sh("grep -rla MARK1 store", status=1)
-        self.assertIn("\nReproduced: ", self.sh("API_TOKEN=MARK1 gyre replay"))
+        Message("reproduced-2").assert_in(self.sh("API_TOKEN=MARK1 gyre replay"))
 
     def test_seed_of_a_sweep_reproduces_by_name(self):
         self.write("gyre.toml", '[ci]\nworkload = "echo"\nbin = "./node.py"\ntime-limit = 1\nseeds = "1-3"\nseed = 9\n'
@@ -137,8 +138,8 @@ class Suite(unittest.TestCase):
         self.assertEqual(json.loads(self.sh("gyre test ci --seed s2 --json").splitlines()[-1])["digest"], swept["digest"])
         self.sh("gyre sweep ci --seed s2 --out one.jsonl")
         self.assertEqual(json.loads(self.read("one.jsonl"))["digest"], swept["digest"])
-        self.assertIn("For that run: --seed s2\n", self.sh("gyre test ci --seed 2"))
-        self.assertNotIn("For that run", self.sh("gyre test ci"))
+        Message("run-seed").assert_in(self.sh("gyre test ci --seed 2"))
+        Message("run-seed").assert_not_in(self.sh("gyre test ci"))
 
 
 if __name__ == "__main__":

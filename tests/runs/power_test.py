@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 RUN = ("-w", "lin-kv", "--node-count", "1", "--concurrency", "4", "--rate", "20", "--time-limit", "20",
        "--nemesis-interval", "2", "--bin")
@@ -78,14 +79,14 @@ class PowerFailures(runs.RunsTestCase):
     def test_a_failure_is_replayed_and_said_in_words(self):
         done = self.gyre("test", *RUN, runs.built("cpp-disk-kv"), *POWER, "--seed", "4", "--doublecheck", "--", "--bug",
                          "forgets-directory", status=1)
-        self.assertIn("lost the renaming of snapshot.new to snapshot", done.out)
-        self.assertIn("Reproduced", self.gyre("replay", "store/latest", status=1).out)
+        Message("lost-renaming-snapshot-new").assert_in(done.out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1).out)
 
     def test_a_write_that_is_lost_after_the_last_operation_on_its_key(self):
         faults = self.write("off.jsonl", '{"at": 2900000000, "f": "power-off", "kind": "one", "nodes": ["n0"]}\n')
         run = ("test", *RUN, runs.built("cpp-disk-kv"), "--time-limit", "3", "--faults", faults, "--seed", "1")
         wrong = ("--", "--bug", "acknowledges-first")
-        self.assertIn("explains read null", self.gyre(*run, *wrong, status=1).out)
+        Message("explains-read-null").assert_in(self.gyre(*run, *wrong, status=1).out)
         self.gyre(*run, "--parity", "maelstrom", *wrong, status=0)  # Maelstrom never looks.
         self.gyre(*run, status=0)
 
@@ -93,10 +94,10 @@ class PowerFailures(runs.RunsTestCase):
         """A few are named, and the rest counted. Where gyre may not open them all, the run says so, and is not exact."""
         writes = ("-w", "echo", "--bin", self.write("node.py", MANY_FILES, 0o755), "--node-count", "1", "--time-limit", "2",
                   "--seed", "1", "--faults", self.write("off.jsonl", '{"at": 1000000000, "f": "power-off", "nodes": ["n0"]}\n'))
-        self.assertRegex(self.gyre("test", *writes, status=0).out, r"from byte 0 on; unsynced writes to \d+ more files\n")
+        Message("byte-unsynced-writes-more").assert_in(self.gyre("test", *writes, status=0).out)
         done = runs.subprocess.run(["prlimit", "--nofile=400", runs.GYRE, "test", *writes], cwd=self.scratch, text=True,
                                    capture_output=True, check=False)
-        self.assertIn("changed more files without a sync than gyre may open here", done.stdout)
+        Message("changed-more-files-without").assert_in(done.stdout)
         self.assertIn("determinism leaky", done.stdout)
 
     def test_bad_disks_are_the_same_twice(self):
@@ -108,7 +109,7 @@ class PowerFailures(runs.RunsTestCase):
                "--seed", "1", "--doublecheck", "--faults")
         fails = '{"at": 2000000000, "f": "start-disk-fault", "kind": "fsync-error", "nodes": ["n0"]}\n'
         done = self.gyre(*run, self.write("fails.jsonl", fails + '{"at": 5000000000, "f": "stop-disk-fault"}\n'), status=0)
-        self.assertRegex(done.out, r"n0 exit \(not counted as an error\): ended with exit 1 at 2\.\d+s, after its disk had failed")
+        Message("exit-ended-exit-after").assert_in(done.out)
         history = self.read("store/latest/history.txt")
         self.assertIn("started", history)
         self.assertRegex(history.split("started")[-1], r":ok\s+:echo|ok\s+echo")  # it answers again

@@ -12,6 +12,7 @@ import time
 import unittest
 
 import runs
+from golden import Message
 
 FLOOD = ("test", "-w", "broadcast", "--seed", "7", "--time-limit", "3", "--rate", "20", "--latency", "10")
 ECHO = ("test", "-w", "echo", "--seed", "1", "--nodes", "n1,n2", "--time-limit", "1", "--rate", "5")
@@ -28,7 +29,7 @@ class Replay(runs.RunsTestCase):
             with self.subTest(name):
                 first = self.gyre(*FLOOD, *options, "--bin", runs.built(name), status=status)
                 again = self.gyre("replay", "store/latest", "--strict", status=status)
-                self.assertEqual(again.out.splitlines()[-1], f"Reproduced: digest {first.digest()}")
+                self.assertEqual(again.out.splitlines()[-1], Message("reproduced-digest-5", digest=first.digest()))
                 self.assertEqual(again.err, "")
 
     def test_python(self):
@@ -50,7 +51,7 @@ class Replay(runs.RunsTestCase):
         again = subprocess.run([*runs.OWN_NAMESPACES, "sh", "-c", script, "sh", runs.GYRE, "replay", "store/latest", "--strict"],
                                cwd=self.scratch, capture_output=True, text=True, check=False)
         self.assertEqual((again.returncode, again.stderr), (0, ""), again.stdout)
-        self.assertNotIn("Changed since", again.stdout)
+        Message("changed-since-run-recorded-2").assert_not_in(again.stdout)
         self.assertEqual(self.read("store/latest/node-logs/n1.log"), logs)
 
     def test_a_package_installed_during_a_run_changes_nothing(self):
@@ -88,13 +89,11 @@ class Replay(runs.RunsTestCase):
         self.gyre(*FLOOD, "--bin", "./node", status=0)
         shutil.copy(runs.built("cpp-broadcast-no-gossip"), self.path("node"))
         again = self.gyre("replay", "store/latest", status=1)
-        self.assertEqual(again.out.splitlines()[-2:], [
-            "Changed since the run was recorded: SCRATCH/node",
-            "The program or its decisions have changed: only the verdict counts, digests are not compared."])
+        Message("changed-since-run-recorded-2").assert_in(again.out)
+        Message("changed-since-node-program").assert_in(again.out)
         os.remove(self.path("node"))
         gone = self.gyre("replay", "store/latest", status=254)
-        self.assertEqual(gone.err, "gyre: The program of this run, SCRATCH/node, does not exist; name its path with "
-                                   "--bin PROGRAM.\n")
+        self.assertEqual(gone.err, Message("program-run-node-not"))
         self.gyre("replay", "store/latest", "--bisect", status=125)
         self.gyre("replay", "store/latest", "--bin", runs.built("cpp-broadcast"), status=0)
 
@@ -107,7 +106,7 @@ class Replay(runs.RunsTestCase):
                 first = self.gyre(*ECHO, "--bin", script, *options, status=0)
                 again = self.gyre("replay", "store/latest", "--strict", "--strace", "n2", status=0)
                 self.assertEqual(again.digest(), first.digest())
-                self.assertIn("Reproduced", again.out)
+                Message("reproduced-digest").assert_in(again.out)
                 calls = [line for line in again.out.splitlines() if re.match(r" +\d+\.\d{6} \[\d+\] ", line)]
                 times = [float(line.split()[0]) for line in calls]
                 self.assertGreater(len(times), 100)
@@ -137,7 +136,7 @@ class Replay(runs.RunsTestCase):
     def test_strace_of_nobody(self):
         self.gyre(*ECHO, "--bin", runs.built("cpp-echo"), status=0)
         wrong = self.gyre("replay", "store/latest", "--strace", "n7", status=254)
-        self.assertEqual(wrong.err, "gyre: --strace: the run has no node 'n7'; its nodes are n1, n2.\n")
+        self.assertEqual(wrong.err, Message("strace-run-no-node"))
 
     def test_until_leaves_the_processes_for_a_debugger(self):
         self.gyre(*ECHO, "--bin", runs.node("bad/spawn-wrapper.sh"), "--", runs.built("cpp-echo"), status=0)
@@ -146,15 +145,13 @@ class Replay(runs.RunsTestCase):
                 contextlib.ExitStack() as at_the_end:
             at_the_end.callback(replay.kill)  # else a failure here would wait for it
             told = ""
-            while "Ctrl-C ends all" not in told:
+            while "Ctrl-C" not in told or not told.rstrip().endswith("."):
                 line = replay.stdout.readline()
                 self.assertTrue(line, told)
                 told += line
-            self.assertIn("\nStopped at 0.500s of virtual time. These processes stand still, for a debugger to look at:\n"
-                          "\n  n1  process 2, 1 thread:  gdb -iex ", told)
-            self.assertIn("\n\nOne that is continued leaves the simulation: its system calls fail (ENOSYS). Ctrl-C ends "
-                          "all.\n", told)
-            standing = re.findall(r"  (n\d)  process (\d), 1 thread:  gdb -iex 'set sysroot /proc/(\d+)/root' /proc/\3/exe -p \3\n", told)
+            Message("stopped-virtual-time-processes").assert_in(told)
+            Message("one-continued-leaves-simulation").assert_in(told)
+            standing = re.findall(r"  (n\d)  \D+(\d), 1 \D+  gdb -iex 'set sysroot /proc/(\d+)/root' /proc/\3/exe -p \3\n", told)
             self.assertEqual([row[:2] for row in standing], [("n1", "2"), ("n1", "3"), ("n2", "2"), ("n2", "3")])
             for _, _, pid in standing:
                 with open(f"/proc/{pid}/status", encoding="utf-8") as file:
@@ -183,21 +180,17 @@ class Replay(runs.RunsTestCase):
         self.write("fewer", json.dumps(dict(operations[3], value=0)))
         again = self.gyre("replay", "store/latest", "--override", "fewer", status=0)
         self.assertIn(f"\n  operations  {len(operations) - 1} (", again.out)
-        self.assertTrue(again.out.endswith(
-            "Seed 7. Replay: this command again, with its --override FILE\n"
-            "The program or its decisions have changed: only the verdict counts, digests are not compared.\n"), again.out)
+        Message("seed-replay-command-again").assert_in(again.out)
 
     def test_override_that_matches_nothing(self):
         first = self.gyre(*FLOOD, "--bin", runs.built("cpp-broadcast"), status=0)
         self.write("none", '{"kind": "delay", "key": "00000000000000aa", "value": 5}\n')
         again = self.gyre("replay", "store/latest", "--override", "none", status=0)
-        self.assertEqual(again.out.splitlines()[-2:], [
-            'This override matched nothing: {"kind":"delay","key":"00000000000000aa","value":5,"at":0}',
-            f"Reproduced: digest {first.digest()}"])
+        Message("override-matched-nothing-kind", digest=first.digest()).assert_in(again.out)
+        Message("override-matched-nothing").assert_in(again.out)
         self.write("junk", "half a line")
         self.assertEqual(self.gyre("replay", "store/latest", "--override", "junk", status=254).err,
-                         "gyre: junk: override line 1: not valid JSON at byte 0: a missing or misplaced comma, colon, "
-                         "bracket, name or value\n")
+                         Message("junk-override-line-not"))
 
     def test_first_difference_side_by_side(self):
         # The journal of another run, in the place of this one's.
@@ -206,8 +199,7 @@ class Replay(runs.RunsTestCase):
         other = self.gyre(*FLOOD, "--jitter", "2", "--bin", runs.built("cpp-broadcast"), status=0).digest()
         self.write("store/latest/run.json", record.replace(digest, other))
         again = self.gyre("replay", "store/latest", status=3)
-        self.assertRegex(again.out, r"\nNOT REPRODUCED\nThe first difference is record \d+ of the journal:\n"
-                                    r"  recorded   +\S+s  receive   .*\n  replayed   +\S+s  receive   .*\n$")
+        Message("not-reproduced-first-difference").assert_in(again.out)
         left, right = re.findall("  (?:recorded|replayed) (.*)", again.out)
         self.assertNotEqual(left, right)
 
@@ -216,33 +208,25 @@ class Replay(runs.RunsTestCase):
         record = self.read("store/latest/run.json")
         self.write("store/latest/run.json", record.replace(digest, "0" * 32))
         again = self.gyre("replay", "store/latest", status=3)
-        self.assertTrue(again.out.endswith(
-            f"NOT REPRODUCED\nThe journals are equal, the histories differ:\n  recorded  {'0' * 32}\n"
-            f"  replayed  {digest}\n"), again.out)
+        Message("not-reproduced-journals-equal", zeros="0" * 32, digest=digest).assert_in(again.out)
         journal = self.path("store/latest/journal")
         with open(journal, "r+b") as file:
             file.seek(os.path.getsize(journal) // 2)
             file.write(b"\0" * 40)
         again = self.gyre("replay", "store/latest", status=3)
-        self.assertRegex(again.out, r"\nNOT REPRODUCED\nThe digests differ, and the journals cannot be compared "
-                                    r"\(journal store/latest/journal: a damaged record at byte \d+; the records "
-                                    rf"before it are good\):\n  recorded  0{{32}}\n  replayed  {digest}\n$")
+        Message("not-reproduced-digests-differ", digest=digest).assert_in(again.out)
 
     def test_run_cut_short_has_nothing_to_compare(self):
         self.gyre(*ECHO, "--step-wall-limit", "2", "--bin", runs.built("bad-spins"), status=2)
         again = self.gyre("replay", "store/latest", status=2)
-        self.assertEqual(again.out.splitlines()[-1],
-                         "The recorded run has no digest, since it was cut short (stuck): nothing is compared.")
+        self.assertEqual(again.out.splitlines()[-1], Message("recorded-run-no-digest"))
 
 
 class Doublecheck(runs.RunsTestCase):
     def assert_caught(self, done):
         self.assertEqual((done.status, done.json()["doublecheck"]), (3, "different"), str(done))
-        self.assertRegex(done.out, r"\nDoublecheck: NOT REPRODUCED by a second run in other "
-                                   r"surroundings\.\nChanged during the two runs: SCRATCH/changing\n"
-                                   r"The first difference is record \d+ of the journal:\n  "
-                                   r"first +\S+s  send  .*\n  second +\S+s  send  .*\n")
-        self.assertIn("\nA node depends on something that gyre does not control: look at what it reads there.\n", done.out)
+        Message("doublecheck-not-reproduced").assert_in(done.out)
+        Message("node-depends-something-not").assert_in(done.out)
 
     def test_good_nodes(self):
         for workload, program in [("echo", runs.built("cpp-echo")), ("echo", runs.node("python/echo.py")),
@@ -250,8 +234,7 @@ class Doublecheck(runs.RunsTestCase):
             with self.subTest(program):
                 done = self.gyre("test", "-w", workload, "--seed", "3", "--time-limit", "1", "--doublecheck", "--json",
                                  "--nodes", "n1,n2", "--bin", program, status=0)
-                self.assertIn("\nDoublecheck: a second run in other surroundings did exactly the same.\n",
-                              done.out)
+                Message("doublecheck-second-run-other-3").assert_in(done.out)
                 self.assertEqual(done.json()["doublecheck"], "equal")
 
     def test_every_leak_is_sealed(self):
@@ -287,7 +270,7 @@ class Doublecheck(runs.RunsTestCase):
                 os.utime(self.scratch, (time.time() + seconds,) * 2)
                 done = self.gyre("test", "-w", "echo", "--bin", program, "--time-limit", "1", "--seed", "1",
                                  "--doublecheck", "--store", "elsewhere/store", status=0)
-                self.assertIn("did exactly the same", done.out)
+                Message("exactly-same").assert_in(done.out)
 
     def test_hash_seed_of_python(self):
         self.gyre(*ECHO, "--doublecheck", "--bin", runs.node("leaks/leaky-echo-hash.py"), status=0)
@@ -324,7 +307,7 @@ class Journal(runs.RunsTestCase):
     def test_it_has_the_clock_of_the_verdict_and_the_history(self):
         done = self.gyre("test", "-w", "unique-ids", "--seed", "1", "--time-limit", "2", "--rate", "20", "--bin",
                          runs.node("python/unique-ids-wrong.py"), status=1)
-        place, begin, end = re.search(r"at (n\d) \(ops \d+ to \d+, (\S+) to (\S+)\)", done.out).groups()
+        place, begin, end = re.search(r"(n\d)\s+\(\D+\d+\D+\d+,\s+(\S+)\s+to\s+(\S+)\)", done.out).groups()
         # As they are printed.
         lines = self.gyre("journal", "store/latest", "--from", begin, "--to", end, status=0).out.splitlines()
         self.assertRegex("\n".join(lines), rf'(?m)^ *{begin}  send      c\d+ -> {place}  #\d+  \{{"type":"generate"')

@@ -13,6 +13,7 @@ import sys
 import unittest
 
 import runs
+from golden import Message, update_file
 
 # x86-64.
 PTRACE, PERSONALITY, PIDFD_GETFD, PROCESS_VM_READV = 101, 135, 438, 310
@@ -23,18 +24,15 @@ CONTAINER = (UNSHARE, MOUNT, SETNS, CLONE, CLONE3, MOUNT_SETATTR, MOVE_MOUNT, OP
 GOLDEN_DOCTOR = os.path.join(os.path.dirname(runs.HERE), "golden", "doctor-container.txt")
 # What `gyre doctor` says of the processor and of settings that no container changes is not in it.
 MACHINE = ("calls without a stop", "cpuid faulting", "pipe capacity", "PR_SET_TSC", "Yama ptrace_scope")
-LOSSES = ["no pid namespace: process ids are made up, and a node sees the machine's processes in /proc",
-          "no mount namespace: a node's directory is a real one below /tmp/gyre-node, at another path while another "
-          "gyre runs, all else in /tmp is shared, and nodes may write wherever the caller may",
-          "no network namespace: nodes reach the machine's network",
-          "no IPC namespace: nodes share the machine's System V IPC and message queues",
-          "no host name namespace: nodes see the machine's host name"]
-NO_PERSONALITY = "address randomization could not be turned off (personality: Operation not permitted): what depends " \
-                 "on addresses differs from run to run"
+LOSSES = [Message("no-pid-namespace-process-2"),
+          Message("no-mount-namespace-node"),
+          Message("no-network-namespace-nodes"),
+          Message("no-ipc-namespace-nodes"),
+          Message("no-host-name-namespace")]
+NO_PERSONALITY = Message("address-randomization-could-not")
 # Of each language that is there.
 ECHOES = ((runs.built, "cpp-echo"), (runs.built, "go-echo"), (runs.built, "java-echo"), (runs.node, "python/echo.py"),
           (runs.node, "node/echo.js"), (runs.node, "ruby/echo.rb"))
-IN_CONTAINER = "in a container allow it by `docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined`"
 
 
 # An echo node that counts its messages in a file, and ends if another has.
@@ -98,7 +96,7 @@ class Restricted(runs.RunsTestCase):
         script = "import threading, time\ndone = []\nthreading.Timer(0.01, done.append, [1]).start()\n" \
                  "time.sleep(0.03)\nassert done"
         done = self.without(CONTAINER, 1, ["run", "--seeds", "1-300", "--time-budget", "100", "/usr/bin/python3", "-c", script])
-        self.assertIn("The run is leaky, and may differ next time: ", done.out)
+        Message("run-leaky-may-differ").assert_in(done.out)
 
     @unittest.skipUnless(os.geteuid() == 0, "needs a file of another user")
     def test_outside_change_next_to_another_users_program_is_no_leak(self):
@@ -109,8 +107,7 @@ class Restricted(runs.RunsTestCase):
 
     def test_ptrace(self):
         done = self.without(PTRACE, 254)
-        self.assertEqual(done.err, "gyre: starting n1: cannot trace node processes (PTRACE_SEIZE: Operation not "
-                         f"permitted); {IN_CONTAINER}, elsewhere by `sysctl kernel.yama.ptrace_scope=1`\n")
+        self.assertEqual(done.err, Message("starting-cannot-trace-node"))
 
     def test_pidfd_getfd(self):
         """Nothing is lost: the same run, exact, with descriptors asked for in another way."""
@@ -124,8 +121,7 @@ class Restricted(runs.RunsTestCase):
 
     def test_process_vm_readv(self):
         done = self.without(PROCESS_VM_READV, 254)
-        self.assertEqual(done.err, "gyre: cannot read the memory of node processes (process_vm_readv: Operation not "
-                         f"permitted); {IN_CONTAINER}\n")
+        self.assertEqual(done.err, Message("cannot-read-memory-node"))
 
     def test_no_namespaces(self):
         """As in a default container: runs go on, leaky by name, for root and for others, and leave no process."""
@@ -141,9 +137,9 @@ class Restricted(runs.RunsTestCase):
                     shutil.rmtree("/tmp/gyre-node", ignore_errors=True)
                     self.assertIn(done.status, (0, 3), str(done))
                     self.assertIn("\n  determinism leaky, digest ", done.out)
-                    self.assertIn(f"first leak  n1: node n1 {LOSSES[0]}", done.out)
+                    Message("first-leak-node-no").assert_in(done.out)
                     findings = json.loads(self.read("store/latest/results.json"))["findings"]
-                    self.assertEqual([finding["text"] for finding in findings], [f"node n1 {loss}" for loss in LOSSES])
+                    self.assertEqual([finding["text"] for finding in findings], LOSSES)
                     left = [pid for pid in set(os.listdir("/proc")) - before if pid.isdigit() and self.is_node(pid)]
                     self.assertEqual(left, [])
 
@@ -164,7 +160,7 @@ class Restricted(runs.RunsTestCase):
                 self.assertIn("\n  determinism leaky, digest ", done.out)
                 self.assertEqual(digests[0], digests[1])
                 findings = json.loads(self.read("store/latest/results.json"))["findings"]
-                self.assertEqual([finding["text"] for finding in findings], [f"node n1 {loss}" for loss in losses])
+                self.assertEqual([finding["text"] for finding in findings], losses)
 
     def test_default_container(self):
         self.contained(CONTAINER, [*LOSSES, NO_PERSONALITY])
@@ -194,7 +190,10 @@ class Restricted(runs.RunsTestCase):
             if line[6] != " ":
                 of_machine = line[6:31].strip() in MACHINE
             text += "" if of_machine else line
-        self.assertIn("; see above.\n", done.out)
+        Message("see-above").assert_in(done.out)
+        if os.environ.get("GYRE_UPDATE_GOLDEN"):
+            update_file(GOLDEN_DOCTOR, text)
+            return
         with open(GOLDEN_DOCTOR, encoding="utf-8") as golden:
             self.assertEqual(text, golden.read())
 
@@ -208,7 +207,7 @@ class Restricted(runs.RunsTestCase):
     def test_personality(self):
         done = self.without(PERSONALITY, 0)
         self.assertIn("\n  determinism leaky, digest ", done.out)
-        self.assertIn("first leak  n1: node n1 " + NO_PERSONALITY, done.out)
+        Message("first-leak-node-address").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -40,8 +40,8 @@ CUT_OFF = '{"at": 300000000, "f": "start-partition", "kind": "one", "grudge": {"
 OWN_NAMESPACES = ("unshare", "--map-root-user", "--mount", "--net", "--")
 READS_FILE = os.path.join(HERE, "reads_file.py")
 
-# The lines of a sweep's report on what its seeds had.
-COVERED = r"(?:(?:\d+ orders? of messages|faults:|no fault took effect).*\n)?(?:faults that no run had: .*\n)?"
+# The report of a sweep without failures.
+ONE_PARAGRAPH = r"\A\n(?:.+\n)+\Z"
 DIGEST = re.compile(r"determinism \w+, digest ([0-9a-f]{32})")
 
 

@@ -67,7 +67,7 @@ class SameAgain(runs.RunsTestCase):
                 done = self.gyre(*words, env=env)
                 self.assertIn(done.status, (0, 1, 2), str(done))
                 expected = self.of_run()
-                command = done.out.splitlines()[1].removeprefix("Run it again: ")
+                command = done.out.splitlines()[1].partition(": ")[2]
                 again = subprocess.run(["bash", "-c", f'gyre() {{ "$GYRE" "$@"; }}\n{command}'], cwd=self.scratch,
                                        env=dict(env, GYRE=runs.GYRE), capture_output=True, check=False)
                 self.assertEqual(again.returncode, done.status, command)

@@ -9,6 +9,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 NEAR = ("--rate", "100", "--time-limit", "5")
 
@@ -41,14 +42,14 @@ class Shrink(runs.RunsTestCase):
                 config = after["config"]
                 left = (after["result"]["operations"], len(config["faults"]), len(config["nodes"]))
                 self.assertLessEqual(left[0] + left[1], most, str(done))
-                self.assertTrue(done.out.startswith(f"Shrinking {store}\n"), str(done))
-                self.assertRegex(done.out, rf"\n{left[0]} operations?, {left[1]} faults?, {left[2]} nodes?, .* s\nof "
-                                           r"\d+ operations, .* s, in \d+ runs, \d+\.\d s\n\n")
+                Message("shrinking", store=store).assert_in(done.out)
+                Message("operation-fault-node-operations", operations=left[0], faults=left[1], nodes=left[2]).assert_in(
+                    done.out)
                 # The story fits a screen.
                 self.assertLess(done.out.count("\n"), 60, done.out)
                 # It is a run like any other: replayed, kept, and shrunk to itself.
                 again = self.gyre("replay", "store/latest", "--strict", status=1)
-                self.assertIn("\nReproduced: digest ", again.out)
+                Message("reproduced-digest").assert_in(again.out)
                 # And the bug is in it: not even a small run convicts what is right.
                 # Beside its wrapper, which leaves the arguments out: a node sees no other part of /tmp.
                 shutil.copy(runs.built(TWINS.get(program, program)), self.path("right"))
@@ -86,7 +87,7 @@ for line in sys.stdin:
         self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["site"], "exit 1: third of #")
         done = self.gyre("shrink", "store/latest", status=1)
         self.assertRegex(done.out, r"\n3 operations, 0 faults, 1 node, ")
-        self.assertRegex(done.out, r"\n +\S+s  exit  n\d ended with exit 1 at ")
+        Message("exit-ended-exit").assert_in(done.out)
 
     @runs.long
     def test_what_is_no_shorter_is_no_progress(self):
@@ -109,18 +110,18 @@ for count, line in enumerate(sys.stdin):
         with subprocess.Popen([runs.GYRE, "shrink", store, "--jobs", "1"], cwd=self.scratch, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE) as shrink:
             begun = shrink.stdout.readline() + shrink.stdout.readline()
-            self.assertRegex(begun, r"^Shrinking .*\n  time +20 -> ")
+            Message("shrinking-time").assert_in(begun)
             shrink.send_signal(signal.SIGINT)
             out, err = shrink.communicate(timeout=120)
         self.assertEqual((shrink.returncode, err), (1, ""), begun + out)
-        self.assertIn("\nInterrupted: this is the best so far.\n", begun + out)
-        self.assertIn("\nReproduced: digest ", self.gyre("replay", "store/latest", status=1).out)
+        Message("interrupted-best-far").assert_in(begun + out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1).out)
 
     def test_the_time_budget(self):
         store = self.convict(*RAFT)
         done = self.gyre("shrink", store, "--time-budget", "1", status=1)
-        self.assertIn("\nThe time budget is used up: this is the best so far.\n", done.out)
-        self.assertLess(float(re.search(r"in \d+ runs, (\d+\.\d) s", done.out).group(1)), 10)
+        Message("time-budget-best-far").assert_in(done.out)
+        self.assertLess(float(re.search(r"\d+ runs\D+(\d+\.\d) s", done.out).group(1)), 10)
 
     def test_a_place_that_cannot_be_written_is_told_before_the_search(self):
         store = self.convict(*ROWS[0][:4])
@@ -128,8 +129,7 @@ for count, line in enumerate(sys.stdin):
         for command in ("shrink", "bisect"):
             refused = self.gyre(command, store, "--store", "file/store", status=254)
             self.assertEqual((refused.out, refused.err),
-                             ("", "gyre: The run cannot be stored: cannot make directory file: Not a directory; free some "
-                                  "space or name another place with --store DIR.\n"))
+                             ("", Message("run-cannot-file-not-directory")))
 
     def test_a_program_that_has_changed(self):
         """Neither search goes on with another failure than the one that was stored."""
@@ -138,22 +138,17 @@ for count, line in enumerate(sys.stdin):
         self.write("node", "#!/bin/sh\necho no disk >&2\nexit 2\n", 0o755)
         for command in ("shrink", "bisect"):
             done = self.gyre(command, "store/latest", status=3)
-            self.assertRegex(done.err, r"^gyre: The run fails otherwise now: it was lost, and is setup-failed now: .* ended "
-                                       r"\(exit 2\) before answering init\.\nWhat has changed since: gyre replay store/latest\n$")
+            Message("run-fails-otherwise-now").assert_in(done.err)
         shutil.copy(runs.built("cpp-broadcast"), self.path("node"))
-        self.assertTrue(self.gyre("shrink", "store/latest", status=3).err.startswith(
-            "gyre: The run does not fail any more: it was lost, and is valid now.\n"))
+        Message("run-not-fail-any").assert_in(self.gyre("shrink", "store/latest", status=3).err)
 
     def test_what_does_not_fail(self):
-        self.assertEqual(self.gyre("shrink", status=254).err,
-                         "gyre: Which run? There is no store/latest here: name one, as in gyre shrink DIR\n")
+        self.assertEqual(self.gyre("shrink", status=254).err, Message("run-no-shrink-dir"))
         self.gyre("test", "-w", "echo", "--bin", runs.built("cpp-echo"), "--seed", "1", "--time-limit", "1", status=0)
         for words in ((), ("store/latest",)):
-            self.assertEqual(self.gyre("shrink", *words, status=254).err,
-                             "gyre: The run is valid; shrink needs an invalid run.\n")
+            self.assertEqual(self.gyre("shrink", *words, status=254).err, Message("run-valid-shrink-needs"))
         self.assertEqual(self.gyre("shrink", "x", "--time-budget", "soon", status=254).err,
-                         "gyre: --time-budget: 'soon' is not a length of time such as 10, 0.5 or 50us; see `gyre shrink "
-                         "--help`.\n")
+                         Message("time-budget-soon-not"))
 
 
 if __name__ == "__main__":

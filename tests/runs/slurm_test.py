@@ -48,7 +48,7 @@ class Slurm(runs.RunsTestCase):
         # The jobs run during the second failure, and squeue never recovers.
         done, arrays = self.sweep(2, f"if [ -e asked ]; then {RUN_QUEUE}; fi; touch asked; {TIMEOUT}")
         self.assertEqual(arrays, ["0-1"])
-        self.assertEqual(done.err.count("squeue failed (slurm_load_jobs error: Socket timed out"), 1, done.err)
+        self.assertEqual(done.err.count("slurm_load_jobs error: Socket timed out"), 1, done.err)
 
     def test_an_array_that_slurm_has_forgotten_has_ended(self):
         # The first array is lost without a result.

@@ -8,6 +8,7 @@ import time
 import unittest
 
 import runs
+from golden import Message
 
 PROBE = os.path.join(runs.HERE, "socket_probe.py")
 
@@ -69,7 +70,7 @@ class Sockets(runs.RunsTestCase):
         self.assertGreaterEqual(len(expected), 98)
         done, found = self.probed("--doublecheck")
         self.assertIn("determinism exact", done.out)
-        self.assertIn("did exactly the same", done.out)
+        Message("exactly-same").assert_in(done.out)
         self.assertEqual(list(found), list(expected))
         differ = {name for name in expected if found[name] != expected[name]}
         self.assertEqual(differ, set(REASONS), {name: (expected[name], found[name]) for name in differ ^ set(REASONS)})
@@ -94,7 +95,7 @@ except OSError as error: assert error.errno == 13, error
 runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py"))!r})
 """, 0o755)
         done = self.gyre("test", "-w", "echo", "--bin", node, "--node-count", "2", "--time-limit", "1", "--seed", "1", status=0)
-        self.assertIn("tried to connect to 10.0.0.77:80 and was refused (EACCES): that is no node of the run", done.out)
+        Message("tried-connect-node-run").assert_in(done.out)
 
     def test_an_answer_that_takes_long_in_real_time(self):
         # n2 computes while n1 waits for it. The kernel of n1 tries again after a second of its own clock.
@@ -238,7 +239,7 @@ runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py
                                             '"grudge": {"n1": ["n2"], "n2": ["n1"]}}\n')
         done = self.gyre("test", "-w", "echo", "--bin", node, "--nodes", "n1,n2", "--time-limit", "20", "--rate", "1", "--seed", "1",
                          "--faults", faults, "--doublecheck", status=0)
-        self.assertIn("did exactly the same", done.out)
+        Message("exactly-same").assert_in(done.out)
         run = re.search(r"gyre replay (\S+)", done.out).group(1).replace("SCRATCH", self.scratch)
         with open(os.path.join(self.scratch, run, "node-logs/n1.log"), encoding="utf8") as log:
             self.assertEqual(log.read(), "unheard TimeoutError 8\nsilent TimeoutError 11\n")

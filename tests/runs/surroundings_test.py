@@ -11,6 +11,7 @@ import time
 import unittest
 
 import runs
+from golden import Message
 
 NODE = """#!/usr/bin/env python3
 import json, os, socket, sys
@@ -41,20 +42,19 @@ class WithNode(runs.RunsTestCase):
 
 class Missed(WithNode):
     def hint(self, *words: str, **variables: str) -> str:
-        return "".join(re.findall(r"^Hint: (.*)", self.gyre(*words, env={**os.environ, **variables}, status=1).out, re.M))
+        return "".join(re.findall(r"^Hint: (.*(?:\n(?!Hint: ).+)*)", self.gyre(*words, env={**os.environ, **variables}, status=1).out, re.M))
 
     def test_file(self) -> None:
         self.node("open('conf/a b.json')")
         self.assertEqual(self.hint(*TEST), "")
         self.write("app/conf/a b.json", "1")
         for command in TEST, ("sweep", "--seeds", "1-2", *RUN):
-            self.assertEqual(self.hint(*command), "'conf/a b.json' is beside the program, but nodes begin in a directory "
-                                                  "of their own: --files app/conf copies it there.")
+            self.assertEqual(self.hint(*command), Message("conf-json-beside-program"))
         self.gyre(*TEST, "--files", "app/conf/", "--doublecheck", status=0)
         self.gyre("save", "store/latest", "app/seed.json", status=0)
         os.rename(self.path("app"), self.path("moved"))
         self.write("moved/conf/a b.json", "2")
-        self.assertIn("recorded: SCRATCH/moved/conf/a b.json\n", self.gyre("replay", "moved/seed.json", status=0).out)
+        Message("recorded-moved-conf-json").assert_in(self.gyre("replay", "moved/seed.json", status=0).out)
 
     def test_copies_are_the_nodes_own(self) -> None:
         self.node("with open('data', 'r+') as f: print(f.read(), file=sys.stderr); f.write('b'); f.flush(); os.fsync(f)")
@@ -103,38 +103,37 @@ class Missed(WithNode):
         self.node()
         self.write("node", "x" * (2 << 20))
         for files, complaint in (
-                ("none", "'none' does not exist"),
-                (".", "'.' holds all of this directory; name the files and folders in it that nodes need"),
-                ("node,app/node", "'app/node' has the name of another one; name their folders instead")):
-            self.assertEqual(self.gyre(*TEST, "--files", files, status=254).err, f"gyre: --files: {complaint}.\n")
+                ("none", Message("none-not-exist")),
+                (".", Message("holds-directory-name-files")),
+                ("node,app/node", Message("app-node-name-another"))):
+            self.assertEqual(self.gyre(*TEST, "--files", files, status=254).err, complaint)
         self.assertEqual(self.gyre(*TEST, "--files", "node", "--max-files", 1, status=254).err,
-                         "gyre: starting n1: --files: cannot copy SCRATCH/node: No space left on device; --max-files "
-                         "gives nodes more space.\n")
+                         Message("starting-files-cannot-copy"))
 
     def test_variable(self) -> None:
         self.node(echo="os.environ['DB_URL']")
-        self.assertEqual(self.hint(*TEST), "nodes do not inherit your variables: --env DB_URL=VALUE sets this one.")
-        self.assertEqual(self.hint(*TEST, DB_URL="x"), "nodes do not inherit your variables: --env DB_URL passes this one on.")
+        self.assertEqual(self.hint(*TEST), Message("nodes-do-value-sets-one"))
+        self.assertEqual(self.hint(*TEST, DB_URL="x"), Message("nodes-do-passes-one"))
         self.node("{}['LEADER']")
         self.assertEqual(self.hint(*TEST), "")
 
     def test_localhost(self) -> None:
         self.node("socket.create_connection(('localhost', 5432))")
-        self.assertIn("localhost is the node, not this machine", self.hint(*TEST))
+        Message("localhost-node-not-machine").assert_in(self.hint(*TEST))
 
     def test_peers_that_refuse(self) -> None:
         self.node(echo="body.update(type='error', code=11, text='ConnectionRefusedError(111)')")
-        self.assertIn("must listen on 0.0.0.0", self.hint(*TEST, "--nodes", "n2"))
+        Message("must-listen").assert_in(self.hint(*TEST, "--nodes", "n2"))
 
     def test_a_run_that_is_over_before_its_first_fault(self) -> None:
         self.node()
         test = (*TEST, "--time-limit", "0.01", "--nemesis", "kill")
-        self.assertIn("before the first fault", self.gyre(*test, status=0).out)
+        Message("before-first-fault").assert_in(self.gyre(*test, status=0).out)
         self.assertNotIn("Hint", self.gyre(*test, "--nemesis-interval", "1").out)
 
     def test_server(self) -> None:
         self.node("socket.create_server(('', 80)).accept()")
-        self.assertIn("`gyre new python echo --server` writes one", self.hint(*TEST))
+        Message("new-python-echo-server").assert_in(self.hint(*TEST))
 
     def test_server_behind_an_adapter(self) -> None:
         self.gyre("new", "python", "echo", "--server", ".", status=0)
@@ -142,7 +141,7 @@ class Missed(WithNode):
         self.write("stand-in.py", "import os; os.environ['DB_URL']")
         self.assertIn("--env DB_URL=VALUE", self.hint(*test))
         self.write("stand-in.py", "import socket; socket.create_server(('', 80)).accept()")
-        self.assertRegex(self.hint(*test), r"the adapter's prepare\(\) never .*: ConnectionRefusedError")
+        Message("adapter-prepare-never").assert_in(self.hint(*test))
 
 
 class Store(WithNode):
@@ -150,8 +149,10 @@ class Store(WithNode):
         self.node(echo="body['echo'] = 0")
         for make in "mkdir store; touch store/a.go", "mkdir -p store/echo; touch store/echo/a.go", "touch store":
             before = self.shell(f"rm -rf store gyre-store; {make}; find store")
-            self.assertIn("Everything is in gyre-store/latest", self.gyre(*TEST, status=1).out)
-            self.assertIn("gyre replay gyre-store/echo/", self.gyre("explain", status=0).out)
+            out = self.gyre(*TEST, status=1).out
+            Message("everything").assert_in(out)
+            self.assertIn(" gyre-store/latest", out)
+            Message("replay-store-echo").assert_in(self.gyre("explain", status=0).out)
             self.assertEqual(self.shell("find store"), before)
 
     @unittest.skipUnless(shutil.which("git"), "git is not installed")
@@ -168,12 +169,12 @@ class Store(WithNode):
         self.node(echo="sys.exit(7)")
         for words in ("--bin", "app/node"), ():
             out = self.gyre("replay", *words, status=1).out
-            self.assertNotIn("Everything is in", out)
-        self.assertIn("\n# n1 ended with exit 7", self.shell(re.search(r"To explain it: (.*)", out).group(1)))
+            Message("everything").assert_not_in(out)
+        Message("ended-exit-3").assert_in(self.shell(re.search(r": (gyre .*; gyre explain)\n", out).group(1)))
 
     def test_doublecheck_names_the_file_that_changed(self) -> None:
         self.node(echo=f"body['more'] = open({self.changing_file()!r}).read()")
-        self.assertEqual(re.findall(r"Changed during the two runs: (.*)", self.gyre(*TEST, "--doublecheck", status=3).out),
+        self.assertEqual(re.findall(r": (SCRATCH/.*)", self.gyre(*TEST, "--doublecheck", status=3).out),
                          ["SCRATCH/changing"])
 
 
@@ -191,7 +192,7 @@ class Explained(WithNode):
                 ("no leader", "note: run with `RUST_BACKTRACE=1` environment variable to display a backtrace"),
                 ("a.rb: no (RuntimeError)", "\tfrom a.rb:2:in `<main>'")):
             self.node(echo="sys.exit(%r)" % f"starts\n{error}\n{rest}")
-            self.assertIn(f"\nThe error that it logged: {error}\n", self.explain())
+            Message("error-logged", error=error).assert_in(self.explain())
             self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["site"], f"exit 1: {error}")
 
     def test_a_crash_that_an_earlier_release_stored_is_shrunk(self) -> None:
@@ -205,24 +206,23 @@ class Explained(WithNode):
     def test_commands_work_when_pasted(self) -> None:
         self.node(echo="sys.exit(7)")
         self.gyre(*TEST, status=1)
-        self.assertIn(f"    {runs.GYRE} replay store/", self.gyre("explain", env={"PATH": "/nowhere"}).out)
+        Message("replay-store", gyre=runs.GYRE).assert_in(self.gyre("explain", env={"PATH": "/nowhere"}).out)
 
     def test_cause_of_timeouts(self) -> None:
         self.node(echo="body['in_reply_to'] = str(body['msg_id'])")
-        self.assertRegex(self.explain(), r'The likely cause: n1 sent c1 .*: c1 has sent no request "1"\. .* set in_reply_to')
+        Message("likely-cause-sent-sent").assert_in(self.explain())
 
     def test_message_that_init_waits_for(self) -> None:
         request = json.dumps({"src": "n1", "dest": "lin-kv", "body": {"type": "read", "key": 1, "msg_id": 1}})
         self.node(f"input(); print({request!r}, flush=True); input()")
-        self.assertRegex(self.explain("--latency", "8s"),
-                         r"(?s)A message from lin-kv to n1 was still on its way\..*## What happened.*n1 -> lin-kv")
+        Message("message-lin-kv-still").assert_in(self.explain("--latency", "8s"))
 
     def test_pause_ends_with_a_kill(self) -> None:
         self.node("if os.path.exists('ran'): print('again', file=sys.stderr); sys.exit(1)\n"
                   "open('ran', 'w'); print('starts', file=sys.stderr)")
         told = self.explain(*self.faults({"at": "0.1s", "f": "pause", "nodes": ["n1"]}, {"at": "0.2s", "f": "kill", "nodes": ["n1"]},
                                          {"at": "0.3s", "f": "start", "files": "kept"}, {"at": "0.9s", "f": "resume"}))
-        self.assertRegex(told, r"0\.2\d+ s  fault ends: pause: n1")
+        Message("fault-ends-pause").assert_in(told)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ import time
 import unittest
 
 import runs
+from golden import Message
 
 FLOOD = ("-w", "broadcast", "--time-limit", "2", "--rate", "20", "--latency", "10", "--p-loss", "0.05",
          "--doublecheck-ratio", "0", "--keep", "0", "--fixed")
@@ -63,7 +64,7 @@ class Sweep(runs.RunsTestCase):
                 self.assertEqual(finished, {seed: whole[seed] for seed in finished})
                 again = self.sweep("--seeds", "1-60", "--db", name, status=1)
                 self.assertIn("\n60 seeds: ", again.out)
-                self.assertIn(f"\n{len(finished)} of these were done before.\n", again.out)
+                Message("done-before-4", finished=len(finished)).assert_in(again.out)
                 self.assertEqual(self.rows(name), whole)
 
     @runs.long
@@ -100,13 +101,12 @@ class Sweep(runs.RunsTestCase):
         with self.start("--seeds", "1-100", "--db", name, preexec_fn=little_room) as sweep:
             out, err = sweep.communicate(timeout=100)
         self.assertEqual(sweep.returncode, 1, out + err)
-        self.assertRegex(err, r"gyre: cannot write full\.db: .*; the sweep continues without it\. The file keeps its "
-                              r"results, and the same command will resume from there\.\n")
+        Message("cannot-write-full-db").assert_in(err)
         self.assertIn("\n100 seeds: ", out)
         finished = len(self.rows(name))
         self.assertTrue(0 < finished < 100)
         again = self.sweep("--seeds", "1-100", "--db", name, status=1)
-        self.assertIn(f"\n{finished} of these were done before.\n", again.out)
+        Message("done-before-4", finished=finished).assert_in(again.out)
         self.assertEqual(self.rows(name), self.whole("1-100"))
 
     def test_parts_are_merged_each_seed_once(self):
@@ -116,19 +116,18 @@ class Sweep(runs.RunsTestCase):
             kind = ("--db", f"part-{part}.db") if part != 1 else ("--out", "part-1.jsonl")
             self.sweep("--seeds", "1-30", "--batch", "12", *kind, env=dict(os.environ, **{index: str(part)}))
         self.assertEqual(self.gyre("merge", "all.db", "part-0.db", "part-1.jsonl", "part-2.db", status=0).out,
-                         "30 seeds, 30 of them new; 0 came again\n")
+                         Message("seeds-them-new-came"))
         self.assertEqual(self.rows("all.db"), whole)
         # Again, and with the last line torn, as a killed job leaves it.
         torn = self.read("part-1.jsonl")[:-40]
         self.write("torn.jsonl", torn)
         self.assertEqual(self.gyre("merge", "all.db", "part-0.db", "torn.jsonl", status=0).out,
-                         "30 seeds, 0 of them new; 23 came again\n")
+                         Message("seeds-them-new-came-2"))
         self.assertEqual(self.rows("all.db"), whole)
         line = next(line for line in self.read("part-1.jsonl").splitlines() if whole[13] in line)
         self.write("other.jsonl", line.replace(whole[13], "0" * 32) + "\n")
         different = self.gyre("merge", "all.db", "other.jsonl", status=3)
-        self.assertRegex(different.err, rf"^gyre: Seed 13 did something else in other\.jsonl: \w+, digest 0{{32}}; kept is "
-                                        rf"\w+, digest {whole[13]}\.\n$")
+        self.assertEqual(different.err, Message("seed-something-else-other", whole=whole[13]))
         self.assertEqual(self.rows("all.db"), whole)
 
     def test_what_the_file_tells(self):
@@ -151,27 +150,25 @@ class Sweep(runs.RunsTestCase):
         self.sweep(*words, "--seeds", "1-7", "--db", "first.db")
         self.gyre("merge", "all.db", "first.db", "part.jsonl", status=0)
         tables = [self.gyre("sweep", "coverage", name, status=0).out for name in ("whole.db", "part.db", "all.db")]
-        self.assertEqual(tables[0].splitlines()[0], "   seeds  for instance")
-        self.assertRegex(tables[0], r"\n +12 +1  init, then topology\n")
-        self.assertRegex(tables[0], r"\n +\d+ +\d+  fault: loss\n")
+        self.assertEqual(tables[0].splitlines()[0], Message("seeds-instance"))
+        Message("init-then-topology").assert_in(tables[0])
+        Message("fault-loss").assert_in(tables[0])
         self.assertEqual(tables, tables[:1] * 3)
         statuses = [self.gyre("sweep", "status", name).out for name in ("whole.db", "part.db", "all.db")]
         line = statuses[0].splitlines()[2]
         kinds = {name: len(re.findall(f"fault: {name} ", tables[0])) for name in ("kill", "partition")}
-        self.assertEqual(line, f"faults: kill ({kinds['kill']} of its 4 kinds), loss, "
-                               f"partition ({kinds['partition']} of its 2 kinds)")
+        self.assertEqual(line, Message("faults-kill-kinds-loss", **kinds))
         for text in (*statuses, resumed.out):
             self.assertIn(f"\n{line}\n", text)
         # The parts of another sweep are refused.
         self.sweep("--seeds", "1-2", "--db", "other.db")
         self.assertEqual(self.gyre("merge", "all.db", "other.db", status=254).err,
-                         "gyre: all.db holds the seeds of another sweep: nemesis is kill,partition there and nothing here, "
-                         "nemesis-interval is 0.3 there and nothing here, partition-kinds is [\"one\",\"bridge\"] there and [] here; name another file.\n")
+                         Message("db-holds-nemesis-kill-partition"))
 
     def test_a_terminal_shows_how_far_it_is_in_one_line(self):
         shown = self.on_terminal(["sweep", *FLOOD, *PROGRAM, "--seeds", "1-6"], columns=60)
         lines = re.findall(r"\r\x1b\[K(\d of 6[^\r\x1b\n]+)", shown)  # failures are told between them
-        self.assertTrue(any(re.match(r"\d of 6 seeds, \d+ an hour, \d failures in [01] gr", line)
+        self.assertTrue(any(re.match(r"\d of 6 seeds, \d+\D+, \d fail\D+[01] ", line)
                             for line in lines), shown)
         self.assertEqual(max(map(len, lines)), 59)
 
@@ -193,14 +190,13 @@ class Sweep(runs.RunsTestCase):
         before = self.rows("x.db")
         self.write("node.sh", f"#!/bin/sh\n# mended\nexec {PROGRAM[1]}\n", 0o755)
         refused = self.gyre(*words, "--out", "x.jsonl", status=254)
-        self.assertEqual(refused.err, "gyre: x.db holds the seeds of another program: its file has changed since, or the "
-                                      "script that it is given, or an image; name another file.\n")
+        self.assertEqual(refused.err, Message("db-holds-file-changed-since"))
         # A script that an interpreter is given.
         script = ("sweep", *FLOOD, "--bin", "/bin/sh", "--seeds", "1-2", "--db", "z.db", "--", node)
         self.gyre(*script)
         self.gyre(*script)
         self.write("node.sh", f"#!/bin/sh\n# mended twice\nexec {PROGRAM[1]}\n", 0o755)
-        self.assertIn("z.db holds the seeds of another program: ", self.gyre(*script, status=254).err)
+        Message("db-holds-another-program").assert_in(self.gyre(*script, status=254).err)
         self.assertFalse(os.path.exists(self.path("x.jsonl")))
         self.assertEqual(self.rows("x.db"), before)
         # In the middle.
@@ -209,9 +205,7 @@ class Sweep(runs.RunsTestCase):
             self.wait_for("y.db", 3)
             self.write("node.sh", "#!/bin/sh\nexit 1\n", 0o755)
             out, err = sweep.communicate(timeout=60)
-        self.assertEqual((sweep.returncode, err), (254, f"gyre: {self.path('node.sh')} was written to while the sweep ran, and "
-                                                        "the seeds of two programs do not go together. What had ended is "
-                                                        "kept; sweep the new program from the beginning.\n"), out)
+        self.assertEqual((sweep.returncode, err), (254, Message("written-while-sweep-ran", path=self.path("node.sh"))), out)
         self.assertGreaterEqual(len(self.rows("y.db")), 3)
 
     def test_lines_of_a_resumed_sweep_are_of_all_its_seeds(self):
@@ -227,7 +221,7 @@ class Sweep(runs.RunsTestCase):
         self.gyre("sweep", "status", "empty.db", status=254)
         self.assertEqual(self.read("empty.db"), "")
         for word in ("status", "failures", "coverage", "show"):
-            self.assertTrue(self.gyre("sweep", word, "--help", status=0).out.startswith("Usage: gyre sweep status FILE  "))
+            Message("usage-sweep-status-file").assert_in(self.gyre("sweep", word, "--help", status=0).out)
 
     def test_bad_input(self):
         self.sweep("--seeds", "1-2", "--db", "x.db")
@@ -240,43 +234,42 @@ class Sweep(runs.RunsTestCase):
                     db.execute("INSERT INTO about VALUES('format', '2')")
         table = [
             (("sweep", *FLOOD, *PROGRAM, "--rate", "21", "--seeds", "1-2", "--db", "x.db"),
-             "x.db holds the seeds of another sweep: rate is 20 there and 21 here; name another file."),
+             Message("db-holds-rate-name-another")),
             (("sweep", *FLOOD, *PROGRAM, "--swarm", "--seeds", "1-2", "--db", "x.db"),
-             "x.db holds the seeds of another sweep: swarm is false there and true here; name another file."),
+             Message("db-holds-swarm-false-true")),
             (("sweep", *FLOOD, *PROGRAM, "--seeds", "1-2", "--batch", "1"),
-             "--batch: neither JOB_COMPLETION_INDEX nor SLURM_ARRAY_TASK_ID says which part of the seeds this is."),
+             Message("batch-neither-job-completion")),
             (("sweep", *FLOOD, *PROGRAM, "--seeds", "1-2", "--vary", "rate=5"),
-             "--vary: 'rate=5' is not a range such as latency=0..200 or p-loss=0..0.05; see `gyre sweep --help`."),
+             Message("vary-rate-not-range")),
             (("sweep", *FLOOD, *PROGRAM, "--seeds", "1-2", "--vary", "p-loss=0..2"),
-             "--p-loss: '2' is not between 0 and 1; see `gyre sweep --help`."),
+             Message("loss-not-between-see")),
             (("sweep", "status"),
-             "Which sweep? gyre sweep status FILE, gyre sweep failures FILE, gyre sweep coverage FILE, gyre sweep show "
-             "FILE [SEED]"),
-            (("sweep", "status", "none.db"), "cannot open none.db: No such file or directory"),
-            (("sweep", "status", "notes.txt"), "notes.txt is not what `gyre sweep --db` wrote; name another file."),
-            (("sweep", "failures", "empty.db"), "empty.db is not what `gyre sweep --db` wrote; name another file."),
-            (("sweep", "status", "songs.db"), "songs.db is not what `gyre sweep --db` wrote; name another file."),
+             Message("sweep-sweep-status-file")),
+            (("sweep", "status", "none.db"), Message("cannot-open-none-db")),
+            (("sweep", "status", "notes.txt"), Message("notes-txt-not-sweep")),
+            (("sweep", "failures", "empty.db"), Message("empty-db-not-sweep")),
+            (("sweep", "status", "songs.db"), Message("songs-db-not-sweep")),
             (("sweep", *FLOOD, *PROGRAM, "--seeds", "1-2", "--db", "songs.db"),
-             "songs.db is not what `gyre sweep --db` wrote; name another file."),
+             Message("songs-db-not-sweep")),
             (("sweep", "coverage", "later.db"),
-             "later.db is of another version of gyre: its format is 2, and this one knows 1; name another file."),
+             Message("later-db-another-version")),
             (("sweep", *FLOOD, *PROGRAM, "--seeds", "1-2", "--db", "later.db"),
-             "later.db is of another version of gyre: its format is 2, and this one knows 1; name another file."),
-            (("sweep", "show", "x.db", "9"), "Seed 9 has not ended."),
-            (("merge", "x.db"), "Which parts, and into which file? gyre merge all.db part-0.db part-1.jsonl"),
+             Message("later-db-another-version")),
+            (("sweep", "show", "x.db", "9"), Message("seed-not-ended")),
+            (("merge", "x.db"), Message("parts-into-file-merge")),
         ]
         for words, sentence in table:
             with self.subTest(words[-3:]):
-                self.assertEqual(self.gyre(*words, status=254).err, f"gyre: {sentence}\n")
+                self.assertEqual(self.gyre(*words, status=254).err, sentence)
         wrong = self.sweep("--seeds", "1-2", "--batch", "1", status=254,
                            env=dict(os.environ, JOB_COMPLETION_INDEX="2"))
-        self.assertEqual(wrong.err, "gyre: --batch: there is no part 2 of seeds 1-2 by 1.\n")
+        self.assertEqual(wrong.err, Message("batch-no-part-seeds"))
 
     def test_the_time_budget(self):
         # How many seeds that are, and whether one of them fails, is the machine's affair.
         done = self.sweep("--seeds", "1-100000", "--time-budget", "1", "--db", "x.db")
         self.assertIn(done.status, (0, 1), str(done))
-        self.assertTrue(done.out.endswith("\nThe time budget is used up.\n"), done.out)
+        Message("time-budget-used-up").assert_in(done.out)
         self.assertEqual(sorted(self.rows("x.db")), list(range(1, len(self.rows("x.db")) + 1)))
 
     def varied(self, *words):

@@ -9,6 +9,7 @@ import shutil
 import unittest
 
 import runs
+from golden import Message
 
 SYSTEMS = os.path.join(os.path.dirname(os.path.dirname(runs.HERE)), "workloads/adapters")
 CLUSTER = ("--node-count", "3", "--rate", "20", "--latency", "5", "--time-limit", "10", "--nemesis-interval", "3")
@@ -36,7 +37,7 @@ class Systems(runs.RunsTestCase):
                          "--doublecheck", "--json", timeout=280)
         self.assertIn(done.status, statuses, str(done))
         self.assertIn("determinism exact", done.out)
-        self.assertIn("did exactly the same", done.out)
+        Message("exactly-same").assert_in(done.out)
         succeeded = sum(op["type"] == "ok" and op["process"] != "nemesis" for op in self.history())
         self.assertGreater(succeeded, 20, str(done))
 
@@ -69,12 +70,12 @@ class Systems(runs.RunsTestCase):
                           "--latency-dist", "constant", "--rate", "120", "--concurrency", "20n", "--rpc-timeout", "4",
                           "--time-limit", "16", "--seeds", "1-30", *runs.FIRST_FAILURE, "--doublecheck",
                           "--faults", os.path.join(SYSTEMS, "etcd-stale-read.jsonl"), status=1, timeout=800)
-        self.assertRegex(found.out, r"invalid  nonlinearizable: Key \d+ ")
-        self.assertRegex(found.out, r"; [1-9]\d* run twice")
+        Message("invalid-nonlinearizable-key").assert_in(found.out)
+        Message("run-twice").assert_in(found.out)
         self.assertNotIn("leaky", found.out)
         store = re.search(r"gyre replay (store/\S+)", found.out).group(1)
         told = self.gyre("explain", store, status=0).out
-        self.assertRegex(told, r"n\d -> n2  port 2380: \d+ B  \(arrives 3\.5 s later\)")
+        self.assertRegex(told, r"n\d -> n2  port 2380: \d+ B  \(\D*3\.5 s\D*\)")
         self.assertRegex(told, r"\n    n0 -> n1  port 2380: \d+ packets, \d+ kB")
 
     @runs.wide
@@ -83,7 +84,8 @@ class Systems(runs.RunsTestCase):
                           "--rate", "60", "--concurrency", "12", "--time-limit", "30", "--seeds", "1-40", *runs.FIRST_FAILURE,
                           "--doublecheck-ratio", "0", "--faults", os.path.join(SYSTEMS, "etcd-failed-sync.jsonl"),
                           "--", "--backend-batch-interval", "2s", status=1, timeout=800)
-        self.assertRegex(found.out, r"invalid  nonlinearizable: Key \d+ ")  # and not because a server ended when its disk failed
+        Message("invalid-nonlinearizable-key").assert_in(
+            found.out)  # and not because a server ended when its disk failed
 
     @runs.wide
     def test_a_lease_of_etcd_does_not_exclude_but_its_token_protects(self):
@@ -174,7 +176,7 @@ class Systems(runs.RunsTestCase):
                  "--time-limit", "20", "--doublecheck-ratio", "0")
         # Where the cluster takes long to work again, some messages are not polled any more: unknown.
         killed = self.gyre(*sweep, "--seeds", "1-3", "--nemesis", "kill", "--jobs", "1", timeout=280).out
-        self.assertRegex(killed, r"\n3 seeds: [23] valid(, 1 unknown)?; ")
+        Message("seeds-valid").assert_in(killed)
         done = self.gyre(*sweep, "--seeds", "1-8", "--stop-after", "4", "--jobs", "1", "--nemesis", "power", status=1, timeout=280)
         self.assertRegex(done.out, "inconsistent-offsets|lost-write|unseen")
 
@@ -185,7 +187,7 @@ class Systems(runs.RunsTestCase):
         sweep = ("sweep", "--fixed", "-w", "g-set", "--bin", os.path.join(SYSTEMS, "pysyncobj_set.py"), "--node-count", "3", "--rate", "10",
                  "--latency", "5", "--time-limit", "20", "--seeds", "7-9", *runs.FIRST_FAILURE, "--doublecheck-ratio", "0",
                  "--nemesis", "kill,partition", "--nemesis-interval", "2")
-        self.assertIn("lost: Element", self.gyre(*sweep, status=1, timeout=280).out)
+        Message("lost-element").assert_in(self.gyre(*sweep, status=1, timeout=280).out)
         self.gyre(*sweep, "--", "--keep-votes", status=0, timeout=280)
 
     @runs.wide
@@ -206,7 +208,7 @@ class Systems(runs.RunsTestCase):
         shutil.copy(os.path.join(SYSTEMS, "adapter.py"), self.scratch)
         shutil.copy(os.path.join(SYSTEMS, "install"), self.scratch)
         done = self.gyre("test", "-w", "lin-kv", "--bin", adapter, "--nodes", "n1", "--seed", "1", status=1)
-        self.assertRegex(done.out, r"no-such-server is not installed: `\S+/install etcd` installs it")
+        Message("no-such-server-not").assert_in(done.out)
 
     def test_a_server_that_ends_says_why(self):
         done = self.gyre("test", "-w", "lin-kv", "--bin", system("etcd", "etcd"), "--node-count", "1", "--time-limit", "1",
@@ -216,7 +218,7 @@ class Systems(runs.RunsTestCase):
     def test_a_workload_that_an_adapter_does_not_serve(self):
         adapter = system("redis", "redis-server")
         done = self.gyre("test", "-w", "echo", "--bin", adapter, *CLUSTER, "--seed", "1", status=1)
-        self.assertIn("The adapter of redis has no method `echo`, which this workload asks for", done.out)
+        Message("adapter-redis-no-method").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import subprocess
 import unittest
 
 import runs
+from golden import Message
 
 RACE = ("-w", "unique-ids", "--bin", runs.built("bad-racy-ids"), "--nodes", "n0", "--concurrency", "10", "--rate", "1000",
         "--service-time", "5", "--time-limit", "0.2")
@@ -54,7 +55,7 @@ class Threads(runs.RunsTestCase):
             with self.subTest(order):
                 done = self.gyre("sweep", "--seeds", "1-60", *RACE, "--fixed", "--thread-schedule", order, status=1,
                                  timeout=280)
-                self.assertIn("duplicated: The id ", done.out)
+                Message("duplicated-id").assert_in(done.out)
                 self.assertNotIn("not reproduced", done.out.lower())
 
     def test_the_order_is_recorded_comes_again_and_can_be_overridden(self):
@@ -65,7 +66,7 @@ class Threads(runs.RunsTestCase):
                 break
         self.assertEqual(json.loads(self.read("store/latest/run.json"))["config"]["thread-schedule"], "random")
         again = self.gyre("replay", "store/latest", "--strict", status=1)
-        self.assertIn(f"Reproduced: digest {first.digest()}", again.out)
+        Message("reproduced-digest-3", digest=first.digest()).assert_in(again.out)
         decisions = [json.loads(line) for line in self.read("store/latest/decisions.jsonl").splitlines()]
         preempted = [dict(decision, value=0) for decision in decisions if decision["kind"] == "preempt"]
         # Without its preemptions nobody is interrupted between the counter's read and its write.

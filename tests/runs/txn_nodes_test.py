@@ -11,6 +11,7 @@ import json
 import unittest
 
 import runs
+from golden import Message
 
 LISTS, REGISTERS = "txn-list-append", "txn-rw-register"
 NEAR = ("--rate", "100", "--time-limit", "5")
@@ -70,7 +71,8 @@ class TxnNodes(runs.RunsTestCase):
         for program, workload, options, model in RIGHT:
             with self.subTest(f"{program} {workload} {model}"):
                 done = self.sweep(find(program), workload, options, model, seeds, None, status=0)
-                self.assertRegex(done.out, r"^\n(\d+) seeds?: \1 valid; \d+ run twice\n" + runs.COVERED + "$")
+                Message("seed-valid-run-twice-2").assert_in(done.out)
+                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
 
     def wrong(self, find, seeds, *words):
         for program, bug, workload, options, strong, anomaly, weak in WRONG:

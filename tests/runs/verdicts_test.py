@@ -4,6 +4,7 @@
 import unittest
 
 import runs
+from golden import Message
 
 BROADCAST = ("test", "-w", "broadcast", "--seed", "1", "--time-limit", "3", "--rate", "20", "--latency", "10", "--bin")
 UNIQUE_IDS = ("test", "-w", "unique-ids", "--seed", "1", "--time-limit", "2", "--rate", "20", "--bin")
@@ -11,9 +12,7 @@ LOSS = ("--p-loss", "0.2")
 KILL = ("--nemesis", "kill", "--nemesis-interval", "1")
 ALL_FAULTS = ("--nemesis", "partition,kill,pause", "--nemesis-interval", "1")
 PARTITION = ("--nemesis", "partition", "--nemesis-interval", "1")
-LOST = (r"lost: element \d+ is lost: process \d+ at n\d added it \(ops \d+ to \d+, \S+s to \S+s\)\. But the read "
-        r"of process \d+ at n\d \(ops \d+ to \d+, \S+s to \S+s\) began after it was known to be in the set, and did "
-        r"not return it\.")
+LOST = Message("lost-element-lost-process")
 
 # Program, options, exit status, what is said first.
 BROADCASTS = [
@@ -74,9 +73,10 @@ class Verdicts(runs.RunsTestCase):
         verdict = {0: "VALID", 1: "INVALID", 2: "UNKNOWN"}[status]
         self.assertRegex(done.out, rf"\n{verdict}  [\w-]+\n")
         if first is None:
-            self.assertNotIn("Look at this first", done.out)
+            Message("look-first").assert_not_in(done.out)
         else:
-            self.assertRegex(done.out, r"\nLook at this first:\n(?:  [A-Z].*\.\n)?  " + first)
+            Message("look-first").assert_in(done.out)
+            first.assert_in(done.report().split("\n\n")[0] + "\n")
         self.assertEqual(done.err, "")
 
     def broadcasts(self, language, find):
@@ -106,7 +106,7 @@ class Verdicts(runs.RunsTestCase):
                 faults = {op["f"] for op in self.history() if op["process"] == "nemesis"}
                 self.assertTrue(faults & {"kill", "pause"}, faults)
                 replayed = self.gyre("replay", "store/latest", status=status)
-                self.assertIn("Reproduced", replayed.out)
+                Message("reproduced-digest").assert_in(replayed.out)
 
     def test_that_nothing_succeeded_is_no_violation(self):
         # Two nodes that do not hear each other for as long as the run lasts: neither gets a majority's votes.
@@ -116,7 +116,7 @@ class Verdicts(runs.RunsTestCase):
         for options, status in [((), 2), (("--parity", "maelstrom"), 1), (("--availability", "0.5"), 1)]:
             with self.subTest(options):
                 self.check((*cut, *options, "--bin", runs.built("cpp-raft")), status,
-                           r"no-success: no (?:\w+ )?operation succeeded: (\d+) of \1 failed: no leader is known\n")
+                           Message("no-success-no-operation"))
 
     def test_that_nothing_was_read_at_the_end_is_no_pass(self):
         program = self.write("forgetful.py", FORGETFUL, 0o755)
@@ -124,14 +124,14 @@ class Verdicts(runs.RunsTestCase):
             with self.subTest(parity):
                 done = self.gyre("test", "-w", "g-counter", "--nodes", "n1", "--rate", "20", "--time-limit", "3", *parity,
                                  "--bin", program, status=2)
-                self.assertIn("\n\nNo read succeeded at the end, so nothing was checked.\n", done.out)
+                Message("no-read-succeeded-end-3").assert_in(done.out)
 
     def test_a_reply_in_the_name_of_another_node(self):
         program = self.write("node.py", REPLIES_FOR_ANOTHER, 0o755)
         done = self.gyre("test", "-w", "echo", "--node-count", "2", "--time-limit", "2", "--seed", "1", "--availability", "total",
                          "--bin", program, status=0)
         self.assertEqual(done.out.count("sent-for-another"), 1, done.out)
-        self.assertIn('n0 sent-for-another (not counted as an error): sent a message whose "src" is another node, "n1": ', done.out)
+        Message("sent-another-sent-message").assert_in(done.out)
 
     def test_unique_ids(self):
         wrong = runs.node("python/unique-ids-wrong.py")

@@ -7,6 +7,7 @@ import re
 import unittest
 
 import runs
+from golden import Message
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 
@@ -37,43 +38,38 @@ class Zoo(runs.RunsTestCase):
     def test_a_few_rows(self):
         done = self.gyre("zoo", "tests/zoo.tsv", "g-set", "--seeds", "1-3", "--rounds", "2", "--save", self.scratch,
                          "--time-budget", "120", status=0, timeout=280)
-        self.assertRegex(done.out, r"\ncpp-g-set \(g-set\) +3 +\d+\.\d  right: no alarm\n")
-        self.assertRegex(done.out, r"\ncpp-g-set overwrites \(g-set\) +\d/\d +\d+\.\d  \d ops \+ \d faults of \d+ \+ \d+, ")
-        self.assertRegex(done.out, r"\n2 bugs, 2 of them of three events or more: 2 convicted, median \d and at worst \d "
-                                   r"seeds\nshrunk to a median of \d operations and faults, at worst \d, in a median of "
-                                   r"\d+ s\nbisected to one decision 2, \d of them of a run near the one that failed; to nothing 0\n"
-                                   r"no false alarm in 3 runs of right nodes\n$")
+        Message("cpp-set-set-right").assert_in(done.out)
+        Message("cpp-set-overwrites-set").assert_in(done.out)
+        Message("bugs-them-three-events").assert_in(done.out)
+        Message("no-false-alarm").assert_in(done.out)
         self.gyre("replay", "g-set-cpp-g-set-overwrites.json", status=1)
 
     def test_what_is_not_convicted(self):
         self.write("zoo.tsv", "options\ta\t-w echo --time-limit 1\nbug\ta\tbuild/tests/nodes/cpp-echo\tlost\t1\tnothing\n"
                               "right\ta\ttests/nodes/bad/wrong-echo.py\nright\ta\t./nowhere\n")
         done = self.gyre("zoo", "zoo.tsv", "--seeds", "1-2", status=4)
-        self.assertRegex(done.out, r"\ncpp-echo \(a\) +2 +\d\.\d  NOT CONVICTED of lost\n"
-                                   r"wrong-echo\.py \(a\) +\d +\d\.\d  FALSE ALARM at seed 1\n")
-        self.assertEqual(done.err, "gyre: 1 rows are left out because their programs do not exist: nowhere.\n")
+        Message("cpp-echo-not-convicted").assert_in(done.out)
+        self.assertEqual(done.err, Message("rows-left-out-because"))
 
     def test_programs_that_cannot_be_started(self):
         self.write("node", "#!/opt/none/python3\n", 0o755)
         self.write("zoo.tsv", "options\ta\t-w echo --time-limit 1\nright\ta\t./node\nbug\ta\t./node\tlost\t1\tnothing\n")
         done = self.gyre("zoo", "zoo.tsv", "--seeds", "1-20", "--jobs", "1", status=4)
-        why = r' \(a\) +1 +\d\.\d  NO RESULT: starting n1: cannot run "SCRATCH/node": No such file or directory: '
-        self.assertEqual(len(re.findall(r"\nnode" + why, done.out)), 2, done.out)
-        self.assertNotIn("no false alarm", done.out)
+        Message("node-no-result-starting").assert_in(done.out)
+        self.assertEqual(len(re.findall(r"\nnode \(a\) +1 +\d\.\d  .*SCRATCH/node", done.out)), 2, done.out)
+        Message("no-false-alarm").assert_not_in(done.out)
 
     def test_bad_tables(self):
-        shape = ("; rows are, between tabs: options GROUP OPTIONS; right GROUP COMMAND; bug GROUP COMMAND ANOMALY|ANOMALY "
-                 "DEPTH WHAT.\n")
-        for text, why in [("bug\ta", "line 1: neither options, a right node nor a bug"),
-                          ("#\nright\ta\tx", "line 2: no options of a above"),
-                          ("options\ta\t-w echo\nbug\ta\t/bin/cat\tlost\tdeep\tx", "line 2: the depth is no number"),
-                          ("options\ta\t-w ecco\nright\ta\t/bin/cat", "line 2: There is no workload 'ecco'")]:
-            with self.subTest(why):
+        for text, why in [("bug\ta", Message("line-neither-options-right")),
+                          ("#\nright\ta\tx", Message("line-no-options-above")),
+                          ("options\ta\t-w echo\nbug\ta\t/bin/cat\tlost\tdeep\tx", Message("line-depth-no-number")),
+                          ("options\ta\t-w ecco\nright\ta\t/bin/cat", Message("line-no-workload-ecco"))]:
+            with self.subTest(text):
                 self.write("zoo.tsv", text)
                 done = self.gyre("zoo", "zoo.tsv", status=254)
-                self.assertTrue(done.err.startswith(f"gyre: zoo.tsv: {why}") and done.err.endswith(shape), done.err)
-        self.assertEqual(self.gyre("zoo", "none.tsv", status=254).err,
-                         "gyre: cannot open none.tsv: No such file or directory.\n")
+                why.assert_in(done.err)
+                Message("rows-between-tabs-options").assert_in(done.err)
+        self.assertEqual(self.gyre("zoo", "none.tsv", status=254).err, Message("cannot-open-none-tsv"))
 
     @runs.wide
     def test_all(self):

@@ -4,7 +4,6 @@
 import glob
 import json
 import os
-import re
 import sqlite3
 import sys
 import tarfile
@@ -15,10 +14,10 @@ sys.path += [f"{STORED}/../runs", f"{STORED}/../web"]
 
 import runs  # noqa: E402
 import serving  # noqa: E402
+from golden import Message  # noqa: E402
 
 RELEASES = sorted(glob.glob(f"{STORED}/*.tar.xz"))
 MADE_IN = "/tmp/gyre-stored"  # where the runs had their program
-OTHER_RULES = "Gyre's rules have changed since this run was recorded: only the verdict counts, digests are not compared."
 STATUS = {True: 0, False: 1, "unknown": 2}
 SWEEP = ("sweep", "-w", "lin-kv", "--bin", "./node.py", "--node-count", "2", "--time-limit", "1", "--concurrency", "4n", "--keep", "0")
 
@@ -55,13 +54,16 @@ class Stored(runs.RunsTestCase):
                                  ["None", "bad-line", "exit", "nonlinearizable"])
                 for run, result in stored:
                     told = self.gyre("explain", run, status=0).out
-                    self.assertIn("Nothing is wrong" if result["valid"] else "# ", told)
+                    if result["valid"]:
+                        Message("nothing-wrong").assert_in(told)
+                    else:
+                        self.assertIn("# ", told)
                     self.assertRegex(self.gyre("journal", run, status=0).out, r"\n +\S+  phase     end\n")
                     self.gyre("journal", "--connections", run, status=0)
                     checked = self.gyre("check", "--json", run)
                     self.assertIn(checked.json()["valid"], (True, result["valid"]), str(checked))
                     self.gyre("plot", run, status=0)
-                    self.assertEqual(self.gyre("diff", run, run, status=0).out, "The two runs did the same.\n")
+                    self.assertEqual(self.gyre("diff", run, run, status=0).out, Message("two-runs-same"))
 
     def test_each_run_can_be_done_again(self):
         for archive in RELEASES:
@@ -69,17 +71,17 @@ class Stored(runs.RunsTestCase):
                 self.open(archive)
                 for run, result in self.stored_runs():
                     again = self.gyre("replay", run, "--strict", status=STATUS[result["valid"]])
-                    self.assertIn(f"\n{OTHER_RULES}\n", again.out)
+                    Message("rules-changed-not-compared").assert_in(again.out)
                     self.gyre("save", run, "again.json", "--update" if os.path.exists(self.path("again.json")) else "--story=kept", status=0)
                     kept = self.gyre("replay", "again.json", status=STATUS[result["valid"]]).out
-                    self.assertRegex(kept, r"\nAs expected: .*\n$")
+                    Message("expected-4").assert_in(kept)
                 seeds = self.gyre("replay", "seeds", "--strict", status=0)
-                self.assertIn("\n4 seeds: 4 as expected\n", seeds.out)
+                Message("seeds-expected-2").assert_in(seeds.out)
                 wrong = next(run for run, result in self.stored_runs() if result["anomaly"] == "nonlinearizable")
                 for search in ("shrink", "bisect"):
                     done = self.gyre(search, wrong, "--time-budget", "1", "--store", "searched")
                     self.assertIn(done.status, (0, 1, 2), str(done))
-                    self.assertIn("Gyre's rules have changed since this run was recorded", done.out)
+                    Message("rules-changed-run-recorded").assert_in(done.out)
 
     def test_the_web_page_has_them(self):
         for archive in RELEASES:
@@ -103,7 +105,7 @@ class Stored(runs.RunsTestCase):
                 for word in ("status", "failures", "coverage", "show"):
                     self.assertIn(self.gyre("sweep", word, "sweep.db").status, (0, 1), word)
                 merged = self.gyre("merge", "all.db", "sweep.db", "part.db", "sweep.jsonl", status=0)
-                self.assertEqual(merged.out, "5 seeds, 5 of them new; 3 came again\n")
+                self.assertEqual(merged.out, Message("seeds-them-new-came-3"))
                 resumed = self.gyre(*SWEEP, "--rate", "60", "--seeds", "1-6", "--db", "all.db", "--out", "out.jsonl", status=1)
                 self.assertRegex(resumed.out, r"\n6 seeds: ")
                 lines = [json.loads(line) for line in self.read("out.jsonl").splitlines()]
@@ -112,7 +114,7 @@ class Stored(runs.RunsTestCase):
                 self.gyre(*SWEEP, "--rate", "60", "--seeds", "1-2", "--db", "today.db", status=1)
                 self.assertEqual(self.gyre("merge", "all.db", "today.db", status=0).err, "")
                 refused = self.gyre(*SWEEP, "--rate", "7", "--seeds", "1-6", "--db", "sweep.db", status=254)
-                self.assertIn("sweep.db holds the seeds of another sweep: rate is 60 there and 7 here; ", refused.err)
+                Message("sweep-db-holds-seeds").assert_in(refused.err)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Whole runs of build/gyre: exit status and everything it prints, against tests/golden/runs.
 
-usage: whole_runs.py GYRE SOURCE BUILD [NAME...]    (GYRE_UPDATE_GOLDEN=1 writes the texts anew)
+usage: whole_runs.py GYRE SOURCE BUILD [NAME...]    (tests/golden/update rewrites the texts)
 
 What differs from machine to machine is replaced before comparing: paths, wall time, digests, names in the store, and
 virtual times, which hang on how often a node's language reads the clock.
@@ -12,6 +12,8 @@ import re
 import subprocess
 import sys
 import tempfile
+
+from golden import update_file
 
 ECHO = ["test", "-w", "echo", "--node-count", "2", "--time-limit", "2", "--rate", "5", "--seed", "1", "--bin"]
 FLOOD = ["test", "-w", "broadcast", "--time-limit", "5", "--rate", "20", "--latency", "10", "--seed", "1", "--bin"]
@@ -74,11 +76,11 @@ def main():
             continue
         got_status, text = run(gyre, words, places)
         golden_path = f"{source}/tests/golden/runs/{name}.txt"
-        if os.environ.get("GYRE_UPDATE_GOLDEN"):
-            with open(golden_path, "w", encoding="utf-8") as file:
-                file.write(text)
         golden = ""
-        if os.path.exists(golden_path):
+        if os.environ.get("GYRE_UPDATE_GOLDEN"):
+            update_file(golden_path, text)
+            golden = text
+        elif os.path.exists(golden_path):
             with open(golden_path, encoding="utf-8") as file:
                 golden = file.read()
         if got_status != status:

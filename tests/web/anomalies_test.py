@@ -12,6 +12,7 @@ import tempfile
 import unittest
 
 from browser import Browser
+from golden import Message
 from serving import BUILD, GYRE, Server
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -81,16 +82,16 @@ class Anomalies(unittest.TestCase):
         # Write skew: each missed what the other wrote.
         self.open("write-skew")
         headline = browser.text("#headline")
-        self.assertRegex(headline, r"^(c\d+) at n1 did not see (c\d+)'s \d+ in key \d+, and \2 at n1 did not see \1's \d+ in key \d+\.$")
+        self.assertEqual(headline, Message("not-see-key-not-2"))
         self.assertEqual(browser.js("return document.querySelectorAll('#headline .wrong').length;"), 2)
         self.assertEqual(browser.js(missed), [f"without {value}" for value in re.findall(r"'s (\d+)", headline)])
         # A client with several transactions: they are numbered from top to bottom, and the moments use their numbers.
         self.open("rw-register")
-        self.assertRegex(browser.text("#headline"), r"^(c\d at n\d did not see c\d's \d+ in key \d+(, and |\.$)){2}")
+        Message("not-see-key-not-3").assert_in(browser.text("#headline"))
         self.assertEqual(browser.js(rows), ["T1", "T2", "T3", "T4"])
         self.assertEqual(len(browser.js(missed)), 2)
         moments = browser.js("return [...document.querySelectorAll('.moments li')].map((li) => li.innerText);")
-        self.assertEqual(sum(bool(re.search(r"T\d reads key \d+ without T\d's \d+\.", moment)) for moment in moments), 2)
+        self.assertEqual(sum(bool(re.search(r"T\d read\D+\d+ without T\d's \d+", moment)) for moment in moments), 2)
 
 
 if __name__ == "__main__":

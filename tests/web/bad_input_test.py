@@ -10,6 +10,7 @@ import sys
 import time
 import unittest
 
+from golden import Message
 from serving import GYRE, NODES, Server, ServeTestCase, make_run
 
 EVIL_NODE = r"""#!/usr/bin/env python3
@@ -43,7 +44,8 @@ class BadInput(ServeTestCase):
             status, headers, body = server.get(f"/picture/{self.run_id}/{name}")
             self.assertEqual(status, 200)
             self.assertIn("sandbox", headers["Content-Security-Policy"])
-            self.assertIn(b"virtual time" if name.startswith(("latency", "rate")) else b"Time goes down", body)
+            caption = Message("virtual-time") if name.startswith(("latency", "rate")) else Message("time-goes-down")
+            caption.assert_in(body.decode())
         status, headers, body = server.get(f"/file/{self.run_id}/run.json?download=1")
         self.assertEqual((status, headers["Content-Disposition"]), (200, "attachment"))
         self.assertEqual(json.loads(body)["result"]["seed"], 1)
@@ -52,15 +54,13 @@ class BadInput(ServeTestCase):
     def test_no_store(self):
         done = gyre("serve", "--port", "0", self.path("none"))
         self.assertEqual(done.returncode, 254)
-        self.assertEqual(done.stderr, f"gyre: There is no store at {self.path('none')}: name the directory that "
-                                      "`gyre test --store` wrote, store if none was named.\n")
+        self.assertEqual(done.stderr, Message("no-store-name-directory", path=self.path("none")))
 
     def test_port_taken(self):
         server = self.serve()
         done = gyre("serve", "--port", str(server.port), self.store)
         self.assertEqual(done.returncode, 254)
-        self.assertEqual(done.stderr, f"gyre: Cannot listen on 127.0.0.1:{server.port}: Address already in use; name "
-                                      "another with --port, or --port 0 for any that is free.\n")
+        self.assertEqual(done.stderr, Message("cannot-listen-address-already", port=server.port))
 
     def test_loopback_only(self):
         server = self.serve()
@@ -108,33 +108,33 @@ class BadInput(ServeTestCase):
         self.assertEqual(listed["writing"], 1)
         by_id = {run["id"]: run for run in listed["runs"]}
         self.assertEqual(len(by_id), 3)
-        self.assertEqual(by_id["echo/half"]["error"], "run.json is not whole, or not one of this version of gyre")
-        self.assertIn("cannot open", by_id["echo/empty"]["error"])
+        self.assertEqual(by_id["echo/half"]["error"], Message("run-json-not-one-version"))
+        Message("cannot-open-2").assert_in(by_id["echo/empty"]["error"])
         problems = server.json("/api/run/echo/half")[1]["problems"]
         self.assertEqual(len(problems), 1)
-        self.assertTrue(problems[0].startswith("run.json is not whole: "), problems)
+        Message("run-json-not-whole-2").assert_in(problems[0])
         self.assertEqual(server.json("/api/run/echo/empty")[1]["problems"], [
-            "run.json is missing: the run is not whole, or not one of gyre's",
-            "results.json is missing: the run is not whole, or not one of gyre's",
-            "history.jsonl is missing", "journal is missing"])
+            Message("run-json-missing-run"),
+            Message("results-json-missing-run"),
+            Message("history-jsonl-missing"), Message("journal-missing")])
         overview = server.json("/api/overview/echo/half")[1]
-        self.assertRegex(overview["damage"], "a torn record at byte [0-9]+; the records before it are good$")
+        Message("torn-record-byte-records").assert_in(overview["damage"])
         self.assertGreater(overview["messages"], 20)
         status, answer = server.json("/api/calls/echo/half")
         self.assertEqual(status, 422)
         self.assertIn("history.jsonl", answer["error"])
-        self.assertIn("cannot open", server.json("/api/overview/echo/empty")[1]["error"])
-        self.assertEqual(server.json("/api/run/echo/none"), (404, {"error": "There is no run echo/none in this store."}))
+        Message("cannot-open-2").assert_in(server.json("/api/overview/echo/empty")[1]["error"])
+        self.assertEqual(server.json("/api/run/echo/none"), (404, {"error": Message("no-run-echo-none")}))
         done = gyre("plot", self.path("echo/half"))
         self.assertEqual(done.returncode, 254)
-        self.assertIn("run.json cannot be read", done.stderr)
+        Message("run-json-cannot-read").assert_in(done.stderr)
 
     def test_anomalies_beyond_the_history(self):
         for witness in ({"cycle": [[0, 1], [99999, 100000]]}, {"op": [99999]}, {"cycle": [[-1]]}):
             with open(self.path(self.run_id, "results.json"), "w", encoding="utf-8") as file:
                 json.dump({"anomalies": [{"kind": "G0", "text": "", "witness": witness}]}, file)
             self.assertEqual(self.serve().json(f"/picture/{self.run_id}/anomaly-0.svg"),
-                             (422, {"error": "It names operations that are not in the history."}))
+                             (422, {"error": Message("names-operations-not-history")}))
 
     def test_journal_of_another_version(self):
         with open(self.path(self.run_id, "journal"), "r+b") as file:
@@ -143,7 +143,7 @@ class BadInput(ServeTestCase):
         server = self.serve()
         status, answer = server.json(f"/api/overview/{self.run_id}")
         self.assertEqual(status, 422)
-        self.assertRegex(answer["error"], "journal .*/journal has format version 9; this gyre reads version 1")
+        Message("journal-journal-format-version").assert_in(answer["error"])
 
     def test_journal_of_5_gb(self):
         path = self.path(self.run_id, "journal")
@@ -153,8 +153,7 @@ class BadInput(ServeTestCase):
         server = self.serve()
         begin = time.monotonic()
         overview = server.json(f"/api/overview/{self.run_id}")[1]
-        self.assertEqual(overview["damage"].split(": ", 1)[1],
-                         f"a damaged record at byte {size}; the records before it are good")
+        self.assertEqual(overview["damage"].split(": ", 1)[1], Message("damaged-record-byte-records", size=size))
         self.assertGreater(overview["messages"], 20)
         files = {file["path"]: file["size"] for file in server.json(f"/api/run/{self.run_id}")[1]["files"]}
         self.assertEqual(files["journal"], 5 << 30)
@@ -173,7 +172,7 @@ class BadInput(ServeTestCase):
             file.write(whole[:len(whole) // 2])
         server = self.serve()
         first = server.json(f"/api/overview/{self.run_id}")[1]
-        self.assertIn("a torn record", first["damage"])
+        Message("torn-record").assert_in(first["damage"])
         with open(path, "wb") as file:
             file.write(whole)
         second = server.json(f"/api/overview/{self.run_id}")[1]

@@ -14,6 +14,7 @@ import time
 import unittest
 
 from bad_input_test import EVIL_NODE
+from golden import Message
 from browser import Browser
 from serving import GYRE, NODES, Server, make_run
 
@@ -79,9 +80,9 @@ class Page(unittest.TestCase):
     def test_list(self):
         browser = self.browser
         self.open_list()
-        self.assertEqual(browser.text("#summary"), "4 of 4 runs: 2 invalid, 1 valid, 1 not readable")
+        self.assertEqual(browser.text("#summary"), Message("runs-invalid-valid-not"))
         # A failed run has its story's sentence.
-        self.assertRegex(browser.text(f"td.text[data-run='{self.lost}']"), r"^Element \d+ was stored at n\d\.")
+        Message("element-stored").assert_in(browser.text(f"td.text[data-run='{self.lost}']"))
         browser.whole_page("list-1280", 1280)
         browser.js("const s = document.querySelector('#verdict'); s.value = 'invalid'; s.dispatchEvent(new Event('change'));")
         self.assertEqual(browser.js("return document.querySelectorAll('tbody tr').length;"), 2)
@@ -107,11 +108,11 @@ class Page(unittest.TestCase):
         x, y, number = self.place_of("m.kind === 'client' && m.fate === 0 && m.sourceLane.role === 'client'")
         browser.mouse("mouseMoved", x, y)
         browser.wait("!document.querySelector('.tip').hidden && document.querySelector('.tip').innerText.includes('sent ')")
-        self.assertRegex(browser.text(".tip"), r"c\d → n\d sent \d+\.\d+s, taken\s*\{")
+        Message("sent-taken").assert_in(browser.text(".tip"))
         browser.screenshot("hover-1280")
         browser.click_at(x, y)
         browser.wait("document.querySelector('#selected-message')")
-        self.assertIn(f"number {number}, ", browser.text("#selected-message"))
+        Message("number", number=number).assert_in(browser.text("#selected-message"))
         self.hash(f"msg={number}")
         browser.wait("document.querySelector('#selected-operation')")
         browser.wait("window.gyre.diagram.chain.size > 1 && window.gyre.diagram.chain.has(arguments[0])", number)
@@ -146,7 +147,7 @@ class Page(unittest.TestCase):
         browser = self.browser
         self.open_run(self.lost)
         browser.click("#found summary")
-        self.assertIn("is lost: process", browser.text("#anomalies"))
+        Message("lost-process").assert_in(browser.text("#anomalies"))
         browser.js("document.querySelector('.picture').scrollIntoView();")
         browser.wait("document.querySelector('.picture').complete && document.querySelector('.picture').naturalWidth > 0")
         browser.whole_page("anomaly-1280", 1280)
@@ -167,7 +168,8 @@ class Page(unittest.TestCase):
         self.assertTrue(0 < alone < every, (alone, every))
         self.assertTrue(browser.js("const {painter, chain} = window.gyre.diagram; return painter.drawn.every((m) => chain.has(m.number));"))
         browser.wait("document.querySelector('#diagram-note').textContent.includes(arguments[0])",
-                     f"only messages that belong to op {position} are drawn")
+                     f" op {position}")
+        Message("only-messages-of-operation", position=position).assert_in(browser.text("#diagram-note"))
         self.hash("alone=1")
         browser.screenshot("alone-1280")
         browser.click("#alone")
@@ -194,14 +196,15 @@ class Page(unittest.TestCase):
         # In a fault the moment says who does not hear whom.
         fault = browser.js("const fault = window.gyre.run.faults.find((f) => f.to - f.from > 1e8); return fault.from + 1e7;")
         browser.js("const i = document.querySelector('#cursor'); i.value = arguments[0] / 1e9 + 's'; i.dispatchEvent(new Event('change'));", fault)
-        browser.wait("document.querySelector('#moment').innerText.includes('hears nothing from')")
+        browser.wait("/n\\d \\D+ from n\\d/.test(document.querySelector('#moment').innerText)")
+        Message("hears-nothing").assert_in(browser.text("#moment"))
         browser.whole_page("cursor-1280", 1280)
 
     def test_deep_link(self):
         browser = self.browser
         self.open_run(self.valid, "#t=4.5s&msg=700&from=4.4s&to=4.6s")
         browser.wait("document.querySelector('#selected-message')")
-        self.assertIn("number 700, ", browser.text("#selected-message"))
+        Message("number-2").assert_in(browser.text("#selected-message"))
         self.assertEqual(browser.js("return document.querySelector('#cursor').value;"), "4.500s")
         view = browser.js("const {from, to} = window.gyre.run.view; return [from, to];")
         self.assertEqual([round(ns / 1e6) for ns in view], [4400, 4600])
@@ -308,7 +311,7 @@ class Page(unittest.TestCase):
             browser.size(width, 900)
             browser.open(server.address)
             browser.wait("document.querySelectorAll('#sweeps .field svg').length === 3")
-            self.assertEqual(browser.text("#news"), "<b>node is fixed.")
+            self.assertEqual(browser.text("#news"), Message("node-fixed"))
             self.assertLessEqual(browser.js("return document.documentElement.scrollWidth;"), width)
             # The same seed is in the same column.
             columns = browser.js("""return [...document.querySelectorAll('.program')].at(-1).querySelectorAll('.field svg').length &&
@@ -319,7 +322,7 @@ class Page(unittest.TestCase):
         box = browser.js("""const field = document.querySelector('.field'); field.scrollIntoView({block: 'center'});
             const box = field.getBoundingClientRect(); return [box.left, box.top + box.height / 2];""")
         browser.mouse("mouseMoved", box[0] + 30, box[1])
-        self.assertRegex(browser.text(".program .sum"), r"^seed 2 (valid|fails: lost)$")
+        self.assertEqual(browser.text(".program .sum"), Message("seed"))
         browser.click_at(box[0] + 30, box[1])
         browser.wait("document.querySelector('#seed')?.innerText.match(/Seed s?2: /)")
         browser.open(server.address)
@@ -343,12 +346,12 @@ class Page(unittest.TestCase):
         self.assertIn("invalid", states)
         browser.open(server.address)
         browser.wait("document.querySelector('#sweeps .field svg')")
-        self.assertEqual(browser.text("#news"), "cpp-broadcast-flood fails.")
+        self.assertEqual(browser.text("#news"), Message("cpp-broadcast-flood-fails"))
         browser.js("document.querySelector('#sweeps .field').click();")
         browser.wait("document.querySelectorAll('#squares .square').length === 12")
         shown = "return [...document.querySelectorAll('#squares .square')].map((square) => square.classList[1]);"
         self.assertEqual(browser.js(shown), states)
-        self.assertIn(f"lost, {states.count('invalid')} seeds", browser.text("#groups"))
+        Message("lost-seeds", invalid=states.count("invalid")).assert_in(browser.text("#groups"))
         browser.whole_page("sweep-1280", 1280)
         # One that was not stored has its command, for this seed alone.
         if "valid" in states:
@@ -366,7 +369,8 @@ class Page(unittest.TestCase):
         browser.click("#seed a")
         browser.wait("document.querySelector('#run-verdict')?.innerText.toLowerCase() === 'invalid'")
         browser.open(f"{server.address}sweep/none")
-        browser.wait("document.querySelector('.problem')?.innerText === 'There is no sweep none in this store.'")
+        browser.wait("document.querySelector('.problem')?.innerText.includes('none')")
+        self.assertEqual(browser.text(".problem"), Message("no-sweep-none-store-2"))
         browser.complaints()
 
     def test_broken(self):
@@ -374,11 +378,12 @@ class Page(unittest.TestCase):
         browser.open(f"{self.server.address}run/echo/20300101T120000-3-broken")
         browser.wait("[...document.querySelectorAll('.problem')].length >= 5")
         text = browser.js("return document.body.innerText;")
-        self.assertIn("run.json is missing: the run is not whole, or not one of gyre's", text)
-        self.assertIn("cannot open", text)
+        Message("run-json-missing-run-2").assert_in(text)
+        Message("cannot-open-2").assert_in(text)
         browser.screenshot("broken-1280")
         browser.open(f"{self.server.address}run/echo/none")
-        browser.wait("document.querySelector('.problem')?.innerText === 'There is no run echo/none in this store.'")
+        browser.wait("document.querySelector('.problem')?.innerText.includes('echo/none')")
+        self.assertEqual(browser.text(".problem"), Message("no-run-echo-none"))
         # The failures are what was asked for.
         self.browser.complaints()
 

@@ -12,6 +12,7 @@ import tempfile
 import unittest
 
 from bad_input_test import EVIL_NODE
+from golden import Message
 from browser import Browser
 from serving import GYRE, NODES, Server, make_run
 
@@ -110,26 +111,25 @@ class Story(unittest.TestCase):
     def test_the_failure_comes_first(self):
         browser = self.browser
         self.open(self.lost)
-        sentence = r"^Element (\d+) was stored at n\d\. [\d.]+ m?s later, n\d answered without it\.$"
-        self.assertRegex(browser.text("#headline"), sentence)
-        self.assertEqual(browser.text("#headline .wrong"), "without it")
+        Message("element-stored-answered-without").assert_in(browser.text("#headline"))
+        self.assertEqual(browser.text("#headline .wrong"), Message("without"))
         moments = browser.js("return [...document.querySelectorAll('.moments li')].map((li) => li.innerText);")
         self.assertGreaterEqual(len(moments), 2)
-        self.assertIn("is not among the elements", moments[-1])
+        Message("not-among-elements").assert_in(moments[-1])
         # The checker's own words are a click away.
         self.assertFalse(browser.js("return document.querySelector('#checker').open;"))
         browser.click("#checker summary")
-        self.assertIn("is lost: process", browser.text("#checker pre"))
+        Message("lost-process").assert_in(browser.text("#checker pre"))
         # Other failures of the run, and a place in the address for each.
         first = browser.text("#headline")
         browser.click(".tabs [aria-pressed]:nth-of-type(2)")
         second = browser.text("#headline")
-        self.assertRegex(second, sentence)
+        Message("element-stored-answered-without").assert_in(second)
         self.assertNotEqual(second, first)
         self.hash("failure=2")
         self.open(self.lost, "#failure=2")
         self.assertEqual(browser.text("#headline"), second)
-        self.assertEqual(browser.text(".tabs [aria-pressed=true]"), f"element {re.match(sentence, second)[1]}")
+        self.assertEqual(browser.text(".tabs [aria-pressed=true]"), f"element {re.search(r'[Ee]lement ([0-9]+)', second)[1]}")
 
     def test_it_begins_at_the_cause(self):
         browser = self.browser
@@ -139,7 +139,7 @@ class Story(unittest.TestCase):
         for command in ("bisect", "shrink"):
             subprocess.run([GYRE, command, os.path.join(self.store, run), "--store", self.store], capture_output=True, check=False)
         self.open(run)
-        self.assertRegex(browser.text("#cause .answer"), r"^Why: n0 got read_ok \(value 2\) from lin-kv, .* after write_ok")
+        Message("why-got-read-ok").assert_in(browser.text("#cause .answer"))
         self.assertFalse(browser.js("return document.querySelector('#excerpt').open;"))
         least, text = browser.js(CONTRASTS, "#story")[0]
         self.assertGreaterEqual(least, 4.5, text)
@@ -158,11 +158,11 @@ class Story(unittest.TestCase):
     def test_the_excerpt_of_the_journal(self):
         browser = self.browser
         self.open(self.stale)
-        self.assertRegex(browser.text("#excerpt summary"), r"^From the journal: 140 of \d{4,} messages")
+        Message("journal-messages").assert_in(browser.text("#excerpt summary"))
         rows = browser.js("return [...document.querySelectorAll('#excerpt tr')].map((tr) => [...tr.cells].map((td) => td.textContent));")
         times = [float(time.removesuffix(" s")) for time, _, _ in rows]
         self.assertEqual(times, sorted(times))
-        self.assertIn("fault begins", [who for _, who, _ in rows])
+        Message("fault-begins").assert_in("\n".join(who for _, who, _ in rows))
         # The election is rare, and the picture has only the operations that show the failure.
         self.assertTrue(any("request_vote" in what for _, _, what in rows))
         self.assertEqual(browser.js("return document.querySelectorAll('#excerpt .heading').length;"),
@@ -173,9 +173,9 @@ class Story(unittest.TestCase):
     def test_the_picture(self):
         browser = self.browser
         self.open(self.stale)
-        self.assertRegex(browser.text("#headline"), r"^Key \d+ (had become|was|could only be) .*(returned|found) ")
+        Message("key-2").assert_in(browser.text("#headline"))
         drawn = browser.js("""return [...document.querySelectorAll('.picture-of-failure .operation.wrong text')].map((t) => t.textContent).join(' ');""")
-        self.assertRegex(drawn, r"key \d+, expected \S+")
+        Message("key-expected").assert_in(drawn)
         self.assertGreaterEqual(browser.js("return document.querySelectorAll('.band rect').length;"), 2)
         browser.screenshot("story-1280")
         # Hovering shows what was sent.
@@ -204,7 +204,8 @@ class Story(unittest.TestCase):
         marks = browser.js("return [...document.querySelectorAll('.strip .failure title')].map((title) => title.textContent);")
         self.assertEqual(len(marks), browser.js("return document.querySelectorAll('.tabs [aria-pressed]').length;"))
         self.assertEqual(marks[0], browser.text("#headline"))
-        self.assertIn(f"{len(marks)} failures", browser.js("return document.querySelector('.strip').getAttribute('aria-label');"))
+        Message("failures", marks=len(marks)).assert_in(
+            browser.js("return document.querySelector('.strip').getAttribute('aria-label');"))
         browser.js("document.querySelectorAll('.strip .failure')[1].dispatchEvent(new MouseEvent('click', {bubbles: true}));")
         self.assertEqual(browser.text("#headline"), marks[1])
         self.hash("failure=2")
@@ -215,10 +216,10 @@ class Story(unittest.TestCase):
     def test_transactions_that_missed_one_another(self):
         browser = self.browser
         self.open(self.cycle)
-        said = re.fullmatch(r"(c\d+) at n\d read key \d+ twice, once with (c\d+)'s (\d+) and once without it\.", browser.text("#headline"))
-        self.assertIsNotNone(said, browser.text("#headline"))
+        Message("read-key-twice-once").assert_in(browser.text("#headline"))
+        said = re.search(r"'s (\d+)", browser.text("#headline"))
         missed = browser.js("return document.querySelector('.sight.missed text').textContent;")
-        self.assertEqual(missed, f"without {said.group(3)}")
+        self.assertEqual(missed, f"without {said[1]}")
         browser.screenshot("story-cycle-1280")
 
     def test_step_by_step(self):
@@ -227,7 +228,7 @@ class Story(unittest.TestCase):
         place = "return document.querySelector('.operation.wrong rect').getBBox().x;"
         before = browser.js(place)
         halfway = browser.js(f"document.querySelectorAll('.switch button')[1].click(); {place}")  # at once: a glide is short
-        self.assertEqual(browser.text(".switch [aria-pressed=true]"), "Step by step")
+        self.assertEqual(browser.text(".switch [aria-pressed=true]"), Message("step-step"))
         browser.wait(f"Math.abs((() => {{ {place} }})() - arguments[0]) > 10", before)
         browser.wait("(window.last === (window.last = document.querySelector('.operation.wrong rect').getBBox().x))")
         self.assertNotEqual(browser.js(place), halfway)  # it glides
@@ -254,7 +255,7 @@ class Story(unittest.TestCase):
         browser.key("n")
         self.assertNotEqual(browser.text("#headline"), first)
         browser.key("t")
-        self.assertEqual(browser.text(".switch [aria-pressed=true]"), "Step by step")
+        self.assertEqual(browser.text(".switch [aria-pressed=true]"), Message("step-step"))
         # Every control can be reached by Tab, and says so.
         reached = set()
         for _ in range(40):
@@ -273,7 +274,7 @@ class Story(unittest.TestCase):
         self.assertTrue(any("<b>silence</b> is over" in text for text in rare), rows)
         self.assertFalse(any("stored" in text for text in rare), rows)
         folded = browser.text(".fold button")
-        count = int(re.match(r"(\d+) more lines", folded)[1])
+        count = int(re.match(r"\D*(\d+)", folded)[1])
         browser.click(".fold button")
         self.assertEqual(browser.js("return document.querySelectorAll('.merged li').length;"), len(rows) - 1 + min(count, 41))
         browser.click(".merged .rare")

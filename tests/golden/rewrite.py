@@ -127,7 +127,7 @@ def masked(text: str, entry: str) -> str:
     neighbors = iter(zip(words, words[2:]))
     pairs = set(zip(["", *old], [*old, ""]))
     has_varying_numbers = bool(re.search(r"\{\{(#|\\d|\\S|\[)", entry))
-    choices = [part for part in PLACEHOLDER.findall(entry) if re.fullmatch(r"\((\?:)?\w+(\|\w+)+\)", part)]
+    choices: list[str] = [part for part in PLACEHOLDER.findall(entry) if re.fullmatch(r"\((\?:)?\w+(\|\w+)+\)", part)]
 
     def mask(token: str) -> str:
         if not token.strip():

@@ -76,7 +76,7 @@ EchoProgram ProgramIn(std::string_view language) {
 // One node that is always busy, and never with more than one operation.
 RunConfig EchoConfig(const EchoProgram& program) {
   RunConfig config = ConfigOf("echo", program.argv[0], {program.argv.begin() + 1, program.argv.end()});
-  config.nodes = {"n0"};
+  config.nodes = ServersNamed({"n0"});
   config.concurrency = 1;
   config.rate = Ratio{1'000'000, 1};
   config.network.jitter = Duration(0);
@@ -125,7 +125,7 @@ void MeasureEcho(std::string_view language, Bench* bench) {
 // Two nodes with 100 messages in flight between them: the service time makes batches.
 void MeasureBatch(Bench* bench) {
   RunConfig config = ConfigOf("echo", Built("volley"), {"100"});
-  config.nodes = {"n0", "n1"};
+  config.nodes = ServersNamed({"n0", "n1"});
   config.concurrency = 1;
   config.rate = Ratio{100, 1};
   config.network.jitter = Duration(0);
@@ -143,7 +143,7 @@ void MeasureBatch(Bench* bench) {
 void MeasureBroadcast(Bench* bench) {
   RunConfig config = ConfigOf("broadcast", Built("tests/nodes/cpp-broadcast-flood"), {});
   config.nodes.clear();
-  for (int i = 0; i < 25; ++i) config.nodes.push_back(Concat("n", i));
+  for (int i = 0; i < 25; ++i) config.nodes.push_back({Concat("n", i)});
   config.concurrency = 25;
   config.time_limit = Seconds(20);
   config.rate = Ratio{100, 1};
@@ -161,7 +161,7 @@ void MeasureSimulator(Bench* bench) {
   config.max_messages = kSimulatedMessages;
   std::vector<std::unique_ptr<Node>> nodes;
   for (int i = 0; i < 50; ++i) {
-    config.nodes.push_back(Concat("n", i));
+    config.nodes.push_back({Concat("n", i)});
     nodes.push_back(std::make_unique<ChatterNode>(4));
   }
   SimulationLoad load;

@@ -64,29 +64,34 @@ std::string SetupOf(const RunConfig& config) {
   return lines;
 }
 
+Container& MakeContainer(RunConfig& config, const char* name) {
+  return FindNode(config.nodes, name)->container.emplace();
+}
+
 TEST_CASE("containers start in the order that their dependencies ask for, and others when all are ready") {
   RunConfig config;
-  config.nodes = {"app", "db", "migrate", "kv"};
-  config.containers["app"].container.after = {{"migrate", Dependency::Until::kCompleted},
+  config.nodes = ServersNamed({"app", "db", "migrate", "kv"});
+  MakeContainer(config, "app").after = {{"migrate", Dependency::Until::kCompleted},
                                               {"db", Dependency::Until::kStarted}};
-  config.containers["migrate"].container.after = {{"db", Dependency::Until::kHealthy}};
-  config.containers["db"];
+  MakeContainer(config, "migrate").after = {{"db", Dependency::Until::kHealthy}};
+  MakeContainer(config, "db");
   CHECK(SetupOf(config) ==
         "app start 5 2\napp healthy 0\ndb start\ndb healthy 2\nmigrate start 3\nmigrate completed 4\n"
         "kv init 1 3 5\napp settle 1 3 5 6\ndb settle 1 3 5 6\nmigrate settle 1 3 5 6\nkv x 7 8 9\n");
   // A search may have taken a node out.
-  config.nodes = {"app", "kv"};
+  config = WithoutNode(WithoutNode(config, "db"), "migrate");
+  CHECK(config.stack.left_out == std::vector<std::string>{"db", "migrate"});
   CHECK(SetupOf(config) == "app start\napp healthy 0\nkv init 1\napp settle 1 2\nkv x 3\n");
 }
 
 TEST_CASE("faults spare tests, jobs, and a service from what its label names") {
   RunConfig config;
-  config.nodes = {"cache", "db", "job", "store", "tests"};
-  config.containers["cache"].container.spared_from = {"network"};
-  config.containers["db"].container.after = {{"job", Dependency::Until::kCompleted}};
-  config.containers["job"];
-  config.containers["store"].container.spared_from = {"network", "pause", "stop", "kill"};
-  config.containers["tests"].container.test_commands = {"/opt/antithesis/test/v1/main/first_fill.sh"};
+  config.nodes = ServersNamed({"cache", "db", "job", "store", "tests"});
+  MakeContainer(config, "cache").spared_from = {"network"};
+  MakeContainer(config, "db").after = {{"job", Dependency::Until::kCompleted}};
+  MakeContainer(config, "job");
+  MakeContainer(config, "store").spared_from = {"network", "pause", "stop", "kill"};
+  MakeContainer(config, "tests").test_commands = {"/opt/antithesis/test/v1/main/first_fill.sh"};
   using Names = std::vector<std::string>;
   CHECK(StruckBy("partition", config) == Names{"db"});
   CHECK(StruckBy("kill", config) == Names{"cache", "db"});

@@ -133,7 +133,7 @@ TEST_CASE("help fits a screen") {
 
 TEST_CASE("defaults are Maelstrom's") {
   const RunConfig run = Parsed({}).run;
-  CHECK(run.nodes == std::vector<std::string>{"n1", "n2", "n3", "n4", "n5"});
+  CHECK(NodeNames(run.nodes) == std::vector<std::string>{"n1", "n2", "n3", "n4", "n5"});
   CHECK(run.concurrency == 5);
   CHECK(run.time_limit == Seconds(60));
   CHECK(run.rate.num == 5 * run.rate.den);
@@ -152,10 +152,10 @@ TEST_CASE("defaults are Maelstrom's") {
 }
 
 TEST_CASE("what the options set") {
-  CHECK(Parsed({"--node-count", "3"}).run.nodes == std::vector<std::string>{"n0", "n1", "n2"});
-  CHECK(Parsed({"--nodes", "a,b, c"}).run.nodes == std::vector<std::string>{"a", "b", "c"});
-  CHECK(Parsed({"-n", "a", "--node", "b"}).run.nodes == std::vector<std::string>{"a", "b"});
-  CHECK(Parsed({"--nodes", "a,b", "--node-count", "1"}).run.nodes == std::vector<std::string>{"n0"});
+  CHECK(NodeNames(Parsed({"--node-count", "3"}).run.nodes) == std::vector<std::string>{"n0", "n1", "n2"});
+  CHECK(NodeNames(Parsed({"--nodes", "a,b, c"}).run.nodes) == std::vector<std::string>{"a", "b", "c"});
+  CHECK(NodeNames(Parsed({"-n", "a", "--node", "b"}).run.nodes) == std::vector<std::string>{"a", "b"});
+  CHECK(NodeNames(Parsed({"--nodes", "a,b", "--node-count", "1"}).run.nodes) == std::vector<std::string>{"n0"});
   CHECK(Parsed({"--concurrency", "4n"}).run.concurrency == 20);
   CHECK(Parsed({"--concurrency", "3"}).run.concurrency == 3);
   CHECK(Parsed({"--concurrency=2n", "--node-count=3"}).run.concurrency == 6);
@@ -251,9 +251,9 @@ TEST_CASE("the node's environment is whole and its own") {
 TEST_CASE("nodes may run programs of their own") {
   const RunConfig run =
       Parsed({"--node", "n2,n4=A=1 /bin/sh -c 'exec \"$0\"' a\\ b \"\"", "--node", "n3=/bin/cat"}).run;
-  REQUIRE(run.own_programs.size() == 2);  // n3 has that of --bin
-  const Program& own = run.own_programs.at("n2");
-  CHECK(own == run.own_programs.at("n4"));
+  REQUIRE(ProgramsOf(run).size() == 3);  // n3 has that of --bin
+  const Program& own = *run.nodes[1].program;
+  CHECK(own == *run.nodes[3].program);
   CHECK(own.bin == "/bin/sh");
   CHECK(own.args == std::vector<std::string>{"-c", "exec \"$0\"", "a b", ""});
   CHECK(own.env.size() == run.program.env.size() + 1);
@@ -264,7 +264,7 @@ TEST_CASE("nodes may run programs of their own") {
 
   const absl::StatusOr<RunConfig> again = ConfigFromJson(*ParseJson(ConfigToJson(run).Dump()));
   REQUIRE_MESSAGE(again.ok(), std::string(again.status().message()));
-  CHECK(again->own_programs == run.own_programs);
+  for (size_t i = 0; i < run.nodes.size(); ++i) CHECK(again->nodes[i].program == run.nodes[i].program);
   CHECK(ConfigToJson(Parsed({}).run).Find("programs") == nullptr);
 
   // Where each node has its own, no --bin is needed.
@@ -273,7 +273,7 @@ TEST_CASE("nodes may run programs of their own") {
   REQUIRE(line.ok());
   REQUIRE(ResolveRun(&*line, &line->options).ok());
   CHECK(line->options.config.program.bin == "/bin/cat");
-  CHECK(line->options.config.own_programs.size() == 1);
+  CHECK(ProgramsOf(line->options.config).size() == 2);
 }
 
 TEST_CASE("bad command lines, in full text") {
@@ -423,7 +423,7 @@ TEST_CASE("run.json's config reads back equal") {
   CHECK(ConfigToJson(*again).Dump() == json.Dump());
   CHECK(again->program.args == line.run.program.args);
   CHECK(again->program.env == line.run.program.env);
-  CHECK(again->nodes == line.run.nodes);
+  CHECK(NodeNames(again->nodes) == NodeNames(line.run.nodes));
   CHECK(again->concurrency == 6);
   CHECK(again->nemesis.faults == std::vector<std::string>{"kill", "partition", "pause"});
   CHECK(again->nemesis.restart_files == "either");

@@ -194,7 +194,7 @@ TEST_CASE("the printed command of any run resolves to the same run") {
     CHECK(ConfigToJson(again).Dump() == ConfigToJson(configs[i]).Dump());
     // JSON has no bytes that are not UTF-8.
     CHECK(again.program == configs[i].program);
-    CHECK(again.own_programs == configs[i].own_programs);
+    for (size_t n = 0; n < again.nodes.size(); ++n) CHECK(again.nodes[n].program == configs[i].nodes[n].program);
   }
 }
 

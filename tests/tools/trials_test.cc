@@ -15,7 +15,7 @@ RunConfig Echo(const std::string& bin, const std::string& node) {
   RunConfig config;
   config.workload = "echo";
   config.program.bin = bin;
-  config.nodes = {node};
+  config.nodes = ServersNamed({node});
   return config;
 }
 

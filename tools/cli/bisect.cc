@@ -41,7 +41,7 @@ class BisectRun {
     const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
     if (!runnable.ok()) return Refuse(runnable.status());
     const RunConfig& config = *runnable;
-    if (config.command.has_value()) {
+    if (LoneTestOf(config) != nullptr) {
       const absl::Status told =
           TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
       return told.ok() ? ExitStatus::kValid : Refuse(told);

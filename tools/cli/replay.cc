@@ -160,7 +160,7 @@ class Replay {
     const absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
     if (!config.ok()) return Refuse(config.status(), Cannot());
     if (!flags_.strace.empty()) {
-      const absl::Status status = CheckIsNode("--strace", flags_.strace, config->nodes);
+      const absl::Status status = CheckIsNode("--strace", flags_.strace, ServerNames(config->nodes));
       if (!status.ok()) return Refuse(status, ExitStatus::kUsage);
     }
     if (!flags_.store.empty()) return RunAndStore(*recorded, *config);

@@ -261,7 +261,7 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
   const RunCommandOptions& options = line.options;
   absl::Status status = CheckRunWords(line);
   // Before the first seed, so that all find the same directory.
-  if (status.ok()) status = StoreEntry::Create(options.place.store, kUsualOfContainers).status();
+  if (status.ok()) status = StoreEntry::Create(options.place.store, kCommandsWorkload).status();
   if (status.ok()) status = Prepare(options.command);
   if (!status.ok()) return Refuse(status, console);
   absl::StatusOr<RunConfig> config = ResolveUserCommand(options.command, line.program_arguments, options.place.store);

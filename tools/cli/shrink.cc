@@ -33,7 +33,7 @@ class ShrinkRun {
     if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
     const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
     if (!config.ok()) return Refuse(config.status());
-    if (config->command.has_value()) {
+    if (LoneTestOf(*config) != nullptr) {
       const absl::Status told =
           TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
       return told.ok() ? ExitStatus::kInvalid : Refuse(told);

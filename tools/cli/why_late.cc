@@ -37,7 +37,7 @@ absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateReq
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
-  const std::string& directory = config.command->directory;
+  const std::string& directory = LoneTestOf(config)->workspace->directory;
   console.Print(Concat(Painted(Paint::kStrong, PauseSentence(found->cause, directory), console.colour), "\n",
                        PauseTable(found->cause, directory)));
   if (absl::Status stored = StoreWithCause(*found, request.store, &*entry); !stored.ok()) return stored;

@@ -17,7 +17,7 @@ struct WhyLateRequest {
 };
 
 // Finds the pauses that matter, prints them, and stores the run that has no others as the latest.
-// REQUIRES: config.command.
+// REQUIRES: LoneTestOf(config).
 absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 
 }  // namespace gyre

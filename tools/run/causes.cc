@@ -38,7 +38,7 @@ std::string WhoMissedIt(const Json& witness, const RunConfig& config, const Hist
   const Json* read = witness.Find("missed-by");
   if (read == nullptr || !read->is_array() || read->AsArray().empty()) return "";
   const Op& op = history[static_cast<size_t>(read->AsArray()[0].AsInt())];
-  return config.nodes[static_cast<uint32_t>(op.process.value()) % config.concurrency % config.nodes.size()];
+  return config.nodes[static_cast<uint32_t>(op.process.value()) % config.concurrency % config.nodes.size()].name;
 }
 
 std::string WhyLost(const Anomaly& lost, const RunConfig& config, const History& history, const std::string& path) {

@@ -9,7 +9,7 @@
 
 namespace gyre {
 
-// "./test ended with status 1.", or why it did not end, in several lines. Not escaped. REQUIRES: config.command.
+// "./test ended with status 1.", or why it did not end, in several lines. Not escaped. REQUIRES: LoneTestOf(config).
 std::string EndOfCommand(const RunConfig& config, const RunResult& result);
 
 // A line "Hint: ..." if it tried to reach another machine, or a service that this machine has now; else nothing.

@@ -37,14 +37,15 @@ bool IsGiven(const std::vector<std::string>& given, std::string_view name) {
 std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) {
   const size_t equals = adapter->find('=');
   std::vector<std::string> names = absl::StrSplit(adapter->substr(0, equals), ',');
-  const auto is_container = [&](const std::string& name) { return run.containers.contains(name); };
+  const auto is_container = [&](const std::string& name) { return IsContainer(run.nodes, name); };
   if (equals != std::string::npos && std::all_of(names.begin(), names.end(), is_container)) {
     adapter->erase(0, equals + 1);
     return names;
   }
   names.clear();
-  std::copy_if(run.nodes.begin(), run.nodes.end(), std::back_inserter(names),
-               [&](const std::string& node) { return IsTested(run, node); });
+  for (const NodeConfig& node : run.nodes) {
+    if (IsTested(run, node)) names.push_back(node.name);
+  }
   return names;
 }
 
@@ -66,10 +67,10 @@ absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig
                       .args = {command->words.begin() + 1, command->words.end()},
                       .env = *environment};
       program.interpreter = InterpreterOf(program.bin, &words->notes);
-      if (!run->own_programs.emplace(node, std::move(program)).second) {
+      if (const NodeConfig* other = FindNode(run->nodes, node); other != nullptr && !other->container.has_value()) {
         return absl::InvalidArgumentError(Concat("--adapter: ", service, " is given two programs."));
       }
-      run->nodes.push_back(node);
+      AddNode({.name = node, .role = NodeConfig::Role::kAdapter, .program = std::move(program)}, &run->nodes);
     }
   }
   return absl::OkStatus();
@@ -105,7 +106,7 @@ std::string WholePath(const std::string& file) {
 }  // namespace
 
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run) {
-  if (!IsGiven(given, "workload")) run->workload = kUsualOfContainers;
+  if (!IsGiven(given, "workload")) run->workload = kCommandsWorkload;
   if (!IsGiven(given, "init-timeout")) run->init_timeout = kTimeToStart;
   if (!IsGiven(given, "max-files")) run->limits.file_bytes = kFileBytes;
 }
@@ -153,10 +154,9 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
     }
   }
   run.nodes.clear();
-  for (const ContainerNode& node : cluster->nodes) run.nodes.push_back(node.name);
   SetStack(*cluster, &run);
   SetDefaultsOfContainers(words->given, &run);
-  if (options->adapter.empty() != (run.workload == kUsualOfContainers)) {
+  if (options->adapter.empty() != (run.workload == kCommandsWorkload)) {
     return absl::InvalidArgumentError(
         options->adapter.empty()
             ? Concat("The containers do not speak gyre's protocol: -w ", run.workload,

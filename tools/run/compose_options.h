@@ -9,9 +9,6 @@
 
 namespace gyre {
 
-// Ends the name of a node that asks a container for the workload's clients: "db-client" asks "db".
-inline constexpr char kAdapterEnding[] = "-client";
-
 // Sets what has another default in a run of containers, but for the options that were given.
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run);
 

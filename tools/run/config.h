@@ -19,6 +19,7 @@
 #include "sim/node_spec.h"
 #include "tools/base/option.h"
 #include "tools/run/date.h"
+#include "tools/run/node_config.h"
 #include "tools/run/secrets.h"
 #include "tools/run/seed_range.h"
 #include "workloads/txn_generator.h"
@@ -204,34 +205,10 @@ struct LimitOptions : NodeLimits {
   }
 };
 
-// A node that is a container, with the program that it runs.
-struct ContainerConfig {
-  Program program;
-  Container container;
-};
-
-// The command of `gyre run`. Its program and its time limit are those of the run.
-struct CommandConfig : UserCommand {
-  std::vector<std::string> words = {};  // of the `gyre run` that does it again, but for the seed
-  bool is_aimed = false;                // only overrides make long pauses (tools/search/aim.h)
-};
-
-// The only client of a run of containers (existing_test.h). On this machine its program is among the run's own.
-struct ExistingTest {
-  std::string typed = {};  // after --client
-  std::string node = {};
-  std::vector<std::string> variables = {};  // "A=1"
-  std::vector<std::string> words = {};
-  std::string directory = {};            // on this machine, as in UserCommand
-  std::vector<std::string> hidden = {};  // likewise
-  bool is_service = false;               // the test is the program of the service `node`
-};
-
-// The clients of --client that run in addition to a workload's own. Runs of earlier releases lack this: their clients
-// run as nodes do.
-struct ClientPlace {
-  std::vector<std::string> typed = {};  // after each --client
-  UserCommand command = {};
+// Parts of the command line, as they were typed. They are only printed in the command that repeats the run.
+struct TypedWords {
+  std::vector<std::string> clients = {};    // after each --client
+  std::vector<std::string> run_words = {};  // after `gyre run`, without the seed
 };
 
 // The inputs from which the containers were read, other than RunConfig::compose.
@@ -239,6 +216,7 @@ struct StackInputs {
   std::vector<std::string> archives = {};   // of --images: absolute paths
   std::vector<std::string> files = {};      // compose files, included files, and env files without secrets
   std::vector<std::string> variables = {};  // looked up in the shell, except secrets: "MODE=bad", or "MODE" if unset
+  std::vector<std::string> left_out = {};   // services that the shrinker removed; a replay does not add them again
 };
 
 // A run, whole: after parsing nothing is looked up elsewhere.
@@ -248,8 +226,7 @@ struct RunConfig {
   // What these are on the command line is in run_options.h.
   uint64_t seed = Option(&seed, 0, {.name = "seed", .typed = false});
   bool is_varied = false;  // as in Seed; the options below have the values that were drawn
-  std::vector<std::string> nodes =
-      Option(&nodes, {"n1", "n2", "n3", "n4", "n5"}, {.name = "nodes", .typed = false});
+  NodeList nodes = Option(&nodes, ServersNamed({"n1", "n2", "n3", "n4", "n5"}), {.name = "nodes", .typed = false});
   uint32_t concurrency = Option(&concurrency, 5, {.name = "concurrency", .min = 1, .typed = false});
 
   std::string workload = Option(&workload, "lin-kv",
@@ -257,15 +234,10 @@ struct RunConfig {
                                  .takes = "NAME",
                                  .help = "Workload to run; `gyre doc` describes them",
                                  .letter = 'w'});
-  ProgramOptions program;                       // of each node that has none of its own
-  std::map<std::string, Program> own_programs;  // by node
-  std::vector<std::string> compose;             // the files that describe the containers: whole paths
-  std::vector<std::string> files;               // of which programs of this machine get copies: whole paths
-  std::map<std::string, ContainerConfig> containers;  // by node
-  std::optional<CommandConfig> command;         // that the only node runs
-  std::optional<ExistingTest> test;             // that runs instead of the containers' test commands
-  std::map<std::string, Program> clients;       // that run in the cluster beside those of the workload, by name
-  std::optional<ClientPlace> client_place;
+  ProgramOptions program;            // of each node that has none of its own
+  std::vector<std::string> files;    // absolute paths; each node that is not a container gets a copy
+  std::vector<std::string> compose;  // absolute paths of the compose files
+  TypedWords typed;
   StackInputs stack;
   std::vector<Secret> secrets;
 
@@ -361,6 +333,7 @@ struct RunConfig {
                                              .takes = "MS",
                                              .help = "Longest pause of a thread, with --thread-schedule late",
                                              .page = HelpPage::kFaults});
+  bool has_aimed_pauses = false;  // only overrides make long pauses (tools/search/aim.h)
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,
                                  {.name = "max-messages",
@@ -389,24 +362,35 @@ struct RunConfig {
 
 inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_varied}; }
 
-// All nodes that are programs: those under test in order, then the clients.
+// The workload whose operations are the user's test commands.
+inline constexpr char kCommandsWorkload[] = "commands";
+
+inline const Program& ProgramOf(const RunConfig& config, const NodeConfig& node) {
+  return node.program.has_value() ? *node.program : config.program;
+}
+// The nodes as the host starts them.
 std::vector<NodeSpec> NodesOf(const RunConfig& config);
-std::vector<std::string> NodeNames(const RunConfig& config);
 
-// The workload of containers that bring their tests along.
-inline constexpr char kUsualOfContainers[] = "commands";
+// The node of a test that runs alone, as `gyre run` makes it, or nullptr. Only thread pauses can make such a test fail.
+const NodeConfig* LoneTestOf(const RunConfig& config);
 
-// The nodes that the workload's clients ask. Beside containers these are the adapters or, if test commands are run, the
-// containers that have some; all if there are none of these.
+// The nodes that the workload's clients send requests to: the node of the test, the adapters, or the containers that
+// have test commands. All servers if there are none of these.
 std::vector<std::string> AskedNodes(const RunConfig& config);
 
-// All programs of this machine in a run: that of --bin, those of single nodes, those of clients.
+// All programs of this machine in a run: that of --bin, then those of single nodes by name, then those of clients.
 template <typename Config>
 auto ProgramsOf(Config& config) {
-  std::vector<std::conditional_t<std::is_const_v<Config>, const Program, Program>*> programs;
+  using Pointer = std::conditional_t<std::is_const_v<Config>, const Program*, Program*>;
+  std::vector<Pointer> programs;
   if (!config.program.bin.empty()) programs.push_back(&config.program);
-  for (auto& [node, program] : config.own_programs) programs.push_back(&program);
-  for (auto& [client, program] : config.clients) programs.push_back(&program);
+  const std::vector<const NodeConfig*> nodes = SortedByName(config.nodes);
+  for (const bool of_clients : {false, true}) {
+    for (const NodeConfig* node : nodes) {
+      if (!node->program.has_value() || node->container.has_value() || node->is_client() != of_clients) continue;
+      programs.push_back(const_cast<Pointer>(&*node->program));
+    }
+  }
   return programs;
 }
 

@@ -20,12 +20,10 @@ struct Places {
 
 Json Await(const char* until) { return Json::ObjectOf({{"type", "await"}, {"until", until}}); }
 
-// Containers of the run, in the order of its nodes. A search may have taken others out.
 std::vector<std::pair<std::string, const Container*>> ContainersOf(const RunConfig& config) {
   std::vector<std::pair<std::string, const Container*>> containers;
-  for (const std::string& node : config.nodes) {
-    const auto found = config.containers.find(node);
-    if (found != config.containers.end()) containers.emplace_back(node, &found->second.container);
+  for (const NodeConfig& node : config.nodes) {
+    if (node.container.has_value()) containers.emplace_back(node.name, &*node.container);
   }
   return containers;
 }
@@ -33,10 +31,9 @@ std::vector<std::pair<std::string, const Container*>> ContainersOf(const RunConf
 // Whether the node does a job, such as a migration, for whose end another one waits.
 bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
   const Dependency end{node, Dependency::Until::kCompleted};
-  return std::any_of(config.nodes.begin(), config.nodes.end(), [&](const std::string& other) {
-    const auto found = config.containers.find(other);
-    if (found == config.containers.end()) return false;
-    const std::vector<Dependency>& after = found->second.container.after;
+  return std::any_of(config.nodes.begin(), config.nodes.end(), [&](const NodeConfig& other) {
+    if (!other.container.has_value()) return false;
+    const std::vector<Dependency>& after = other.container->after;
     return std::find(after.begin(), after.end(), end) != after.end();
   });
 }
@@ -104,7 +101,7 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
     }
   }
   const std::vector<size_t> containers_ready = all_ready;
-  for (const std::string& node : config.nodes) {
+  for (const std::string& node : ServerNames(config.nodes)) {
     if (places.contains(node)) continue;
     all_ready.push_back(setup.size());
     setup.push_back({node, Json::ObjectOf({{"type", "init"}}), "init_ok", containers_ready});
@@ -122,34 +119,30 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
 }
 
 void DisableTestCommands(RunConfig* config) {
-  for (auto& [node, contained] : config->containers) {
+  for (NodeConfig& node : config->nodes) {
+    if (!node.container.has_value()) continue;
     // Faults exclude a container that holds test commands, also while these do not run.
-    if (!contained.container.test_commands.empty()) contained.container.spared_from = {"all"};
-    contained.container.test_commands.clear();
+    if (!node.container->test_commands.empty()) node.container->spared_from = {"all"};
+    node.container->test_commands.clear();
   }
 }
 
-bool IsTested(const RunConfig& config, const std::string& node) {
-  const auto found = config.containers.find(node);
-  if (found == config.containers.end()) return config.containers.empty() && !config.clients.contains(node);
-  const Container& container = found->second.container;
-  const bool runs_test = config.test.has_value() && config.test->node == node;
-  return container.test_commands.empty() && !runs_test && !SparesFromAll(container.spared_from) &&
-         !IsAwaitedToEnd(config, node);
+bool IsTested(const RunConfig& config, const NodeConfig& node) {
+  if (node.role != NodeConfig::Role::kServer) return false;
+  if (!node.container.has_value()) return true;
+  return node.container->test_commands.empty() && !SparesFromAll(node.container->spared_from) &&
+         !IsAwaitedToEnd(config, node.name);
 }
 
 std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config) {
-  std::vector<std::string> nodes = NodeNames(config);
-  std::erase_if(nodes, [&](const std::string& node) {
-    if (Has(config.nemesis.targets, node)) return false;
-    if (!IsTested(config, node)) return true;
-    const auto found = config.containers.find(node);
-    if (found == config.containers.end()) return false;
-    return std::any_of(std::begin(kSpares), std::end(kSpares), [&](const auto& row) {
-      return row.second == nemesis && Has(found->second.container.spared_from, row.first);
+  std::vector<std::string> names;
+  for (const NodeConfig& node : config.nodes) {
+    const bool is_spared = std::any_of(std::begin(kSpares), std::end(kSpares), [&](const auto& row) {
+      return node.container.has_value() && row.second == nemesis && Has(node.container->spared_from, row.first);
     });
-  });
-  return nodes;
+    if (Has(config.nemesis.targets, node.name) || (IsTested(config, node) && !is_spared)) names.push_back(node.name);
+  }
+  return names;
 }
 
 }  // namespace gyre

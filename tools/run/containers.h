@@ -21,7 +21,7 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
 
 // Whether the node is one of those under test: it is no client and no job that ends before others start, holds no
 // tests, and is not spared from all faults.
-bool IsTested(const RunConfig& config, const std::string& node);
+bool IsTested(const RunConfig& config, const NodeConfig& node);
 
 // The nodes that a nemesis may befall: those under test whose labels do not spare them from it, and those that
 // --fault-targets names.

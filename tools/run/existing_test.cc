@@ -24,7 +24,7 @@ bool NamesANode(const std::string& typed, const RunConfig& run) {
   const size_t equals = typed.find('=');
   if (equals == std::string::npos) return false;
   const std::string name = typed.substr(0, equals);
-  if (run.containers.contains(name)) return true;
+  if (IsContainer(run.nodes, name)) return true;
   if (name.find_first_of(" /") != std::string::npos) return false;
   if (std::any_of(name.begin(), name.end(), [](char c) { return c >= 'a' && c <= 'z'; })) return true;
   const absl::StatusOr<NodeCommand> named = ParseNodeCommand("--client", typed);
@@ -33,9 +33,8 @@ bool NamesANode(const std::string& typed, const RunConfig& run) {
 }
 
 std::string FreeName(const RunConfig& run) {
-  const std::vector<std::string> taken = NodeNames(run);
   std::string name = "test";
-  while (std::find(taken.begin(), taken.end(), name) != taken.end()) name.insert(0, "own-");
+  while (FindNode(run.nodes, name) != nullptr) name.insert(0, "own-");
   return name;
 }
 
@@ -65,8 +64,6 @@ absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<
   return program;
 }
 
-Json ListOf(const std::vector<std::string>& texts) { return Json::Array(texts.begin(), texts.end()); }
-
 }  // namespace
 
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options) {
@@ -75,9 +72,12 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
     return absl::InvalidArgumentError("--client takes one test for a compose file; let a script start several.");
   }
   const std::string& typed = options->client[0];
-  if (run.containers.contains(typed)) {
-    DisableTestCommands(&run);
-    run.test = {.typed = typed, .node = typed, .words = {typed}, .is_service = true};
+  run.typed.clients = options->client;
+  DisableTestCommands(&run);
+  if (NodeConfig* service = FindNode(run.nodes, typed)) {
+    service->role = NodeConfig::Role::kTest;
+    service->lifetime = NodeConfig::Lifetime::kTest;
+    service->test.words = {typed};
     return absl::OkStatus();
   }
   const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
@@ -85,21 +85,19 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   if (command->nodes.size() > 1) {
     return absl::InvalidArgumentError("--client: the test runs in one place; name one service.");
   }
-  DisableTestCommands(&run);
-  ExistingTest& test = run.test.emplace();
-  test = {.typed = typed, .node = command->nodes[0], .variables = command->variables, .words = command->words};
-  if (run.containers.contains(test.node)) {
+  const OwnTest test{command->variables, command->words};
+  if (NodeConfig* service = FindNode(run.nodes, command->nodes[0])) {
     if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
+    service->role = NodeConfig::Role::kTest;
+    service->test = test;
     return absl::OkStatus();
   }
   const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
   if (!place.ok()) return place.status();
-  test.directory = place->directory;
-  test.hidden = place->hidden;
-  absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, test.directory, words);
+  const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
   if (!program.ok()) return program.status();
-  run.own_programs[test.node] = *std::move(program);
-  run.nodes.push_back(test.node);
+  AddNode({command->nodes[0], NodeConfig::Role::kTest, NodeConfig::Lifetime::kTest, *program, {}, *place, test},
+          &run.nodes);
   return absl::OkStatus();
 }
 
@@ -108,46 +106,24 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
   if (options->client.empty()) return absl::OkStatus();
   const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
   if (!place.ok()) return place.status();
-  run.client_place = {options->client, *place};
+  run.typed.clients = options->client;
   for (const std::string& typed : options->client) {
     const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
     if (!command.ok()) return command.status();
     const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
     if (!program.ok()) return program.status();
     for (const std::string& name : command->nodes) {
-      if (run.containers.contains(name)) {
+      if (IsContainer(run.nodes, name)) {
         return absl::InvalidArgumentError(Concat("--client: ", name, " is a service of the compose file; give the "
                                                  "client, which runs on this machine, another name."));
       }
-      if (run.clients.emplace(name, *program).second) continue;
-      return absl::InvalidArgumentError(Concat("--client: ", EscapeForTerminal(name), " is given two programs."));
+      if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->is_client()) {
+        return absl::InvalidArgumentError(Concat("--client: ", EscapeForTerminal(name), " is given two programs."));
+      }
+      AddNode({.name = name, .role = NodeConfig::Role::kClient, .program = *program, .workspace = *place}, &run.nodes);
     }
   }
   return absl::OkStatus();
-}
-
-std::string NameOf(const ExistingTest& test) { return test.words[0].substr(test.words[0].rfind('/') + 1); }
-
-Json ToJson(const ExistingTest& test) {
-  return Json::ObjectOf({{"typed", test.typed},
-                         {"node", test.node},
-                         {"variables", ListOf(test.variables)},
-                         {"words", ListOf(test.words)},
-                         {"directory", test.directory},
-                         {"hidden", ListOf(test.hidden)},
-                         {"service", test.is_service}});
-}
-
-absl::StatusOr<ExistingTest> ExistingTestFromJson(const Json& json) {
-  const auto texts = [&](const char* name) {
-    const Json* member = json.is_object() ? json.Find(name) : nullptr;
-    return member == nullptr ? Texts() : TextsOf(*member);
-  };
-  const auto text = [&](const char* name) { return texts(name).size() == 1 ? texts(name)[0] : ""; };
-  ExistingTest test{text("typed"), text("node"), texts("variables"), texts("words"), text("directory"),
-                    texts("hidden"), json.Find("service") != nullptr && *json.Find("service") == Json(true)};
-  if (test.node.empty() || test.words.empty()) return absl::InvalidArgumentError("it needs a node and words");
-  return test;
 }
 
 }  // namespace gyre

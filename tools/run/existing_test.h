@@ -15,11 +15,4 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
 // Adds the clients of --client to a run that has a workload. Errors are one sentence.
 absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOptions* options);
 
-// The command's name in histories, without its node: "pytest".
-std::string NameOf(const ExistingTest& test);
-
-// run.json's `test`. An error is a clause.
-Json ToJson(const ExistingTest& test);
-absl::StatusOr<ExistingTest> ExistingTestFromJson(const Json& json);
-
 }  // namespace gyre

@@ -86,22 +86,23 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
 std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
   const std::vector<Op>& ops = simulation.history.ops();
   const std::optional<Instant> complete = simulation.setup_complete_at;
-  if (config.containers.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
+  if (config.compose.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
   return Concat("Hint: the test began at ", ToString(ops[0].time), ", and setup-complete was only reported at ",
                 ToString(*complete), ". With --setup-timeout 300 gyre waits for it.\n");
 }
 
 // A run that is valid without its finally_ has not been checked to the end.
 std::string HintOfSkippedEnding(const RunConfig& config, const History& history) {
-  const auto has_finally = [](const auto& named) {
-    const std::vector<std::string>& paths = named.second.container.test_commands;
+  const auto has_finally = [](const NodeConfig& node) {
+    if (!node.container.has_value()) return false;
+    const std::vector<std::string>& paths = node.container->test_commands;
     return std::any_of(paths.begin(), paths.end(),
                        [](const std::string& path) { return path.find("/finally_") != std::string::npos; });
   };
   const auto last = std::find_if(history.ops().rbegin(), history.ops().rend(),
                                  [](const Op& op) { return op.process != kNemesis; });
   if (last == history.ops().rend() || last->error != Json(kCommandStopped)) return "";
-  if (std::none_of(config.containers.begin(), config.containers.end(), has_finally)) return "";
+  if (std::none_of(config.nodes.begin(), config.nodes.end(), has_finally)) return "";
   return Concat("Hint: no finally_ command ran, since ", EscapeForTerminal(last->value.AsString()),
                 " did not end by itself.\n");
 }
@@ -133,7 +134,7 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
     if (node.container.has_value() || (node.command.has_value() && node.role == NodeRole::kClient)) continue;
     std::string hint = HintOfNode(node, config, result.simulation, directory);
     if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
-    if (hint.empty() && config.nodes.size() > 1) hint = WhyPeersRefuse(refusal);
+    if (hint.empty() && ServerNames(config.nodes).size() > 1) hint = WhyPeersRefuse(refusal);
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
   return "";

@@ -20,14 +20,11 @@
 #include "tools/explain/words/verdict.h"
 #include "tools/run/causes.h"
 #include "tools/run/containers.h"
-#include "tools/run/existing_test.h"
 #include "tools/run/run_files.h"
 #include "workloads/registry.h"
 
 namespace gyre {
 namespace {
-
-// The time after the start of containers in which one of them may still be setting up what the tests need.
 
 // What a failed CHECK says of the run under way.
 struct UnderWay {
@@ -63,17 +60,16 @@ class CheckScope {
 };
 
 // REQUIRES: all nodes before this one in the list were added.
-void AddToNetwork(const RunConfig& config, const std::string& node, HostConfig* host) {
-  const auto contained = config.containers.find(node);
-  if (contained == config.containers.end()) {
+void AddToNetwork(const NodeConfig& node, HostConfig* host) {
+  if (!node.container.has_value()) {
     host->addresses.push_back(0);
     host->attachments.push_back(Attachment::kBoth);
     return;
   }
-  const Container& container = contained->second.container;
+  const Container& container = *node.container;
   const ContainerNetwork& network = container.network;
   const auto index = static_cast<uint32_t>(host->addresses.size());
-  host->other_names[node] = container.names;
+  host->other_names[node.name] = container.names;
   host->addresses.push_back(container.address);
   host->attachments.push_back(network.is_isolated ? Attachment::kNone
                               : network.has_ipv6  ? Attachment::kBoth
@@ -87,8 +83,8 @@ void AddToNetwork(const RunConfig& config, const std::string& node, HostConfig* 
 HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surroundings) {
   HostConfig host;
   host.seed = config.seed;
-  host.nodes = NodeNames(config);
-  for (const std::string& node : host.nodes) AddToNetwork(config, node, &host);
+  host.nodes = NodeNames(config.nodes);
+  for (const NodeConfig& node : config.nodes) AddToNetwork(node, &host);
   if (config.date.has_value()) host.date = config.date->seconds;
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
@@ -107,7 +103,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.at_point = surroundings.at_point;
   host.thread_priorities = config.thread_schedule == "pct";
   if (config.thread_schedule == kLateSchedule) host.late = config.late;
-  host.draws_long_pauses = !config.command.has_value() || !config.command->is_aimed;
+  host.draws_long_pauses = !config.has_aimed_pauses;
   if (surroundings.keep_files && !surroundings.directory.empty()) {
     host.keep_files = Concat(surroundings.directory, "/", kNodeFiles);
   }
@@ -117,13 +113,13 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
 SimulationConfig SimulationConfigOf(const RunConfig& config) {
   SimulationConfig simulation;
   simulation.seed = config.seed;
-  simulation.nodes = config.nodes;
+  simulation.nodes = ServerNames(config.nodes);
   simulation.asked = AskedNodes(config);
   simulation.concurrency = config.concurrency;
   simulation.network = config.network;
   simulation.faults = config.faults;
-  for (const auto& [name, program] : config.clients) {
-    simulation.others.push_back({.name = name, .role = NodeRole::kClient});
+  for (const NodeConfig& node : config.nodes) {
+    if (node.is_client()) simulation.others.push_back({.name = node.name, .role = NodeRole::kClient});
   }
   for (const ServiceRow& service : Services()) {
     simulation.others.push_back({.name = service.name, .role = NodeRole::kService});
@@ -154,13 +150,14 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
   options.own = config.of_workloads.ByName();
   options.mean_latency = config.network.latency;
   options.txn = config.txn;
-  for (const std::string& node : config.nodes) {
-    const auto contained = config.containers.find(node);
-    if (contained == config.containers.end() || contained->second.container.test_commands.empty()) continue;
-    options.test_commands[node] = contained->second.container.test_commands;
+  for (const NodeConfig& node : config.nodes) {
+    if (node.container.has_value() && !node.container->test_commands.empty()) {
+      options.test_commands[node.name] = node.container->test_commands;
+    }
+    if (node.role != NodeConfig::Role::kTest) continue;
+    const std::string& path = node.test.words.empty() ? ProgramOf(config, node).bin : node.test.words[0];
+    options.command = path.substr(path.rfind('/') + 1);
   }
-  if (config.command.has_value()) options.command = config.program.bin.substr(config.program.bin.rfind('/') + 1);
-  if (config.test.has_value()) options.command = NameOf(*config.test);
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
 }
@@ -176,7 +173,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
     scope.Reached(progress.now);
     if (surroundings.progress) surroundings.progress(progress);
   };
-  hooks.log = [&, names = NodeNames(config)](size_t node, Instant time, std::string_view bytes) {
+  hooks.log = [&, names = NodeNames(config.nodes)](size_t node, Instant time, std::string_view bytes) {
     files.Log(node, time, bytes);
     if (surroundings.logged) surroundings.logged(node, time, bytes);
     if (!surroundings.log_stderr || !surroundings.console) return;
@@ -297,7 +294,7 @@ Json ExtraMembersOf(const ReplyCensus& census) {
 
 void Report(const Host& host, const RunConfig& config, RunResult* result) {
   DigestStream calls;
-  const std::vector<std::string> names = NodeNames(config);
+  const std::vector<std::string> names = NodeNames(config.nodes);
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
@@ -324,13 +321,15 @@ std::vector<Fault> FaultsOf(const RunConfig& config) {
     if (!nodes.empty()) plan = Merged(std::move(plan), PlanFaults(config.seed, nodes, one, config.time_limit));
   }
   // Test commands may go on after the time limit, and must not wait for a fault that never ends.
-  if (config.workload == kUsualOfContainers) plan = Merged(plan, Healing(plan, config.time_limit));
+  if (config.workload == kCommandsWorkload) plan = Merged(plan, Healing(plan, config.time_limit));
   return Merged(std::move(plan), config.faults_by_hand);
 }
 
 Wording WordingOf(const RunConfig& config) {
-  Wording wording{.program = config.program, .own_programs = config.own_programs};
-  wording.own_programs.insert(config.clients.begin(), config.clients.end());
+  Wording wording{.program = config.program};
+  for (const NodeConfig& node : config.nodes) {
+    if (node.program.has_value() && !node.container.has_value()) wording.own_programs[node.name] = *node.program;
+  }
   return wording;
 }
 
@@ -384,7 +383,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   };
   for (const ServiceRow& service : Services()) nodes.push_back(service.make(service_options));
 
-  RunFiles files(surroundings.directory, NodeNames(config));
+  RunFiles files(surroundings.directory, NodeNames(config.nodes));
   Decisions decisions(config.seed, config.overrides, [&](const Decision& decision) {
     files.Record(decision);
     if (surroundings.decided) surroundings.decided(decision);
@@ -408,7 +407,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   result.simulation = *std::move(simulation);
   WordExceptions(WordingOf(config), &result.simulation.history);
   for (RunFinding& finding : result.simulation.findings) {
-    if (config.containers.contains(finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
+    if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   result.files = files.Close();
   Verdict verdict = JudgeRun(config, *row, *goal, result.simulation);
@@ -418,7 +417,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
     // What a node did wrong comes first: that no operation succeeded is a consequence.
     std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
   }
-  if (config.workload == kUsualOfContainers && verdict.valid == Validity::kUnknown) {
+  if (config.workload == kCommandsWorkload && verdict.valid == Validity::kUnknown) {
     // Its checker says why no command has ended.
     std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
   }

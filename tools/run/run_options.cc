@@ -62,15 +62,15 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
   }
   if (options->node_count.has_value()) {
     run.nodes.clear();
-    for (uint64_t i = 0; i < *options->node_count; ++i) run.nodes.push_back(Concat("n", i));
+    for (uint64_t i = 0; i < *options->node_count; ++i) run.nodes.push_back({Concat("n", i)});
     for (const std::string& name : words->given) {
       if (!(name == "node" && has_names) && name != "nodes" && name != "nodes-file") continue;
       words->notes.push_back(
           Concat("--", name, " has no effect: --node-count names the nodes itself: n0, n1 and so on."));
     }
   } else if (!names.empty()) {
-    run.nodes = std::move(names);
-    if (const std::string& only = run.nodes[0]; run.nodes.size() == 1 && ParseWhole(only, 1, kMostNodes).ok()) {
+    run.nodes = ServersNamed(names);
+    if (const std::string& only = names[0]; names.size() == 1 && ParseWhole(only, 1, kMostNodes).ok()) {
       words->notes.push_back(
           Concat("There is one node, called ", only, ". For a number of nodes: --node-count ", only));
     }
@@ -90,7 +90,7 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
     const std::string hint = Concat("; for faults by chance: --nemesis ", EscapeForTerminal(options->faults));
     return absl::Status(text.status().code(), Concat("--faults: ", text.status().message(), is_nemesis ? hint : ""));
   }
-  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, NodeNames(run));
+  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, NodeNames(run.nodes));
   if (!faults.ok()) {
     return absl::InvalidArgumentError(Concat("--faults: ", EscapeForTerminal(options->faults), ", ",
                                              EscapeForTerminal(ToStd(faults.status().message())), "."));
@@ -138,37 +138,34 @@ uint64_t ClientsOf(std::string_view text, size_t nodes) {
 // Number of nodes by which --concurrency counts. Test commands of one container are run by as many clients as there are
 // nodes.
 size_t CountedNodes(const RunConfig& run) {
-  return run.workload == kUsualOfContainers && !run.test.has_value() ? run.nodes.size() : AskedNodes(run).size();
+  const bool has_test = FindNode(run.nodes, NodeConfig::Role::kTest) != nullptr;
+  return (run.workload == kCommandsWorkload && !has_test ? ServerNames(run.nodes) : AskedNodes(run)).size();
 }
 
-// Adds the programs that `option` gives to nodes, as they were typed.
-absl::Status ReadCommands(std::string_view option, const std::vector<std::string>& texts, const RunOptions& options,
-                          std::map<std::string, Program>* programs) {
-  for (const std::string& text : texts) {
-    const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, text);
+// Gives nodes the programs of --node NAMES=COMMAND, as they were typed.
+absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
+  for (const std::string& text : options.node) {
+    if (!HasCommand(text)) continue;
+    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--node", text);
     if (!command.ok()) return command.status();
     std::vector<std::string> variables = options.env;
     variables.insert(variables.end(), command->variables.begin(), command->variables.end());
     absl::StatusOr<Environment> environment = NodeEnvironment(variables);
     if (!environment.ok()) return environment.status();
-    const Program program{command->words[0], {command->words.begin() + 1, command->words.end()}, *environment};
-    for (const std::string& node : command->nodes) {
-      if (programs->emplace(node, program).second) continue;
-      return absl::InvalidArgumentError(Concat(option, ": ", EscapeForTerminal(node), " is given two programs."));
+    for (const std::string& name : command->nodes) {
+      NodeConfig* node = FindNode(run->nodes, name);
+      if (node == nullptr) return CheckIsNode("--node", name, ServerNames(run->nodes));
+      if (node->program.has_value()) {
+        return absl::InvalidArgumentError(Concat("--node: ", EscapeForTerminal(name), " is given two programs."));
+      }
+      node->program = {command->words[0], {command->words.begin() + 1, command->words.end()}, *environment};
     }
   }
-  return absl::OkStatus();
-}
-
-absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
-  std::vector<std::string> commands;
-  std::copy_if(options.node.begin(), options.node.end(), std::back_inserter(commands), HasCommand);
-  if (absl::Status status = ReadCommands("--node", commands, options, &run->own_programs); !status.ok()) return status;
   // Where each node has its own, no --bin is needed.
-  const auto first = run->own_programs.find(run->nodes[0]);
-  const bool all_have = run->own_programs.size() == run->nodes.size() && first != run->own_programs.end();
+  const auto has_own = [](const NodeConfig& node) { return node.program.has_value(); };
+  const bool all_have = std::all_of(run->nodes.begin(), run->nodes.end(), has_own);
   if (all_have && run->program.bin.empty() && run->program.args.empty()) {
-    static_cast<Program&>(run->program) = first->second;
+    static_cast<Program&>(run->program) = *run->nodes[0].program;
   }
   return absl::OkStatus();
 }
@@ -179,6 +176,18 @@ absl::Status FindProgram(std::string_view option, Program* program, std::vector<
   if (!bin.ok()) return bin.status();
   program->bin = BehindShim(*bin, notes);
   program->interpreter = InterpreterOf(program->bin, notes);
+  return absl::OkStatus();
+}
+
+absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
+  for (NodeConfig& node : run->nodes) {
+    if (!node.program.has_value() || node.is_client()) continue;
+    if (absl::Status status = FindProgram("--node " + node.name, &*node.program, notes); !status.ok()) return status;
+  }
+  if (absl::Status status = FindProgram("--bin", &run->program, notes); !status.ok()) return status;
+  for (NodeConfig& node : run->nodes) {
+    if (!node.is_client() && node.program == static_cast<const Program&>(run->program)) node.program.reset();
+  }
   return absl::OkStatus();
 }
 
@@ -209,7 +218,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   const size_t count = parted.size();
   if (asked_for("partition") && count == 1) {
     words->notes.push_back(
-        run.nodes.size() == 1 ? "--nemesis partition has no effect: a single node cannot be cut off."
+        ServerNames(run.nodes).size() == 1 ? "--nemesis partition has no effect: a single node cannot be cut off."
                               : Concat("--nemesis partition has no effect: faults strike only ", parted[0],
                                        "; to cut it off from a client, name both with --fault-targets."));
   }
@@ -220,7 +229,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
                                   " nodes, and there are ", count, "."));
   }
   const auto aims = [](const std::string& name) { return name != "partition"; };
-  if (run.containers.empty() && nemesis.targets != NemesisOptions().targets &&
+  if (run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
       std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it belongs to --nemesis with other faults than partition.");
   }
@@ -326,7 +335,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   faults.erase(std::unique(faults.begin(), faults.end()), faults.end());
   const bool has_containers = !options->compose.empty();
   absl::Status nodes = has_containers ? ResolveCompose(words, options) : ResolveNodes(words, options);
-  const bool has_test = has_containers && run.workload == kUsualOfContainers && !options->client.empty();
+  const bool has_test = has_containers && run.workload == kCommandsWorkload && !options->client.empty();
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
   if (!nodes.ok()) return nodes;
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
@@ -349,17 +358,13 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   for (const std::string& target : run.nemesis.targets) {
     if (target == kAnyNode || target == kLeaders) continue;
-    if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run)); !status.ok()) return status;
+    if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run.nodes)); !status.ok()) return status;
   }
   if (has_containers) {
     NoteIdleFaults(run, words);
     return absl::OkStatus();
   }
-  for (auto& [node, program] : run.own_programs) {
-    if (absl::Status status = FindProgram("--node " + node, &program, &words->notes); !status.ok()) return status;
-  }
-  if (absl::Status status = FindProgram("--bin", &run.program, &words->notes); !status.ok()) return status;
-  std::erase_if(run.own_programs, [&](const auto& own) { return own.second == run.program; });
+  if (absl::Status status = FindPrograms(&run, &words->notes); !status.ok()) return status;
   NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
   return absl::OkStatus();

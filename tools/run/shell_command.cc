@@ -18,10 +18,19 @@
 namespace gyre {
 namespace {
 
+// The programs of the nodes with that role, by name, except the program of --bin.
+std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeConfig::Role role) {
+  std::map<std::string, Program> programs;
+  for (const NodeConfig& node : config.nodes) {
+    if (node.role == role && node.program.has_value()) programs[node.name] = *node.program;
+  }
+  return programs;
+}
+
 // " --node n2,n3=/x/server", for each program that is not that of --bin.
 std::string NodeWords(const RunConfig& config) {
   std::string words;
-  std::map<std::string, Program> left = config.own_programs;
+  std::map<std::string, Program> left = OwnPrograms(config, NodeConfig::Role::kServer);
   while (!left.empty()) {
     const Program program = left.begin()->second;
     std::vector<std::string> nodes;
@@ -39,7 +48,7 @@ std::string AdapterWords(const RunConfig& config, const Environment& usual) {
   std::string words;
   // Adapters with one program are named together, since each gets the list in GYRE_SERVICES.
   std::set<std::string> shown;
-  for (auto [node, program] : config.own_programs) {
+  for (auto [node, program] : OwnPrograms(config, NodeConfig::Role::kAdapter)) {
     const auto services = std::find_if(program.env.begin(), program.env.end(),
                                        [](const auto& variable) { return variable.first == "GYRE_SERVICES"; });
     if (services == program.env.end() || !shown.insert(services->second).second) continue;
@@ -51,13 +60,11 @@ std::string AdapterWords(const RunConfig& config, const Environment& usual) {
 }
 
 std::string ClientWords(const RunConfig& config) {
-  if (config.test.has_value()) return Concat(" --client ", ShellWord(config.test->typed));
   std::string words;
-  if (config.client_place.has_value()) {
-    for (const std::string& typed : config.client_place->typed) words += Concat(" --client ", ShellWord(typed));
-    return words;
-  }
-  for (const auto& [client, program] : config.clients) {
+  for (const std::string& typed : config.typed.clients) words += Concat(" --client ", ShellWord(typed));
+  if (!words.empty()) return words;
+  // Earlier releases did not record what was typed.
+  for (const auto& [client, program] : OwnPrograms(config, NodeConfig::Role::kClient)) {
     const Environment& usual = config.compose.empty() ? config.program.env : program.env;
     words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, usual)));
   }
@@ -90,7 +97,7 @@ std::string EnvironmentWords(const RunConfig& config, const Environment& usual) 
 
 bool HasShellCommand(const RunConfig& config) {
   if (!config.overrides.empty() || config.faults != FaultsOf(config)) return false;
-  if (!config.compose.empty() || config.command.has_value()) return true;
+  if (!config.compose.empty() || !config.typed.run_words.empty()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;
     return std::any_of(env.begin(), env.end(), [&](const auto& own) { return own.first == usual.first; });
@@ -100,7 +107,7 @@ bool HasShellCommand(const RunConfig& config) {
 }
 
 std::string ShellCommand(const RunConfig& config) {
-  if (config.command.has_value()) return ShellLineOfCommand(config);
+  if (!config.typed.run_words.empty()) return ShellLineOfCommand(config);
   Described<RunConfig> given, otherwise;
   given.value = config;
   otherwise.value = DefaultsOf(config);
@@ -109,7 +116,7 @@ std::string ShellCommand(const RunConfig& config) {
   if (!config.stack.archives.empty()) {
     command += Concat(" --images ", ShellWord(absl::StrJoin(config.stack.archives, ",")));
   }
-  if (config.compose.empty() || config.workload != kUsualOfContainers) {
+  if (config.compose.empty() || config.workload != kCommandsWorkload) {
     command += Concat(" -w ", ShellWord(config.workload));
   }
   if (config.compose.empty()) command += Concat(" --bin ", ShellWord(config.program.bin));
@@ -119,8 +126,8 @@ std::string ShellCommand(const RunConfig& config) {
     if (name == "nodes" && !config.compose.empty()) continue;
     const Json value = given.entries()[i].show();
     if (value == otherwise.entries()[i].show()) continue;
-    if (name == "nodes" && AreCounted(config.nodes)) {
-      command += Concat(" --node-count ", config.nodes.size());
+    if (name == "nodes" && AreCounted(TextsOf(value))) {
+      command += Concat(" --node-count ", value.AsArray().size());
       continue;
     }
     command += Concat(" --", name);
@@ -143,7 +150,7 @@ std::string ShellCommand(const RunConfig& config) {
 std::string RelativeShellCommand(RunConfig config) {
   std::error_code error;
   const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
-  if (error || config.command.has_value()) return ShellCommand(config);
+  if (error || !config.typed.run_words.empty()) return ShellCommand(config);
   const auto shorten = [&](std::string& path) {
     if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
   };

@@ -103,8 +103,14 @@ void KeepNamesOfProject(const std::string& project, const Container& before, Con
 }  // namespace
 
 void SetStack(const ComposeCluster& cluster, RunConfig* config) {
-  config->containers.clear();
-  for (const ContainerNode& node : cluster.nodes) config->containers[node.name] = {node.program, node.container};
+  const std::vector<std::string>& left_out = config->stack.left_out;
+  for (const ContainerNode& service : cluster.nodes) {
+    if (std::find(left_out.begin(), left_out.end(), service.name) != left_out.end()) continue;
+    NodeConfig& node = IsContainer(config->nodes, service.name) ? *FindNode(config->nodes, service.name)
+                                                                : AddNode({service.name}, &config->nodes);
+    node.program = service.program;
+    node.container = service.container;
+  }
   RecordInputs(cluster, config);
 }
 
@@ -123,9 +129,9 @@ absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVer
     if (const auto found = of_archives.find(WholeName(reference)); found != of_archives.end()) return found->second;
     absl::StatusOr<Image> image = store.Find(reference);
     // A copy of the project in another directory has other names for its built images, which nobody may have built.
-    for (const auto& [node, contained] : config.containers) {
-      const std::string& name = contained.container.image;
-      const std::string ending = Concat("-", node);
+    for (const NodeConfig& node : config.nodes) {
+      const std::string name = node.container.has_value() ? node.container->image : "";
+      const std::string ending = Concat("-", node.name);
       if (!absl::IsNotFound(image.status()) || !reference.ends_with(ending) || !name.ends_with(ending)) continue;
       const auto found = of_archives.find(WholeName(name));
       if (found != of_archives.end() || version.is_same_project) {
@@ -137,23 +143,23 @@ absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVer
 }
 
 absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& cluster) {
-  const std::map<std::string, ContainerConfig> before = config.containers;
+  const NodeList before = config.nodes;
   SetStack(cluster, &config);
-  for (const auto& [node, contained] : before) {
-    if (const auto now = config.containers.find(node); now != config.containers.end()) {
-      KeepNamesOfProject(cluster.project, contained.container, &now->second.container);
+  for (const NodeConfig& node : before) {
+    if (!node.container.has_value()) continue;
+    const auto is_this = [&](const ContainerNode& service) { return service.name == node.name; };
+    if (std::any_of(cluster.nodes.begin(), cluster.nodes.end(), is_this)) {
+      KeepNamesOfProject(cluster.project, *node.container, &*FindNode(config.nodes, node.name)->container);
       continue;
     }
-    if (config.test.has_value() && config.test->node == node) {
+    if (node.role == NodeConfig::Role::kTest) {
       return absl::FailedPreconditionError(
-          Concat("The test runs in the service ", node, ", which the compose file lacks."));
+          Concat("The test runs in the service ", node.name, ", which the compose file lacks."));
     }
-    config = WithoutNode(WithoutNode(std::move(config), node), node + kAdapterEnding);
+    config = WithoutNode(WithoutNode(std::move(config), node.name), node.name + kAdapterEnding);
+    std::erase(config.stack.left_out, node.name);
   }
-  for (const ContainerNode& node : cluster.nodes) {
-    if (!before.contains(node.name)) config.nodes.push_back(node.name);
-  }
-  if (config.test.has_value()) DisableTestCommands(&config);
+  if (FindNode(config.nodes, NodeConfig::Role::kTest) != nullptr) DisableTestCommands(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
   return config;
 }
@@ -161,21 +167,22 @@ absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& clus
 std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig& after) {
   std::set<std::string> changes;
   const Json was = ConfigToJson(before), is = ConfigToJson(after);
-  for (const auto& [node, contained] : after.containers) {
-    const auto old = before.containers.find(node);
-    if (old == before.containers.end()) {
-      changes.insert(Concat("the new service ", node));
-    } else if (old->second.container.digest != contained.container.digest) {
-      changes.insert(Concat("the image ", contained.container.image));
+  for (const NodeConfig& node : after.nodes) {
+    if (!node.container.has_value()) continue;
+    if (!IsContainer(before.nodes, node.name)) {
+      changes.insert(Concat("the new service ", node.name));
+    } else if (FindNode(before.nodes, node.name)->container->digest != node.container->digest) {
+      changes.insert(Concat("the image ", node.container->image));
     } else {
       // As stored, so that the values of secrets do not count. An image is identified by its digest.
-      Json old_json = *was.Find("containers")->Find(node);
-      old_json.Set("image", contained.container.image);
-      if (old_json != *is.Find("containers")->Find(node)) changes.insert(Concat("the configuration of ", node));
+      Json old = *was.Find("containers")->Find(node.name);
+      old.Set("image", node.container->image);
+      if (old != *is.Find("containers")->Find(node.name)) changes.insert(Concat("the configuration of ", node.name));
     }
   }
-  for (const auto& [node, contained] : before.containers) {
-    if (!after.containers.contains(node)) changes.insert(Concat("the removed service ", node));
+  for (const NodeConfig& node : before.nodes) {
+    if (!node.container.has_value() || IsContainer(after.nodes, node.name)) continue;
+    changes.insert(Concat("the removed service ", node.name));
   }
   return {changes.begin(), changes.end()};
 }

@@ -112,10 +112,11 @@ bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
 // All test commands that the run could have chosen, by what became of them.
 std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& history) {
   std::map<std::string, CommandSeen> seen;
-  if (config.workload != kUsualOfContainers) return {};
-  for (const auto& [node, contained] : config.containers) {
-    for (const std::string& path : contained.container.test_commands) {
-      const std::string name = Concat(node, path.substr(path.rfind('/')));
+  if (config.workload != kCommandsWorkload) return {};
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.container.has_value()) continue;
+    for (const std::string& path : node.container->test_commands) {
+      const std::string name = Concat(node.name, path.substr(path.rfind('/')));
       seen[name].name = name;
     }
   }

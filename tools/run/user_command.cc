@@ -84,16 +84,16 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
 
   UserCommandOptions dated = options;
   dated.date = options.date.value_or(DateOfNow());
-  CommandConfig& place = config.command.emplace();
+  UserCommand place;
   place.directory = directory;
   place.hidden = {std::filesystem::absolute(store, error).lexically_normal()};
   place.date = dated.date->seconds;
-  place.words = WordsOf(dated);
-  place.words.emplace_back("--");
-  place.words.insert(place.words.end(), command.begin(), command.end());
+  config.typed.run_words = WordsOf(dated);
+  config.typed.run_words.emplace_back("--");
+  config.typed.run_words.insert(config.typed.run_words.end(), command.begin(), command.end());
 
-  config.workload = kUsualOfContainers;
-  config.nodes = {kCommandNode};
+  config.workload = kCommandsWorkload;
+  config.nodes = {{kCommandNode, NodeConfig::Role::kTest, NodeConfig::Lifetime::kTimeLimit, {}, {}, place}};
   config.concurrency = 1;
   config.service_time = Duration();
   config.thread_schedule = kLateSchedule;
@@ -109,31 +109,8 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
 
 std::string ShellLineOfCommand(const RunConfig& config) {
   std::string line = Concat(ProgramName(), " run --seed ", config.seed);
-  for (const std::string& word : config.command->words) line += Concat(" ", ShellWord(word));
+  for (const std::string& word : config.typed.run_words) line += Concat(" ", ShellWord(word));
   return line;
-}
-
-Json ToJson(const CommandConfig& command) {
-  return Json::ObjectOf({{"directory", command.directory},
-                         {"hidden", Json::Array(command.hidden.begin(), command.hidden.end())},
-                         {"date", ShowOption({}, Date{command.date.value_or(0)})},
-                         {"words", Json::Array(command.words.begin(), command.words.end())},
-                         {"aimed", command.is_aimed}});
-}
-
-absl::StatusOr<CommandConfig> CommandFromJson(const Json& json) {
-  const auto texts = [&](const char* name) {
-    const Json* member = json.is_object() ? json.Find(name) : nullptr;
-    return member == nullptr ? Texts() : TextsOf(*member);
-  };
-  if (texts("directory").size() != 1 || texts("date").size() != 1) {
-    return absl::InvalidArgumentError("it needs a directory and a date");
-  }
-  Date date;
-  if (absl::Status status = ReadOption({}, texts("date"), &date); !status.ok()) return status;
-  const Json* aimed = json.Find("aimed");
-  return CommandConfig{{texts("directory")[0], texts("hidden"), date.seconds}, texts("words"),
-                       aimed != nullptr && *aimed == Json(true)};
 }
 
 }  // namespace gyre

@@ -55,11 +55,7 @@ absl::Status Prepare(const UserCommandOptions& options);
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
                                              const std::string& store);
 
-// The shell line that does the run again. REQUIRES: config.command.
+// The shell line that does the run again. REQUIRES: LoneTestOf(config).
 std::string ShellLineOfCommand(const RunConfig& config);
-
-// run.json's `command`. An error is a clause.
-Json ToJson(const CommandConfig& command);
-absl::StatusOr<CommandConfig> CommandFromJson(const Json& json);
 
 }  // namespace gyre

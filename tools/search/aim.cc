@@ -139,7 +139,7 @@ std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
 
 RunConfig Aimed(RunConfig config) {
   if (config.seed % 2 != 0 || config.late == Duration()) return config;
-  config.command->is_aimed = true;
+  config.has_aimed_pauses = true;
   const Targets targets = TargetsOf(config);
   if (targets.bursts() == 0) return config;
   const auto for_length = static_cast<size_t>(targets.end().ns() / kTimeForPause / config.late.ns());

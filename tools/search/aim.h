@@ -12,11 +12,11 @@ namespace gyre {
 using Pause = std::vector<Decision>;
 
 // Does the run here, and returns `count` long pauses of which one alone may make it fail, the likeliest first. None if
-// it does not pass. REQUIRES: config.command.
+// it does not pass. REQUIRES: LoneTestOf(config).
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count);
 
 // The run that `gyre run` makes of config.seed. That of an even seed draws brief pauses alone, and has a few aimed ones
-// as overrides, unless it fails without them. REQUIRES: config.command.
+// as overrides, unless it fails without them. REQUIRES: LoneTestOf(config).
 RunConfig Aimed(RunConfig config);
 
 }  // namespace gyre

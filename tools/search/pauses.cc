@@ -116,7 +116,7 @@ class PauseSearch {
     };
     RunConfig drawn = config_;
     drawn.overrides.clear();
-    drawn.command->is_aimed = false;
+    drawn.has_aimed_pauses = false;
     PauseCause cause;
     cause.kind = passes_one(WithPauses(config_, {}), kSeedsWithoutPauses) ? PauseCause::Kind::kRandomNumbers
                  : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder

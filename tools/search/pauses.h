@@ -14,7 +14,7 @@ struct FoundPauses {
 };
 
 // `others_pass`: a run of another seed is known to pass. An error (failed precondition) if the run does not fail.
-// Where `trials` stops, the result is the best so far. REQUIRES: config.command.
+// Where `trials` stops, the result is the best so far. REQUIRES: LoneTestOf(config).
 absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials);
 
 }  // namespace gyre

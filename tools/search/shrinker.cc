@@ -92,7 +92,9 @@ Remaining AllOf(size_t count) {
   return all;
 }
 
-bool HasUsersTest(const RunConfig& config) { return config.workload == kUsualOfContainers || !config.clients.empty(); }
+bool HasUsersTest(const RunConfig& config) {
+  return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;
+}
 
 // The faults that can be removed one by one: all, or only the beginnings if each must keep its end.
 std::vector<size_t> RemovableFaults(const RunConfig& config) {
@@ -261,7 +263,7 @@ absl::Status Shrinker::Measure() {
   size_ = RunSize();
   size_.operations = trial_.summary.operations;
   size_.faults = best_.faults.size();
-  size_.nodes = best_.nodes.size();
+  size_.nodes = ServerNames(best_.nodes).size();
   size_.time = best_.time_limit;
   size_.losses = ItemsOf(best_, trial_, "loss").size();
   size_.duplicates = ItemsOf(best_, trial_, "duplicate").size();
@@ -402,7 +404,7 @@ void Shrinker::ShrinkNodes() {
   const size_t before = best_.nodes.size();
   while (best_.nodes.size() > 1 && !HasUsersTest(best_)) {
     const size_t count = best_.nodes.size();
-    if (!Take(count, [&](size_t i) { return WithoutNode(best_, best_.nodes[count - 1 - i]); })) break;
+    if (!Take(count, [&](size_t i) { return WithoutNode(best_, best_.nodes[count - 1 - i].name); })) break;
   }
   Print("nodes", before, best_.nodes.size());
 }

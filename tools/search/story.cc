@@ -169,7 +169,7 @@ void AddOperations(const RunConfig& config, const RunResult& result, const std::
       lines->push_back({op.time, EscapeForTerminal(text)});
       continue;
     }
-    std::string text = Concat("process ", op.process.value(), " at ", config.nodes[thread % config.nodes.size()], "  ",
+    std::string text = Concat("process ", op.process.value(), " at ", config.nodes[thread % config.nodes.size()].name, "  ",
                               op.f.text(), " ", Shortened(op.value.Dump(), kColumns / 3));
     if (end == History::kNone) {
       text += "  never ends";

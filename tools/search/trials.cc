@@ -55,7 +55,7 @@ class Namer {
       const Op& op = ops[at];
       const size_t thread = static_cast<size_t>(op.process.value()) % config_.concurrency;
       const std::optional<CommandRun> run = ParseCommandRun(op);
-      const std::string& node = config_.nodes[thread % config_.nodes.size()];
+      const std::string& node = config_.nodes[thread % config_.nodes.size()].name;
       named.what = Concat("process ", op.process.value(), " at ", node, " ", op.f.text(), " ", op.value.Dump());
       if (run.has_value()) named.what = Concat(run->node, " runs ", run->command);
       named.what = Shortened(named.what, kWhatColumns);

@@ -94,7 +94,7 @@ Evidence::Evidence(const RunConfig& config, const History& history, const Journa
                    const std::string& directory)
     : config_(config), history_(history), index_(index) {
   if (index == nullptr) keeps_clients_ = KeepsClients(config.workload);
-  if (!directory.empty()) log_ = ReadNodeLogs(directory, config.nodes);
+  if (!directory.empty()) log_ = ReadNodeLogs(directory, ServerNames(config.nodes));
   const Instant end = index_ != nullptr ? Instant(index_->end()) : Instant::Max();
   faults_ = SpansOf(config.faults, MainStart(index_), end);
   if (index_ == nullptr) return;
@@ -119,7 +119,7 @@ Deed Evidence::DeedAt(size_t position) const {
   const Op& told = ended && history_[completion].type == OpType::kOk ? history_[completion] : asked;
   const size_t thread = static_cast<size_t>(asked.process.value()) % std::max<size_t>(config_.concurrency, 1);
   const std::optional<CommandRun> run = ParseCommandRun(told);
-  const std::string node = config_.nodes.empty() ? "" : config_.nodes[thread % config_.nodes.size()];
+  const std::string node = config_.nodes.empty() ? "" : config_.nodes[thread % config_.nodes.size()].name;
   return {invoke,
           ended ? history_[completion].type : OpType::kInfo,
           ClientOf(asked.process),

@@ -86,7 +86,7 @@ std::string Timeline(const Story& story, const Evidence& evidence) {
   AddMessages(story, evidence, &lines);
   for (const uint32_t i : story.lines) {
     const LogLine& line = evidence.log()[i];
-    lines.push_back({line.time.ns(), 2, Concat("  ", evidence.config().nodes[line.node], " logs: ",
+    lines.push_back({line.time.ns(), 2, Concat("  ", evidence.config().nodes[line.node].name, " logs: ",
                                                Shortened(EscapeForTerminal(AsText(line)), kColumns))});
   }
   if (lines.empty()) return "";
@@ -136,7 +136,8 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   const CauseWords cause = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
   if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
   if (!story.why.empty() && cause.remedy.empty()) text += Concat(story.why, "\n\n");
-  text += Concat("Workload ", config.workload, ", ", config.nodes.size(), config.nodes.size() == 1 ? " node" : " nodes",
+  const size_t servers = ServerNames(config.nodes).size();
+  text += Concat("Workload ", config.workload, ", ", servers, servers == 1 ? " node" : " nodes",
                  ", seed ", ToString(SeedOf(config)), ": ", story.kind, ".\n\n");
   for (size_t i = 0; i < story.moments.size() && story.moments.size() > 1; ++i) {
     const Moment& moment = story.moments[i];

@@ -69,7 +69,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   const std::string teller = story->printed.empty() ? "" : evidence.DeedAt(story->operations.back()).node;
   for (uint32_t i = 0; i < log.size(); ++i) {
     if (log[i].time < stretch.from || log[i].time > stretch.to) continue;
-    if (evidence.config().nodes[log[i].node] != teller) near.push_back(i);
+    if (evidence.config().nodes[log[i].node].name != teller) near.push_back(i);
   }
   if (near.size() > kMostLines) {
     std::erase_if(near, [&](uint32_t i) { return !IsRare(log[i], evidence); });
@@ -89,7 +89,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
     const std::string text = AsText(rarest);
     const std::string does = rarest.is_known ? Concat(MeaningOfLogLine(text), ".")
                                              : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
-    const std::string& node = evidence.config().nodes[rarest.node];
+    const std::string& node = evidence.config().nodes[rarest.node].name;
     story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does), node});
     if (evidence.index() != nullptr) {
       const std::vector<uint32_t> causes =
@@ -137,7 +137,7 @@ void AddMessages(const Evidence& evidence, Story* story) {
 void AddDeadThread(const Evidence& evidence, Instant until, Story* story) {
   const std::optional<DeadThread> dead = FirstDeadThread(evidence.log(), until);
   if (!dead.has_value()) return;
-  const std::string& node = evidence.config().nodes[dead->node];
+  const std::string& node = evidence.config().nodes[dead->node].name;
   const std::string error = Shortened(EscapeForTerminal(dead->error), kLogColumns);
   std::erase_if(story->moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
   story->moments.push_back({dead->time, Moment::Kind::kCause, Concat("A thread of ", node, " dies: ", error)});
@@ -167,7 +167,7 @@ std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
   std::string log;
   for (const LogLine& line : evidence.log()) {
     if (line.time > finding.time) break;
-    if (evidence.config().nodes[line.node] != finding.node) continue;
+    if (evidence.config().nodes[line.node].name != finding.node) continue;
     last = &line;
     log += Concat(line.text, "\n");
   }

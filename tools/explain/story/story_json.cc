@@ -124,7 +124,7 @@ Json MessagesOf(const JournalIndex& index, const std::vector<uint32_t>& numbers,
 
 Json LineOf(const LogLine& line, bool rare, const Evidence& evidence) {
   return Json::ObjectOf({{"time", line.time.ns()},
-                         {"node", evidence.config().nodes[line.node]},
+                         {"node", evidence.config().nodes[line.node].name},
                          {"text", AsText(line).substr(0, kMostBody)},
                          {"meaning", MeaningOfLogLine(AsText(line))},
                          {"rare", rare}});
@@ -331,7 +331,7 @@ Json ToJson(const std::vector<Story>& stories, const Evidence& evidence, const s
   Json json = Json::ObjectOf({{"workload", config.workload},
                               {"seed", config.seed},
                               {"program", config.program.bin.substr(config.program.bin.rfind('/') + 1)},
-                              {"nodes", Json::Array(config.nodes.begin(), config.nodes.end())},
+                              {"nodes", ShowOption({}, config.nodes)},
                               {"directory", directory},
                               {"commands", std::move(commands)},
                               {"whole", WholeRun(evidence)},

@@ -55,12 +55,13 @@ std::string NewlyRead(const RunRecord& recorded, const RunRecord& again) {
 
 // Whether programs have other arguments, or are others' where nodes have their own.
 bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
-  const auto is_same = [](const auto& a, const auto& b) {
-    return a.first == b.first && a.second.bin == b.second.bin && a.second.args == b.second.args;
-  };
+  const auto is_same = [](const Program* a, const Program* b) { return a->bin == b->bin && a->args == b->args; };
+  std::vector<const Program*> before = ProgramsOf(recorded), after = ProgramsOf(again);
+  // The program of --bin is identified by its digest, not by its path.
+  std::erase(before, &recorded.program);
+  std::erase(after, &again.program);
   return again.program.args != recorded.program.args ||
-         !std::equal(again.own_programs.begin(), again.own_programs.end(), recorded.own_programs.begin(),
-                     recorded.own_programs.end(), is_same);
+         !std::equal(before.begin(), before.end(), after.begin(), after.end(), is_same);
 }
 
 }  // namespace

@@ -135,7 +135,7 @@ std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup
                   Indented(DeedInWords(*finding, WordingOf(config))), "\n");
     if (group.more == 0) continue;
     out += Concat("    and ", group.more, " more like it in results.json",
-                  group.nodes.size() == 1 ? "" : Concat(", of ", NameNodes(config.nodes, group.nodes)), "\n");
+                  group.nodes.size() == 1 ? "" : Concat(", of ", NameNodes(ServerNames(config.nodes), group.nodes)), "\n");
   }
   if (groups.size() > kFindingsShown) {
     out += Concat("  and ", groups.size() - kFindingsShown, " of other kinds or nodes in results.json\n");
@@ -283,11 +283,11 @@ std::string WhereToLook(const RunConfig& config, const RunResult& result, const 
 }  // namespace
 
 std::string FormatStart(const RunConfig& config) {
-  if (config.command.has_value()) {
+  if (const NodeConfig* test = LoneTestOf(config)) {
     return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
-                  ShellWord(config.command->directory), "\n");
+                  ShellWord(test->workspace->directory), "\n");
   }
-  return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ", Count(config.nodes.size(), "node"),
+  return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ", Count(ServerNames(config.nodes).size(), "node"),
                 ", ", Count(config.concurrency, "client"), ", ", FormatDuration(config.time_limit, Seconds(1)),
                 " s at ", FormatDecimal(config.rate), "/s\n",
                 HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");

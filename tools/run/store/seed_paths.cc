@@ -65,19 +65,17 @@ std::vector<std::string*> PathsOf(RunRecord* record) {
   const auto add = [&](std::vector<std::string>& list) {
     for (std::string& path : list) paths.push_back(&path);
   };
-  const auto add_place = [&](auto& place) {
-    paths.push_back(&place.directory);
-    add(place.hidden);
-  };
   for (std::vector<std::string>* list : {&config.files, &config.compose, &config.stack.archives, &config.stack.files}) {
     add(*list);
   }
-  if (config.command.has_value()) add_place(*config.command);
-  if (config.test.has_value()) add_place(*config.test);
-  if (config.client_place.has_value()) add_place(config.client_place->command);
   for (Secret& secret : config.secrets) paths.push_back(&secret.file);
-  for (auto& [node, contained] : config.containers) {
-    for (Mount& mount : contained.container.mounts) {
+  for (NodeConfig& node : config.nodes) {
+    if (node.workspace.has_value()) {
+      paths.push_back(&node.workspace->directory);
+      add(node.workspace->hidden);
+    }
+    if (!node.container.has_value()) continue;
+    for (Mount& mount : node.container->mounts) {
       if (mount.kind == Mount::Kind::kFiles) paths.push_back(&mount.source);
     }
   }
@@ -139,7 +137,7 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     program->bin = Absolute(program->bin, directory);
     // `gyre run` leaves it to the kernel to find the interpreter.
     std::vector<std::string> ignored;
-    if (!record->config.command.has_value()) program->interpreter = InterpreterOf(program->bin, &ignored);
+    if (LoneTestOf(record->config) == nullptr) program->interpreter = InterpreterOf(program->bin, &ignored);
     for (std::string& arg : program->args) arg = expand(arg);
     EditPathLists(&program->env, expand);
     AddCallersVariables(&program->env);

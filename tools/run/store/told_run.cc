@@ -64,7 +64,7 @@ absl::StatusOr<Cause> ReadCause(const std::string& directory) {
 // Adds what was found about the pauses of a user's command, if anybody has looked for them.
 absl::Status AddStoredPauses(const std::string& directory, ToldRun* told) {
   const std::string path = Concat(directory, "/", kPausesFile);
-  if (!told->record.config.command.has_value() || told->stories.empty() || !Exists(path)) return absl::OkStatus();
+  if (LoneTestOf(told->record.config) == nullptr || told->stories.empty() || !Exists(path)) return absl::OkStatus();
   const absl::StatusOr<std::string> text = ReadFile(path);
   const absl::StatusOr<Json> json = text.ok() ? ParseJson(*text) : text.status();
   const absl::StatusOr<PauseCause> cause = json.ok() ? PauseCauseFromJson(*json) : json.status();
@@ -72,7 +72,7 @@ absl::Status AddStoredPauses(const std::string& directory, ToldRun* told) {
     return absl::DataLossError(
         Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
   }
-  AddPauses(*cause, told->record.config.command->directory, told->stories.data());
+  AddPauses(*cause, LoneTestOf(told->record.config)->workspace->directory, told->stories.data());
   told->has_pauses = true;
   return absl::OkStatus();
 }

@@ -31,7 +31,7 @@ absl::StatusOr<ProgramFiles> ProgramFiles::Of(const RunConfig& config) {
     paths = config.compose;
     program.name_ = paths[0].substr(paths[0].rfind('/') + 1);
   }
-  for (const auto& [node, contained] : config.containers) digests += contained.container.digest;
+  for (const NodeConfig* node : SortedByName(config.nodes)) digests += node->container ? node->container->digest : "";
   for (const Program* each : ProgramsOf(config)) {
     paths.push_back(each->bin);
     std::string own = each->bin;

@@ -120,7 +120,7 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, u
 void TurnOffSome(uint64_t seed, RunConfig* config) {
   const auto off = [&](std::string_view what) { return Draw(seed, "swarm", Key(what).hash()).Below(2) == 0; };
   if (off("client-latency")) config->network.client_latency = Duration();
-  if (off("concurrency")) config->concurrency = static_cast<uint32_t>(config->nodes.size());
+  if (off("concurrency")) config->concurrency = static_cast<uint32_t>(ServerNames(config->nodes).size());
   if (off("latency")) config->network.latency = Duration();
   if (off("max-txn-length")) config->txn.max_length = 1;
   if (off("p-duplicate")) config->network.duplicate = Ratio();

@@ -1,0 +1,120 @@
+// Validates a RunConfig, whether it came from the command line or from a file (config.h).
+#include <algorithm>
+#include <set>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "sim/faults/some_nodes.h"
+#include "sim/history/message.h"
+#include "sim/services/services.h"
+#include "tools/base/console.h"
+#include "tools/run/config.h"
+#include "workloads/registry.h"
+
+namespace gyre {
+namespace {
+
+constexpr uint64_t kMaxClients = 1'000'000;
+constexpr Duration kShortestInterval = Milliseconds(1);
+
+absl::Status CheckWorkload(const RunConfig& run) {
+  if (FindWorkload(run.workload) != nullptr) return absl::OkStatus();
+  return absl::InvalidArgumentError(Concat("There is no workload '", EscapeForTerminal(run.workload),
+                                           "'; choose one of ", absl::StrJoin(WorkloadNames(), ", "), "."));
+}
+
+// The name is used as a file name in node-logs, and must not be mistaken for a client in messages.
+bool IsNodeName(std::string_view name) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-') return false;
+  if (name.find_first_not_of(kAllowed) != std::string_view::npos) return false;
+  return FindService(name) == nullptr && !IsClientName(name);
+}
+
+absl::Status CheckNodes(const RunConfig& run) {
+  const size_t count = ServerNames(run.nodes).size();
+  if (count == 0 || count > kMostNodes) {
+    return absl::InvalidArgumentError(Concat("A run has from 1 to ", kMostNodes, " nodes, not ", count, "."));
+  }
+  std::set<std::string> seen;
+  for (const std::string& name : NodeNames(run.nodes)) {
+    if (!IsNodeName(name)) {
+      return absl::InvalidArgumentError(
+          Concat("'", EscapeForTerminal(name),
+                 "' cannot be a node's name: use up to 64 letters, digits, '.', '_' and '-', "
+                 "and no name of a client (c1) or a service (lin-kv)."));
+    }
+    if (!seen.insert(name).second) {
+      return absl::InvalidArgumentError(Concat("Two nodes are called ", name, "; give each its own name."));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckClients(const RunConfig& run) {
+  if (run.concurrency > 0 && run.concurrency <= kMaxClients) return absl::OkStatus();
+  return absl::InvalidArgumentError(Concat("--concurrency: a run has from 1 to ", kMaxClients, " clients."));
+}
+
+// Rejects strings that the kernel would truncate, or read as another environment variable.
+absl::Status CheckWords(const RunConfig& run) {
+  const auto is_cut = [](const std::string& text) { return text.find('\0') != std::string::npos; };
+  const auto is_bad = [&](const auto& variable) {
+    const auto& [name, value] = variable;
+    return name.empty() || name.find('=') != std::string::npos || is_cut(name) || is_cut(value);
+  };
+  for (const Program* program : ProgramsOf(run)) {
+    if (is_cut(program->bin) || std::any_of(program->args.begin(), program->args.end(), is_cut)) {
+      return absl::InvalidArgumentError("The program or one of its arguments contains a NUL byte.");
+    }
+    if (std::any_of(program->env.begin(), program->env.end(), is_bad)) {
+      return absl::InvalidArgumentError("An environment variable of the nodes has no name, or contains a NUL byte.");
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status CheckTimes(const RunConfig& run) {
+  const auto is_late = [](const Fault& fault) { return fault.at > kYear; };
+  const auto is_slow = [](const Decision& each) {
+    return (each.kind == "delay" || each.kind == kPauseKind) && Duration(each.value) > kYear;
+  };
+  if (std::any_of(run.faults.begin(), run.faults.end(), is_late) ||
+      std::any_of(run.overrides.begin(), run.overrides.end(), is_slow)) {
+    return absl::InvalidArgumentError("A fault or the delay of a message is more than a year away.");
+  }
+  if (run.late > kYear) return absl::InvalidArgumentError("--late: the longest is a year.");
+  if (run.nemesis.interval.value_or(kShortestInterval) >= kShortestInterval) return absl::OkStatus();
+  return absl::InvalidArgumentError("--nemesis-interval: the shortest is 1ms.");
+}
+
+absl::Status CheckPrograms(const RunConfig& run) {
+  const auto has_none = [&](const NodeConfig& node) { return !node.container && ProgramOf(run, node).bin.empty(); };
+  const auto node = std::find_if(run.nodes.begin(), run.nodes.end(), has_none);
+  if (node == run.nodes.end()) return absl::OkStatus();
+  const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.is_client(); };
+  const bool names_node = std::any_of(run.nodes.begin(), run.nodes.end(), has_own);
+  const std::string which = names_node ? Concat("Which program does ", node->name, " run") : "Which program";
+  return absl::InvalidArgumentError(Concat(which, "? Name the program of a node with --bin PATH."));
+}
+
+}  // namespace
+
+absl::Status CheckIsNode(std::string_view option, const std::string& name, const std::vector<std::string>& nodes) {
+  if (std::find(nodes.begin(), nodes.end(), name) != nodes.end()) return absl::OkStatus();
+  return absl::InvalidArgumentError(Concat(option, ": the run has no node '", EscapeForTerminal(name),
+                                           "'; its nodes are ", absl::StrJoin(nodes, ", "), "."));
+}
+
+absl::Status CheckRun(const RunConfig& run) {
+  for (const auto check : {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes}) {
+    if (absl::Status status = check(run); !status.ok()) return status;
+  }
+  const bool is_alone = run.nodes.size() == 1 && !run.nodes[0].container.has_value() && run.faults.empty();
+  if (LoneTestOf(run) != nullptr && (!is_alone || run.workload != kCommandsWorkload)) {
+    return absl::InvalidArgumentError("A command runs alone, without faults, in the workload commands.");
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace gyre

@@ -17,6 +17,7 @@ struct CheckOptions {
   // nodes[t mod size]. Empty or 0 where a history comes from a file: then nobody knows.
   std::vector<std::string> nodes;
   uint32_t concurrency = 0;
+  bool keeps_clients = false;  // a process that replaces another one has the same client (ClientSpec::reusable)
   // Whether operations must succeed (--availability), and not only be right when they do.
   bool availability_asked = false;
   // Of transactions: what the history should be, all of them; names of transactions/consistency_models.h.

@@ -22,4 +22,16 @@ Json ToJson(Validity validity) {
   CHECK(false);
 }
 
+void Settle(Verdict* verdict) {
+  if (verdict->valid == Validity::kValid && verdict->answers == 0) verdict->valid = Validity::kUnknown;
+  if (verdict->valid != Validity::kUnknown) {
+    verdict->doubt.reset();
+    return;
+  }
+  verdict->details.Set("valid?", ToJson(verdict->valid));
+  if (!verdict->doubt.has_value() && verdict->anomalies.empty() && verdict->details.Find("error") == nullptr) {
+    verdict->details.Set("error", verdict->missing + ", so nothing was checked");
+  }
+}
+
 }  // namespace gyre

@@ -35,4 +35,9 @@ struct Verdict {
   std::string missing = "no answer was judged";
 };
 
+// A valid verdict that rests on no answer becomes unknown. An unknown verdict gets its reason as "error" in its
+// details, unless it has a doubt. Checkers leave this to their callers, as the reference implementation calls such
+// histories valid.
+void Settle(Verdict* verdict);
+
 }  // namespace gyre

@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/float64.h"
+#include "sim/history/message.h"
 
 namespace gyre {
 namespace {
@@ -44,6 +45,12 @@ std::string_view NodeOf(const Op& op, const CheckOptions& options) {
   if (options.nodes.empty() || options.concurrency == 0) return "";
   const uint32_t thread = static_cast<uint32_t>(op.process.value()) % options.concurrency;
   return options.nodes[thread % options.nodes.size()];
+}
+
+std::string ClientOf(ProcessId process, const CheckOptions& options) {
+  if (options.concurrency == 0) return "";
+  const auto number = static_cast<uint32_t>(process.value());
+  return ClientName((options.keeps_clients ? number % options.concurrency : number) + 1);
 }
 
 Json Positions(const History& history, uint32_t i) {

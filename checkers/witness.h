@@ -19,6 +19,9 @@ Json ToJson(const Op& op);
 // The node that the operation's client talks to, or "" where the nodes are not known.
 std::string_view NodeOf(const Op& op, const CheckOptions& options);
 
+// The name of the process's client in messages, "c7", or "" where the clients are not known.
+std::string ClientOf(ProcessId process, const CheckOptions& options);
+
 // The positions of both halves: [4, 9], or [4].
 Json Positions(const History& history, uint32_t i);
 

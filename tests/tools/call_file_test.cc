@@ -9,8 +9,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
+#include "tools/explain/comparison.h"
 #include "tools/run/store/call_file.h"
-#include "tools/run/store/comparison.h"
 #include "tools/run/store/store.h"
 
 namespace gyre::call_file_test {

@@ -10,8 +10,9 @@
 #include "sim/base/concat.h"
 #include "tests/golden/golden.h"
 #include "tools/explain/story/cause_words.h"
-#include "tools/explain/words/log_line.h"
 #include "tools/search/cause/blame.h"
+#include "tools/trace/log_line.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre::cause_test {
 namespace {
@@ -23,8 +24,7 @@ Trace TraceOf(std::string script) {
   using Kind = TraceEvent::Kind;
   std::replace(script.begin(), script.end(), '\'', '"');
   Trace trace;
-  trace.names = {"n0", "n1", "n2", "c1"};
-  trace.roles = {NodeRole::kServer, NodeRole::kServer, NodeRole::kServer, NodeRole::kClient};
+  trace.endpoints = {{"n0"}, {"n1"}, {"n2"}, {"c1", NodeRole::kClient}};
   std::vector<TraceEvent> sends;
   for (const absl::string_view line : absl::StrSplit(script, "; ")) {
     const std::vector<std::string> words = absl::StrSplit(line, absl::MaxSplits(' ', 3));
@@ -45,7 +45,7 @@ Trace TraceOf(std::string script) {
     } else if (words[1] == "fault") {
       trace.events.push_back({Kind::kFault, time, 0, 0, 0, words[2]});
     } else if (words[1] == "find") {
-      trace.events.push_back({Kind::kFinding, time, node, 0, 0, words[3]});
+      trace.events.push_back({.kind = Kind::kFinding, .time = time, .node = node, .facts = words[3]});
     } else {
       const Kind kind = words[1] == "log" ? Kind::kLog : words[1] == "start" ? Kind::kStart : Kind::kDeath;
       trace.events.push_back({kind, time, node, 0, 0, words.size() > 3 ? words[3] : ""});

@@ -1,4 +1,4 @@
-#include "tools/run/causes.h"
+#include "tools/search/cause/delivery_gap.h"
 
 #include <doctest/doctest.h>
 
@@ -9,6 +9,7 @@
 #include "sim/history/journal.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/explain/story/cause_words.h"
 
 namespace gyre::causes_test {
 namespace {
@@ -32,9 +33,9 @@ std::string SaidOf5(const std::vector<JournalRecord>& records) {
   for (const JournalRecord& each : records) (*journal)->Append(each);
   REQUIRE((*journal)->Close().ok());
   RunConfig config;
-  config.nodes = {"n1", "n2"};
+  config.nodes = ServersNamed({"n1", "n2"});
   const Anomaly lost{"lost", Json::ObjectOf({{"element", 5}})};
-  return CauseOf(lost, config, History(), path);
+  return InWords(FindDeliveryGap(lost, config, History(), **ReadTrace(path))).why;
 }
 
 JournalRecord Message(Kind kind, uint32_t node, uint32_t peer, std::string_view text) {

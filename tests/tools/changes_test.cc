@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "tests/golden/golden.h"
+#include "tools/explain/story/flip_words.h"
 
 namespace gyre::changes_test {
 namespace {
@@ -21,7 +22,8 @@ Trial Decided(std::string kind, int64_t value, std::string what = "") {
 std::string Told(const Changes& changes) {
   std::string text;
   for (const Change& change : changes) {
-    text += Concat(text.empty() ? "" : "\n", change.what, ": ", change.was, ", not ", change.becomes);
+    const ChangeWords words = InWords(change);
+    text += Concat(text.empty() ? "" : "\n", words.what, ": ", words.was, ", not ", words.becomes);
   }
   return text;
 }

@@ -1,4 +1,4 @@
-#include "tools/run/store/connections.h"
+#include "tools/explain/connection_table.h"
 
 #include <doctest/doctest.h>
 
@@ -10,7 +10,7 @@
 #include "sim/history/journal.h"
 #include "sim/history/packet.h"
 #include "tests/tools/golden.h"
-#include "tools/run/store/journal_text.h"
+#include "tools/explain/journal_text.h"
 
 namespace gyre::connections_test {
 namespace {

@@ -47,7 +47,7 @@ std::string CommandTable() {
 
 std::string OptionTable() {
   std::string table = "| option | takes | default | commands | meaning |\n|---|---|---|---|---|\n";
-  for (const OptionRow& row : AllOptions()) {
+  for (const CommandOption& row : AllOptions()) {
     const std::string letter = row.letter == 0 ? "" : Concat(", `-", std::string(1, row.letter), "`");
     table += Concat("| `--", row.name, "`", letter, " | ", row.takes, " | ", row.otherwise, " | ",
                     absl::StrJoin(row.commands, ", "), " | ", row.meaning, " |\n");

@@ -1,4 +1,4 @@
-#include "tools/run/store/journal_text.h"
+#include "tools/explain/journal_text.h"
 
 #include <doctest/doctest.h>
 

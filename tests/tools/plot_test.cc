@@ -54,14 +54,14 @@ size_t CountOf(std::string_view text, std::string_view what) {
 }
 
 TEST_CASE("calls and fault windows") {
-  const std::vector<PlottedCall> calls = CallsOf(Small());
+  const std::vector<Operation> calls = OperationsIn(Small());
   REQUIRE(calls.size() == 4);
   CHECK(calls[0].f == "write");
   CHECK(ToString(calls[0].to) == "0.012s");
-  CHECK(calls[1].type == OpType::kInfo);
+  CHECK(calls[1].end == OpType::kInfo);
   CHECK(calls[2].completion == History::kNone);
   CHECK(ToString(calls[2].to) == "2.000s");
-  CHECK(calls[3].type == OpType::kFail);
+  CHECK(calls[3].end == OpType::kFail);
   const std::vector<FaultWindow> faults = FaultWindowsOf(Small());
   REQUIRE(faults.size() == 1);
   CHECK(faults[0].name == "partition");
@@ -69,7 +69,7 @@ TEST_CASE("calls and fault windows") {
   CHECK(ToString(faults[0].to) == "0.030s");
   CHECK(FaultWindowsOf(Parsed({Line(1, "\"nemesis\"", "info", "kill", "null"), Line(9, "0", "invoke", "r", "1")}))[0]
             .to == Instant() + Milliseconds(9));
-  CHECK(CallsOf(History()).empty());
+  CHECK(OperationsIn(History()).empty());
 }
 
 TEST_CASE("round numbers of axes") {

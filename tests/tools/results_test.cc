@@ -1,4 +1,4 @@
-#include "tools/run/store/results.h"
+#include "tools/explain/results.h"
 
 #include <doctest/doctest.h>
 
@@ -10,9 +10,10 @@
 #include "tests/tools/golden.h"
 #include "tools/base/progress.h"
 #include "tools/cli/doctor.h"
+#include "tools/explain/describe.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/run_record.h"
-#include "tools/run/store/told_run.h"
 
 namespace gyre::results_test {
 namespace {
@@ -61,6 +62,11 @@ RunResult Result(Validity valid) {
       {{"workload",
         Json::ObjectOf({{"valid?", true}, {"attempt-count", 3}, {"lost-count", 0}, {"lost", Json::Array{}}})}});
   return result;
+}
+
+std::string LineOfResult(RunResult result) {
+  Describe(Config(), "", &result);
+  return Summarize(Config(), result).text;
 }
 
 std::string Shown(const RunResult& result, std::string store, bool colour = false) {
@@ -140,7 +146,7 @@ TEST_CASE("the summary names what to look at first") {
   const Json step = Json::ObjectOf({{"why", "same-process"}, {"from", 1}, {"to", 1}, {"process", 0}});
   result.anomalies = {
       {"G0", Json::ObjectOf({{"cycle", Json::Array{Json::Array{0, 1}}}, {"steps", Json::Array{step}}})}};
-  CHECK(Summarize(Config(), result).text ==
+  CHECK(LineOfResult(result) ==
         "a cycle of 1 transactions. Let: T1 = process 0 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
         "However, T1 < T1, because process 0 executed T1 before T1: a contradiction!");
   result.anomalies = {Saying("Element 5")};
@@ -166,7 +172,7 @@ TEST_CASE("the summary names what to look at first") {
   RunResult unknown = Result(Validity::kUnknown);
   unknown.results = Json::ObjectOf({{"workload", Json::ObjectOf({{"error", "no poll was answered"}})}});
   CHECK(Summarize(Config(), unknown).anomaly == "unknown");
-  CHECK(Summarize(Config(), unknown).text == "no poll was answered");
+  CHECK(LineOfResult(unknown) == "no poll was answered");
   result.simulation.reason = EndReason::kInterrupted;
   CHECK(StatusOf(Summarize(Config(), result)) == ExitStatus::kInterrupted);
 }

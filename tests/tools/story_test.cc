@@ -11,10 +11,10 @@
 #include "tests/golden/golden.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/markdown.h"
-#include "tools/explain/story/node_log.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/possible_values.h"
 #include "tools/explain/story/story.h"
+#include "tools/trace/node_log.h"
 #include "workloads/registry.h"
 
 namespace gyre::story_test {
@@ -92,7 +92,7 @@ TEST_CASE("the headline of each sort of anomaly names keys, values and nodes") {
     options.concurrency = 10;
     RunConfig config;
     config.workload = row.workload;
-    config.nodes = options.nodes;
+    config.nodes = ServersNamed(options.nodes);
     config.concurrency = options.concurrency;
     const History history = Parse(row.history);
     std::string told;
@@ -119,7 +119,7 @@ TEST_CASE("a value that nobody wrote, or that only a refused operation asked for
     CAPTURE(row.history);
     RunConfig config;
     config.workload = "lin-kv";
-    config.nodes = {"n1", "n2"};
+    config.nodes = ServersNamed({"n1", "n2"});
     config.concurrency = 10;
     const History history = Parse(row.history);
     const std::vector<Anomaly> anomalies = FindWorkload("lin-kv")->check(history, CheckOptions()).anomalies;
@@ -131,7 +131,7 @@ TEST_CASE("a value that nobody wrote, or that only a refused operation asked for
 RunConfig TwoNodes(const char* workload) {
   RunConfig config;
   config.workload = workload;
-  config.nodes = {"n1", "n2"};
+  config.nodes = ServersNamed({"n1", "n2"});
   config.concurrency = 10;
   return config;
 }
@@ -153,9 +153,9 @@ TEST_CASE("a test command is run by its container, and not by the client that wa
       Parse(R"(0:run"tests/first_fill.sh" 0:ok["tests/first_fill.sh",0,""] 1:run"tests/parallel_driver_read.sh" )"
             R"(1:ok["tests/parallel_driver_read.sh",3,"1\nlost:a"] 2:run"tests/anytime_look.sh" 2:info)");
   const Evidence evidence(config, history, nullptr, "");
-  CHECK(evidence.Tell(evidence.DeedAt(0)) == "tests runs first_fill.sh.");
-  CHECK(evidence.Tell(evidence.DeedAt(3)) == Golden("@tests-runs-parallel-driver"));
-  CHECK(evidence.Tell(evidence.DeedAt(4)) == Golden("@tests-runs-anytime-look"));
+  CHECK(evidence.Tell(evidence.OperationAt(0)) == "tests runs first_fill.sh.");
+  CHECK(evidence.Tell(evidence.OperationAt(3)) == Golden("@tests-runs-parallel-driver"));
+  CHECK(evidence.Tell(evidence.OperationAt(4)) == Golden("@tests-runs-anytime-look"));
   const std::vector<Anomaly> anomalies = FindWorkload("commands")->check(history, CheckOptions()).anomalies;
   REQUIRE(anomalies.size() == 1);
   const Story story = TellAnomaly(anomalies[0], "", evidence);
@@ -177,12 +177,12 @@ TEST_CASE("an anomaly that an earlier gyre stored with fewer facts is told with 
 
 TEST_CASE("clients are called as in their messages, whether the workload keeps them or not") {
   RunConfig config;
-  config.nodes = {"n1"};
+  config.nodes = ServersNamed({"n1"});
   config.concurrency = 2;
   const History history = Parse("0:r 0:info 2:r 2:ok");
   for (const auto& [workload, name] : {std::pair("txn-list-append", "c1"), std::pair("broadcast", "c3")}) {
     config.workload = workload;
-    CHECK(Evidence(config, history, nullptr, "").DeedAt(2).client == name);
+    CHECK(Evidence(config, history, nullptr, "").OperationAt(2).client == name);
   }
 }
 

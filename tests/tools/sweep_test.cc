@@ -10,11 +10,11 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/sweep/coverage.h"
 #include "tools/search/sweep/record.h"
-#include "tools/search/sweep/report.h"
 
 namespace gyre::sweep_test {
 namespace {

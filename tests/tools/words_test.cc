@@ -12,6 +12,7 @@
 #include "tests/tools/golden.h"
 #include "tools/cli/first_program.h"
 #include "tools/explain/words/finding_sentences.h"
+#include "tools/explain/words/template.h"
 
 namespace gyre::words_test {
 namespace {
@@ -80,6 +81,19 @@ TEST_CASE("no sentence is left that nobody says") {
   for (const Sentence& sentence : Sentences()) {
     CHECK_MESSAGE(sources.find(Concat("\"", sentence.what, "\"")) != std::string::npos, std::string(sentence.what));
   }
+}
+
+TEST_CASE("one template language has blanks, optional parts, emphasis and escapes") {
+  const auto fill = [](std::string_view blank) {
+    return blank == "none" ? std::nullopt : std::optional(Concat("[", blank, "}"));
+  };
+  CHECK(FillTemplate("a {b}< c {none}>< d {e}> \\{f} \\< \\[]", fill)->text == "a [b} d [e} {f} < []");
+  CHECK_FALSE(FillTemplate("a [{none}]", fill).has_value());
+  const MarkedText marked = *FillTemplate("[=was] <[{is}]>", fill);
+  CHECK(marked.text == "was [is}");
+  REQUIRE(marked.marks.size() == 2);
+  CHECK(std::tuple(marked.marks[0].begin, marked.marks[0].size, marked.marks[0].wrong) == std::tuple(0u, 3u, false));
+  CHECK(std::tuple(marked.marks[1].begin, marked.marks[1].size, marked.marks[1].wrong) == std::tuple(4u, 4u, true));
 }
 
 }  // namespace

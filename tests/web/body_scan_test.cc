@@ -1,4 +1,4 @@
-#include "tools/explain/story/body_scan.h"
+#include "tools/trace/body_scan.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 web_test = executable('web_test',
-  'body_scan_test.cc', 'journal_index_test.cc', 'store_list_test.cc',
+  'body_scan_test.cc', 'trace_test.cc', 'store_list_test.cc',
   include_directories: root, dependencies: [web, workloads, doctest])
 test('web', web_test, args: '--test-case-exclude=*5 GB*', timeout: 180)
 test('web_large', web_test, args: '--test-case=*5 GB*', suite: 'long', timeout: 180)

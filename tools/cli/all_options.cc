@@ -11,16 +11,16 @@
 
 namespace gyre {
 
-std::vector<OptionRow> AllOptions() {
+std::vector<CommandOption> AllOptions() {
   using Words = std::tuple<std::string, std::string, std::string, std::string>;  // name, takes, default, meaning
-  std::map<Words, OptionRow> rows;
+  std::map<Words, CommandOption> rows;
   for (const AnyCommand* command : Commands()) {
     command->Describe([&](const std::vector<OptionEntry>& entries) {
       for (const OptionEntry& entry : entries) {
         const OptionSpec& spec = entry.spec;
         if (!spec.typed) continue;
         const char* const takes = spec.takes == nullptr ? "" : spec.takes;
-        OptionRow row{spec.name, spec.letter, takes, DefaultOf(entry), HelpOf(spec), {}};
+        CommandOption row{spec.name, spec.letter, takes, DefaultOf(entry), HelpOf(spec), {}};
         if (entry.kind == OptionEntry::kRefused) row.meaning = Concat("Refused: ", spec.help);
         if (entry.kind == OptionEntry::kIgnored) row.meaning = Concat("Ignored: ", spec.help);
         if (spec.page == HelpPage::kWorkloads) {
@@ -31,7 +31,7 @@ std::vector<OptionRow> AllOptions() {
       }
     });
   }
-  std::vector<OptionRow> all;
+  std::vector<CommandOption> all;
   for (auto& [words, row] : rows) all.push_back(std::move(row));
   return all;
 }

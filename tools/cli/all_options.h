@@ -7,7 +7,7 @@
 namespace gyre {
 
 // An option that several commands have with the same words is one row.
-struct OptionRow {
+struct CommandOption {
   std::string name;  // without dashes
   char letter = 0;
   std::string takes;      // empty: a flag
@@ -17,7 +17,7 @@ struct OptionRow {
 };
 
 // By name.
-std::vector<OptionRow> AllOptions();
+std::vector<CommandOption> AllOptions();
 
 inline constexpr char kExitStatuses[] =
     "0 valid, 1 invalid, 2 unknown, 3 not reproduced, 4 not as expected, 130 interrupted, 254 bad usage or "

@@ -8,12 +8,14 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
+#include "tools/explain/describe.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/flip_words.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
-#include "tools/run/store/told_run.h"
 #include "tools/search/bisector.h"
 
 namespace gyre {
@@ -54,7 +56,7 @@ class BisectRun {
     if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
-    Bisector bisector(config, &trials);
+    Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
     const absl::Status status =
@@ -123,19 +125,19 @@ class BisectRun {
 
   // Stores the two runs, and the cause with each run that fails by it.
   ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) const {
-    const std::optional<Flip>& flip = bisector.flip();
+    const std::optional<Flip>& flip = bisector.cause().flip;
     Cause cause = bisector.cause();
     // The files of a run that does something else today say nothing about this cause.
     const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
     if (!flip.has_value()) {
-      console_.Print(Concat("No decision was found that makes the run pass: ", bisector.why_not(), ".\n"));
+      console_.Print(Concat("No decision was found that makes the run pass: ", InWords(cause.no_flip), ".\n"));
       Keep(cause, given);
       return ExitStatus::kUnknown;
     }
-    if (!cause.blame.has_value()) PrintDecision(*flip);
+    if (!cause.blame.has_value()) console_.Print(InWords(*flip));
     const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
-    const absl::StatusOr<std::string> failing = is_given ? given : Store(flip->failing);
-    const absl::StatusOr<std::string> passing = failing.ok() ? Store(flip->passing) : failing;
+    const absl::StatusOr<std::string> failing = is_given ? given : Store(bisector.runs().failing);
+    const absl::StatusOr<std::string> passing = failing.ok() ? Store(bisector.runs().passing) : failing;
     if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
     std::string explained = Keep(cause, given) && !cause.is_elsewhere ? given : "";
     if (!passing.ok()) {
@@ -164,26 +166,6 @@ class BisectRun {
     return written.ok();
   }
 
-  void PrintDecision(const Flip& flip) const {
-    const Change& decision = flip.decision;
-    console_.Print(Concat("\nThis decides:    ", EscapeForTerminal(decision.what), "\n  fails:   ", decision.was,
-                          "\n  passes:  ", decision.becomes, "\n"));
-    if (flip.nothing_seen) console_.Print("Without it no operation is left that could show the failure.\n");
-    const Reruns& after = flip.after_failing;
-    const Reruns& otherwise = flip.after_passing;
-    if (after.tried > 0 && otherwise.tried > 0) {
-      console_.Print(absl::StrFormat("Of reruns with fresh randomness after it %d of %d fail, otherwise %d of %d.\n",
-                                     after.failed, after.tried, otherwise.failed, otherwise.tried));
-    }
-    if (flip.away == 0) {
-      console_.Print(Concat("The two runs differ in this decision alone.",
-                            flip.cut_short ? " Both end soon after the failure." : "", "\n"));
-    } else {
-      console_.Print(Concat("The two runs, both ", flip.away, flip.away == 1 ? " decision" : " decisions",
-                            " away from this one, differ in this decision alone.\n"));
-    }
-  }
-
   absl::StatusOr<std::string> Store(const RunConfig& config) const {
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
     if (!entry.ok()) return entry.status();
@@ -205,7 +187,7 @@ ExitStatus Bisect(CommandLine<BisectOptions>& line, const Console& console) {
   return BisectRun(line, console).RunAll();
 }
 
-const Command<BisectOptions> kBisectCommand(
+const Subcommand<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE]",
      .summary = "Find out why a run failed",

@@ -8,11 +8,11 @@
 #include "sim/history/edn.h"
 #include "sim/history/edn_json.h"
 #include "sim/history/labelled.h"
+#include "tools/cli/check_judgement.h"
 #include "tools/cli/command.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/run/config.h"
 #include "tools/run/expectation.h"
-#include "tools/run/histories/judgement.h"
 #include "tools/web/plot/cycle_picture.h"
 #include "workloads/judges.h"
 
@@ -67,12 +67,12 @@ struct CheckCommandOptions {
 };
 
 // What the command was asked, the options of judges gathered in `opts`.
-struct Request : JudgementRequest {
+struct CheckRequest : JudgementRequest {
   CheckCommandOptions flags;
   Notation notation = Notation::kAuto;
 };
 
-struct Counts {
+struct CheckCounts {
   size_t valid = 0;
   size_t invalid = 0;
   size_t unknown = 0;
@@ -83,8 +83,8 @@ struct Counts {
 };
 
 // What came of one history.
-struct Judged : Judgement {
-  explicit Judged(Judgement judgement) : Judgement(std::move(judgement)) {}
+struct CheckedHistory : CheckOutcome {
+  explicit CheckedHistory(CheckOutcome judgement) : CheckOutcome(std::move(judgement)) {}
 
   std::string name;  // for people
   LabelledHistory history;
@@ -118,8 +118,8 @@ absl::StatusOr<Json> ParseValue(const std::string& text) {
   return edn.ok() ? ToJson(*edn) : json;
 }
 
-absl::StatusOr<Request> MakeRequest(const CheckCommandOptions& flags) {
-  Request request;
+absl::StatusOr<CheckRequest> MakeRequest(const CheckCommandOptions& flags) {
+  CheckRequest request;
   request.flags = flags;
   request.kind = flags.workload;
   if (flags.parity == "jepsen") request.parity = Parity::kJepsen;
@@ -154,14 +154,14 @@ absl::StatusOr<Request> MakeRequest(const CheckCommandOptions& flags) {
   return request;
 }
 
-Json AnomalyTypes(const Judged& judged) {
+Json AnomalyTypes(const CheckedHistory& judged) {
   if (const Json* types = judged.result.Find("anomaly-types")) return *types;
   std::set<std::string> kinds;
   for (const Anomaly& anomaly : judged.verdict.anomalies) kinds.insert(anomaly.kind);
   return Json::Array(kinds.begin(), kinds.end());
 }
 
-Json ToJson(const Judged& judged) {
+Json ToJson(const CheckedHistory& judged) {
   Json::Object members = {{"id", judged.history.id.empty() ? judged.name : judged.history.id},
                           {"kind", judged.kind},
                           {"valid", ToJson(judged.verdict.valid)},
@@ -187,7 +187,7 @@ std::string Indented(std::string_view text) {
   return absl::StrReplaceAll(EscapeLines(ToStd(absl::StripTrailingAsciiWhitespace(ToAbsl(text)))), {{"\n", "\n    "}});
 }
 
-std::string ToText(const Judged& judged) {
+std::string ToText(const CheckedHistory& judged) {
   std::string word = absl::AsciiStrToUpper(ToAbsl(ToString(judged.verdict.valid)));
   word.resize(8, ' ');
   std::string text = Concat(word, " ", EscapeForTerminal(judged.name));
@@ -216,7 +216,7 @@ std::string ToText(const Judged& judged) {
   return text;
 }
 
-void Count(const Judged& judged, Counts* counts) {
+void Count(const CheckedHistory& judged, CheckCounts* counts) {
   if (!judged.history.history.ok()) ++counts->unread;
   ++(judged.verdict.valid == Validity::kValid     ? counts->valid
      : judged.verdict.valid == Validity::kInvalid ? counts->invalid
@@ -225,10 +225,11 @@ void Count(const Judged& judged, Counts* counts) {
 }
 
 // Judges all histories of a source; false when one could not be read or judged.
-bool CheckSource(const Request& request, const HistorySource& source, const Console& console, Counts* counts) {
+bool CheckSource(const CheckRequest& request, const HistorySource& source, const Console& console,
+                 CheckCounts* counts) {
   bool whole = true;
   ReadHistories(source.text, request.notation, [&](LabelledHistory labelled) {
-    Judged judged(JudgeLabelled(request, source, &labelled));
+    CheckedHistory judged(JudgeLabelled(request, source, &labelled));
     judged.name = source.name;
     if (!labelled.id.empty()) {
       judged.name = labelled.id;
@@ -269,14 +270,14 @@ bool CheckSource(const Request& request, const HistorySource& source, const Cons
   return whole;
 }
 
-ExitStatus ExitStatusOf(const Counts& counts, bool whole, bool expect) {
+ExitStatus ExitStatusOf(const CheckCounts& counts, bool whole, bool expect) {
   if (!whole) return ExitStatus::kUsage;
   if (expect) return counts.differing > 0 ? ExitStatus::kDisagrees : ExitStatus::kValid;
   if (counts.invalid > 0) return ExitStatus::kInvalid;
   return counts.unknown > 0 ? ExitStatus::kUnknown : ExitStatus::kValid;
 }
 
-std::string Totals(const Counts& counts, bool expect) {
+std::string Totals(const CheckCounts& counts, bool expect) {
   const size_t all = counts.valid + counts.invalid + counts.unknown;
   std::string text = Concat("\n", all, all == 1 ? " history: " : " histories: ", counts.valid, " valid, ",
                             counts.invalid, " invalid, ", counts.unknown, " unknown.");
@@ -296,9 +297,9 @@ std::string KindsAndStatuses() {
 }
 
 ExitStatus Check(CommandLine<CheckCommandOptions>& line, const Console& console) {
-  const absl::StatusOr<Request> request = MakeRequest(line.options);
+  const absl::StatusOr<CheckRequest> request = MakeRequest(line.options);
   if (!request.ok()) return Refuse(request.status(), console);
-  Counts counts;
+  CheckCounts counts;
   bool whole = true;
   for (const std::string& word : line.positional) {
     for (const std::string& path : HistoryPathsIn(word)) {
@@ -313,7 +314,7 @@ ExitStatus Check(CommandLine<CheckCommandOptions>& line, const Console& console)
   return ExitStatusOf(counts, whole, expect);
 }
 
-const Command<CheckCommandOptions> kCheckCommand(
+const Subcommand<CheckCommandOptions> kCheckCommand(
     {.name = "check",
      .words = "[-w KIND] FILE...",
      .summary = "Check histories from files",

@@ -62,13 +62,13 @@ class AnyCommand {
 };
 
 template <typename Options>
-class Command final : public AnyCommand {
+class Subcommand final : public AnyCommand {
  public:
   using Action = ExitStatus (*)(CommandLine<Options>& line, const Console& console);
   // Returns another help than that of the command; empty: there is none.
   using OtherHelp = std::string (*)(const CommandLine<Options>& line);
 
-  Command(const CommandForm& form, Action action, OtherHelp other_help = nullptr)
+  Subcommand(const CommandForm& form, Action action, OtherHelp other_help = nullptr)
       : AnyCommand(form), action_(action), other_help_(other_help) {}
 
   ExitStatus Run(const Words& words, const Console& console) const override {

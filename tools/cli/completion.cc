@@ -102,7 +102,7 @@ ExitStatus Completion(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kCompletion(
+const Subcommand<NoOptions> kCompletion(
     {.name = "completion",
      .words = "bash",
      .summary = "Print a script that completes commands and options in bash",

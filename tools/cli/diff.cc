@@ -10,9 +10,9 @@
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "tools/cli/command.h"
+#include "tools/explain/journal_text.h"
 #include "tools/run/config.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/journal_text.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/seed_file.h"
 
@@ -178,7 +178,7 @@ ExitStatus Diff(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kInvalid;
 }
 
-const Command<NoOptions> kDiffCommand(
+const Subcommand<NoOptions> kDiffCommand(
     {.name = "diff",
      .words = "DIR DIR",
      .summary = "Find where two stored runs diverge, and what followed",

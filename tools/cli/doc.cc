@@ -41,7 +41,7 @@ ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kDoc(
+const Subcommand<NoOptions> kDoc(
     {.name = "doc",
      .words = "[WORKLOAD|ANOMALY|errors|services]",
      .summary = "Describe the requests of a workload, or what an anomaly is",

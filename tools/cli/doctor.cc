@@ -32,7 +32,7 @@ ExitStatus Doctor(CommandLine<NoOptions>&, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kDoctorCommand(
+const Subcommand<NoOptions> kDoctorCommand(
     {.name = "doctor",
      .summary = "Check whether this machine has everything that gyre needs",
      .about = "Checks everything that gyre needs from the machine. For each missing feature it prints the consequence "

@@ -5,8 +5,8 @@
 #include "tools/cli/command.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/story_json.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/told_run.h"
 #include "tools/web/report.h"
 
 namespace gyre {
@@ -44,8 +44,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
   console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
-  const bool has_cause = stories[0].cause.has_value() || (*told)->has_pauses;
-  if (!has_cause && (*told)->record.result.valid == Validity::kInvalid) {
+  if (!stories[0].cause.has_value() && (*told)->record.result.valid == Validity::kInvalid) {
     console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
   }
   if (stories.size() > 1) {
@@ -58,7 +57,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<ExplainOptions> kExplain(
+const Subcommand<ExplainOptions> kExplain(
     {.name = "explain",
      .words = "[DIR]",
      .summary = "Explain what went wrong in a stored run",

@@ -40,13 +40,13 @@ std::map<std::string, std::string> SectionsOf(std::string_view file) {
 }
 
 // What answers.txt says of a workload.
-struct Answers {
+struct SampleAnswers {
   std::vector<Lines> memory;             // kind and name
   std::map<std::string, Lines> requests;  // steps, and fields of the reply: "value = lookup values key"
 };
 
-Answers AnswersOf(std::string_view workload) {
-  Answers answers;
+SampleAnswers AnswersOf(std::string_view workload) {
+  SampleAnswers answers;
   bool found = false;
   for (const absl::string_view line : absl::StrSplit(ToAbsl(TextOf("sdk/answers.txt")), '\n')) {
     if (!absl::StartsWith(line, "  ")) {
@@ -110,10 +110,10 @@ std::string ClassName(std::string_view workload) {
   return absl::StrJoin(words, "", [](std::string* out, const std::string& word) { *out += Capitalized(word); });
 }
 
-class Writer {
+class ProgramWriter {
  public:
   // Sections that the language's `file` lacks are those of its program.txt.
-  Writer(std::string_view language, std::string_view file, const Protocol& protocol)
+  ProgramWriter(std::string_view language, std::string_view file, const Protocol& protocol)
       : sections_(SectionsOf(Concat(language, file))), protocol_(protocol), answers_(AnswersOf(protocol.workload)) {
     sections_.merge(SectionsOf(Concat(language, kProgramFile)));
   }
@@ -184,7 +184,7 @@ class Writer {
 
   std::map<std::string, std::string> sections_;
   const Protocol& protocol_;
-  const Answers answers_;
+  const SampleAnswers answers_;
 };
 
 }  // namespace
@@ -214,7 +214,7 @@ std::vector<std::string> ProgramWorkloads() {
 }
 
 FirstProgram MakeFirstProgram(std::string_view language, const Protocol& protocol, const std::string& directory) {
-  const Writer writer(language, kProgramFile, protocol);
+  const ProgramWriter writer(language, kProgramFile, protocol);
   const Names names = {
       {"$workload", protocol.workload}, {"$Workload", ClassName(protocol.workload)}, {"$directory", directory}};
   FirstProgram program;
@@ -230,8 +230,8 @@ FirstProgram MakeFirstProgram(std::string_view language, const Protocol& protoco
 }
 
 FirstProgram MakeFirstAdapter(const Protocol& protocol, const std::string& directory) {
-  const Writer adapter("python", "/adapter.txt", protocol);
-  const Writer server("python", "/server.txt", protocol);
+  const ProgramWriter adapter("python", "/adapter.txt", protocol);
+  const ProgramWriter server("python", "/server.txt", protocol);
   const Names names = {{"$workload", protocol.workload}, {"$directory", directory}};
   return {{{adapter.Section("file", names), adapter.Program(names)},
            {"adapter.py", std::string(TextOf("adapters/adapter.py"))},

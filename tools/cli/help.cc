@@ -117,7 +117,7 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kHelp({.name = "help",
+const Subcommand<NoOptions> kHelp({.name = "help",
                                 .words = "[COMMAND|faults|limits|reports|servers|sweeps|gyre.toml|man]",
                                 .summary = "List the commands, or describe one",
                                 .about = "Lists the commands, or describes one of them or a group of options. To read "

@@ -65,7 +65,7 @@ ExitStatus Images(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kImagesCommand(
+const Subcommand<NoOptions> kImagesCommand(
     {.name = "images",
      .words = "[add FILE...|remove NAME...]",
      .summary = "List, add or remove container images",

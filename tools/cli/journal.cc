@@ -3,9 +3,10 @@
 
 #include "sim/base/concat.h"
 #include "tools/cli/command.h"
+#include "tools/explain/connection_table.h"
+#include "tools/explain/journal_text.h"
+#include "tools/explain/words/findings.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/connections.h"
-#include "tools/run/store/journal_text.h"
 #include "tools/run/store/run_record.h"
 
 namespace gyre {
@@ -52,7 +53,7 @@ ExitStatus Journal(CommandLine<JournalOptions>& line, const Console& console) {
   return status.ok() ? ExitStatus::kValid : Refuse(status, console);
 }
 
-const Command<JournalOptions> kJournalCommand(
+const Subcommand<JournalOptions> kJournalCommand(
     {.name = "journal",
      .words = "[DIR]",
      .summary = "Print the messages and events of a stored run",

@@ -23,7 +23,7 @@ std::string CommandText(const AnyCommand& command) {
   return text;
 }
 
-std::string OptionText(const OptionRow& row) {
+std::string OptionText(const CommandOption& row) {
   const std::string letter = row.letter == 0 ? "" : Concat(", \\fB\\-", std::string(1, row.letter), "\\fR");
   return Concat(".TP\n\\fB\\-\\-", ManText(row.name), "\\fR", letter, row.takes.empty() ? "" : " ",
                 ManText(row.takes), "\n", ManText(row.meaning),
@@ -44,7 +44,7 @@ std::string ManPage() {
                             ManText(kDescription), "\n.SH COMMANDS\n");
   for (const AnyCommand* command : Commands()) page += CommandText(*command);
   page += ".SH OPTIONS\nIn parentheses are the commands that have an option.\n";
-  for (const OptionRow& row : AllOptions()) page += OptionText(row);
+  for (const CommandOption& row : AllOptions()) page += OptionText(row);
   return Concat(page, ".SH EXIT STATUS\n", kExitStatuses, ".\n");
 }
 

@@ -91,7 +91,7 @@ ExitStatus Merge(CommandLine<NoOptions>& line, const Console& console) {
   return Merger(console).All(line.positional[0], absl::MakeConstSpan(line.positional).subspan(1));
 }
 
-const Command<NoOptions> kMergeCommand(
+const Subcommand<NoOptions> kMergeCommand(
     {.name = "merge",
      .words = "FILE PART...",
      .summary = "Join the results of several parts of a sweep",

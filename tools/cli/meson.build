@@ -2,10 +2,11 @@ text_source = custom_target('text_files', output: 'text_files.cc',
   input: [files('../../checkers/anomalies.md', '../explain/words/findings.md'), sdk_files],
   command: [find_program('python3'), files('embed.py'), '@OUTPUT@', '@INPUT@'])
 cli_lib = static_library('cli',
-  'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'command.cc', 'completion.cc', 'diff.cc', 'doc.cc',
-  'doctor.cc', 'explain.cc', 'first_program.cc', 'help.cc', 'images.cc', 'journal.cc', 'man_page.cc', 'merge.cc',
-  'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'sweep.cc',
+  'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc', 'command.cc',
+  'completion.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc', 'help.cc', 'images.cc',
+  'journal.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
+  'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
-  text_source, include_directories: root, dependencies: [histories, sweep, search, web])
+  text_source, include_directories: root, dependencies: [web])
 # Whole, as each command registers itself.
-cli = declare_dependency(link_whole: cli_lib, dependencies: [histories, sweep, search, web, workloads])
+cli = declare_dependency(link_whole: cli_lib, dependencies: [web, workloads])

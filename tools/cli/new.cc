@@ -96,7 +96,7 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NewOptions> kNewCommand(
+const Subcommand<NewOptions> kNewCommand(
     {.name = "new",
      .words = "LANGUAGE WORKLOAD [DIR]",
      .summary = "Write a node to start from, and the library of its language",

@@ -51,7 +51,7 @@ ExitStatus Plot(CommandLine<PlotCommandOptions>& line, const Console& console) {
   return ExitStatus::kUsage;
 }
 
-const Command<PlotCommandOptions> kPlotCommand(
+const Subcommand<PlotCommandOptions> kPlotCommand(
     {.name = "plot",
      .words = "[DIR]",
      .summary = "Draw the messages, operations and latencies of a stored run",

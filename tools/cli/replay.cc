@@ -12,14 +12,14 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/replay_seeds.h"
+#include "tools/cli/stored_run.h"
+#include "tools/explain/replay_judgement.h"
+#include "tools/explain/results.h"
 #include "tools/run/interpreter.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/recorded.h"
-#include "tools/run/store/replay_judgement.h"
-#include "tools/run/store/results.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
-#include "tools/search/sweep/replay_seeds.h"
 
 namespace gyre {
 namespace {
@@ -261,7 +261,7 @@ class Replay {
     const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty();
     const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
-                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand()}));
+                                 {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(), run.picture}));
     console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
     const ReplayJudgement judgement = JudgeReplay(recorded.record, recorded.store, run.record, directory, forced);
@@ -309,7 +309,7 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
   return Replay(line, console).RunOnce();
 }
 
-const Command<ReplayOptions> kReplayCommand(
+const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
      .words = "[DIR|FILE] [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Run a stored run or seed files again, and compare",

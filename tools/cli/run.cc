@@ -12,16 +12,16 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
-#include "tools/run/command_hints.h"
+#include "tools/explain/command_hints.h"
+#include "tools/explain/results.h"
+#include "tools/explain/sweep_report.h"
 #include "tools/run/run_options.h"
 #include "tools/run/seed_range.h"
-#include "tools/run/store/results.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/run/user_command.h"
 #include "tools/search/aim.h"
-#include "tools/search/sweep/report.h"
 
 namespace gyre {
 namespace {
@@ -227,10 +227,10 @@ class CommandRuns {
     console_.Print(Concat(first.leak.empty() ? "It is the same each time:  " : "Run it again:  ", ShellCommand(config),
                           "\n\n"));
     std::fflush(console_.out);
-    const absl::StatusOr<PauseCause> cause =
+    const absl::StatusOr<Cause> cause =
         TellWhyLate(config, {options_.search, options_.place.store, passed > 0}, console_);
     if (!cause.ok()) console_.Complain(cause.status());
-    if (cause.ok() && cause->kind == PauseCause::Kind::kAlways) {
+    if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
       console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
     }
@@ -270,7 +270,7 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
   return CommandRuns(*std::move(config), options, console).RunAll();
 }
 
-const Command<RunCommandOptions> kRunUserCommand(
+const Subcommand<RunCommandOptions> kRunUserCommand(
     {.name = "run",
      .words = "[options] -- COMMAND",
      .summary = "Catch a test that sometimes fails, and say why",

@@ -63,7 +63,7 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   return Refuse(status, console);
 }
 
-const Command<SaveOptions> kSaveCommand(
+const Subcommand<SaveOptions> kSaveCommand(
     {.name = "save",
      .words = "DIR FILE",
      .summary = "Save a stored run as a seed file, which can be replayed at any time",

@@ -33,7 +33,7 @@ ExitStatus Serve(CommandLine<ServeOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<ServeOptions> kServeCommand(
+const Subcommand<ServeOptions> kServeCommand(
     {.name = "serve",
      .words = "[DIR]",
      .summary = "Show the runs of a store as a web page",

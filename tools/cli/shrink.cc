@@ -7,13 +7,13 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
+#include "tools/explain/timeline.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/search/shrinker.h"
-#include "tools/search/story.h"
 
 namespace gyre {
 namespace {
@@ -130,7 +130,7 @@ ExitStatus Shrink(CommandLine<ShrinkOptions>& line, const Console& console) {
   return ShrinkRun(line, console).RunAll();
 }
 
-const Command<ShrinkOptions> kShrinkCommand(
+const Subcommand<ShrinkOptions> kShrinkCommand(
     {.name = "shrink",
      .words = "[DIR|FILE]",
      .summary = "Find a smaller run that fails the same way, and explain it",

@@ -23,22 +23,22 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/named_tests.h"
+#include "tools/cli/stored_run.h"
+#include "tools/cli/sweep_engine.h"
+#include "tools/cli/sweep_queries.h"
+#include "tools/explain/hints.h"
+#include "tools/explain/results.h"
+#include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
-#include "tools/run/hints.h"
 #include "tools/run/stack.h"
-#include "tools/run/store/results.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
 #include "tools/search/sweep/db.h"
-#include "tools/search/sweep/engine.h"
 #include "tools/search/sweep/old_version.h"
 #include "tools/search/sweep/program_files.h"
-#include "tools/search/sweep/queries.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
-#include "tools/search/sweep/report.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
 
@@ -214,13 +214,13 @@ class Sweep {
     options.write_valid = false;
     const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
     TraceRecorder recorder(kMostCountedEvents);
-    if (is_counted) recorder.Listen(&options.surroundings);
+    if (is_counted) RecordWith(&recorder, &options.surroundings);
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
     const absl::StatusOr<Json> against = RunOld(seed, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     std::vector<Census> counted;
-    if (Trace trace = recorder.Take(); is_counted && trace.is_whole) {
+    if (Trace trace = recorder.Take(); is_counted && trace.events_left_out == 0) {
       counted.push_back(CensusOf(config, run->record.result, std::move(trace)));
     }
     const bool has_passed = run->result.valid == Validity::kValid;
@@ -342,7 +342,9 @@ class Sweep {
     other.program.bin.clear();
     other.program.args.clear();
     other.program.interpreter.clear();
-    for (auto& [node, contained] : other.containers) contained.container.digest.clear();
+    for (NodeConfig& node : other.nodes) {
+      if (node.container.has_value()) node.container->digest.clear();
+    }
     const auto& [vary, fixed, swarm] = options_.variation;
     const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
     std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
@@ -540,7 +542,7 @@ std::string OtherHelp(const CommandLine<SweepOptions>& line) {
   return WorkloadHelp("sweep", line.options.run.config.workload);
 }
 
-const Command<SweepOptions> kSweepCommand(
+const Subcommand<SweepOptions> kSweepCommand(
     {.name = "sweep",
      .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Test many seeds in parallel",

@@ -12,13 +12,13 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/named_tests.h"
-#include "tools/run/hints.h"
+#include "tools/cli/stored_run.h"
+#include "tools/explain/hints.h"
+#include "tools/explain/results.h"
+#include "tools/explain/sweep_report.h"
 #include "tools/run/run_options.h"
-#include "tools/run/store/results.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/search/sweep/record.h"
-#include "tools/search/sweep/report.h"
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/web/plot/plots.h"
 
@@ -168,7 +168,7 @@ class TestRuns {
     // The link leads to the next run soon, if there is one.
     const bool stays = is_latest_ && config.seed - options_.run.config.seed + 1 == options_.test_count;
     console_.Print(FormatResults(config, run->result, run->record.result, run->comparison, console_.colour,
-                                 {stays ? LatestIn(options_.place.store) : "", ""}));
+                                 {stays ? LatestIn(options_.place.store) : "", "", "", run->picture}));
     const std::string tried = HintOfHome(config, run->result);
     console_.Print(tried.empty() ? HintFor(config, run->result, run->record.result.store) : tried);
     return run;
@@ -256,7 +256,7 @@ ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
   return TestRuns(options, varied.has_value() ? &*varied : nullptr, console).RunAll();
 }
 
-const Command<TestOptions> kTestCommand(
+const Subcommand<TestOptions> kTestCommand(
     {.name = "test",
      .words = "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Run a program as the nodes of a distributed system, and check it",

@@ -11,7 +11,7 @@ ExitStatus Version(CommandLine<NoOptions>&, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Command<NoOptions> kVersionCommand(
+const Subcommand<NoOptions> kVersionCommand(
     {.name = "version", .summary = "Print the version", .about = "Prints the version of gyre."}, Version);
 
 }  // namespace

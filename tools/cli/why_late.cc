@@ -5,8 +5,9 @@
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
+#include "tools/cli/stored_run.h"
+#include "tools/explain/story/cause_words.h"
 #include "tools/run/store/store.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/search/pauses.h"
 
 namespace gyre {
@@ -19,7 +20,8 @@ absl::Status StoreWithCause(const FoundPauses& found, const std::string& store, 
   const absl::StatusOr<StoredRun> run = RunAndWrite(found.smallest, options);
   if (!run.ok() || !run->files.ok()) return run.ok() ? run->files : run.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
-  absl::Status written = WriteFileAtomically(Concat(entry->path(), "/", kPausesFile), ToJson(found.cause).Dump());
+  absl::Status written =
+      WriteFileAtomically(Concat(entry->path(), "/", kPausesFile), ToJson(*found.cause.pauses).Dump());
   if (!written.ok()) return written;
   const absl::StatusOr<std::string> path = entry->Commit(found.smallest.seed);
   return path.ok() ? PointLatest(store, *path) : path.status();
@@ -27,7 +29,7 @@ absl::Status StoreWithCause(const FoundPauses& found, const std::string& store, 
 
 }  // namespace
 
-absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
   absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
   if (!entry.ok()) return entry.status();
   StatusLine progress(console);
@@ -37,11 +39,10 @@ absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateReq
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
-  const std::string& directory = LoneTestOf(config)->workspace->directory;
-  console.Print(Concat(Painted(Paint::kStrong, PauseSentence(found->cause, directory), console.colour), "\n",
-                       PauseTable(found->cause, directory)));
+  const CauseWords words = InWords(found->cause);
+  console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence));
   if (absl::Status stored = StoreWithCause(*found, request.store, &*entry); !stored.ok()) return stored;
-  if (found->cause.kind == PauseCause::Kind::kPauses) {
+  if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
     console.Print(Concat("\nThe run with no other pause:  ", ProgramName(), " replay", run, "\n"));
   }

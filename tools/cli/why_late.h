@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/console.h"
-#include "tools/explain/story/pause_story.h"
+#include "tools/search/cause/cause.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -18,6 +18,6 @@ struct WhyLateRequest {
 
 // Finds the pauses that matter, prints them, and stores the run that has no others as the latest.
 // REQUIRES: LoneTestOf(config).
-absl::StatusOr<PauseCause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
+absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 
 }  // namespace gyre

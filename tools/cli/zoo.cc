@@ -13,10 +13,13 @@
 #include "sim/base/text_file.h"
 #include "tools/base/interrupt.h"
 #include "tools/cli/command.h"
+#include "tools/cli/stored_run.h"
+#include "tools/explain/describe.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/flip_words.h"
 #include "tools/run/seed_range.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/seed_file.h"
-#include "tools/run/store/stored_run.h"
 #include "tools/search/bisector.h"
 #include "tools/search/chance.h"
 #include "tools/search/shrinker.h"
@@ -206,7 +209,7 @@ class Zoo {
                         shrinker.original_size().operations, shrinker.original_size().faults, Since(start));
     start = Trials::Clock::now();
     Trials bisecting(options_.search);
-    Bisector bisector(shrinker.best(), &bisecting);
+    Bisector bisector(shrinker.best(), &bisecting, LocateFailure);
     const absl::Status status = bisector.FindCause();
     if (status.ok()) bisector.FindDecision();
     failed_ = failed_ || !bisecting.failure().ok();
@@ -219,18 +222,22 @@ class Zoo {
 
   // The decision, or why there is none.
   std::string Flipped(const Bisector& bisector) {
-    if (!bisector.flip().has_value()) return Concat("nothing: ", bisector.why_not());
-    const Flip& found = *bisector.flip();
-    (found.away == 0 ? single_ : near_) += 1;
-    if (bisector.cause().blame.has_value()) return found.decision.what.substr(0, found.decision.what.rfind('.'));
-    const std::string away = found.away == 0 ? "" : Concat(found.away, " away: ");
-    return Concat(away, found.decision.what, ": ", found.decision.was, ", not ", found.decision.becomes);
+    const Cause& cause = bisector.cause();
+    if (!cause.flip.has_value()) return Concat("nothing: ", InWords(cause.no_flip));
+    (cause.flip->away == 0 ? single_ : near_) += 1;
+    if (cause.blame.has_value()) {
+      const std::string why = InWords(cause).why;
+      return why.substr(0, why.rfind('.'));
+    }
+    const ChangeWords words = InWords(cause.flip->decision);
+    const std::string away = cause.flip->away == 0 ? "" : Concat(cause.flip->away, " away: ");
+    return Concat(away, words.what, ": ", words.was, ", not ", words.becomes);
   }
 
   // Keeps the small run as a seed file, if asked.
   void Save(const ZooRow& row, const RunConfig& config, const std::string& flip) {
     if (options_.save.empty()) return;
-    const absl::StatusOr<RunResult> result = Run(config, {});
+    const absl::StatusOr<RunResult> result = RunAndDescribe(config, {});
     if (!result.ok()) return console_.Complain(result.status());
     SeedFile seed;
     seed.record = MakeRecord(config, *result);
@@ -315,7 +322,7 @@ ExitStatus RunZoo(CommandLine<ZooOptions>& line, const Console& console) {
   return line.options.measure.empty() ? zoo.RunAll() : zoo.MeasureAll();
 }
 
-const Command<ZooOptions> kZooCommand(
+const Subcommand<ZooOptions> kZooCommand(
     {.name = "zoo",
      .words = "[FILE [WORD...]]",
      .summary = "Check that gyre finds the bug of every wrong node in a table",

@@ -9,9 +9,6 @@
 namespace gyre {
 namespace {
 
-using Lifetime = NodeConfig::Lifetime;
-using Role = NodeConfig::Role;
-
 Json JsonList(const Texts& texts) { return Json::Array(texts.begin(), texts.end()); }
 
 std::string StringIn(const Json& json, const char* name) {
@@ -36,7 +33,7 @@ void WriteProgram(const NodeConfig& node, const RunConfig& config, Json* json) {
 
 void WriteTest(const NodeConfig& node, const RunConfig& config, Json* json) {
   const UserCommand workspace = node.workspace.value_or(UserCommand());
-  if (node.lifetime == Lifetime::kTimeLimit) {
+  if (node.lifetime == NodeConfig::Lifetime::kTimeLimit) {
     json->Set("command", Json::ObjectOf({{"directory", workspace.directory},
                                          {"hidden", JsonList(workspace.hidden)},
                                          {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
@@ -44,13 +41,14 @@ void WriteTest(const NodeConfig& node, const RunConfig& config, Json* json) {
                                          {"aimed", config.has_aimed_pauses}}));
     return;
   }
-  json->Set("test", Json::ObjectOf({{"typed", config.typed.clients.empty() ? "" : config.typed.clients[0]},
-                                    {"node", node.name},
-                                    {"variables", JsonList(node.test.variables)},
-                                    {"words", JsonList(node.test.words)},
-                                    {"directory", workspace.directory},
-                                    {"hidden", JsonList(workspace.hidden)},
-                                    {"service", node.container.has_value() && node.lifetime == Lifetime::kTest}}));
+  json->Set("test",
+            Json::ObjectOf({{"typed", config.typed.clients.empty() ? "" : config.typed.clients[0]},
+                            {"node", node.name},
+                            {"variables", JsonList(node.test.variables)},
+                            {"words", JsonList(node.test.words)},
+                            {"directory", workspace.directory},
+                            {"hidden", JsonList(workspace.hidden)},
+                            {"service", node.container.has_value() && node.lifetime == NodeConfig::Lifetime::kTest}}));
 }
 
 absl::Status ReadProgram(const char* field, const Json& json, const Environment& usual, NodeConfig* node) {
@@ -76,12 +74,12 @@ absl::Status ReadHostProgram(const char* field, const Json& json, const RunConfi
 absl::Status ReadOwnProgram(const std::string& name, const Json& json, RunConfig* config) {
   NodeConfig* node = FindNode(config->nodes, name);
   if (node == nullptr) return WrongField("programs", Concat("the run has no node '", EscapeForTerminal(name), "'"));
-  if (!config->compose.empty()) node->role = Role::kAdapter;  // unless `test` names the node
+  if (!config->compose.empty()) node->role = NodeConfig::Role::kAdapter;  // unless `test` names the node
   return ReadHostProgram("programs", json, *config, node);
 }
 
 absl::Status ReadClient(const std::string& name, const Json& json, RunConfig* config) {
-  return ReadHostProgram("clients", json, *config, &AddNode({name, Role::kClient}, &config->nodes));
+  return ReadHostProgram("clients", json, *config, &AddNode({name, NodeConfig::Role::kClient}, &config->nodes));
 }
 
 absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig* config) {
@@ -118,8 +116,8 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   config->typed.run_words = TextsIn(json, "words");
   config->has_aimed_pauses = IsTrueIn(json, "aimed");
   for (NodeConfig& node : config->nodes) {
-    node.role = Role::kTest;
-    node.lifetime = Lifetime::kTimeLimit;
+    node.role = NodeConfig::Role::kTest;
+    node.lifetime = NodeConfig::Lifetime::kTimeLimit;
     node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden"), date.seconds};
   }
   return absl::OkStatus();
@@ -129,9 +127,9 @@ absl::Status ReadTest(const Json& json, RunConfig* config) {
   NodeConfig* node = FindNode(config->nodes, StringIn(json, "node"));
   if (node == nullptr || TextsIn(json, "words").empty()) return WrongField("test", "it needs a node and words");
   config->typed.clients = {StringIn(json, "typed")};
-  node->role = Role::kTest;
+  node->role = NodeConfig::Role::kTest;
   node->test = {TextsIn(json, "variables"), TextsIn(json, "words")};
-  if (!node->container.has_value() || IsTrueIn(json, "service")) node->lifetime = Lifetime::kTest;
+  if (!node->container.has_value() || IsTrueIn(json, "service")) node->lifetime = NodeConfig::Lifetime::kTest;
   if (!node->container.has_value()) node->workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
   return absl::OkStatus();
 }
@@ -167,9 +165,9 @@ void WriteNodes(const RunConfig& config, Json* json) {
   if (!programs.empty()) json->Set("programs", std::move(programs));
   if (!clients.empty()) json->Set("clients", std::move(clients));
   if (!containers.empty()) json->Set("containers", std::move(containers));
-  if (const NodeConfig* test = FindNode(config.nodes, Role::kTest)) WriteTest(*test, config, json);
+  if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) WriteTest(*test, config, json);
   // Clients of earlier releases have no workspace.
-  const NodeConfig* client = FindNode(config.nodes, Role::kClient);
+  const NodeConfig* client = FindNode(config.nodes, NodeConfig::Role::kClient);
   if (client == nullptr || !client->workspace.has_value()) return;
   json->Set("client-place", Json::ObjectOf({{"typed", JsonList(config.typed.clients)},
                                             {"directory", client->workspace->directory},

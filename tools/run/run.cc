@@ -5,10 +5,6 @@
 #include <utility>
 
 #include "checkers/availability.h"
-#include "checkers/compose.h"
-#include "checkers/exceptions.h"
-#include "checkers/net.h"
-#include "checkers/stats.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/command_node.h"
@@ -16,9 +12,6 @@
 #include "sim/faults/crash_point.h"
 #include "sim/host/host.h"
 #include "sim/services/services.h"
-#include "tools/explain/words/anomaly.h"
-#include "tools/explain/words/verdict.h"
-#include "tools/run/causes.h"
 #include "tools/run/containers.h"
 #include "tools/run/run_files.h"
 #include "workloads/registry.h"
@@ -196,51 +189,6 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   return hooks;
 }
 
-MessageCounts CountsOf(const NetCounts& counts) { return {counts.send, counts.recv, counts.messages}; }
-
-// The verdict of the checkers, in Maelstrom's map; what the workload's own checker found comes first.
-Verdict JudgeRun(const RunConfig& config, const WorkloadRow& row, const AvailabilityGoal& goal,
-                 const SimulationResult& simulation) {
-  const CheckOptions options = CheckOptionsOf(config);
-  const History& history = simulation.history;
-  const NetTraffic traffic{CountsOf(simulation.net.all), CountsOf(simulation.net.clients),
-                           CountsOf(simulation.net.servers)};
-  Verdict workload = Settled(row.check(history, options), history, options);
-  std::vector<Anomaly> anomalies = workload.anomalies;
-  workload.anomalies.clear();
-  Verdict all = Compose({{"stats", CheckStats(history, options)},
-                         {"availability", CheckAvailability(history, goal, options.parity)},
-                         {"exceptions", CheckExceptions(history)},
-                         {"net", CheckNet(history, traffic)},
-                         {"workload", std::move(workload)}});
-  anomalies.insert(anomalies.end(), all.anomalies.begin(), all.anomalies.end());
-  all.anomalies = std::move(anomalies);
-  return all;
-}
-
-// What the way the run went says of it, whatever the clients saw.
-Validity ValidityOf(const SimulationResult& simulation) {
-  Validity valid = Validity::kValid;
-  switch (simulation.reason) {
-    case EndReason::kCompleted:
-      break;
-    case EndReason::kSetupFailed:
-      valid = Validity::kInvalid;
-      break;
-    case EndReason::kMessageLimit:
-    case EndReason::kMessageStorm:  // what made the run invalid is among the findings
-    case EndReason::kLivelock:
-    case EndReason::kStuck:
-    case EndReason::kInterrupted:
-      valid = Validity::kUnknown;
-      break;
-  }
-  for (const RunFinding& finding : simulation.findings) {
-    if (finding.invalidates) valid = Validity::kInvalid;
-  }
-  return valid;
-}
-
 // A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
 void RemoveInitFrom(Json* facts) {
   std::erase_if(facts->AsObject(), [](const auto& member) { return member.first == "stdout"; });
@@ -252,37 +200,6 @@ void RemoveInitFrom(Json* facts) {
     facts->Set("what", "service-ended");
     facts->Set("error", error);
   }
-}
-
-Json AnomaliesOf(const Verdict& verdict, const History& history, const CheckOptions& options) {
-  Json::Array anomalies;
-  for (const Anomaly& anomaly : verdict.anomalies) {
-    anomalies.push_back(Json::ObjectOf(
-        {{"kind", anomaly.kind}, {"text", TextOf(anomaly, history, options)}, {"witness", anomaly.witness}}));
-  }
-  return anomalies;
-}
-
-Json FindingsOf(const SimulationResult& simulation, const Wording& wording) {
-  Json::Array findings;
-  for (const RunFinding& finding : simulation.findings) {
-    findings.push_back(Json::ObjectOf({{"time", finding.time.ns()},
-                                       {"node", finding.node},
-                                       {"kind", finding.kind},
-                                       {"text", InWords(finding, wording)},
-                                       {"invalidates", finding.invalidates},
-                                       {"facts", finding.facts}}));
-  }
-  return findings;
-}
-
-Json AssertionsOf(const SimulationResult& simulation) {
-  Json::Array assertions;
-  for (const AssertionSeen& seen : simulation.coverage.assertions) {
-    assertions.push_back(Json::ObjectOf(
-        {{"kind", seen.kind}, {"message", seen.message}, {"place", seen.place}, {"met", seen.met}}));
-  }
-  return assertions;
 }
 
 // Members of replies that the protocol does not name: allowed, and counted.
@@ -298,13 +215,11 @@ void Report(const Host& host, const RunConfig& config, RunResult* result) {
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
-                             report.connects});
+                             report.connects, report.leak});
     calls.Add(names[i]);
     calls.Add(report.call_digest.high);
     calls.Add(report.call_digest.low);
-    if (report.leak.is_null() || !result->leak.empty()) continue;
-    result->grade = "leaky";
-    result->leak = Concat(names[i], ": ", InWords(RunFinding{Instant(), names[i], "leak", report.leak}));
+    if (!report.leak.is_null()) result->grade = "leaky";
   }
   result->call_digest = calls.Get().Hex();
   result->manifest = host.Manifest();
@@ -325,37 +240,17 @@ std::vector<Fault> FaultsOf(const RunConfig& config) {
   return Merged(std::move(plan), config.faults_by_hand);
 }
 
-Wording WordingOf(const RunConfig& config) {
-  Wording wording{.program = config.program};
-  for (const NodeConfig& node : config.nodes) {
-    if (node.program.has_value() && !node.container.has_value()) wording.own_programs[node.name] = *node.program;
-  }
-  return wording;
-}
-
-CheckOptions CheckOptionsOf(const RunConfig& config) {
-  CheckOptions options;
-  options.parity = config.parity == "maelstrom" ? Parity::kMaelstrom : Parity::kOurs;
-  options.nodes = AskedNodes(config);
-  options.concurrency = config.concurrency;
-  options.availability_asked = !config.availability.empty();
-  options.consistency_models = config.consistency_models;
-  options.fifo = config.queue_order == "fifo";
-  options.exclusive_lock = config.lock_promise == "exclusion";
-  return options;
-}
-
-Verdict JudgeHistory(const RunConfig& config, const History& history) {
-  const WorkloadRow* row = FindWorkload(config.workload);
-  CHECK_THAT(row != nullptr, config.workload);
-  return row->check(history, CheckOptionsOf(config));
+void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
+  surroundings->recorded = [=](const JournalRecord& record) { recorder->Record(record); };
+  surroundings->logged = [=](size_t node, Instant time, std::string_view bytes) { recorder->Log(node, time, bytes); };
+  surroundings->sent = [=](const Message& message, const Roster&) { recorder->Sending(message.id); };
+  surroundings->decided = [=](const Decision& decision) { recorder->Decide(decision); };
 }
 
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings) {
   const WorkloadRow* row = FindWorkload(config.workload);
   if (row == nullptr) return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
-  const absl::StatusOr<AvailabilityGoal> goal = ParseAvailability(config.availability);
-  if (!goal.ok()) return goal.status();
+  if (const auto goal = ParseAvailability(config.availability); !goal.ok()) return goal.status();
   Decisions* door = nullptr;  // open as soon as nodes run
   std::vector<NodeSpec> specs = NodesOf(config);
   if (const absl::Status images = FindImages(&specs); !images.ok()) return images;
@@ -405,44 +300,12 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
 
   RunResult result;
   result.simulation = *std::move(simulation);
-  WordExceptions(WordingOf(config), &result.simulation.history);
   for (RunFinding& finding : result.simulation.findings) {
     if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   result.files = files.Close();
-  Verdict verdict = JudgeRun(config, *row, *goal, result.simulation);
-  // Of a run that was cut short the checkers have seen a part: what they miss may have been to come.
-  if (ValidityOf(result.simulation) == Validity::kUnknown) verdict.valid = Validity::kUnknown;
-  if (ValidityOf(result.simulation) == Validity::kInvalid && verdict.valid == Validity::kUnknown) {
-    // What a node did wrong comes first: that no operation succeeded is a consequence.
-    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
-  }
-  if (config.workload == kCommandsWorkload && verdict.valid == Validity::kUnknown) {
-    // Its checker says why no command has ended.
-    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
-  }
-  // That no operation succeeded is explained by what was found at the nodes, if anything was.
-  if (!verdict.anomalies.empty() &&
-      (verdict.anomalies[0].kind != "no-success" || result.simulation.findings.empty())) {
-    const std::string cause = CauseOf(verdict.anomalies[0], config, result.simulation.history,
-                                      Concat(surroundings.directory, "/", kJournalFile));
-    if (!cause.empty()) verdict.anomalies[0].witness.Set("why", cause);
-  }
-  result.valid = Merge(verdict.valid, ValidityOf(result.simulation));
-  const std::vector<RunFinding>& findings = result.simulation.findings;
-  if (std::any_of(findings.begin(), findings.end(), [](const RunFinding& finding) { return finding.casts_doubt; })) {
-    result.valid = Merge(result.valid, Validity::kUnknown);
-  }
-  result.results = std::move(verdict.details);
-  result.results.Set("anomalies", AnomaliesOf(verdict, result.simulation.history, CheckOptionsOf(config)));
-  result.results.Set("findings", FindingsOf(result.simulation, WordingOf(config)));
-  if (!result.simulation.end_facts.is_null()) result.results.Set("end", result.simulation.end_facts);
-  if (!result.simulation.coverage.assertions.empty()) {
-    result.results.Set("assertions", AssertionsOf(result.simulation));
-  }
-  if (census != nullptr) result.results.Set("extra-members", ExtraMembersOf(*census));
-  result.results.Set("valid?", ToJson(result.valid));
-  result.anomalies = std::move(verdict.anomalies);
+  if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
+  CheckResult(config, &result);
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(**host, config, &result);

@@ -13,8 +13,8 @@
 #include "checkers/verdict.h"
 #include "sim/host/host.h"
 #include "sim/simulation.h"
-#include "tools/explain/words/findings.h"
 #include "tools/run/config.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre {
 
@@ -49,6 +49,9 @@ struct RunSurroundings {
   std::function<void(const std::vector<StandingProcess>& standing)> at_until;
 };
 
+// Sets the listeners of `surroundings`. The recorder must outlive the run.
+void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings);
+
 struct NodeReport {
   std::string name;
   Digest call_digest;
@@ -56,13 +59,18 @@ struct NodeReport {
   uint64_t calls = 0;
   std::vector<LoggedCall> call_log = {};   // with keep_calls
   std::vector<std::string> connects = {};  // as in ProcessReport
+  Json leak = {};                          // the facts of its first leak, or null
 };
 
 struct RunResult {
   SimulationResult simulation;
   Validity valid = Validity::kUnknown;
-  // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}, and "findings".
+  // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}. tools/explain/describe.h
+  // fills in its "anomalies" and "findings", and sets `text` and `leak`.
   Json results;
+  std::string text;              // the first problem in one line
+  std::optional<Anomaly> doubt;  // of the workload's checker, if its verdict is unknown
+  Json extra_members;            // counts of the fields of responses that the protocol does not name, or null
   std::vector<Anomaly> anomalies;
   // "exact", or "leaky" with `leak` naming the first leaking event.
   std::string grade = "exact";
@@ -83,11 +91,11 @@ std::vector<Fault> FaultsOf(const RunConfig& config);
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);
 
-// How findings of such a run are told.
-Wording WordingOf(const RunConfig& config);
-
 // What the workload's own checker says of a history, or of a part of one.
 Verdict JudgeHistory(const RunConfig& config, const History& history);
+
+// Sets the verdict, the anomalies and the results from `result->simulation`. Run calls it.
+void CheckResult(const RunConfig& config, RunResult* result);
 
 // An error is the user's or the machine's: one sentence that says what, where, and what to do.
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings);

@@ -11,13 +11,11 @@
 #include "sim/error_line.h"
 #include "sim/test_failure.h"
 #include "tools/base/console.h"
-#include "tools/explain/words/anomaly.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kSiteColumns = 200;
-constexpr size_t kTextColumns = 500;
 
 const std::string& TextIn(const Json& facts, std::string_view name) {
   static const std::string* const none = new std::string;
@@ -59,43 +57,20 @@ std::string SiteOfCommand(const Json& witness) {
                 identity.empty() ? Concat("exit ", witness.Find("status")->AsInt()) : identity);
 }
 
-// What to look at first: an anomaly that a checker found, else what a node did wrong, else why nothing is known.
-void NameFirst(const RunConfig& config, const RunResult& result, RunSummary* summary) {
-  std::string text;
-  const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
-  if (!result.anomalies.empty() && !storm) {
-    summary->anomaly = result.anomalies[0].kind;
-    text = LineOf(result.anomalies[0], result.simulation.history, CheckOptionsOf(config));
-    const Json& witness = result.anomalies[0].witness;
-    if (summary->anomaly == "command-failed") {
-      summary->site = SiteOfCommand(witness);
-      const std::string headline = FailureField(witness, "headline");
-      if (!headline.empty()) text = Concat(TextIn(witness, "command"), " failed: ", headline);
-    }
-  } else if (result.simulation.reason != EndReason::kCompleted) {
+void NameFirst(const RunResult& result, RunSummary* summary) {
+  const FirstProblem first = FirstProblemOf(result);
+  if (first.anomaly != nullptr) {
+    summary->anomaly = first.anomaly->kind;
+    if (summary->anomaly == "command-failed") summary->site = SiteOfCommand(first.anomaly->witness);
+  } else if (first.ended_early) {
     summary->anomaly = summary->reason;
-    text = EndInWords(result.simulation.end_facts, WordingOf(config));
-  }
-  const std::vector<RunFinding>& findings = result.simulation.findings;
-  auto named = std::find_if(findings.begin(), findings.end(), [](const RunFinding& each) { return each.invalidates; });
-  if (named == findings.end()) {
-    named = std::find_if(findings.begin(), findings.end(), [](const RunFinding& each) { return each.casts_doubt; });
-  }
-  if (named != findings.end() && summary->anomaly.empty()) {
-    summary->anomaly = named->kind;
-    summary->site = SiteOf(*named, ErrorLineOf);
-    summary->site_by_last_line = SiteOf(*named, LastLineOf);
-    text = Concat(named->node, ": ", InWords(*named, WordingOf(config)));
-    const std::string headline = FailureField(named->facts, "headline");
-    if (!headline.empty()) text = Concat(named->node, " failed: ", headline);
-  }
-  if (summary->anomaly.empty() && result.valid != Validity::kValid) {
+  } else if (first.finding != nullptr) {
+    summary->anomaly = first.finding->kind;
+    summary->site = SiteOf(*first.finding, ErrorLineOf);
+    summary->site_by_last_line = SiteOf(*first.finding, LastLineOf);
+  } else if (result.valid != Validity::kValid) {
     summary->anomaly = std::string(ToString(result.valid));
-    const Json* workload = result.results.Find("workload");
-    const Json* error = workload == nullptr || !workload->is_object() ? nullptr : workload->Find("error");
-    if (error != nullptr && error->is_string()) text = error->AsString();
   }
-  summary->text = Shortened(InOneLine(text), kTextColumns);
 }
 
 bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
@@ -185,6 +160,18 @@ std::vector<int64_t> NamedOperations(const Json& witness) {
   return positions;
 }
 
+FirstProblem FirstProblemOf(const RunResult& result) {
+  const bool storm = result.simulation.reason == EndReason::kMessageStorm;  // which explains whatever clients saw
+  if (!result.anomalies.empty() && !storm) return {.anomaly = result.anomalies.data()};
+  if (result.simulation.reason != EndReason::kCompleted) return {.ended_early = true};
+  for (const auto matters : {&RunFinding::invalidates, &RunFinding::casts_doubt}) {
+    for (const RunFinding& finding : result.simulation.findings) {
+      if (finding.*matters) return {.finding = &finding};
+    }
+  }
+  return {};
+}
+
 RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   RunSummary summary;
   summary.seed = config.seed;
@@ -206,7 +193,8 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.packets = result.simulation.packets;
   summary.coverage = result.simulation.coverage;
   summary.coverage.commands = CommandsSeen(config, result.simulation.history);
-  NameFirst(config, result, &summary);
+  summary.text = result.text;
+  NameFirst(result, &summary);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }

@@ -46,6 +46,14 @@ std::vector<int64_t> NamedOperations(const Json& witness);
 // Whether it is an integer that AsUint takes.
 bool IsCount(const Json& json);
 
+// The problem to report first. At most one field is set, and it points into the result.
+struct FirstProblem {
+  const Anomaly* anomaly = nullptr;
+  bool ended_early = false;
+  const RunFinding* finding = nullptr;
+};
+FirstProblem FirstProblemOf(const RunResult& result);
+
 RunSummary Summarize(const RunConfig& config, const RunResult& result);
 Json ToJson(const RunSummary& summary);
 // Who adds up runs wants "coverage" too, which a stored run has in its journal.

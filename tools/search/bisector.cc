@@ -25,8 +25,6 @@
 #include <utility>
 
 #include "sim/base/concat.h"
-#include "tools/base/console.h"
-#include "tools/explain/story/cause_words.h"
 #include "tools/search/delta_debugging.h"
 #include "tools/search/inquiry.h"
 
@@ -76,11 +74,8 @@ std::optional<size_t> FirstToMiss(const History& history, const Json& lost) {
 }
 
 Instant LastToldBy(const Blame& blame) {
-  return std::max({blame.event.sent, blame.earlier.value_or(Sighting()).sent, blame.third.value_or(Sighting()).sent});
-}
-
-std::string HeadlineIn(const Trial& trial) {
-  return trial.first.headline.empty() ? EscapeForTerminal(trial.summary.text) : trial.first.headline;
+  return std::max(
+      {blame.event.sent, blame.earlier.value_or(EventSummary()).sent, blame.third.value_or(EventSummary()).sent});
 }
 
 }  // namespace
@@ -110,11 +105,11 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
   return seen - 1;
 }
 
-Bisector::Bisector(RunConfig config, Trials* trials)
-    : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials) {}
+Bisector::Bisector(RunConfig config, Trials* trials, FailureLocator locate)
+    : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials), locate_(locate) {}
 
 absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<Census>& swept) {
-  absl::StatusOr<Trial> trial = trials_->Once(config_);
+  absl::StatusOr<Trial> trial = trials_->Once(config_, locate_);
   if (!trial.ok()) return trial.status();
   trial_ = *std::move(trial);
   if (recorded != nullptr) {
@@ -125,7 +120,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
                                                 "; bisect needs an invalid run."));
   }
   digest_ = trial_.summary.digest;
-  headline_ = HeadlineIn(trial_);
+  headline_ = trial_.first.headline;
   FindWitnesses();
   const std::string options = OptionsOf(config_);
   trials_->BeginPhase(0.25);
@@ -148,25 +143,23 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   const bool is_behind_cut = config_.time_limit < time_limit_ && cause_.blame.has_value() &&
                              LastToldBy(*cause_.blame) >= trial_.main_start + config_.time_limit;
   if (cause_.blame.has_value()) {
-    const CauseWords words = InWords(cause_);
-    const Change remedy{{}, std::nullopt, words.why, "", words.remedy, cause_.blame->changed.sent};
-    Keep({remedy, 0, config_, inquiry.passing(), false, {}, {}, false});
-    flip_->cut_short = is_behind_cut;
+    Keep({{{}, std::nullopt, cause_.blame->changed.sent}}, {config_, inquiry.passing()});
+    cause_.flip->cut_short = is_behind_cut;
     if (!is_behind_cut) Lengthen();
   }
-  if (flip_.has_value() ? flip_->cut_short : is_late && config_.time_limit < time_limit_) {
+  if (cause_.flip.has_value() ? cause_.flip->cut_short : is_late && config_.time_limit < time_limit_) {
     cause_.cut_short = trial_.main_start + config_.time_limit;
     cause_.is_elsewhere = is_behind_cut || (!is_late && trial_.first.shown < given);
-    if (cause_.is_elsewhere) headline_ = HeadlineIn(trial_);
+    if (cause_.is_elsewhere) headline_ = trial_.first.headline;
   }
   return absl::OkStatus();
 }
 
 void Bisector::FindDecision() {
-  if (flip_.has_value()) return;
+  if (cause_.flip.has_value()) return;
   const auto begin = [&](double share) {
     trials_->BeginPhase(share);
-    return !flip_.has_value();
+    return !cause_.flip.has_value();
   };
   const std::optional<TurningPoint>& turn = cause_.turning_point;
   if (begin(0.6) && !cause_.needs_no_luck()) FindNearest(turn.has_value() ? turn->to : shown_);
@@ -175,18 +168,18 @@ void Bisector::FindDecision() {
   // Among many operations, a program that is wrong all the time fails without any single one.
   if (begin(0.5) && (!cause_.needs_no_luck() || trial_.summary.operations <= kSingleOperations)) FindByOperation();
   trials_->BeginPhase(1);
-  if (!flip_.has_value()) {
+  if (!cause_.flip.has_value()) {
     Changes all = FaultsLeftOut(config_, trial_);
     const Changes operations = OperationsLeftOut(trial_);
     all.insert(all.end(), operations.begin(), operations.end());
     std::stable_sort(all.begin(), all.end(), [](const Change& a, const Change& b) { return a.at < b.at; });
     FindOnTheWay(all, Bar::kShowsNothing);
   }
-  if (flip_.has_value()) {
+  if (cause_.flip.has_value()) {
     AskHowSure();
     Lengthen();
-  } else if (why_not_.empty()) {
-    why_not_ = trials_->failure().ok() ? "the time budget was used up" : "a run of the search had no result";
+  } else if (cause_.no_flip == NoFlip::kNoTime && !trials_->failure().ok()) {
+    cause_.no_flip = NoFlip::kRunWithoutResult;
   }
 }
 
@@ -227,12 +220,12 @@ std::optional<RunSummary> Bisector::Summary(const RunConfig& config) const {
 void Bisector::FindWitnesses() {
   int64_t last = -1;
   witnesses_.clear();
-  for (const NamedDecision& named : trial_.decisions) {
+  for (const TakenDecision& named : trial_.decisions) {
     const std::vector<int64_t>& shown = trial_.earliest_witness;
-    const bool shows = std::binary_search(shown.begin(), shown.end(), named.position);
-    if (named.position < 0 || named.answered < 0 || !shows) continue;
+    const bool shows = std::binary_search(shown.begin(), shown.end(), PositionOf(named));
+    if (PositionOf(named) < 0 || AnsweredAt(named) < 0 || !shows) continue;
     witnesses_.push_back(named);
-    last = std::max(last, named.answered);
+    last = std::max(last, AnsweredAt(named));
   }
   if (last >= 0) shown_ = Instant(last);
 }
@@ -242,7 +235,7 @@ bool Bisector::EndAt(Duration time_limit) {
   if (time_limit >= config_.time_limit || time_limit <= Duration()) return false;
   RunConfig shorter = config_;
   shorter.time_limit = time_limit;
-  absl::StatusOr<Trial> trial = trials_->Once(shorter);
+  absl::StatusOr<Trial> trial = trials_->Once(shorter, locate_);
   if (!trial.ok() || !FailsLike(trial_.summary, trial->summary)) return false;
   const bool is_earlier = trial->first.shown < std::min(trial_.first.shown, trial_.main_start + time_limit);
   if (trial->first.object != trial_.first.object && !is_earlier) return false;
@@ -265,10 +258,10 @@ void Bisector::CutShort() {
 // An element or a key that the final reads find wrong has mostly gone wrong soon after it was last touched.
 void Bisector::CutAfterLastWitness() {
   Duration last;
-  for (const NamedDecision& named : trial_.decisions) {
+  for (const TakenDecision& named : trial_.decisions) {
     const std::vector<int64_t>& own = trial_.first.operations;
     const Duration at = Instant(named.decision.at) - trial_.main_start;
-    if (at < time_limit_ && std::count(own.begin(), own.end(), named.position) > 0) last = at;
+    if (at < time_limit_ && std::count(own.begin(), own.end(), PositionOf(named)) > 0) last = at;
   }
   if (!EndAt(last + Seconds(1))) EndAt(last + Seconds(4));
 }
@@ -289,20 +282,20 @@ void Bisector::HalveTime() {
 // The two runs that were found take as long as the given one did, unless the one that passes would fail later on.
 void Bisector::Lengthen() {
   if (config_.time_limit == time_limit_) return;
-  RunConfig passing = flip_->passing;
+  RunConfig passing = runs_.passing;
   passing.time_limit = time_limit_;
   const absl::StatusOr<Trial> trial = trials_->Once(passing);
-  flip_->cut_short =
-      !trial.ok() || !Reaches(flip_->nothing_seen ? Bar::kShowsNothing : Bar::kPasses, trial->summary);
-  if (flip_->cut_short) return;
-  flip_->passing = std::move(passing);
-  flip_->failing.time_limit = time_limit_;
+  cause_.flip->cut_short =
+      !trial.ok() || !Reaches(cause_.flip->nothing_seen ? Bar::kShowsNothing : Bar::kPasses, trial->summary);
+  if (cause_.flip->cut_short) return;
+  runs_.passing = std::move(passing);
+  runs_.failing.time_limit = time_limit_;
 }
 
 // Whether one of them is under way.
 bool Bisector::IsWitnessUnderWay(Instant at) const {
-  return std::any_of(witnesses_.begin(), witnesses_.end(), [&](const NamedDecision& witness) {
-    return witness.decision.at <= at.ns() && at.ns() <= witness.answered;
+  return std::any_of(witnesses_.begin(), witnesses_.end(), [&](const TakenDecision& witness) {
+    return witness.decision.at <= at.ns() && at.ns() <= AnsweredAt(witness);
   });
 }
 
@@ -310,17 +303,20 @@ bool Bisector::IsWitnessUnderWay(Instant at) const {
 bool Bisector::AnswersWitnesses(const RunConfig& config) const {
   const absl::StatusOr<Trial> trial = trials_->Once(config);
   if (!trial.ok()) return false;
-  return std::all_of(witnesses_.begin(), witnesses_.end(), [&](const NamedDecision& witness) {
-    return std::any_of(trial->decisions.begin(), trial->decisions.end(), [&](const NamedDecision& named) {
+  return std::all_of(witnesses_.begin(), witnesses_.end(), [&](const TakenDecision& witness) {
+    return std::any_of(trial->decisions.begin(), trial->decisions.end(), [&](const TakenDecision& named) {
       const bool is_same = named.decision.kind == kOperationKind && named.decision.key == witness.decision.key;
-      return is_same && named.answered >= 0 && (named.succeeded || !witness.succeeded);
+      return is_same && AnsweredAt(named) >= 0 &&
+             (named.operation->end == OpType::kOk || witness.operation->end != OpType::kOk);
     });
   });
 }
 
 // The nearest counts.
-void Bisector::Keep(Flip flip) {
-  if (!flip_.has_value() || flip.away < flip_->away) flip_ = std::move(flip);
+void Bisector::Keep(Flip flip, RunPair runs) {
+  if (cause_.flip.has_value() && flip.away >= cause_.flip->away) return;
+  cause_.flip = std::move(flip);
+  runs_ = std::move(runs);
 }
 
 // Whether one of the changes, alone, makes the run pass.
@@ -328,7 +324,7 @@ bool Bisector::FindOneOf(const Changes& changes, Bar bar) {
   const std::optional<size_t> found = FirstThatReaches(
       bar, changes.size(), [&](size_t i) { return With(config_, changes, {i}); });
   if (!found.has_value()) return false;
-  Keep({changes[*found], 0, config_, With(config_, changes, {*found}), bar != Bar::kPasses, {}, {}, false});
+  Keep({changes[*found], 0, bar != Bar::kPasses}, {config_, With(config_, changes, {*found})});
   return true;
 }
 
@@ -347,7 +343,7 @@ void Bisector::FindNearest(Instant from) {
     if (!found.has_value()) return;
     begin += *found;
     if (IsWitnessUnderWay(changes[begin].at) && !AnswersWitnesses(with(begin))) continue;
-    return Keep({changes[begin], 0, config_, with(begin), false, {}, {}, false});
+    return Keep({changes[begin]}, {config_, with(begin)});
   }
 }
 
@@ -361,21 +357,21 @@ void Bisector::FindByPassingRuns() {
         trials_->Once(Reseeded(config_, trial_, cause_.turning_point->from, *found));
     if (!passing.ok()) return;
     FindOnTheWay(DifferencesByChance(trial_, *passing), Bar::kPasses);
-    if (flip_.has_value() && flip_->away == 0) return;
+    if (cause_.flip.has_value() && cause_.flip->away == 0) return;
   }
 }
 
 // The changes, all together, make the run pass. The first k of them: for some k it fails, and with one more it passes.
 void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
   if (changes.empty()) {
-    why_not_ = "it fails before any operation and fault";
+    cause_.no_flip = NoFlip::kNothingToChange;
     return;
   }
   const auto try_first = [&](size_t count) { return Summary(With(config_, changes, FirstOf(count))); };
   const std::optional<RunSummary> end = try_first(changes.size());
   if (!end.has_value()) return;
   if (!Reaches(bar, *end)) {
-    why_not_ = "it fails without any operation and fault";
+    cause_.no_flip = NoFlip::kFailsAnyway;
     return;
   }
   size_t fails = 0;
@@ -390,10 +386,10 @@ void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
     (does_pass ? passing : fails) = middle;
   }
   if (!alike) {
-    why_not_ = "the runs closest to a passing one fail in another way";
+    cause_.no_flip = NoFlip::kOtherFailure;
   } else {
-    Keep({changes[fails], fails, With(config_, changes, FirstOf(fails)), With(config_, changes, FirstOf(passing)),
-          bar != Bar::kPasses, {}, {}, false});
+    Keep({changes[fails], fails, bar != Bar::kPasses},
+         {With(config_, changes, FirstOf(fails)), With(config_, changes, FirstOf(passing))});
   }
   if (passing == 1 || bar != Bar::kPasses) return;
   FindAmong(changes, Minimize(FirstOf(passing), [&](size_t count, const std::function<Remaining(size_t)>& make) {
@@ -405,14 +401,14 @@ void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
 // Of changes that together make the run pass, one without which it fails as it did: the last such.
 void Bisector::FindAmong(const Changes& changes, std::vector<size_t> needed) {
   const size_t count = needed.size();
-  if (count == 0 || (flip_.has_value() && flip_->away < count)) return;
+  if (count == 0 || (cause_.flip.has_value() && cause_.flip->away < count)) return;
   const auto without = [&](size_t i) { return WithoutPlace(needed, count - 1 - i); };
   const std::optional<size_t> found = trials_->First(
       count, [&](size_t i) { return With(config_, changes, without(i)); },
       [&](const RunSummary& run) { return FailsLike(trial_.summary, run); });
   if (!found.has_value()) return;
-  Keep({changes[needed[count - 1 - *found]], count - 1, With(config_, changes, without(*found)),
-        With(config_, changes, needed), false, {}, {}, false});
+  Keep({changes[needed[count - 1 - *found]], count - 1},
+       {With(config_, changes, without(*found)), With(config_, changes, needed)});
 }
 
 // The last ones first. Without its one read a run is unknown: nothing is found wrong all the same, but that says less.
@@ -424,9 +420,9 @@ void Bisector::FindByOperation() {
 }
 
 void Bisector::AskHowSure() {
-  const Instant after = flip_->decision.at + Nanoseconds(1);
-  flip_->after_failing = Rerun(flip_->failing, after, kRerunsToSearch);
-  flip_->after_passing = Rerun(flip_->passing, after, kRerunsToSearch);
+  const Instant after = cause_.flip->decision.at + Nanoseconds(1);
+  cause_.flip->after_failing = Rerun(runs_.failing, after, kRerunsToSearch);
+  cause_.flip->after_passing = Rerun(runs_.passing, after, kRerunsToSearch);
 }
 
 }  // namespace gyre

@@ -15,32 +15,16 @@
 
 namespace gyre {
 
-// The rest of the run from an instant on, with fresh randomness: how often it failed all the same. None were tried
-// where nothing is left to chance from there on.
-struct Reruns {
-  Instant from;  // true virtual time
-  size_t failed = 0;
-  size_t tried = 0;
-};
-
-// One decision, and two runs that differ in it alone: one fails as the run does that was given, one passes.
-struct Flip {
-  Change decision;
-  // In how many decisions the run that fails differs from the one that was given. 0: it is that one.
-  size_t away = 0;
+// The two runs of a flip, or of a blame and its remedy.
+struct RunPair {
   RunConfig failing;
   RunConfig passing;
-  bool nothing_seen = false;  // what passes does so because it has no operation any more that shows anything
-  // Reruns with new random numbers after the decision, for each of its outcomes: they show how sure the result is.
-  Reruns after_failing;
-  Reruns after_passing;
-  bool cut_short = false;  // both end soon after the failure was seen, and not when the given run does
 };
 
 class Bisector {
  public:
   // `trials` is borrowed.
-  Bisector(RunConfig config, Trials* trials);
+  Bisector(RunConfig config, Trials* trials, FailureLocator locate);
 
   // An error when the run cannot be done, or does not fail. What is not known when time is over is left empty.
   // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
@@ -50,14 +34,13 @@ class Bisector {
   void FindDecision();
 
   const Cause& cause() const { return cause_; }
-  const std::optional<Flip>& flip() const { return flip_; }
+  // REQUIRES: the cause has a flip.
+  const RunPair& runs() const { return runs_; }
   const RunSummary& failure() const { return trial_.summary; }
   // The failure that is explained, in a sentence that is safe for a terminal.
   const std::string& headline() const { return headline_; }
   // The digest that the given run has today.
   const std::string& digest() const { return digest_; }
-  // Why there is no flip.
-  const std::string& why_not() const { return why_not_; }
 
  private:
   bool Reaches(Bar bar, const RunSummary& run) const { return gyre::Reaches(bar, trial_.summary, run); }
@@ -79,20 +62,20 @@ class Bisector {
   void FindByOperation();
   void FindOnTheWay(const Changes& changes, Bar bar);
   void FindAmong(const Changes& changes, std::vector<size_t> needed);
-  void Keep(Flip flip);
+  void Keep(Flip flip, RunPair runs);
   void AskHowSure();
 
   RunConfig config_;
   const Duration time_limit_;  // of the run that was given
   Trials* const trials_;
+  const FailureLocator locate_;
   Trial trial_;  // of config_
-  std::vector<NamedDecision> witnesses_;  // the operations that show the failure,
+  std::vector<TakenDecision> witnesses_;  // the operations that show the failure,
   Instant shown_ = Instant::Max();        // and when the last of them was answered
   std::string digest_;
   std::string headline_;
   Cause cause_;
-  std::optional<Flip> flip_;
-  std::string why_not_;
+  RunPair runs_;
 };
 
 // The position in a history from which on its first anomaly of that kind can be seen: every beginning of the history

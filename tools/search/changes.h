@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/search/cause/cause.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -18,14 +19,6 @@ inline constexpr char kDelay[] = "delay";
 
 inline constexpr std::string_view kOperationKind = "operation";
 
-struct Change {
-  std::vector<Decision> overrides;  // that decide it otherwise
-  std::optional<size_t> fault;      // instead of them: the fault, by its place in the plan, that does not happen
-  std::string what;                 // "n1 -> n2 {...}, sent at 1.2s"
-  std::string was;                  // "arrives after 0.01s"
-  std::string becomes;              // "lost"
-  Instant at;                       // of virtual time
-};
 // By time. REQUIRES of all functions here: a change's fault is one of the config that the change is applied to.
 using Changes = std::vector<Change>;
 

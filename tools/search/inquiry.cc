@@ -7,6 +7,7 @@
 #include "sim/faults/nemesis.h"
 #include "tools/search/cause/blame.h"
 #include "tools/search/changes.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre {
 namespace {
@@ -183,7 +184,8 @@ Share Inquiry::RunCalmly() const {
 
 std::optional<Trace> Inquiry::TraceOf(const RunConfig& config, RunSummary* summary) const {
   const std::vector<Trials::Examined> runs = trials_->Examine(
-      1, [&](size_t) { return config; }, [](const Trace& trace) { return trace.is_whole ? ToJson(trace) : Json(); });
+      1, [&](size_t) { return config; },
+      [](const Trace& trace) { return trace.events_left_out == 0 ? ToJson(trace) : Json(); });
   if (runs.empty() || runs[0].report.is_null()) return std::nullopt;
   if (summary != nullptr) *summary = runs[0].trial.summary;
   return Linked(TraceFromJson(runs[0].report));
@@ -193,11 +195,11 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
   Symptom symptom;
   symptom.shown = trial_.first.shown;
   const std::vector<int64_t>& positions = trial_.first.operations;
-  for (const NamedDecision& named : trial_.decisions) {
-    if (named.position >= 0 && named.position == trial_.first.refused) {
+  for (const TakenDecision& named : trial_.decisions) {
+    if (PositionOf(named) >= 0 && PositionOf(named) == trial_.first.refused) {
       symptom.refused = trace.RequestOf(named.decision.key);
     }
-    if (std::count(positions.begin(), positions.end(), named.position) == 0) continue;
+    if (std::count(positions.begin(), positions.end(), PositionOf(named)) == 0) continue;
     const EventId request = trace.RequestOf(named.decision.key);
     if (request != kNoEvent) symptom.requests.push_back(request);
   }

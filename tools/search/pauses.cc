@@ -23,7 +23,7 @@ using Pauses = std::vector<Pause>;
 
 Pauses PausesIn(const Trial& trial) {
   Pauses pauses;
-  for (const NamedDecision& named : trial.decisions) {
+  for (const TakenDecision& named : trial.decisions) {
     const Decision& decision = named.decision;
     if (decision.kind == kPauseKind) pauses.emplace_back();
     if (IsOfPause(decision.kind)) pauses.back().push_back(decision);
@@ -118,6 +118,7 @@ class PauseSearch {
     drawn.overrides.clear();
     drawn.has_aimed_pauses = false;
     PauseCause cause;
+    cause.directory = LoneTestOf(config_)->workspace->directory;
     cause.kind = passes_one(WithPauses(config_, {}), kSeedsWithoutPauses) ? PauseCause::Kind::kRandomNumbers
                  : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
                                                                           : PauseCause::Kind::kAlways;
@@ -168,13 +169,14 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
   if (!given.ok()) return given.status();
   if (given->summary.valid != Validity::kInvalid) return absl::FailedPreconditionError("This run does not fail.");
   FoundPauses found{config, given->summary, {}};
+  found.cause.pauses.emplace().directory = LoneTestOf(config)->workspace->directory;
   PauseSearch search(config, found.failure, trials);
   // Whatever time is left: without this run nothing can be said.
   const absl::StatusOr<Trial> plain = trials->Once(WithPauses(config, {}));
   if (!plain.ok()) return plain.status();
   if (FailsLike(found.failure, plain->summary)) {
     found.smallest = WithPauses(config, {});
-    found.cause = search.WhatElseDecides(others_pass);
+    found.cause.pauses = search.WhatElseDecides(others_pass);
     return found;
   }
   trials->BeginPhase(0.5);
@@ -190,8 +192,8 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
     if (fewer.size() < pauses.size()) pauses = search.Shortest(fewer);
   }
   found.smallest = WithPauses(config, pauses);
-  found.cause.is_smallest = !trials->stopped() && pauses.size() <= kMostShortened;
-  found.cause.events = Watch(found.smallest, found.failure);
+  found.cause.pauses->is_smallest = !trials->stopped() && pauses.size() <= kMostShortened;
+  found.cause.pauses->events = Watch(found.smallest, found.failure);
   return found;
 }
 

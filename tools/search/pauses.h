@@ -2,7 +2,7 @@
 #pragma once
 
 #include "absl/status/statusor.h"
-#include "tools/explain/story/pause_story.h"
+#include "tools/search/cause/cause.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -10,7 +10,7 @@ namespace gyre {
 struct FoundPauses {
   RunConfig smallest;  // fails as the given run does, with these pauses and no others
   RunSummary failure;  // of the given run
-  PauseCause cause;
+  Cause cause;         // with pauses
 };
 
 // `others_pass`: a run of another seed is known to pass. An error (failed precondition) if the run does not fail.

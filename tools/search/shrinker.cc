@@ -53,18 +53,18 @@ bool IsListed(const std::vector<Decision>& overrides, const Decision& decision) 
 }
 
 // A first_ command, which runs before the main phase.
-bool IsOfSetup(const NamedDecision& named, const Trial& trial) {
+bool IsOfSetup(const TakenDecision& named, const Trial& trial) {
   return named.decision.kind == kOperation && Instant(named.decision.at) < trial.main_start;
 }
 
 // The decisions of a kind that `config` can do without: those it lists, if all others are otherwise; else all that the
 // run took.
-std::vector<NamedDecision> ItemsOf(const RunConfig& config, const Trial& trial, std::string_view kind) {
+std::vector<TakenDecision> ItemsOf(const RunConfig& config, const Trial& trial, std::string_view kind) {
   const std::vector<Decision> overrides = OverridesOf(config, kind);
   const bool narrowed =
       std::any_of(overrides.begin(), overrides.end(), [](const Decision& d) { return d.key == kAny; });
-  std::vector<NamedDecision> items;
-  for (const NamedDecision& named : trial.decisions) {
+  std::vector<TakenDecision> items;
+  for (const TakenDecision& named : trial.decisions) {
     if (named.decision.kind != kind || (kind == kOperation && named.decision.value == 0)) continue;
     if (IsOfSetup(named, trial)) continue;
     if (narrowed && !IsListed(overrides, named.decision)) continue;
@@ -79,7 +79,7 @@ std::vector<NamedDecision> ItemsOf(const RunConfig& config, const Trial& trial, 
 std::vector<Decision> Kept(const Trial& trial, int64_t otherwise, std::string_view kind,
                            const std::vector<Decision>& items, const Remaining& remaining) {
   std::vector<Decision> overrides = {{std::string(kind), kAny, otherwise, 0}};
-  for (const NamedDecision& named : trial.decisions) {
+  for (const TakenDecision& named : trial.decisions) {
     if (kind == kOperation && IsOfSetup(named, trial)) overrides.push_back(named.decision);
   }
   for (const size_t i : remaining) overrides.push_back(items[i]);
@@ -145,33 +145,44 @@ RunConfig Anew(const RunConfig& config, uint64_t number) {
   return changed;
 }
 
-bool Names(const Trial& trial, const NamedDecision& operation) {
-  return std::binary_search(trial.witness.begin(), trial.witness.end(), operation.position);
+bool Names(const Trial& trial, const TakenDecision& operation) {
+  return std::binary_search(trial.witness.begin(), trial.witness.end(), PositionOf(operation));
+}
+
+// [key, value], as in lin-kv, or micro-operations [f, key, value].
+std::vector<std::string> ObjectsOf(const Json& value) {
+  std::vector<std::string> objects;
+  if (!value.is_array() || value.AsArray().empty()) return objects;
+  if (!value.AsArray()[0].is_array()) return {value.AsArray()[0].Dump()};
+  for (const Json& each : value.AsArray()) {
+    if (each.is_array() && each.AsArray().size() > 1) objects.push_back(each.AsArray()[1].Dump());
+  }
+  return objects;
 }
 
 // Guesses of which of the operations suffice, the boldest first: those that the witness names; and those before its
 // last on the same objects, by the same processes, both; and `most_last` up to that, whatever they did.
-std::vector<std::vector<Decision>> Guesses(const Trial& trial, const std::vector<NamedDecision>& operations,
+std::vector<std::vector<Decision>> Guesses(const Trial& trial, const std::vector<TakenDecision>& operations,
                                            size_t most_last) {
   std::set<std::string> objects;
   std::set<int64_t> processes;
   int64_t last = -1;
-  for (const NamedDecision& each : operations) {
+  for (const TakenDecision& each : operations) {
     if (!Names(trial, each)) continue;
-    objects.insert(each.objects.begin(), each.objects.end());
-    processes.insert(each.process);
-    last = std::max(last, each.position);
+    for (std::string& object : ObjectsOf(*each.operation->asked)) objects.insert(std::move(object));
+    processes.insert(each.operation->process.value());
+    last = std::max(last, PositionOf(each));
   }
-  const auto touches = [&](const NamedDecision& each) {
-    return std::any_of(each.objects.begin(), each.objects.end(),
-                       [&](const std::string& object) { return objects.contains(object); });
+  const auto touches = [&](const TakenDecision& each) {
+    const std::vector<std::string> own = ObjectsOf(*each.operation->asked);
+    return std::any_of(own.begin(), own.end(), [&](const std::string& object) { return objects.contains(object); });
   };
   std::vector<std::vector<Decision>> guesses(5);
-  for (const NamedDecision& each : operations) {
-    if (each.position > last) continue;
+  for (const TakenDecision& each : operations) {
+    if (!each.operation.has_value() || PositionOf(each) > last) continue;
     const bool named = Names(trial, each);
     const bool same_object = named || touches(each);
-    const bool same_process = named || processes.contains(each.process);
+    const bool same_process = named || processes.contains(each.operation->process.value());
     if (named) guesses[0].push_back(each.decision);
     if (same_object) guesses[1].push_back(each.decision);
     if (same_process) guesses[2].push_back(each.decision);
@@ -291,11 +302,11 @@ void Shrinker::ShortenTime() {
   const Duration whole = best_.time_limit;
   Duration seen;
   Duration answered;  // of those that took longer than what is left after the failure: faults may matter until then
-  for (const NamedDecision& each : ItemsOf(best_, trial_, kOperation)) {
+  for (const TakenDecision& each : ItemsOf(best_, trial_, kOperation)) {
     const Duration at = Instant(each.decision.at) - trial_.main_start;
     if (!Names(trial_, each) || at >= whole) continue;
     seen = std::max(seen, at);
-    const Duration until = Instant(each.answered) - trial_.main_start;
+    const Duration until = Instant(AnsweredAt(each)) - trial_.main_start;
     if (until > at + kAfterFailure) answered = std::max(answered, until);
   }
   std::vector<Duration> limits;
@@ -388,7 +399,7 @@ void Shrinker::GuessOperations(bool thoroughly) {
 void Shrinker::ShrinkOperations(size_t variations) {
   const size_t before = size_.operations;
   std::vector<Decision> decisions;
-  for (const NamedDecision& each : ItemsOf(best_, trial_, kOperation)) decisions.push_back(each.decision);
+  for (const TakenDecision& each : ItemsOf(best_, trial_, kOperation)) decisions.push_back(each.decision);
   MinimizeItems({kOperation, "operations", 0}, decisions, variations);
   Print("operations", before, size_.operations);
 }
@@ -411,7 +422,7 @@ void Shrinker::ShrinkNodes() {
 
 void Shrinker::ShrinkKind(const Kind& kind) {
   std::vector<Decision> items;
-  for (const NamedDecision& each : ItemsOf(best_, trial_, kind.kind)) items.push_back(each.decision);
+  for (const TakenDecision& each : ItemsOf(best_, trial_, kind.kind)) items.push_back(each.decision);
   MinimizeItems(kind, items, 1);
   Print(kind.nouns, items.size(), ItemsOf(best_, trial_, kind.kind).size());
 }

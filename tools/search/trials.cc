@@ -3,11 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkers/commands.h"
 #include "sim/base/concat.h"
+#include "sim/history/history_files.h"
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
-#include "tools/explain/story/story.h"
 #include "tools/run/run_options.h"
 #include "tools/search/refusals.h"
 
@@ -17,22 +16,9 @@ namespace {
 constexpr size_t kWhatColumns = 150;
 constexpr char kNoSuccess[] = "no-success";  // the stats checker's
 
-// [key, value], as in lin-kv, or micro-operations [f, key, value].
-std::vector<std::string> ObjectsOf(const Json& value) {
-  std::vector<std::string> objects;
-  if (!value.is_array() || value.AsArray().empty()) return objects;
-  if (!value.AsArray()[0].is_array()) return {value.AsArray()[0].Dump()};
-  for (const Json& each : value.AsArray()) {
-    if (each.is_array() && each.AsArray().size() > 1) objects.push_back(each.AsArray()[1].Dump());
-  }
-  return objects;
-}
-
-// Listens to a run and names its decisions.
-class Namer {
+// Records each decision as [kind, key, value, at, message, of_client].
+class DecisionLog {
  public:
-  explicit Namer(const RunConfig& config) : config_(config) {}
-
   void Listen(RunSurroundings* surroundings) {
     surroundings->sent = [this](const Message& message, const Roster& roster) {
       of_client_ = roster.role(message.src) == NodeRole::kClient || roster.role(message.dest) == NodeRole::kClient;
@@ -40,63 +26,35 @@ class Namer {
     };
     surroundings->decided = [this](const Decision& decision) {
       const bool of_message = IsOfMessage(decision);
-      decisions_.push_back({decision, of_message ? Shortened(message_, kWhatColumns) : "", of_message && of_client_});
+      decisions_.emplace_back(Json::Array{decision.kind, decision.key, decision.value, decision.at,
+                                          of_message ? Shortened(message_, kWhatColumns) : "",
+                                          of_message && of_client_});
     };
   }
 
-  // When the run has ended: an operation was decided on just before it was invoked, so they are in one order.
-  std::vector<NamedDecision> Take(const RunResult& result) {
-    const std::vector<Op>& ops = result.simulation.history.ops();
-    size_t at = 0;
-    for (NamedDecision& named : decisions_) {
-      if (named.decision.kind != "operation" || named.decision.value == 0) continue;
-      while (at < ops.size() && (ops[at].type != OpType::kInvoke || ops[at].process == kNemesis)) ++at;
-      if (at == ops.size()) break;
-      const Op& op = ops[at];
-      const size_t thread = static_cast<size_t>(op.process.value()) % config_.concurrency;
-      const std::optional<CommandRun> run = ParseCommandRun(op);
-      const std::string& node = config_.nodes[thread % config_.nodes.size()].name;
-      named.what = Concat("process ", op.process.value(), " at ", node, " ", op.f.text(), " ", op.value.Dump());
-      if (run.has_value()) named.what = Concat(run->node, " runs ", run->command);
-      named.what = Shortened(named.what, kWhatColumns);
-      named.process = op.process.value();
-      named.objects = ObjectsOf(op.value);
-      const uint32_t end = result.simulation.history.pair(at);
-      if (end != History::kNone && ops[end].type != OpType::kInfo) {
-        named.answered = ops[end].time.ns();
-        named.succeeded = ops[end].type == OpType::kOk;
-      }
-      named.position = static_cast<int64_t>(at++);
-    }
-    return std::move(decisions_);
-  }
+  Json::Array Take() { return std::move(decisions_); }
 
  private:
-  const RunConfig& config_;
   std::string message_;     // the last that was sent
   bool of_client_ = false;  // that one
-  std::vector<NamedDecision> decisions_;
+  Json::Array decisions_;
 };
 
-Json ToJson(const NamedDecision& named) {
-  Json::Array json{named.decision.kind, named.decision.key, named.decision.value, named.decision.at,
-                   named.what,          named.of_client,    named.position,       named.answered,
-                   named.succeeded,     named.process};
-  for (const std::string& object : named.objects) json.push_back(object);
-  return json;
+TakenDecision DecisionFromJson(const Json& json) {
+  const Json::Array& parts = json.AsArray();
+  return {{parts[0].AsString(), parts[1].AsString(), parts[2].AsInt(), parts[3].AsInt()},
+          parts[4].AsString(),
+          parts[5].AsBool()};
 }
 
-NamedDecision NamedFromJson(const Json& json) {
-  const Json::Array& parts = json.AsArray();
-  NamedDecision named{{parts[0].AsString(), parts[1].AsString(), parts[2].AsInt(), parts[3].AsInt()},
-                      parts[4].AsString(),
-                      parts[5].AsBool(),
-                      parts[6].AsInt(),
-                      parts[7].AsInt(),
-                      parts[8].AsBool(),
-                      parts[9].AsInt()};
-  for (size_t i = 10; i < parts.size(); ++i) named.objects.push_back(parts[i].AsString());
-  return named;
+// An operation is decided on just before it is invoked, so both are in one order.
+void AddOperations(const RunConfig& config, Trial* trial) {
+  std::vector<Operation> operations = OperationsIn(*trial->history, CheckOptionsOf(config));
+  size_t next = 0;
+  for (TakenDecision& taken : trial->decisions) {
+    const bool invokes = taken.decision.kind == "operation" && taken.decision.value != 0;
+    if (invokes && next < operations.size()) taken.operation = std::move(operations[next++]);
+  }
 }
 
 // REQUIRES: there is an anomaly.
@@ -110,44 +68,40 @@ Json ObjectOf(const Anomaly& anomaly) {
 }
 
 // [subject, shown, object, headline, refused, operations...]
-Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunSummary& summary) {
-  if (!result.anomalies.empty()) {
-    const Evidence evidence(config, result.simulation.history, nullptr, "");
-    const Story story = TellAnomaly(Earliest(result.anomalies), "", evidence);
-    Json::Array json{story.subject, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns(),
-                     ObjectOf(Earliest(result.anomalies)), story.headline.text,
-                     RefusedThatExplains(config, result.simulation.history, Earliest(result.anomalies))};
-    for (const uint32_t position : story.operations) json.emplace_back(uint64_t{position});
+Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunSummary& summary,
+                    FailureLocator locate) {
+  const Anomaly* anomaly = result.anomalies.empty() ? nullptr : &Earliest(result.anomalies);
+  const FailureLocation location = locate(config, result, anomaly);
+  if (anomaly != nullptr) {
+    Json::Array json{location.subject, location.shown.ns(), ObjectOf(*anomaly), location.headline,
+                     RefusedThatExplains(config, result.simulation.history, *anomaly)};
+    json.insert(json.end(), location.operations.begin(), location.operations.end());
     return json;
   }
   for (const RunFinding& finding : result.simulation.findings) {
     if (!finding.invalidates || finding.kind != summary.anomaly) continue;
-    return Json::Array{finding.node, finding.time.ns(), nullptr, "", -1};
+    return Json::Array{finding.node, finding.time.ns(), nullptr, location.headline, -1};
   }
-  return {};
+  return Json::Array{"", Instant::Max().ns(), nullptr, location.headline, -1};
 }
 
 // In a child. REQUIRES: not both `named` and `report`.
 std::string RunAndSend(const RunConfig& config, int core, bool named,
-                       const std::function<Json(Trace recorded)>& report = nullptr) {
+                       const std::function<Json(Trace recorded)>& report = nullptr, FailureLocator locate = nullptr) {
   RunSurroundings surroundings;
   surroundings.core = core;
   surroundings.command = ShellCommand(config);
-  Namer namer(config);
-  if (named) namer.Listen(&surroundings);
+  DecisionLog log;
+  if (named) log.Listen(&surroundings);
   TraceRecorder recorder;
-  if (report) recorder.Listen(&surroundings);
+  if (report) RecordWith(&recorder, &surroundings);
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return Json::ObjectOf({{"failure", std::string(result.status().message())}}).Dump();
-  Json::Array decisions;
   Json::Array witness;
   Json::Array earliest;
-  if (named) {
-    for (const NamedDecision& each : namer.Take(*result)) decisions.push_back(ToJson(each));
-    if (!result->anomalies.empty()) {
-      for (const int64_t position : NamedOperations(result->anomalies[0].witness)) witness.push_back(position);
-      for (const int64_t position : NamedOperations(Earliest(result->anomalies).witness)) earliest.push_back(position);
-    }
+  if (named && !result->anomalies.empty()) {
+    for (const int64_t position : NamedOperations(result->anomalies[0].witness)) witness.push_back(position);
+    for (const int64_t position : NamedOperations(Earliest(result->anomalies).witness)) earliest.push_back(position);
   }
   Json::Array objects;
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
@@ -158,10 +112,11 @@ std::string RunAndSend(const RunConfig& config, int core, bool named,
                          {"main_start", result->simulation.main_start.ns()},
                          {"witness", std::move(witness)},
                          {"earliest_witness", std::move(earliest)},
-                         {"first", named ? FirstFailureOf(config, *result, summary) : Json()},
+                         {"first", locate != nullptr ? FirstFailureOf(config, *result, summary, locate) : Json()},
+                         {"history", named ? PrintHistory(result->simulation.history, HistoryFormat::kJsonLines) : ""},
                          {"objects", std::move(objects)},
                          {"report", report ? report(recorder.Take()) : Json()},
-                         {"decisions", std::move(decisions)}})
+                         {"decisions", log.Take()}})
       .Dump();
 }
 
@@ -175,13 +130,20 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
   trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
-  for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(NamedFromJson(each));
+  for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(DecisionFromJson(each));
+  if (const std::string& text = json->Find("history")->AsString(); !text.empty()) {
+    absl::StatusOr<History> history = ParseHistory(text, HistoryFormat::kJsonLines);
+    if (!history.ok()) return history.status();
+    trial.history = std::make_shared<const History>(*std::move(history));
+  }
   trial.main_start = Instant(json->Find("main_start")->AsInt());
   for (const Json& each : json->Find("witness")->AsArray()) trial.witness.push_back(each.AsInt());
   for (const Json& each : json->Find("earliest_witness")->AsArray()) trial.earliest_witness.push_back(each.AsInt());
   if (const Json* first = json->Find("first"); first->is_array()) {
     const Json::Array& parts = first->AsArray();
-    trial.first = {parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[2], parts[3].AsString(), parts[4].AsInt()};
+    trial.first = {{parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[3].AsString()},
+                   parts[2],
+                   parts[4].AsInt()};
     for (size_t i = 5; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
   }
   trial.objects = json->Find("objects")->AsArray();
@@ -217,7 +179,7 @@ absl::Status CheckFailsAsRecorded(const RunSummary& recorded, const RunSummary& 
   const bool same_site = recorded.site.empty() || recorded.site == now.site || recorded.site == now.site_by_last_line;
   if (recorded.anomaly == now.anomaly && same_site) return absl::OkStatus();
   return absl::AbortedError(Concat("The run fails otherwise now: it was ", NameOfFailure(recorded), ", and is ",
-                                   NameOfFailure(now), " now: ", now.text));
+                                   NameOfFailure(now), " now."));
 }
 
 bool Reaches(Bar bar, const RunSummary& failure, const RunSummary& run) {
@@ -284,14 +246,16 @@ absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* rep
   return trial;
 }
 
-absl::StatusOr<Trial> Trials::Once(const RunConfig& config) {
-  WorkerPool pool(1, [&](uint64_t, int core) { return RunAndSend(config, core, true); });
+absl::StatusOr<Trial> Trials::Once(const RunConfig& config, FailureLocator locate) {
+  WorkerPool pool(1, [&](uint64_t, int core) { return RunAndSend(config, core, true, nullptr, locate); });
   if (absl::Status status = pool.Start(0); !status.ok()) return status;
   WorkerPool::Ended ended;
   while (!pool.WaitOne(&ended)) {
     if (Interrupted()) return absl::CancelledError("Interrupted.");
   }
-  return ResultOf(ended);
+  absl::StatusOr<Trial> trial = ResultOf(ended);
+  if (trial.ok()) AddOperations(config, &*trial);
+  return trial;
 }
 
 std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,

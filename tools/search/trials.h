@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,36 +15,46 @@
 #include "tools/run/run.h"
 #include "tools/run/summary.h"
 #include "tools/run/worker_pool.h"
-#include "tools/search/cause/trace.h"
+#include "tools/trace/operation.h"
 
 namespace gyre {
 
-// A decision that a run took, in words.
-struct NamedDecision {
+// A decision that a run took, with its subject.
+struct TakenDecision {
   Decision decision;
-  std::string what;        // "n1 -> n2 {...}", "process 3 at n1 read null"
-  bool of_client = false;  // of a message from or to a client, which is never lost by chance
-  int64_t position = -1;   // of an operation: where its invocation is in the history
-  int64_t answered = -1;   // when its client knew whether it was done,
-  bool succeeded = false;  // and whether it was
-  // Of an operation: who invoked it, and, if there are several objects, on which.
-  int64_t process = -1;
-  std::vector<std::string> objects = {};
+  std::string message = {};  // that it is about: "n1 -> n2 {...}"
+  bool of_client = false;    // of a message from or to a client, which is never lost by chance
+  std::optional<Operation> operation = {};  // that it invoked; points into Trial::history
 };
+// The position of the invocation in the history; -1 for other decisions.
+inline int64_t PositionOf(const TakenDecision& taken) {
+  return taken.operation ? int64_t{taken.operation->invoke} : -1;
+}
+// When the client learned whether the operation took effect, in ns; -1 if it never did.
+inline int64_t AnsweredAt(const TakenDecision& taken) {
+  return taken.operation && taken.operation->end != OpType::kInfo ? taken.operation->to.ns() : -1;
+}
 
-// The earliest failure of the kind that a run is convicted of, as its story has it.
-struct FirstFailure {
-  std::string subject;              // "key 3"
-  std::vector<int64_t> operations;  // positions of their invocations; none for a finding
+// Where a failure shows.
+struct FailureLocation {
+  std::string subject = {};              // "key 3"
+  std::vector<int64_t> operations = {};  // positions of their invocations; none for a finding
   Instant shown = Instant::Max();
+  std::string headline = {};  // only passed on to the report
+};
+// Called in the child process. `anomaly` is nullptr if the run fails by a finding.
+using FailureLocator = FailureLocation (*)(const RunConfig& config, const RunResult& result, const Anomaly* anomaly);
+
+// The earliest failure of the kind that makes a run invalid.
+struct FirstFailure : FailureLocation {
   Json object;           // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
-  std::string headline;  // empty for a finding
   int64_t refused = -1;  // the invocation of an operation that failed, and that explains all if it took effect
 };
 
 struct Trial {
   RunSummary summary;
-  std::vector<NamedDecision> decisions;  // in order
+  std::shared_ptr<const History> history;
+  std::vector<TakenDecision> decisions;  // in order
   Instant main_start;                    // when the main phase began
   // Of the first anomaly: where in the history the operations are that its witness names, ascending.
   std::vector<int64_t> witness;
@@ -96,8 +107,8 @@ class Trials {
   Trials(const JobOptions& pool, Clock::time_point deadline);
   explicit Trials(const SearchOptions& options);
 
-  // One run, with its decisions. Errors are the machine's, or that there is no more time.
-  absl::StatusOr<Trial> Once(const RunConfig& config);
+  // One run, with its decisions. Errors are the machine's, or that there is no more time. Trial::first needs `locate`.
+  absl::StatusOr<Trial> Once(const RunConfig& config, FailureLocator locate = nullptr);
   // The first of `count` candidates that `wanted` wants.
   std::optional<size_t> First(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                               absl::FunctionRef<bool(const RunSummary& summary)> wanted);

@@ -8,9 +8,9 @@
 
 #include "sim/base/concat.h"
 #include "sim/history/history_files.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/run_record.h"
-#include "tools/run/store/told_run.h"
 
 namespace gyre {
 namespace {
@@ -30,15 +30,15 @@ std::string JournalOf(const std::string& directory) { return Concat(directory, "
 
 OpenRun::OpenRun(std::string directory)
     : directory_(std::move(directory)), version_(VersionOf(JournalOf(directory_))), builder_([this] {
-        absl::StatusOr<std::unique_ptr<JournalIndex>> index =
-            JournalIndex::Build(JournalOf(directory_), GetWording(), &progress_);
+        absl::StatusOr<std::unique_ptr<Trace>> trace =
+            ReadTrace(JournalOf(directory_), &progress_);
         {
           const std::lock_guard<std::mutex> lock(mutex_);
-          index_ = std::move(index);
+          trace_ = std::move(trace);
           ready_.notify_all();
         }
         // The page is about to ask for them.
-        if (index_->ok() && !progress_.cancelled) Stories(***index_).IgnoreError();
+        if (trace_->ok() && !progress_.cancelled) Stories(***trace_).IgnoreError();
       }) {}
 
 OpenRun::~OpenRun() {
@@ -46,11 +46,11 @@ OpenRun::~OpenRun() {
   builder_.join();
 }
 
-absl::StatusOr<const JournalIndex*> OpenRun::Index() {
+absl::StatusOr<const Trace*> OpenRun::GetTrace() {
   std::unique_lock<std::mutex> lock(mutex_);
-  if (!ready_.wait_for(lock, kWait, [this] { return index_.has_value(); })) return nullptr;
-  if (!index_->ok()) return index_->status();
-  return (*index_)->get();
+  if (!ready_.wait_for(lock, kWait, [this] { return trace_.has_value(); })) return nullptr;
+  if (!trace_->ok()) return trace_->status();
+  return (*trace_)->get();
 }
 
 double OpenRun::progress() const {
@@ -64,9 +64,9 @@ absl::StatusOr<const History*> OpenRun::GetHistory() {
   return &**history_;
 }
 
-size_t OpenRun::Concurrency() const {
+CheckOptions OpenRun::Clients() const {
   const absl::StatusOr<RunRecord> record = ReadRecord(directory_);
-  return record.ok() ? record->config.concurrency : 0;
+  return record.ok() ? CheckOptionsOf(record->config) : CheckOptions();
 }
 
 Wording OpenRun::GetWording() const {
@@ -74,12 +74,12 @@ Wording OpenRun::GetWording() const {
   return record.ok() ? WordingOf(record->config) : Wording();
 }
 
-absl::StatusOr<std::string> OpenRun::Stories(const JournalIndex& index) {
+absl::StatusOr<std::string> OpenRun::Stories(const Trace& trace) {
   const std::lock_guard<std::mutex> lock(stories_mutex_);
   if (!stories_.empty()) return stories_;
   const absl::StatusOr<const History*> history = GetHistory();
   if (!history.ok()) return history.status();
-  absl::StatusOr<std::string> stories = StoriesOf(directory_, &index, *history);
+  absl::StatusOr<std::string> stories = StoriesOf(directory_, &trace, *history);
   if (stories.ok()) stories_ = *stories;
   return stories;
 }

@@ -11,43 +11,45 @@
 #include <thread>
 
 #include "absl/status/statusor.h"
+#include "checkers/check_options.h"
 #include "sim/history/op.h"
-#include "tools/explain/story/journal_index.h"
+#include "tools/explain/words/findings.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 
 class OpenRun {
  public:
-  // Begins to index the journal in `directory`.
+  // Begins to read the journal in `directory`.
   explicit OpenRun(std::string directory);
   ~OpenRun();
   OpenRun(const OpenRun&) = delete;
   OpenRun& operator=(const OpenRun&) = delete;
 
-  // The index; nullptr if it is not ready after a short wait; an error if there cannot be one.
-  absl::StatusOr<const JournalIndex*> Index();
-  double progress() const;  // of the index, 0 to 1
+  // The trace; nullptr if it is not ready after a short wait; an error if there cannot be one.
+  absl::StatusOr<const Trace*> GetTrace();
+  double progress() const;  // of the trace, 0 to 1
   // Read on first use.
   absl::StatusOr<const History*> GetHistory();
-  // Clients at a time, as run.json says; 0 if it cannot be read.
-  size_t Concurrency() const;
+  // Its clients and nodes, as run.json says; none if it cannot be read.
+  CheckOptions Clients() const;
   // How its findings are told, as run.json says.
   Wording GetWording() const;
 
-  // {"stories": [...]}, as ToJson of each. REQUIRES: `index` is what Index returned.
-  absl::StatusOr<std::string> Stories(const JournalIndex& index);
+  // {"stories": [...]}, as ToJson of each. REQUIRES: `trace` is what GetTrace returned.
+  absl::StatusOr<std::string> Stories(const Trace& trace);
 
   const std::string& directory() const { return directory_; }
-  // Whether the journal is as it was when the index was begun.
+  // Whether the journal is as it was when the trace was begun.
   bool Fresh() const;
 
  private:
   const std::string directory_;
   const std::pair<int64_t, int64_t> version_;  // of the journal: size and mtime
-  JournalIndex::Progress progress_;
+  TraceProgress progress_;
   std::mutex mutex_;
   std::condition_variable ready_;
-  std::optional<absl::StatusOr<std::unique_ptr<JournalIndex>>> index_;
+  std::optional<absl::StatusOr<std::unique_ptr<Trace>>> trace_;
   std::mutex history_mutex_;
   std::optional<absl::StatusOr<History>> history_;
   std::mutex stories_mutex_;

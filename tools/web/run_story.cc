@@ -14,8 +14,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
-#include "tools/explain/story/chains.h"
 #include "tools/run/run_files.h"
+#include "tools/trace/chains.h"
 #include "tools/web/plot/calls.h"
 #include "tools/web/windows.h"
 
@@ -135,7 +135,7 @@ std::string StoryJson(const std::string& directory, const std::string& id) {
 }
 
 std::string CallsJson(const History& history) {
-  const std::vector<PlottedCall> calls = CallsOf(history);
+  const std::vector<Operation> calls = OperationsIn(history);
   const std::vector<std::string_view> functions = FunctionsOf(calls);
   size_t stride = 1;
   while (calls.size() / stride > kMostCalls) stride *= 2;
@@ -143,17 +143,17 @@ std::string CallsJson(const History& history) {
   for (size_t i = 0; i < functions.size(); ++i) out += Concat(i == 0 ? "" : ",", Json(functions[i]).Dump());
   out += Concat("],\"total\":", calls.size(), ",\"stride\":", stride, ",\"calls\":[");
   for (size_t i = 0; i < calls.size(); i += stride) {
-    const PlottedCall& call = calls[i];
-    const auto f = std::lower_bound(functions.begin(), functions.end(), call.f) - functions.begin();
+    const Operation& call = calls[i];
+    const auto f = std::lower_bound(functions.begin(), functions.end(), call.name()) - functions.begin();
     const int64_t completion = call.completion == History::kNone ? -1 : int64_t{call.completion};
     absl::StrAppend(&out, i == 0 ? "" : ",", call.invoke, ",", completion, ",", call.process.value(), ",");
-    absl::StrAppend(&out, call.from.ns(), ",", call.to.ns(), ",", static_cast<int>(call.type), ",", f);
+    absl::StrAppend(&out, call.from.ns(), ",", call.to.ns(), ",", static_cast<int>(call.end), ",", f);
   }
   return out + "]}";
 }
 
-std::string OperationJson(const History& history, const JournalIndex* index, uint32_t position,
-                          size_t concurrency) {
+std::string OperationJson(const History& history, const Trace* trace, uint32_t position,
+                          const CheckOptions& options) {
   CHECK(position < history.size());
   uint32_t invoke = position;
   uint32_t completion = history.pair(position);
@@ -162,15 +162,15 @@ std::string OperationJson(const History& history, const JournalIndex* index, uin
   Json json = Json::ObjectOf({{"position", uint64_t{position}}, {"invoke", EntryJson(history[invoke])}});
   json.Set("completion", ended ? EntryJson(history[completion]) : Json());
   std::string rows;
-  if (index != nullptr && history[invoke].process != kNemesis) {
-    const std::string client = ClientOf(*index, history[invoke].process, concurrency);
+  if (trace != nullptr && history[invoke].process != kNemesis) {
+    const std::string client = ClientOf(history[invoke].process, options);
     json.Set("client", client);
-    const uint32_t endpoint = index->EndpointOf(client);
+    const uint32_t endpoint = trace->EndpointOf(client);
     if (endpoint != kNoEndpoint) {
       const int64_t from = history[invoke].time.ns();
-      const int64_t to = ended ? history[completion].time.ns() : index->end();
-      for (const uint32_t number : ChainOf(*index, endpoint, from, to, to)) {
-        const IndexedMessage& m = index->messages()[number];
+      const int64_t to = ended ? history[completion].time.ns() : trace->end;
+      for (const uint32_t number : ChainOf(*trace, endpoint, from, to, to)) {
+        const TraceMessage& m = trace->messages[number];
         absl::StrAppend(&rows, rows.empty() ? "" : ",", number, ",", m.sent, ",", m.ended, ",", m.from);
         absl::StrAppend(&rows, ",", m.to, ",", m.type, ",", static_cast<int>(m.fate));
       }

@@ -5,8 +5,9 @@
 #include <cstdint>
 #include <string>
 
+#include "checkers/check_options.h"
 #include "sim/history/op.h"
-#include "tools/explain/story/journal_index.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 
@@ -20,9 +21,9 @@ std::string StoryJson(const std::string& directory, const std::string& id);
 std::string CallsJson(const History& history);
 
 // An operation by the position of either half, with the messages that belong to it: {"invoke": entry, "completion":
-// entry or null, "client", "chain": [number, sent, ended, from, to, type, fate, ...]}. `index` may be nullptr.
+// entry or null, "client", "chain": [number, sent, ended, from, to, type, fate, ...]}. `trace` may be nullptr.
 // `concurrency`: of the run's configuration.
-std::string OperationJson(const History& history, const JournalIndex* index, uint32_t position, size_t concurrency);
+std::string OperationJson(const History& history, const Trace* trace, uint32_t position, const CheckOptions& options);
 
 // {"n1": [last lines]}: what each node's log had at `time`, in ns of the journal's time.
 std::string LogsJson(const std::string& directory, int64_t time);

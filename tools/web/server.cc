@@ -17,8 +17,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/told_run.h"
 #include "tools/web/open_runs.h"
 #include "tools/web/page_files.h"
 #include "tools/web/plot/cycle_picture.h"
@@ -47,8 +47,8 @@ constexpr char kPagePolicy[] =
 // A file of a run runs nothing, whatever a node wrote into it.
 constexpr char kFilePolicy[] = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:";
 
-using Request = httplib::Request;
-using Response = httplib::Response;
+using httplib::Request;
+using httplib::Response;
 
 void Fail(Response& response, int status, std::string_view sentence) {
   response.status = status;
@@ -122,22 +122,23 @@ struct Server::State {
   }
 
   void AddRoutes();
+  void AddRoutesOfRuns();
   bool Refused(const Request& request, Response& response) const;
   std::shared_ptr<OpenRun> OpenFor(const Request& request, Response& response);
-  const JournalIndex* IndexOf(OpenRun& run, Response& response);
+  const Trace* TraceOf(OpenRun& run, Response& response);
   void SendFile(const Request& request, Response& response);
   void SendPicture(const Request& request, Response& response);
   void SendAnomaly(const Request& request, Response& response, const History& history);
-  void SendWindow(const Request& request, Response& response, const JournalIndex& index);
+  void SendWindow(const Request& request, Response& response, const Trace& trace);
   void SendOperation(const Request& request, Response& response, OpenRun& run);
-  void SendMoment(const Request& request, Response& response, const JournalIndex& index);
-  // Answers with what `answer` makes of the run's index.
+  void SendMoment(const Request& request, Response& response, const Trace& trace);
+  // Answers with what `answer` makes of the run's trace.
   template <typename Answer>
-  httplib::Server::Handler WithIndex(Answer answer) {
+  httplib::Server::Handler WithTrace(Answer answer) {
     return [this, answer](const Request& request, Response& response) {
       const std::shared_ptr<OpenRun> run = OpenFor(request, response);
-      const JournalIndex* index = run == nullptr ? nullptr : IndexOf(*run, response);
-      if (index != nullptr) answer(request, response, *index);
+      const Trace* trace = run == nullptr ? nullptr : TraceOf(*run, response);
+      if (trace != nullptr) answer(request, response, *trace);
     };
   }
 
@@ -163,17 +164,17 @@ std::shared_ptr<OpenRun> Server::State::OpenFor(const Request& request, Response
   return nullptr;
 }
 
-const JournalIndex* Server::State::IndexOf(OpenRun& run, Response& response) {
-  const absl::StatusOr<const JournalIndex*> index = run.Index();
-  if (!index.ok()) {
-    Fail(response, index.status());
+const Trace* Server::State::TraceOf(OpenRun& run, Response& response) {
+  const absl::StatusOr<const Trace*> trace = run.GetTrace();
+  if (!trace.ok()) {
+    Fail(response, trace.status());
     return nullptr;
   }
-  if (*index == nullptr) {
+  if (*trace == nullptr) {
     response.status = 202;
     response.set_content(Json::ObjectOf({{"state", "indexing"}, {"progress", run.progress()}}).Dump(), kJson);
   }
-  return *index;
+  return *trace;
 }
 
 void Server::State::SendFile(const Request& request, Response& response) {
@@ -236,7 +237,7 @@ void Server::State::SendAnomaly(const Request& request, Response& response, cons
   response.set_content(cycle ? CyclePicture(history, anomaly) : WitnessPicture(history, anomaly), "image/svg+xml");
 }
 
-void Server::State::SendWindow(const Request& request, Response& response, const JournalIndex& index) {
+void Server::State::SendWindow(const Request& request, Response& response, const Trace& trace) {
   Window window;
   window.hidden_nodes = NumberList(request, "hide");
   window.types = NumberList(request, "types");
@@ -244,7 +245,7 @@ void Server::State::SendWindow(const Request& request, Response& response, const
       window.from < -kLongest || window.to > kLongest || window.from >= window.to) {
     return Fail(response, 422, "A window has from and to, in nanoseconds, from before to.");
   }
-  response.set_content(WindowJson(index, window), kJson);
+  response.set_content(WindowJson(trace, window), kJson);
 }
 
 void Server::State::SendOperation(const Request& request, Response& response, OpenRun& run) {
@@ -254,12 +255,12 @@ void Server::State::SendOperation(const Request& request, Response& response, Op
   if (!absl::SimpleAtoi(request.matches[3].str(), &position) || position >= (*history)->size()) {
     return Fail(response, 404, "There is no such operation.");
   }
-  const absl::StatusOr<const JournalIndex*> index = run.Index();
-  response.set_content(OperationJson(**history, index.ok() ? *index : nullptr, position, run.Concurrency()),
+  const absl::StatusOr<const Trace*> trace = run.GetTrace();
+  response.set_content(OperationJson(**history, trace.ok() ? *trace : nullptr, position, run.Clients()),
                        kJson);
 }
 
-void Server::State::SendMoment(const Request& request, Response& response, const JournalIndex& index) {
+void Server::State::SendMoment(const Request& request, Response& response, const Trace& trace) {
   int64_t time = 0;
   if (!Parameter(request, "t", &time) || time < -kLongest || time > kLongest) {
     return Fail(response, 422, "A moment has t, in nanoseconds.");
@@ -267,7 +268,7 @@ void Server::State::SendMoment(const Request& request, Response& response, const
   const absl::StatusOr<std::string> directory = list.RunDirectory(IdOf(request));
   if (!directory.ok()) return Fail(response, directory.status());
   response.set_content(
-      Concat("{\"underWay\":", UnderWayJson(index, time), ",\"logs\":", LogsJson(*directory, time), "}"), kJson);
+      Concat("{\"underWay\":", UnderWayJson(trace, time), ",\"logs\":", LogsJson(*directory, time), "}"), kJson);
 }
 
 void Server::State::AddRoutes() {
@@ -296,7 +297,6 @@ void Server::State::AddRoutes() {
       });
     }
   }
-  const std::string run = R"(/([^/]+)/([^/]+))";
   http.Get("/api/runs", [this](const Request&, Response& response) {
     const absl::StatusOr<std::string> runs = list.Json();
     if (!runs.ok()) return Fail(response, runs.status());
@@ -309,6 +309,14 @@ void Server::State::AddRoutes() {
     if (!path.ok()) return Fail(response, path.status());
     SendBytes(*path, "application/jsonl", name, response);
   });
+  AddRoutesOfRuns();
+  http.set_error_handler([](const Request&, Response& response) {
+    if (response.body.empty()) Fail(response, response.status, "There is nothing at this address.");
+  });
+}
+
+void Server::State::AddRoutesOfRuns() {
+  const std::string run = R"(/([^/]+)/([^/]+))";
   http.Get("/api/run" + run, [this](const Request& request, Response& response) {
     const absl::StatusOr<std::string> directory = list.RunDirectory(IdOf(request));
     if (!directory.ok()) return Fail(response, directory.status());
@@ -321,9 +329,9 @@ void Server::State::AddRoutes() {
     if (const auto stored = StoredStoriesOf(opened->directory()); stored.ok()) {
       return response.set_content(*stored, kJson);
     }
-    const JournalIndex* index = IndexOf(*opened, response);
-    if (index == nullptr) return;
-    const absl::StatusOr<std::string> stories = opened->Stories(*index);
+    const Trace* trace = TraceOf(*opened, response);
+    if (trace == nullptr) return;
+    const absl::StatusOr<std::string> stories = opened->Stories(*trace);
     if (!stories.ok()) return Fail(response, stories.status());
     response.set_content(*stories, kJson);
   });
@@ -338,30 +346,29 @@ void Server::State::AddRoutes() {
     const std::shared_ptr<OpenRun> opened = OpenFor(request, response);
     if (opened != nullptr) SendOperation(request, response, *opened);
   });
-  http.Get("/api/overview" + run, WithIndex([](const Request&, Response& response, const JournalIndex& index) {
-    response.set_content(OverviewJson(index), kJson);
-  }));
-  http.Get("/api/window" + run, WithIndex([this](const Request& asked, Response& response, const JournalIndex& index) {
-    SendWindow(asked, response, index);
+  http.Get("/api/overview" + run, [this](const Request& request, Response& response) {
+    const std::shared_ptr<OpenRun> opened = OpenFor(request, response);
+    const Trace* trace = opened == nullptr ? nullptr : TraceOf(*opened, response);
+    if (trace != nullptr) response.set_content(OverviewJson(*trace, opened->GetWording()), kJson);
+  });
+  http.Get("/api/window" + run, WithTrace([this](const Request& asked, Response& response, const Trace& trace) {
+    SendWindow(asked, response, trace);
   }));
   http.Get("/api/message" + run + "/([0-9]+)",
-           WithIndex([](const Request& request, Response& response, const JournalIndex& index) {
+           WithTrace([](const Request& request, Response& response, const Trace& trace) {
              uint64_t number = 0;
-             if (!absl::SimpleAtoi(request.matches[3].str(), &number) || number >= index.messages().size()) {
+             if (!absl::SimpleAtoi(request.matches[3].str(), &number) || number >= trace.messages.size()) {
                return Fail(response, 404, "There is no such message.");
              }
-             response.set_content(MessageJson(index, number), kJson);
+             response.set_content(MessageJson(trace, number), kJson);
            }));
-  http.Get("/api/moment" + run, WithIndex([this](const Request& asked, Response& response, const JournalIndex& index) {
-    SendMoment(asked, response, index);
+  http.Get("/api/moment" + run, WithTrace([this](const Request& asked, Response& response, const Trace& trace) {
+    SendMoment(asked, response, trace);
   }));
   http.Get("/file" + run + "/(.+)",
            [this](const Request& request, Response& response) { SendFile(request, response); });
   http.Get("/picture" + run + "/([^/]+)",
            [this](const Request& request, Response& response) { SendPicture(request, response); });
-  http.set_error_handler([](const Request&, Response& response) {
-    if (response.body.empty()) Fail(response, response.status, "There is nothing at this address.");
-  });
 }
 
 Server::Server(std::unique_ptr<State> state) : state_(std::move(state)) {}

@@ -22,14 +22,14 @@ uint64_t FailuresOf(const SweepFacts& sweep) {
 }
 
 // How the seeds ended that two sweeps both tried.
-struct Comparison {
+struct SweepComparison {
   uint64_t common = 0;
   uint64_t now = 0;     // of them fail in the newer
   uint64_t before = 0;  // and in the older
 };
 
-Comparison Compare(const SweepFacts& now, const SweepFacts& before) {
-  Comparison result;
+SweepComparison Compare(const SweepFacts& now, const SweepFacts& before) {
+  SweepComparison result;
   auto old = before.seeds.begin();
   for (const SweptSeed& seed : now.seeds) {
     while (old != before.seeds.end() && old->seed < seed.seed) ++old;
@@ -42,21 +42,21 @@ Comparison Compare(const SweepFacts& now, const SweepFacts& before) {
   return result;
 }
 
-struct News {
+struct SweepNews {
   int rank;  // the worst is 0
   const char* text;
   bool wrong;
   bool same = false;  // as in the sweep before
 };
 
-News NewsOf(uint64_t failures, const Comparison& compared) {
+SweepNews NewsOf(uint64_t failures, const SweepComparison& compared) {
   const auto& [common, now, before] = compared;
-  if (common == 0) return failures > 0 ? News{3, "fails", true} : News{6, "passes", false};
+  if (common == 0) return failures > 0 ? SweepNews{3, "fails", true} : SweepNews{6, "passes", false};
   if (now > 0 && before == 0) return {0, "broke", true};
   if (now > before) return {1, "got worse", true};
-  if (failures == 0) return before > 0 ? News{5, "is fixed", false} : News{6, "still passes", false, true};
+  if (failures == 0) return before > 0 ? SweepNews{5, "is fixed", false} : SweepNews{6, "still passes", false, true};
   if (now == 0 && before == 0) return {3, "fails", true};  // on seeds that had not been tried
-  return now < before ? News{4, "got better", false} : News{2, "still fails", true, true};
+  return now < before ? SweepNews{4, "got better", false} : SweepNews{2, "still fails", true, true};
 }
 
 // 1, 2, 5, 10, ... seeds to a column.
@@ -126,14 +126,14 @@ std::string BugsJson(const std::vector<SweptBug>& bugs, const SweepFacts* before
 std::pair<int, std::string> ProgramNews(const std::vector<const SweepFacts*>& sweeps) {
   const SweepFacts& now = *sweeps[0];
   const SweepFacts* before = nullptr;
-  Comparison compared;
+  SweepComparison compared;
   for (size_t i = 1; i < sweeps.size() && before == nullptr; ++i) {
     if (sweeps[i]->settings != now.settings) continue;
     compared = Compare(now, *sweeps[i]);
     if (compared.common > 0) before = sweeps[i];
   }
   const uint64_t failing = FailuresOf(now);
-  const News news = NewsOf(failing, compared);
+  const SweepNews news = NewsOf(failing, compared);
 
   std::vector<SweptBug> bugs = now.bugs;
   std::stable_sort(bugs.begin(), bugs.end(), [](const SweptBug& a, const SweptBug& b) { return a.count > b.count; });

@@ -1,5 +1,5 @@
-// What the page asks of an index, as JSON text: windows of time with their messages, one message in full, what belongs
-// to an operation, what is under way at an instant. Pure functions of the index but for bodies, which come from the
+// What the page asks of an trace, as JSON text: windows of time with their messages, one message in full, what belongs
+// to an operation, what is under way at an instant. Pure functions of the trace but for bodies, which come from the
 // file; any thread.
 #pragma once
 
@@ -8,7 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/explain/story/journal_index.h"
+#include "tools/explain/words/findings.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 
@@ -25,7 +26,7 @@ struct Window {
 // of 2^n, only the messages of level n and above are given. Neighbouring windows may have other strides: whoever shows
 // them together leaves out what is below the highest. The density counts every message sent within the window, by its
 // sender.
-std::string WindowJson(const JournalIndex& index, const Window& window);
+std::string WindowJson(const Trace& trace, const Window& window);
 inline constexpr int64_t kWindowBuckets = 64;
 
 // The highest n for which a sample of one in 2^n has the message. The samples of any stretch of messages are even, and
@@ -33,13 +34,13 @@ inline constexpr int64_t kWindowBuckets = 64;
 int SampleLevel(size_t message);
 
 // {"nemeses", "endpoints", "types", "reasons", "events", "records", "messages", "end", "damage"}
-std::string OverviewJson(const JournalIndex& index);
+std::string OverviewJson(const Trace& trace, const Wording& wording = {});
 
-// One message with its body. REQUIRES: message < index.messages().size().
-std::string MessageJson(const JournalIndex& index, size_t message);
+// One message with its body. REQUIRES: message < trace.messages.size().
+std::string MessageJson(const Trace& trace, size_t message);
 
 // {"count", "messages": [number, sent, ended, from, to, type, fate, ...]}: what was sent by `time` and had not ended,
 // the latest first.
-std::string UnderWayJson(const JournalIndex& index, int64_t time);
+std::string UnderWayJson(const Trace& trace, int64_t time);
 
 }  // namespace gyre

@@ -12,27 +12,27 @@ bool TellId(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   const Json* id = anomaly.witness.Find("id");
   const Json* ops = anomaly.witness.Find("ops");
   if (id == nullptr || ops == nullptr || !ops->is_array() || ops->AsArray().size() < 2) return false;
-  std::vector<Deed> deeds;
+  std::vector<Operation> operations;
   for (size_t i = 0; i < 2; ++i) {
     const Json holder = Json::ObjectOf({{"op", ops->AsArray()[i]}});
-    if (!NamesDeed(evidence, holder, "op")) return false;
-    deeds.push_back(DeedIn(evidence, holder, "op"));
+    if (!NamesOperation(evidence, holder, "op")) return false;
+    operations.push_back(OperationIn(evidence, holder, "op"));
   }
-  if (deeds[1].to < deeds[0].to) std::swap(deeds[0], deeds[1]);
-  story->headline = Marked("The id ", Brief(*id), " was ", MarkWrong("given twice"), ": by ", deeds[0].node, ", and ",
-                           LengthInWords(deeds[1].to - deeds[0].to), " later by ",
-                           deeds[1].node == deeds[0].node ? "the same node" : deeds[1].node, ".");
+  if (operations[1].to < operations[0].to) std::swap(operations[0], operations[1]);
+  story->headline = Marked("The id ", Brief(*id), " was ", MarkWrong("given twice"), ": by ", operations[0].node,
+                           ", and ", LengthInWords(operations[1].to - operations[0].to), " later by ",
+                           operations[1].node == operations[0].node ? "the same node" : operations[1].node, ".");
   story->subject = Concat("id ", Brief(*id));
-  story->moments = {MomentOf(evidence, deeds[0]), MomentOf(evidence, deeds[1], true)};
-  story->operations = {deeds[0].invoke, deeds[1].invoke};
+  story->moments = {MomentOf(evidence, operations[0]), MomentOf(evidence, operations[1], true)};
+  story->operations = {operations[0].invoke, operations[1].invoke};
   return true;
 }
 
 // Of what was polled only what the witness speaks of: "polls 9 at offset 8 of key "5"", or that it is not there. Empty:
 // the log was not polled.
-std::string PolledWords(const Deed& deed, const Json& witness) {
+std::string PolledWords(const Operation& operation, const Json& witness) {
   const Json* key = witness.Find("key");
-  if (deed.f != "poll" || !deed.value->is_array() || !key->is_string()) return "";
+  if (operation.f != "poll" || !operation.value->is_array() || !key->is_string()) return "";
   const auto is_meant = [&](const Json& offset, const Json& message) {
     const auto is = [&](const char* name, const Json& what) {
       const Json* value = witness.Find(name);
@@ -42,7 +42,7 @@ std::string PolledWords(const Deed& deed, const Json& witness) {
   };
   std::string text;
   bool has_log = false;
-  for (const Json& part : deed.value->AsArray()) {
+  for (const Json& part : operation.value->AsArray()) {
     const Json* log = part.is_array() && part.AsArray().size() > 1 ? part.AsArray()[1].Find(key->AsString()) : nullptr;
     if (log == nullptr || !log->is_array()) continue;
     has_log = true;
@@ -62,10 +62,10 @@ std::string PolledWords(const Deed& deed, const Json& witness) {
 // Moments and operations in words about the one log.
 void ShortenPolls(const Json& witness, const Evidence& evidence, Story* story) {
   for (size_t i = 0; i < story->operations.size(); ++i) {
-    const Deed deed = evidence.DeedAt(story->operations[i]);
-    const std::string polled = PolledWords(deed, witness);
-    story->words.push_back(polled.empty() ? evidence.Does(deed) : polled);
-    story->moments[i].text = evidence.Tell(deed, story->words.back());
+    const Operation operation = evidence.OperationAt(story->operations[i]);
+    const std::string polled = PolledWords(operation, witness);
+    story->words.push_back(polled.empty() ? evidence.Does(operation) : polled);
+    story->moments[i].text = evidence.Tell(operation, story->words.back());
   }
 }
 
@@ -80,9 +80,9 @@ bool TellLogged(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
   if (story->operations.empty()) return true;
   ShortenPolls(anomaly.witness, evidence, story);
   story->subject = Concat("key ", Brief(*key));
-  const Deed first = evidence.DeedAt(story->operations[0]);
+  const Operation first = evidence.OperationAt(story->operations[0]);
   const auto sent = std::find_if(story->operations.begin(), story->operations.end(), [&](uint32_t invoke) {
-    return evidence.DeedAt(invoke).f == "send";
+    return evidence.OperationAt(invoke).f == "send";
   });
   const bool is_lost = anomaly.kind == "lost-write" || anomaly.kind == "unseen";
   if (anomaly.kind == "int-nonmonotonic-poll" && value != nullptr && next != nullptr) {
@@ -94,7 +94,7 @@ bool TellLogged(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
                              " and next ", Brief(*next), ". That ", MarkWrong("left out ", Brief(*skipped)),
                              ", which is between them in the log.");
   } else if ((is_lost || anomaly.kind == "duplicate") && value != nullptr && sent != story->operations.end()) {
-    story->headline = Marked(Brief(*value), " was sent to key ", Brief(*key), " at ", evidence.DeedAt(*sent).node,
+    story->headline = Marked(Brief(*value), " was sent to key ", Brief(*key), " at ", evidence.OperationAt(*sent).node,
                              is_lost ? ", but " : ", and ",
                              MarkWrong(is_lost ? "no poll ever returned it" : "is in the log more than once"), ".");
   }

@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/tellers.h"
 
 namespace gyre {
@@ -18,26 +19,26 @@ constexpr size_t kMostAtTurningPoint = 10;
 constexpr Duration kAroundCause = Seconds(1);
 
 // Ids count each sender's messages, so two runs agree on them until they part.
-uint32_t MessageWithId(const JournalIndex& index, uint64_t id, int64_t sent) {
-  const std::vector<IndexedMessage>& messages = index.messages();
-  for (size_t i = index.FirstSent(sent); i < messages.size() && messages[i].sent == sent; ++i) {
+uint32_t MessageWithId(const Trace& trace, uint64_t id, int64_t sent) {
+  const std::vector<TraceMessage>& messages = trace.messages;
+  for (size_t i = trace.FirstSent(sent); i < messages.size() && messages[i].sent == sent; ++i) {
     if (messages[i].id == id) return static_cast<uint32_t>(i);
   }
-  return kNoMessageIndex;
+  return kNoMessageNumber;
 }
 
 // The message, what it followed from, and what its receiver sent on reading it.
-void AddWithNeighbours(const JournalIndex& index, uint32_t number, std::vector<uint32_t>* numbers) {
-  const std::vector<IndexedMessage>& messages = index.messages();
+void AddWithNeighbours(const Trace& trace, uint32_t number, std::vector<uint32_t>* numbers) {
+  const std::vector<TraceMessage>& messages = trace.messages;
   numbers->push_back(number);
   if (messages[number].is_packet) return;
   uint32_t before = messages[number].cause;
-  for (size_t i = 0; i < kMostForerunners && before != kNoMessageIndex; ++i, before = messages[before].cause) {
+  for (size_t i = 0; i < kMostForerunners && before != kNoMessageNumber; ++i, before = messages[before].cause) {
     numbers->push_back(before);
   }
-  const size_t end = index.FirstSent(messages[number].ended + kReaction.ns());
+  const size_t end = trace.FirstSent(messages[number].ended + kReaction.ns());
   size_t followers = 0;
-  for (size_t i = index.FirstSent(messages[number].ended); i < end; ++i) {
+  for (size_t i = trace.FirstSent(messages[number].ended); i < end; ++i) {
     if (messages[i].read == number && ++followers <= kMostFollowers) numbers->push_back(static_cast<uint32_t>(i));
   }
 }
@@ -47,24 +48,24 @@ void SortUnique(std::vector<uint32_t>* numbers) {
   numbers->erase(std::unique(numbers->begin(), numbers->end()), numbers->end());
 }
 
-void AddBlamedMessages(const Blame& blame, const JournalIndex& index, Story* story) {
-  for (const std::optional<Sighting>& seen :
+void AddBlamedMessages(const Blame& blame, const Trace& trace, Story* story) {
+  for (const std::optional<EventSummary>& seen :
        {std::optional(blame.changed), std::optional(blame.event), blame.earlier, blame.third, blame.trigger}) {
     if (!seen.has_value() || seen->peer.empty()) continue;
-    const uint32_t number = MessageWithId(index, seen->message, seen->sent.ns());
-    if (number == kNoMessageIndex) continue;
-    AddWithNeighbours(index, number, &story->messages);
-    const auto is = [&](const Sighting& other) { return !other.peer.empty() && other.message == seen->message; };
+    const uint32_t number = MessageWithId(trace, seen->message, seen->sent.ns());
+    if (number == kNoMessageNumber) continue;
+    AddWithNeighbours(trace, number, &story->messages);
+    const auto is = [&](const EventSummary& other) { return !other.peer.empty() && other.message == seen->message; };
     if (is(blame.event) || is(blame.changed)) story->blamed.push_back(number);
   }
   SortUnique(&story->messages);
   SortUnique(&story->blamed);
 }
 
-void AddLinesAround(const Sighting& seen, const Evidence& evidence, Instant end, Story* story) {
+void AddLinesAround(const EventSummary& seen, const Evidence& evidence, Instant end, Story* story) {
   const std::vector<LogLine>& log = evidence.log();
   // Real servers log too much for nearness to mean anything.
-  if (evidence.index() != nullptr && evidence.index()->has_packets() && seen.kind != TraceEvent::Kind::kLog) return;
+  if (evidence.trace() != nullptr && evidence.trace()->has_packets && seen.kind != TraceEvent::Kind::kLog) return;
   const auto later = [](Instant time, const LogLine& line) { return time < line.time; };
   const auto at = static_cast<size_t>(std::upper_bound(log.begin(), log.end(), seen.time, later) - log.begin());
   for (size_t i = at - std::min(at, kLinesAtCause); i < std::min(at + kLinesAtCause, log.size()); ++i) {
@@ -81,14 +82,14 @@ void AddTurningPoint(const TurningPoint& turn, const Evidence& evidence, Story* 
   if (later == story->moments.end()) return;
   const std::string words = Concat("Chance decides within the next ", LengthInWords(turn.to - turn.from), ".");
   story->moments.insert(later, {turn.from, Moment::Kind::kCause, words});
-  if (evidence.index() == nullptr || evidence.index()->has_packets()) return;
-  const JournalIndex& index = *evidence.index();
-  const std::vector<IndexedMessage>& messages = index.messages();
-  std::vector<size_t> of_type(index.types().size());
-  for (const IndexedMessage& message : messages) ++of_type[message.type];
-  const auto is_client = [&](uint32_t endpoint) { return index.endpoints()[endpoint].role == NodeRole::kClient; };
+  if (evidence.trace() == nullptr || evidence.trace()->has_packets) return;
+  const Trace& trace = *evidence.trace();
+  const std::vector<TraceMessage>& messages = trace.messages;
+  std::vector<size_t> of_type(trace.types.size());
+  for (const TraceMessage& message : messages) ++of_type[message.type];
+  const auto is_client = [&](uint32_t endpoint) { return trace.endpoints[endpoint].role == NodeRole::kClient; };
   std::vector<uint32_t> sent;
-  for (size_t i = index.FirstSent(turn.from.ns()), end = index.FirstSent(turn.to.ns()); i < end; ++i) {
+  for (size_t i = trace.FirstSent(turn.from.ns()), end = trace.FirstSent(turn.to.ns()); i < end; ++i) {
     if (!is_client(messages[i].from) && !is_client(messages[i].to)) sent.push_back(static_cast<uint32_t>(i));
   }
   std::stable_sort(sent.begin(), sent.end(),
@@ -116,6 +117,7 @@ std::optional<uint32_t> SameOperation(const Op& op, const History& other) {
 
 void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   story->cause = cause;
+  if (cause.pauses.has_value()) return AddPauses(*cause.pauses, story);
   if (story->moments.empty() || cause.is_elsewhere) return;
   if (!cause.blame.has_value()) {
     const std::optional<TurningPoint>& turn = cause.turning_point;
@@ -131,9 +133,9 @@ void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   for (const FaultSpan& fault : evidence.faults()) {
     const bool is_told = blame.event.kind == TraceEvent::Kind::kDeath && blame.event.time == fault.from;
     if (blame.changed.kind != TraceEvent::Kind::kFault || fault.from != blame.changed.time || is_told) continue;
-    story->moments.push_back({fault.from, Moment::Kind::kFault, AsSentence(fault.text)});
+    story->moments.push_back({fault.from, Moment::Kind::kFault, AsSentence(InWords(fault))});
   }
-  for (const std::optional<Sighting>& seen : {blame.earlier, std::optional(blame.event)}) {
+  for (const std::optional<EventSummary>& seen : {blame.earlier, std::optional(blame.event)}) {
     if (!seen.has_value() || seen->time > end || seen->kind == TraceEvent::Kind::kStart) continue;
     AddLinesAround(*seen, evidence, end, story);
     const bool is_operation = !seen->peer.empty() && seen->peer == seen->client;  // which has its own moment
@@ -143,7 +145,7 @@ void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   }
   std::stable_sort(story->moments.begin(), story->moments.end(),
                    [](const Moment& a, const Moment& b) { return a.time < b.time; });
-  if (evidence.index() != nullptr) AddBlamedMessages(blame, *evidence.index(), story);
+  if (evidence.trace() != nullptr) AddBlamedMessages(blame, *evidence.trace(), story);
 }
 
 Story PassingStory(const Story& story, const Evidence& failing, const Evidence& passing) {
@@ -153,22 +155,22 @@ Story PassingStory(const Story& story, const Evidence& failing, const Evidence& 
   for (const uint32_t invoke : story.operations) {
     const std::optional<uint32_t> same = SameOperation(failing.history()[invoke], passing.history());
     if (!same.has_value()) continue;
-    const Deed deed = passing.DeedAt(*same);
+    const Operation operation = passing.OperationAt(*same);
     other.operations.push_back(*same);
-    end = std::max(end, deed.to);
-    std::vector<uint32_t> messages = passing.MessagesOf(deed);
+    end = std::max(end, operation.to);
+    std::vector<uint32_t> messages = passing.MessagesOf(operation);
     messages.resize(std::min(messages.size(), kMostOfOperation));
     other.messages.insert(other.messages.end(), messages.begin(), messages.end());
   }
   // Two moments without words: they say for which stretch of time faults are wanted.
   if (!story.moments.empty()) other.moments = {{story.moments.front().time, {}, ""}, {end, {}, ""}};
-  if (failing.index() == nullptr || passing.index() == nullptr) return other;
+  if (failing.trace() == nullptr || passing.trace() == nullptr) return other;
   for (const uint32_t number : story.messages) {
-    const IndexedMessage& message = failing.index()->messages()[number];
-    const uint32_t same = MessageWithId(*passing.index(), message.id, message.sent);
-    if (same != kNoMessageIndex) other.messages.push_back(same);
+    const TraceMessage& message = failing.trace()->messages[number];
+    const uint32_t same = MessageWithId(*passing.trace(), message.id, message.sent);
+    if (same != kNoMessageNumber) other.messages.push_back(same);
   }
-  AddBlamedMessages(*story.cause->blame, *passing.index(), &other);
+  AddBlamedMessages(*story.cause->blame, *passing.trace(), &other);
   return other;
 }
 

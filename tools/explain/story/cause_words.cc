@@ -11,6 +11,9 @@
 #include "sim/faults/nemesis.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/evidence.h"
+#include "tools/explain/story/pause_story.h"
+#include "tools/explain/words/findings.h"
+#include "tools/explain/words/template.h"
 #include "tools/search/cause/remedy.h"
 
 namespace gyre {
@@ -20,60 +23,61 @@ constexpr size_t kQuotedLine = 110;  // columns
 
 using CauseSentence = std::pair<std::string_view, std::string_view>;
 
+// Templates (tools/explain/words/template.h).
 // Blanks name a sighting of the blame by a letter (event, b: earlier, c: third, trigger, restart, x: changed) and one
-// of its aspects (AspectOf). A part in brackets is left out if one of its blanks has no value.
+// of its aspects (AspectOf).
 constexpr CauseSentence kCauseSentences[] = {
-    {"all-restarted", "{nodes} ended together at {e.time} and started again, first {c.node}, {c.gap} later.[ It "
-                      "{c.did}.]"},
+    {"all-restarted", "{nodes} ended together at {e.time} and started again, first {c.node}, {c.gap} later.< It "
+                      "{c.did}.>"},
     {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
-    {"asked-again", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} sent it again, "
+    {"asked-again", "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}: {e.peer} sent it again, "
                     "as the answer {c.fate}."},
-    {"asked-another", "{b} at {b.time} and got no answer[: {c.whose} {c.fate}]. {b.gap} later it sent the same to "
+    {"asked-another", "{b} at {b.time} and got no answer<: {c.whose} {c.fate}>. {b.gap} later it sent the same to "
                       "{e.peer}."},
-    {"asked-twice", "{e} twice, at {b.time} and[, after its restart at {r.time},] at {e.time}: {e.peer} had no answer "
+    {"asked-twice", "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}: {e.peer} had no answer "
                     "yet, and sent it again."},
-    {"bad-disk", "At {e.time} {e}.[ It started again at {r.first}.][ It {b.did} at {b.time}.][ It started again at "
-                 "{r.last}.][ In a power failure at {c.time}, {c}.]"},
-    {"below-own", "{e} at {e.time}[, after its restart at {r.time}][, upon {t.news}], though at {b.time} it {b.did}."},
+    {"bad-disk", "At {e.time} {e}.< It started again at {r.first}.>< It {b.did} at {b.time}.>< It started again at "
+                 "{r.last}.>< In a power failure at {c.time}, {c}.>"},
+    {"below-own", "{e} at {e.time}<, after its restart at {r.time}><, upon {t.news}>, though at {b.time} it {b.did}."},
     {"clock-ahead", "The clock of {nodes} jumped ahead by {length} at {e.time}."},
     {"clock-back", "The clock of {nodes} went back by {length} at {e.time}."},
     {"clock-drifts", "The clock of {nodes} drifted by {amount} ppm from {e.time} on."},
     {"clock-strobes", "The clock of {nodes} jumped back and forth by {length} from {e.time} on."},
     {"crash-point", "A fault struck between two changes of files: {e}."},
-    {"cut-off", "{e} at {e.time}[ {t.alone}], when a partition had cut it off from {nodes} for {c.gap}."},
+    {"cut-off", "{e} at {e.time}< {t.alone}>, when a partition had cut it off from {nodes} for {c.gap}."},
     {"died-after", "{e} at {e.time}, {b.gap} after it {b.did}."},
-    {"falls", "{e} at {e.time}[, upon {t.news}], though at {b.time} it {b.did}."},
+    {"falls", "{e} at {e.time}<, upon {t.news}>, though at {b.time} it {b.did}."},
     {"forgets", "After its restart at {r.time}, {e} at {e.time}, though at {b.time} it {b.did}."},
     {"interleaved", "{e.node} got {e.what} for {e.client} at {e.time}, between two steps of the operation of "
                     "{b.client}: {b.what} and {c.what}."},
     {"late", "{e} at {e.time}, {e.delay} after it was sent."},
     {"lost-answer", "{b}, but its answer {e.what} {e.fate} at {e.time}."},
     {"lost-for-good", "{e.peer} sent {e.what} to {e.node} at {e.sent}. It {e.fate}, and was never sent again."},
-    {"lost-writes", "In a power failure at {e.time}, {e}.[ {b.gap} earlier it {b.did}.]"},
+    {"lost-writes", "In a power failure at {e.time}, {e}.< {b.gap} earlier it {b.did}.>"},
     {"not-made-up", "Other lost messages like {e.what} are made up for by {b.name}, but not the one that {e.node} "
                     "missed at {e.time}. The last {b.name} reached {e.node} at {b.time}."},
     {"old-news", "{b} at {b.time} upon {e.what} that {e.peer} had sent {e.delay} earlier, before the request."},
     {"old-state", "{e.node} answered {b.what} of {e.peer} from an old state at {e.time}: {e.what}."},
     {"old-trigger", "{e} at {e.time} upon an outdated {b.what} from {b.peer}, sent at {b.sent}."},
-    {"out-of-turn", "A thread ran ahead of one that had waited longer, at {c.time}[, while {e.node} worked on {e.what} "
-                    "of {e.peer}][ and on {b.what} of {b.peer}]."},
-    {"outdated", "{e} at {e.time}[ {t.alone}], though it was out of date: it {c.did}, but at {b.time} {b}."},
+    {"out-of-turn", "A thread ran ahead of one that had waited longer, at {c.time}<, while {e.node} worked on {e.what} "
+                    "of {e.peer}>< and on {b.what} of {b.peer}>."},
+    {"outdated", "{e} at {e.time}< {t.alone}>, though it was out of date: it {c.did}, but at {b.time} {b}."},
     {"overlap", "{e.node} got {e.what} for {e.client} at {e.time}, while it was still working on {b.what} for "
                 "{b.client}, which had come {b.gap} earlier."},
-    {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}[, and {c.did}]."},
-    {"preempted", "A thread was preempted after {amount} instructions at {c.time}[, while {e.node} worked on {e.what} "
-                  "of {e.peer}][ and on {b.what} of {b.peer}]."},
+    {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}<, and {c.did}>."},
+    {"preempted", "A thread was preempted after {amount} instructions at {c.time}<, while {e.node} worked on {e.what} "
+                  "of {e.peer}>< and on {b.what} of {b.peer}>."},
     {"refused", "{e.node} answered {b.what} of {b.node} with {e.what} at {e.time}, which says that it had no effect. "
-                "But it had[: {c} at {c.time}, and did not wait for the outcome]."},
+                "But it had<: {c} at {c.time}, and did not wait for the outcome>."},
     {"replaced", "{e} at {e.time}, though {b.node} had taken over at {b.time}, while a partition cut {e.node} off."},
-    {"restarted", "{e} at {e.time}[ along with {nodes}][, {b.gap} after its start,] and started again {c.gap} "
-                  "later.[ It {c.did}.]"},
+    {"restarted", "{e} at {e.time}< along with {nodes}><, {b.gap} after its start,> and started again {c.gap} "
+                  "later.< It {c.did}.>"},
     {"skipped", "{e.node} got {b.what} from {b.peer} at {b.time}, before the earlier {e.what}: that {c.fate} at "
                 "{c.time}, and came again at {e.time}."},
     {"twice", "{e} twice, at {b.time} and at {e.time}: the network had duplicated it."},
-    {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}[, upon {t.news}]."},
-    {"two-receivers", "{b} at {b.time}, and[, after its restart at {r.time},] also to {e.peer} at {e.time}."},
-    {"unanswered", "{b} at {b.time}[, {times} in all,] and got no answer[: {c.whose} {c.fate}]. {b.gap} later "
+    {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}<, upon {t.news}>."},
+    {"two-receivers", "{b} at {b.time}, and<, after its restart at {r.time},> also to {e.peer} at {e.time}."},
+    {"unanswered", "{b} at {b.time}<, {times} in all,> and got no answer<: {c.whose} {c.fate}>. {b.gap} later "
                    "it {e.did} all the same."},
     {"woke-up", "{e.node} stood still for {length} from {c.time} on, and then {e.did}."},
 };
@@ -115,12 +119,12 @@ int DecimalsFor(const std::vector<Instant>& instants) {
   return 3;
 }
 
-std::string TypeOf(const Sighting& seen) {
+std::string TypeOf(const EventSummary& seen) {
   return seen.is_packet ? Concat("a packet (", seen.text, ")") : seen.text.empty() ? "a message" : seen.text;
 }
 
 // "append (term 3, 2 entries)"
-std::string WhatOf(const Sighting& seen) {
+std::string WhatOf(const EventSummary& seen) {
   if (!seen.details.is_object() || seen.details.AsObject().empty()) return TypeOf(seen);
   std::vector<std::string> members;
   for (const auto& [name, value] : seen.details.AsObject()) {
@@ -130,7 +134,7 @@ std::string WhatOf(const Sighting& seen) {
   return Concat(TypeOf(seen), " (", absl::StrJoin(members, ", "), ")");
 }
 
-std::string FaultOf(const Sighting& seen) {
+std::string FaultOf(const EventSummary& seen) {
   const Json* f = seen.details.Find("f");
   const NemesisAct* act = f != nullptr && f->is_string() ? FindNemesisAct(f->AsString()) : nullptr;
   if (act == nullptr) return "fault";
@@ -146,7 +150,7 @@ std::string ListOf(const std::vector<std::string>& names) {
 
 enum class Tense : uint8_t { kPast, kPresent };
 
-std::string DidOf(const Sighting& seen, Tense tense = Tense::kPast) {
+std::string DidOf(const EventSummary& seen, Tense tense = Tense::kPast) {
   const auto verb = [&](const char* past, const char* present) { return tense == Tense::kPast ? past : present; };
   switch (seen.kind) {
     case TraceEvent::Kind::kSend:
@@ -169,7 +173,7 @@ std::string DidOf(const Sighting& seen, Tense tense = Tense::kPast) {
   }
 }
 
-std::string WholeOf(const Sighting& seen, Tense tense = Tense::kPast) {
+std::string WholeOf(const EventSummary& seen, Tense tense = Tense::kPast) {
   std::string did = DidOf(seen, tense);
   // A flipped bit is the one finding that is no deed of its node.
   if (did.empty() || (seen.kind == TraceEvent::Kind::kFinding && seen.details.Find("bit") != nullptr)) return did;
@@ -192,21 +196,11 @@ class BlameWriter {
 
  private:
   std::string Fill(std::string_view form) {
-    std::string filled;
-    for (size_t at = 0; at < form.size(); ++at) {
-      if (form[at] != '{' && form[at] != '[') {
-        filled.push_back(form[at]);
-        continue;
-      }
-      const bool is_blank = form[at] == '{';
-      const size_t end = form.find(is_blank ? '}' : ']', at);
-      const std::string_view inner = form.substr(at + 1, end - at - 1);
-      const std::string part = is_blank ? ValueOf(inner) : Fill(inner);
-      if (is_blank && part.empty()) return "";
-      filled += part;
-      at = end;
-    }
-    return filled;
+    const auto fill = [&](std::string_view blank) {
+      std::string value = ValueOf(blank);
+      return value.empty() ? std::nullopt : std::optional(std::move(value));
+    };
+    return FillTemplate(form, fill).value_or(MarkedText()).text;
   }
 
   std::string ValueOf(std::string_view blank) {
@@ -217,14 +211,14 @@ class BlameWriter {
     if (blank == "postponed") return LengthInWords(kPostponed);
     if (blank == "times") return blame_.amount > 1 ? Concat(blame_.amount, " times") : "";
     if (blank == "spared") return blame_.spared;
-    const std::optional<Sighting> sightings[] = {blame_.event,   blame_.earlier, blame_.third,
+    const std::optional<EventSummary> sightings[] = {blame_.event,   blame_.earlier, blame_.third,
                                                  blame_.trigger, blame_.restart, blame_.changed};
-    const std::optional<Sighting>& seen = sightings[std::string_view("ebctrx").find(blank[0])];
+    const std::optional<EventSummary>& seen = sightings[std::string_view("ebctrx").find(blank[0])];
     if (!seen.has_value()) return "";
     return blank.size() == 1 ? WholeOf(*seen) : AspectOf(*seen, blank.substr(2));
   }
 
-  std::string AspectOf(const Sighting& seen, std::string_view aspect) {
+  std::string AspectOf(const EventSummary& seen, std::string_view aspect) {
     const bool is_request = seen.peer == seen.client;
     if (aspect == "alone") return is_request && seen.peer == blame_.event.peer ? "without waiting for anybody" : "";
     if (aspect == "client") return seen.client;
@@ -286,11 +280,28 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
   return text;
 }
 
+std::string GapInWords(const DeliveryGap& gap) {
+  switch (gap.kind) {
+    case DeliveryGap::Kind::kLost:
+      return Concat("A message with it from ", gap.from, " to ", gap.to, " was lost at ", ToString(gap.time), " (",
+                    gap.reason, "): does ", gap.from, " send it again until ", gap.to, " answers?");
+    case DeliveryGap::Kind::kNeverSent:
+      return "Until the end of the run, no node sent a message with it to another.";
+    case DeliveryGap::Kind::kNoGossip:
+      return "The nodes sent no messages to one another.";
+    case DeliveryGap::Kind::kNoResponses:
+      return "The nodes read requests and sent nothing: does the program answer this type of request?";
+  }
+  return "";
+}
+
 }  // namespace
 
-std::string InWords(const Sighting& seen) { return EscapeForTerminal(WholeOf(seen, Tense::kPresent)); }
+std::string InWords(const EventSummary& seen) { return EscapeForTerminal(WholeOf(seen, Tense::kPresent)); }
 
 CauseWords InWords(const Cause& cause) {
+  if (cause.pauses.has_value()) return {"Why", PauseSentence(*cause.pauses), PauseTable(*cause.pauses), ""};
+  if (cause.gap.has_value()) return {"Why", GapInWords(*cause.gap), "", ""};
   if (cause.blame.has_value()) {
     BlameWriter writer(*cause.blame);
     const std::string why = writer.Write(kCauseSentences, cause.blame->pattern);
@@ -313,6 +324,10 @@ CauseWords InWords(const Cause& cause) {
             ""};
   }
   return {};
+}
+
+CauseWords CauseWordsOf(const Story& story) {
+  return story.cause.has_value() && !story.cause->pauses.has_value() ? InWords(*story.cause) : CauseWords();
 }
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "tools/explain/story/story.h"
 #include "tools/search/cause/cause.h"
 
 namespace gyre {
@@ -18,7 +19,10 @@ struct CauseWords {
 
 CauseWords InWords(const Cause& cause);
 
+// The cause as the head of a story. Empty for pauses, which are the story's own reason and moments.
+CauseWords CauseWordsOf(const Story& story);
+
 // As a moment of a story: "n0 gets read_ok (value 2) from lin-kv"
-std::string InWords(const Sighting& seen);
+std::string InWords(const EventSummary& seen);
 
 }  // namespace gyre

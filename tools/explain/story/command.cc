@@ -15,26 +15,26 @@ namespace {
 using End = CommandRequest::End;
 
 const std::string& NameOf(const Evidence& evidence, const CommandRequest& request) {
-  return evidence.index()->endpoints()[request.to].name;
+  return evidence.trace()->endpoints[request.to].name;
 }
 
 Moment AnswerOf(const Evidence& evidence, const CommandRequest& request) {
-  const Instant time(evidence.index()->messages()[request.answer].sent);
+  const Instant time(evidence.trace()->messages[request.answer].sent);
   return {time, Moment::Kind::kOperation, Concat(NameOf(evidence, request), " answers ", request.words, ".")};
 }
 
 // A partition between the node and others meanwhile, so that there was no news of the request. It is enough that the
 // one that had the news did not hear the node: then it could not connect to it.
 std::string CutOff(const Evidence& evidence, const CommandRequest& first, const CommandRequest& last, Story* story) {
-  const JournalIndex& index = *evidence.index();
-  const int64_t answered = index.messages()[last.answer].sent;
-  for (uint32_t i = first.asked; i < index.messages().size() && index.messages()[i].sent < answered; ++i) {
-    const IndexedMessage& m = index.messages()[i];
+  const Trace& trace = *evidence.trace();
+  const int64_t answered = trace.messages[last.answer].sent;
+  for (uint32_t i = first.asked; i < trace.messages.size() && trace.messages[i].sent < answered; ++i) {
+    const TraceMessage& m = trace.messages[i];
     if (!m.is_packet || (m.to != last.to && (m.from != last.to || m.to != first.to))) continue;
-    if ((m.fate != Fate::kLost && !m.sent_again) || !index.reasons()[m.lost].starts_with("partition")) continue;
+    if ((m.fate != Fate::kLost && !m.sent_again) || !trace.reasons[m.lost].starts_with("partition")) continue;
     story->messages.push_back(i);
-    return Concat(" Meanwhile a partition kept ", index.endpoints()[m.to].name, " from hearing ",
-                  index.endpoints()[m.from].name, ".");
+    return Concat(" Meanwhile a partition kept ", trace.endpoints[m.to].name, " from hearing ",
+                  trace.endpoints[m.from].name, ".");
   }
   return "";
 }
@@ -42,16 +42,16 @@ std::string CutOff(const Evidence& evidence, const CommandRequest& first, const 
 // Why the node that answered `last` may have known nothing of `first`, which another node had answered before.
 std::string NewsInWords(const Evidence& evidence, const CommandRequest& first, const CommandRequest& last,
                         Story* story) {
-  const JournalIndex& index = *evidence.index();
-  const int64_t answered = index.messages()[last.answer].sent;
-  const News news = NewsOf(index, first.asked, last.to, answered);
+  const Trace& trace = *evidence.trace();
+  const int64_t answered = trace.messages[last.answer].sent;
+  const News news = NewsOf(trace, first.asked, last.to, answered);
   const std::string& node = NameOf(evidence, last);
-  if (news.late == kNoMessageIndex) return CutOff(evidence, first, last, story);
+  if (news.late == kNoMessageNumber) return CutOff(evidence, first, last, story);
   story->messages.push_back(news.late);
-  const IndexedMessage& m = index.messages()[news.late];
+  const TraceMessage& m = trace.messages[news.late];
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
   const char* const what = news.arrived ? "Some of the news" : "The news";
-  if (is_lost && index.reasons()[m.lost].starts_with("partition")) {
+  if (is_lost && trace.reasons[m.lost].starts_with("partition")) {
     return Concat(" A partition kept ", news.arrived ? "some of the news" : "the news", " of the first request from ",
                   node, ".");
   }
@@ -65,9 +65,9 @@ std::string FailureInWords(const Evidence& evidence, const CommandRequest& reque
   const std::string& node = NameOf(evidence, request);
   if (request.end == End::kRefused) return Concat(node, " refused its connection.");
   if (request.end == End::kReset) return Concat(node, " closed its connection without an answer.");
-  const IndexedMessage& m = evidence.index()->messages()[request.asked];
+  const TraceMessage& m = evidence.trace()->messages[request.asked];
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
-  const std::string& reason = evidence.index()->reasons()[m.lost];
+  const std::string& reason = evidence.trace()->reasons[m.lost];
   return Concat(node, " did not answer its last request, ", request.words, is_lost ? ": " : "", is_lost ? reason : "",
                 ".");
 }
@@ -95,18 +95,20 @@ void TellRequests(const std::vector<CommandRequest>& requests, const Evidence& e
 bool TellCommand(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   const Json* status = anomaly.witness.Find("status");
   const Json* printed = anomaly.witness.Find("printed");
-  if (anomaly.kind != "command-failed" || !NamesDeed(evidence, anomaly.witness, "ops")) return false;
-  const Deed deed = DeedIn(evidence, anomaly.witness, "ops");
-  if (deed.command.empty() || status == nullptr || printed == nullptr || !printed->is_string()) return false;
-  story->headline = Marked(deed.node, "/", deed.command, " ", MarkWrong("ended with status ", Brief(*status)), ".");
+  if (anomaly.kind != "command-failed" || !NamesOperation(evidence, anomaly.witness, "ops")) return false;
+  const Operation operation = OperationIn(evidence, anomaly.witness, "ops");
+  if (operation.command.empty() || status == nullptr || printed == nullptr || !printed->is_string()) return false;
+  story->headline =
+      Marked(operation.node, "/", operation.command, " ", MarkWrong("ended with status ", Brief(*status)), ".");
   if (const std::string headline = FailureField(anomaly.witness, "headline"); !headline.empty()) {
-    story->headline = Marked(deed.node, "/", deed.command, " failed: ", MarkWrong(EscapeForTerminal(headline)));
+    story->headline =
+        Marked(operation.node, "/", operation.command, " failed: ", MarkWrong(EscapeForTerminal(headline)));
   }
-  story->subject = deed.command;
+  story->subject = operation.command;
   story->printed = printed->AsString();
-  if (evidence.index() != nullptr) TellRequests(evidence.RequestsOf(deed), evidence, story);
-  story->moments.push_back(MomentOf(evidence, deed, true));
-  story->operations = {deed.invoke};
+  if (evidence.trace() != nullptr) TellRequests(evidence.RequestsOf(operation), evidence, story);
+  story->moments.push_back(MomentOf(evidence, operation, true));
+  story->operations = {operation.invoke};
   return true;
 }
 

@@ -24,21 +24,22 @@ std::string MemberOf(const Json& step, std::string_view name) {
 
 // A transaction and what the story calls it: its client, or "T1" where a client has several. T1 began first.
 struct Named {
-  Deed deed;
+  Operation operation;
   std::string name;
 };
 
 void NameAll(std::vector<Named>* txns) {
   const auto has_another = [&](const Named& txn) {
     return std::count_if(txns->begin(), txns->end(),
-                         [&](const Named& other) { return other.deed.client == txn.deed.client; }) > 1;
+                         [&](const Named& other) { return other.operation.client == txn.operation.client; }) > 1;
   };
   const bool numbered = std::any_of(txns->begin(), txns->end(), has_another);
   for (Named& txn : *txns) {
     const auto earlier = std::count_if(txns->begin(), txns->end(), [&](const Named& other) {
-      return std::pair(other.deed.from, other.deed.invoke) < std::pair(txn.deed.from, txn.deed.invoke);
+      return std::pair(other.operation.from, other.operation.invoke) <
+             std::pair(txn.operation.from, txn.operation.invoke);
     });
-    txn.name = numbered ? Concat("T", earlier + 1) : txn.deed.client;
+    txn.name = numbered ? Concat("T", earlier + 1) : txn.operation.client;
   }
 }
 
@@ -64,28 +65,28 @@ std::string StepInWords(const Json& step, const Named& a, const Named& b) {
     return Concat(b.name, " writes ", MemberOf(step, "value'"), " to key ", key, " after ", a.name, "'s ",
                   MemberOf(step, "value"), ".");
   }
-  if (type == "process") return Concat(a.deed.client, " does ", a.name, " before ", b.name, ".");
+  if (type == "process") return Concat(a.operation.client, " does ", a.name, " before ", b.name, ".");
   return Concat(a.name, " has its answer before ", b.name, " begins.");
 }
 
 // The same in two words, to be written between the two.
 Sight SightOf(const Json& step, const Named& a, const Named& b) {
   const std::string_view type = TypeOf(step);
-  if (type == "rw") return {a.deed.invoke, b.deed.invoke, Concat("without ", MemberOf(step, "value'")), true};
-  if (type == "wr") return {a.deed.invoke, b.deed.invoke, Concat("with ", MemberOf(step, "value")), false};
-  if (type == "ww") return {a.deed.invoke, b.deed.invoke, Concat("after ", MemberOf(step, "value")), false};
-  return {a.deed.invoke, b.deed.invoke, "later", false};
+  if (type == "rw") return {a.operation.invoke, b.operation.invoke, Concat("without ", MemberOf(step, "value'")), true};
+  if (type == "wr") return {a.operation.invoke, b.operation.invoke, Concat("with ", MemberOf(step, "value")), false};
+  if (type == "ww") return {a.operation.invoke, b.operation.invoke, Concat("after ", MemberOf(step, "value")), false};
+  return {a.operation.invoke, b.operation.invoke, "later", false};
 }
 
 // Headlines speak of clients and nodes; which transaction of a client it was, the moments say.
 
 // "c3's 4", "its own 4": what `writer` wrote, to one who speaks of `reader`.
-std::string OwnedBy(const Deed& writer, const Deed& reader, const std::string& value) {
+std::string OwnedBy(const Operation& writer, const Operation& reader, const std::string& value) {
   return Concat(writer.client == reader.client ? "its own " : Concat(writer.client, "'s "), value);
 }
 
 // What one of the two saw, or did, that puts `a` before `b`: "c2 at n1 did not see c3's 4 in key 5".
-MarkedText PlacedStep(const Json& step, const Deed& a, const Deed& b) {
+MarkedText PlacedStep(const Json& step, const Operation& a, const Operation& b) {
   const std::string_view type = TypeOf(step);
   const std::string in_key = Concat(" in key ", MemberOf(step, "key"));
   if (type == "rw") {
@@ -100,7 +101,7 @@ MarkedText PlacedStep(const Json& step, const Deed& a, const Deed& b) {
 }
 
 // Of two transactions of which the reader missed what the writer did; `other`: why the writer came first all the same.
-MarkedText HalfSeen(const Deed& reader, const Deed& writer, const Json& missed, const Json& other) {
+MarkedText HalfSeen(const Operation& reader, const Operation& writer, const Json& missed, const Json& other) {
   const std::string value = MemberOf(missed, "value'");
   const std::string key = MemberOf(missed, "key");
   const std::string_view type = TypeOf(other);
@@ -131,10 +132,10 @@ MarkedText Headline(const std::vector<Named>& txns, const Json::Array& steps) {
     if (TypeOf(steps[i]) == "rw") missed.push_back(i);
   }
   const auto next = [&](size_t i) { return (i + 1) % txns.size(); };
-  const auto told = [&](size_t i) { return PlacedStep(steps[i], txns[i].deed, txns[next(i)].deed); };
+  const auto told = [&](size_t i) { return PlacedStep(steps[i], txns[i].operation, txns[next(i)].operation); };
   if (missed.size() == 1 && txns.size() == 2) {
     const size_t at = missed[0];
-    return HalfSeen(txns[at].deed, txns[next(at)].deed, steps[at], steps[next(at)]);
+    return HalfSeen(txns[at].operation, txns[next(at)].operation, steps[at], steps[next(at)]);
   }
   if (missed.size() == 1) return Marked(told(missed[0]), ", though that must have come first.");
   if (missed.size() > 1) return Marked(told(missed[0]), ", and ", told(missed[1]), ".");
@@ -162,25 +163,25 @@ bool TellCycle(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   std::vector<Named> txns;
   for (const Json& positions : cycle->AsArray()) {
     const Json holder = Json::ObjectOf({{"op", positions}});
-    if (!NamesDeed(evidence, holder, "op")) return false;
-    txns.push_back({DeedIn(evidence, holder, "op"), ""});
+    if (!NamesOperation(evidence, holder, "op")) return false;
+    txns.push_back({OperationIn(evidence, holder, "op"), ""});
   }
   if (txns.size() < 2 || steps->AsArray().size() != txns.size() || !IsPlain(steps->AsArray())) return false;
   NameAll(&txns);
-  story->subject = txns.size() == 2 ? Concat(txns[0].deed.client, " and ", txns[1].deed.client)
+  story->subject = txns.size() == 2 ? Concat(txns[0].operation.client, " and ", txns[1].operation.client)
                                     : Concat(txns.size(), " transactions");
   story->headline = Headline(txns, steps->AsArray());
   story->why = Concat("No order of these transactions explains what they saw: ", Circle(txns));
   Instant last;
-  for (const Named& txn : txns) last = std::max(last, txn.deed.to);
+  for (const Named& txn : txns) last = std::max(last, txn.operation.to);
   for (size_t i = 0; i < txns.size(); ++i) {
     const Named& a = txns[i];
     const Named& b = txns[(i + 1) % txns.size()];
     const std::string_view type = TypeOf(steps->AsArray()[i]);
-    const Instant time = type == "wr" || type == "ww" ? b.deed.to : a.deed.to;
+    const Instant time = type == "wr" || type == "ww" ? b.operation.to : a.operation.to;
     story->moments.push_back({time, time == last ? Moment::Kind::kWrong : Moment::Kind::kOperation,
                               StepInWords(steps->AsArray()[i], a, b)});
-    story->operations.push_back(a.deed.invoke);
+    story->operations.push_back(a.operation.invoke);
     story->names.push_back(a.name);
     story->sights.push_back(SightOf(steps->AsArray()[i], a, b));
   }

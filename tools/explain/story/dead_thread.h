@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/base/time.h"
-#include "tools/explain/story/node_log.h"
+#include "tools/trace/node_log.h"
 
 namespace gyre {
 

@@ -13,19 +13,19 @@ constexpr size_t kMostLost = 4;  // messages
 
 // Of the messages that followed from the element's request those that were lost on the way to a node which no other one
 // reached: only those to `there` if there are any, else the first ones to others, which might have told it.
-std::vector<uint32_t> LostNews(const JournalIndex& index, const std::vector<uint32_t>& chain, uint32_t there) {
-  std::vector<bool> reached(index.endpoints().size());
+std::vector<uint32_t> LostNews(const Trace& trace, const std::vector<uint32_t>& chain, uint32_t there) {
+  std::vector<bool> reached(trace.endpoints.size());
   std::vector<uint32_t> lost;
   bool is_direct = false;
   for (const uint32_t number : chain) {
-    const IndexedMessage& m = index.messages()[number];
+    const TraceMessage& m = trace.messages[number];
     if (m.fate == Fate::kTaken) reached[m.to] = true;
     is_direct = is_direct || (m.to == there && m.fate == Fate::kLost);
   }
   for (const uint32_t number : chain) {
-    const IndexedMessage& m = index.messages()[number];
+    const TraceMessage& m = trace.messages[number];
     const bool is_news = !m.is_packet && m.fate == Fate::kLost && !reached[m.to] && (!is_direct || m.to == there) &&
-                         index.endpoints()[m.to].role == NodeRole::kServer;  // what a packet is about is not known
+                         trace.endpoints[m.to].role == NodeRole::kServer;  // what a packet is about is not known
     if (is_news && lost.size() < kMostLost) lost.push_back(number);
   }
   return lost;
@@ -34,25 +34,25 @@ std::vector<uint32_t> LostNews(const JournalIndex& index, const std::vector<uint
 // What became of the news of the element on its way to `node`, as far as messages followed from its request. Messages
 // that were lost are in the picture, the first one as a moment. `known`: what the messages' contents say of it, which
 // also covers those that nodes sent later of their own accord; empty: nothing.
-std::string WhyUnheard(const Evidence& evidence, const Deed& added, const std::string& node, const std::string& known,
-                       Story* story) {
-  if (evidence.index() == nullptr) return known;
-  const JournalIndex& index = *evidence.index();
-  const uint32_t there = index.EndpointOf(node);
+std::string WhyUnheard(const Evidence& evidence, const Operation& added, const std::string& node,
+                       const std::string& known, Story* story) {
+  if (evidence.trace() == nullptr) return known;
+  const Trace& trace = *evidence.trace();
+  const uint32_t there = trace.EndpointOf(node);
   if (there == kNoEndpoint || added.node == node) return known;
-  const std::vector<uint32_t> chain = evidence.MessagesOf(added, Instant(index.end()));
+  const std::vector<uint32_t> chain = evidence.MessagesOf(added, Instant(trace.end));
   const bool heard = std::any_of(chain.begin(), chain.end(), [&](uint32_t number) {
-    const IndexedMessage& m = index.messages()[number];
+    const TraceMessage& m = trace.messages[number];
     return m.to == there && m.fate == Fate::kTaken && !m.is_packet;
   });
   if (heard) return known;  // and did not keep it
-  const std::vector<uint32_t> lost = LostNews(index, chain, there);
-  if (lost.empty() || (known.empty() && index.messages()[lost.front()].to != there)) return known;
+  const std::vector<uint32_t> lost = LostNews(trace, chain, there);
+  if (lost.empty() || (known.empty() && trace.messages[lost.front()].to != there)) return known;
   story->messages.insert(story->messages.end(), lost.begin(), lost.end());
-  const IndexedMessage& first = index.messages()[lost.front()];
-  const std::string cut = index.reasons()[first.lost].starts_with("partition") ? " in a partition" : "";
-  const std::string what = Concat(index.endpoints()[first.from].name, "'s message about it to ",
-                                  index.endpoints()[first.to].name);
+  const TraceMessage& first = trace.messages[lost.front()];
+  const std::string cut = trace.reasons[first.lost].starts_with("partition") ? " in a partition" : "";
+  const std::string what = Concat(trace.endpoints[first.from].name, "'s message about it to ",
+                                  trace.endpoints[first.to].name);
   // The add comes first, though its answer may reach the client later.
   story->moments.front().time = std::min(story->moments.front().time, Instant(first.sent));
   story->moments.push_back({Instant(first.sent), Moment::Kind::kFault, Concat(what, " is lost", cut, ".")});
@@ -67,12 +67,12 @@ bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   if (element == nullptr) return false;
   const std::string name = Brief(*element);
   story->subject = Concat("element ", name);
-  if (NamesDeed(evidence, witness, "missed-by") && NamesDeed(evidence, witness, "add")) {
-    const Deed added = DeedIn(evidence, witness, "add");
-    const Deed missed = DeedIn(evidence, witness, "missed-by");
+  if (NamesOperation(evidence, witness, "missed-by") && NamesOperation(evidence, witness, "add")) {
+    const Operation added = OperationIn(evidence, witness, "add");
+    const Operation missed = OperationIn(evidence, witness, "missed-by");
     // That an element without an answer was stored, the first read that returned it says.
-    const bool is_read = added.end != OpType::kOk && NamesDeed(evidence, witness, "known");
-    const Deed known = is_read ? DeedIn(evidence, witness, "known") : added;
+    const bool is_read = added.end != OpType::kOk && NamesOperation(evidence, witness, "known");
+    const Operation known = is_read ? OperationIn(evidence, witness, "known") : added;
     story->headline = Marked("Element ", name, is_read ? " was read at " : " was stored at ", known.node, ". ",
                              LengthInWords(missed.from - known.to), " later, ", missed.node, " answered ",
                              MarkWrong("without it"), ".");
@@ -93,13 +93,13 @@ bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story)
     }
     return true;
   }
-  if (!NamesDeed(evidence, witness, "read")) return false;
-  const Deed read = DeedIn(evidence, witness, "read");
+  if (!NamesOperation(evidence, witness, "read")) return false;
+  const Operation read = OperationIn(evidence, witness, "read");
   const bool twice = anomaly.kind == "duplicated";
   story->headline = Marked(read.node, " returned element ", name, twice ? " " : ", which ",
                            MarkWrong(twice ? "more than once" : "nobody had added"), ".");
-  if (NamesDeed(evidence, witness, "add")) {
-    const Deed added = DeedIn(evidence, witness, "add");
+  if (NamesOperation(evidence, witness, "add")) {
+    const Operation added = OperationIn(evidence, witness, "add");
     story->moments.push_back(MomentOf(evidence, added));
     story->operations.push_back(added.invoke);
   }

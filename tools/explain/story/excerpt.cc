@@ -47,11 +47,11 @@ bool NamesObject(const Json& json, const Story& story) {
 
 class Excerpter {
  public:
-  // REQUIRES: the story has moments, and the evidence an index.
+  // REQUIRES: the story has moments, and the evidence an trace.
   Excerpter(const Story& story, const Evidence& evidence)
-      : story_(story), log_(evidence.log()), index_(*evidence.index()), messages_(index_.messages()) {
+      : story_(story), log_(evidence.log()), trace_(*evidence.trace()), messages_(trace_.messages) {
     for (const Moment& moment : story.moments) anchors_.push_back(moment.time.ns());
-    for (const uint32_t invoke : story.operations) anchors_.push_back(evidence.DeedAt(invoke).from.ns());
+    for (const uint32_t invoke : story.operations) anchors_.push_back(evidence.OperationAt(invoke).from.ns());
     if (story.cause.has_value() && story.cause->turning_point.has_value() && !story.cause->is_elsewhere) {
       anchors_.push_back(story.cause->turning_point->to.ns());
     }
@@ -84,11 +84,11 @@ class Excerpter {
 
   // The nearest first.
   std::vector<Candidate> Candidates() const {
-    const size_t begin = index_.FirstSent(from_);
-    const size_t end = index_.FirstSent(to_ + 1);
+    const size_t begin = trace_.FirstSent(from_);
+    const size_t end = trace_.FirstSent(to_ + 1);
     std::map<size_t, size_t> distances;
     for (const int64_t anchor : anchors_) {
-      const size_t at = index_.FirstSent(anchor);
+      const size_t at = trace_.FirstSent(anchor);
       for (size_t i = std::max(begin, at - std::min(at, kMostBodies)); i < std::min(end, at + kMostBodies); ++i) {
         const size_t distance = i < at ? at - i : i - at;
         size_t& least = distances.try_emplace(i, distance).first->second;
@@ -108,7 +108,7 @@ class Excerpter {
     std::set<uint32_t> naming;
     std::vector<Candidate*> answers;
     for (Candidate& each : *candidates) {
-      Json body = ParseJson(index_.Body(each.number).value_or("")).value_or(Json());
+      Json body = ParseJson(trace_.Body(each.number).value_or("")).value_or(Json());
       if (!body.is_object()) continue;
       if (body.Find("in_reply_to") != nullptr) answers.push_back(&each);
       std::erase_if(body.AsObject(), [](const Json::Member& member) {
@@ -124,15 +124,15 @@ class Excerpter {
   // Where traffic begins anew after a restart, and where it ends.
   std::set<uint32_t> FirstsAndLasts(std::vector<Candidate> candidates) const {
     std::sort(candidates.begin(), candidates.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
-    std::vector<int64_t> starts(index_.endpoints().size());
-    auto event = index_.events().begin();
+    std::vector<int64_t> starts(trace_.endpoints.size());
+    auto event = trace_.events.begin();
     std::map<Link, uint32_t> lasts;
     std::set<uint32_t> found;
     for (const Candidate& each : candidates) {
-      const IndexedMessage& message = messages_[each.number];
-      for (; event != index_.events().end() && event->time <= message.sent; ++event) {
-        if (event->kind != JournalRecord::Kind::kStart || event->node >= starts.size()) continue;
-        starts[event->node] = event->time;
+      const TraceMessage& message = messages_[each.number];
+      for (; event != trace_.events.end() && event->time.ns() <= message.sent; ++event) {
+        if (event->kind != TraceEvent::Kind::kStart || event->node >= starts.size()) continue;
+        starts[event->node] = event->time.ns();
       }
       if (IsOfClient(message)) continue;
       const auto [last, is_new] = lasts.try_emplace(LinkOf(each.number), each.number);
@@ -143,8 +143,8 @@ class Excerpter {
     return found;
   }
 
-  bool IsClient(uint32_t endpoint) const { return index_.endpoints()[endpoint].role == NodeRole::kClient; }
-  bool IsOfClient(const IndexedMessage& message) const { return IsClient(message.from) || IsClient(message.to); }
+  bool IsClient(uint32_t endpoint) const { return trace_.endpoints[endpoint].role == NodeRole::kClient; }
+  bool IsOfClient(const TraceMessage& message) const { return IsClient(message.from) || IsClient(message.to); }
 
   void Weigh(std::vector<Candidate>* candidates) const {
     std::map<uint32_t, size_t> of_type;
@@ -152,7 +152,7 @@ class Excerpter {
     const std::set<uint32_t> firsts = FirstsAndLasts(*candidates);
     std::map<std::pair<Link, double>, double> nearer;  // by the reason to show them
     for (Candidate& each : *candidates) {
-      const IndexedMessage& message = messages_[each.number];
+      const TraceMessage& message = messages_[each.number];
       const auto fading = [&](double worth) { return worth / (1 + nearer[{LinkOf(each.number), worth}]++ / 4); };
       const bool is_rare = of_type[message.type] <= std::max<size_t>(candidates->size() / 100, 8);
       each.worth = kWorthOfNear / (1 + static_cast<double>(each.distance) / kNearMessages);
@@ -196,7 +196,7 @@ class Excerpter {
 
   // A service gives equal answers to different questions, so these are not folded.
   bool IsOfService(uint32_t number) const {
-    return index_.endpoints()[messages_[number].from].role == NodeRole::kService;
+    return trace_.endpoints[messages_[number].from].role == NodeRole::kService;
   }
 
   // The `most` places below `count` with the least rank, ascending.
@@ -227,12 +227,12 @@ class Excerpter {
   }
 
   std::vector<uint32_t> ChooseEvents() const {
-    const std::vector<IndexedEvent>& events = index_.events();
+    const std::vector<TraceEvent>& events = trace_.events;
     return Nearest(events.size(), kExcerptEvents, [&](uint32_t i) {
-      const JournalRecord::Kind kind = events[i].kind;
-      const bool is_of_node = kind == JournalRecord::Kind::kStart || kind == JournalRecord::Kind::kDeath ||
-                              kind == JournalRecord::Kind::kFinding;
-      return is_of_node && events[i].time > 0 ? events[i].time : -1;
+      const TraceEvent::Kind kind = events[i].kind;
+      const bool is_of_node = kind == TraceEvent::Kind::kStart || kind == TraceEvent::Kind::kDeath ||
+                              kind == TraceEvent::Kind::kFinding;
+      return is_of_node && events[i].time.ns() > 0 ? events[i].time.ns() : -1;
     });
   }
 
@@ -242,8 +242,8 @@ class Excerpter {
 
   const Story& story_;
   const std::vector<LogLine>& log_;
-  const JournalIndex& index_;
-  const std::vector<IndexedMessage>& messages_;
+  const Trace& trace_;
+  const std::vector<TraceMessage>& messages_;
   std::vector<int64_t> anchors_;  // ns: the story's moments
   int64_t from_ = 0;
   int64_t to_ = 0;
@@ -252,7 +252,7 @@ class Excerpter {
 }  // namespace
 
 Excerpt ExcerptOf(const Story& story, const Evidence& evidence) {
-  if (evidence.index() == nullptr || evidence.index()->has_packets() || story.moments.empty()) return {};
+  if (evidence.trace() == nullptr || evidence.trace()->has_packets || story.moments.empty()) return {};
   return Excerpter(story, evidence).Make();
 }
 

@@ -10,8 +10,8 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/cause_words.h"
-#include "tools/explain/story/traffic.h"
 #include "tools/run/run_options.h"
+#include "tools/trace/traffic.h"
 
 namespace gyre {
 namespace {
@@ -19,7 +19,7 @@ namespace {
 constexpr size_t kColumns = 110;
 constexpr size_t kMostTraffic = 20;  // lines
 
-struct Line {
+struct StoryLine {
   int64_t time = 0;  // ns
   int order = 0;     // of what happens at one time
   std::string text;
@@ -28,60 +28,62 @@ struct Line {
 // "   9.512300 s": aligned, to the microsecond.
 std::string TimeText(int64_t ns) { return absl::StrFormat("%13.6f s", static_cast<double>(ns) / 1e9); }
 
-void AddOperations(const Story& story, const Evidence& evidence, std::vector<Line>* lines) {
+void AddOperations(const Story& story, const Evidence& evidence, std::vector<StoryLine>* lines) {
   for (const uint32_t invoke : story.operations) {
-    const Deed deed = evidence.DeedAt(invoke);
-    if (!deed.command.empty()) {
-      lines->push_back({deed.from.ns(), 0, Concat(deed.node, " ", evidence.Does(deed))});
-      const std::string end = Concat(deed.command, " ends with status ", deed.status);
-      if (deed.end == OpType::kOk) lines->push_back({deed.to.ns(), 3, end});
+    const Operation operation = evidence.OperationAt(invoke);
+    if (!operation.command.empty()) {
+      lines->push_back({operation.from.ns(), 0, Concat(operation.node, " ", evidence.Does(operation))});
+      const std::string end = Concat(operation.command, " ends with status ", operation.status);
+      if (operation.end == OpType::kOk) lines->push_back({operation.to.ns(), 3, end});
       continue;
     }
-    const std::string asked = Shortened(EscapeForTerminal(Concat(deed.f, " ", deed.asked->Dump())), kColumns / 2);
-    lines->push_back({deed.from.ns(), 0, Concat(deed.client, " at ", deed.node, " asks: ", asked)});
+    const std::string asked =
+        Shortened(EscapeForTerminal(Concat(operation.f, " ", operation.asked->Dump())), kColumns / 2);
+    lines->push_back({operation.from.ns(), 0, Concat(operation.client, " at ", operation.node, " asks: ", asked)});
     const History& history = evidence.history();
     const uint32_t end = history.pair(invoke);
     if (end == History::kNone) continue;
     const Op& op = history[end];
     const Json& said = op.type == OpType::kOk || op.error.is_null() ? op.value : op.error;
-    lines->push_back({deed.to.ns(), 3, Concat(deed.client, " at ", deed.node, " ends: ", ToString(op.type), " ",
-                                              Shortened(EscapeForTerminal(said.Dump()), kColumns / 2))});
+    lines->push_back({operation.to.ns(), 3,
+                      Concat(operation.client, " at ", operation.node, " ends: ", ToString(op.type), " ",
+                             Shortened(EscapeForTerminal(said.Dump()), kColumns / 2))});
   }
 }
 
-std::string BodyOf(const JournalIndex& index, uint32_t number) {
-  const absl::StatusOr<std::string> body = index.Body(number);
+std::string BodyOf(const Trace& trace, uint32_t number) {
+  const absl::StatusOr<std::string> body = trace.Body(number);
   if (!body.ok()) return "";
   PacketSummary packet;
-  const IndexedMessage& m = index.messages()[number];
+  const TraceMessage& m = trace.messages[number];
   const bool is_packet = m.is_packet && ParseSummary(*body, &packet);
-  const std::string words = is_packet ? Concat(PortOf(index, m), ": ", PacketInWords(packet)) : *body;
+  const std::string words = is_packet ? Concat(PortOf(trace, m), ": ", PacketInWords(packet)) : *body;
   return Shortened(EscapeForTerminal(words), kColumns / 2 + 20);
 }
 
 // "(arrives 5.1 ms later)", "LOST: partition"; of a packet that was lost at first both.
-std::string FateOf(const JournalIndex& index, const IndexedMessage& m, int64_t end) {
+std::string FateOf(const Trace& trace, const TraceMessage& m, int64_t end) {
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
   const bool is_taken = m.fate == Fate::kTaken && (!m.sent_again || m.ended <= end);
-  return Concat(is_lost ? Concat("  LOST: ", EscapeForTerminal(index.reasons()[m.lost])) : "",
+  return Concat(is_lost ? Concat("  LOST: ", EscapeForTerminal(trace.reasons[m.lost])) : "",
                 is_taken ? Concat("  (arrives ", LengthInWords(Duration(m.ended - m.sent)), " later)") : "");
 }
 
-void AddMessages(const Story& story, const Evidence& evidence, std::vector<Line>* lines) {
-  if (evidence.index() == nullptr) return;
-  const JournalIndex& index = *evidence.index();
+void AddMessages(const Story& story, const Evidence& evidence, std::vector<StoryLine>* lines) {
+  if (evidence.trace() == nullptr) return;
+  const Trace& trace = *evidence.trace();
   for (const uint32_t number : story.messages) {
-    const IndexedMessage& m = index.messages()[number];
+    const TraceMessage& m = trace.messages[number];
     const bool is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number);
-    std::string text = Concat(is_blamed ? "* " : "  ", index.endpoints()[m.from].name, " -> ",
-                              index.endpoints()[m.to].name, "  ", BodyOf(index, number));
-    text += FateOf(index, m, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns());
+    std::string text = Concat(is_blamed ? "* " : "  ", trace.endpoints[m.from].name, " -> ",
+                              trace.endpoints[m.to].name, "  ", BodyOf(trace, number));
+    text += FateOf(trace, m, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns());
     lines->push_back({m.sent, 1, std::move(text)});
   }
 }
 
 std::string Timeline(const Story& story, const Evidence& evidence) {
-  std::vector<Line> lines;
+  std::vector<StoryLine> lines;
   AddOperations(story, evidence, &lines);
   AddMessages(story, evidence, &lines);
   for (const uint32_t i : story.lines) {
@@ -90,33 +92,33 @@ std::string Timeline(const Story& story, const Evidence& evidence) {
                                                Shortened(EscapeForTerminal(AsText(line)), kColumns))});
   }
   if (lines.empty()) return "";
-  const auto [first, last] = std::minmax_element(lines.begin(), lines.end(),
-                                                 [](const Line& a, const Line& b) { return a.time < b.time; });
+  const auto [first, last] = std::minmax_element(
+      lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) { return a.time < b.time; });
   const int64_t from = first->time;
   const int64_t to = last->time;
   for (const FaultSpan& fault : evidence.faults()) {
     if (fault.to.ns() < from || fault.from.ns() > to) continue;
-    lines.push_back({fault.from.ns(), -1, Concat("fault begins: ", fault.text)});
-    if (fault.to.ns() <= to) lines.push_back({fault.to.ns(), -1, Concat("fault ends: ", fault.text)});
+    lines.push_back({fault.from.ns(), -1, Concat("fault begins: ", InWords(fault))});
+    if (fault.to.ns() <= to) lines.push_back({fault.to.ns(), -1, Concat("fault ends: ", InWords(fault))});
   }
-  std::stable_sort(lines.begin(), lines.end(), [](const Line& a, const Line& b) {
+  std::stable_sort(lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) {
     return std::pair(a.time, a.order) < std::pair(b.time, b.order);
   });
   std::string text;
-  for (const Line& line : lines) text += Concat("    ", TimeText(line.time), "  ", line.text, "\n");
+  for (const StoryLine& line : lines) text += Concat("    ", TimeText(line.time), "  ", line.text, "\n");
   return text;
 }
 
 // What else was sent between nodes that have sockets: a line for each direction and port.
 std::string OtherTraffic(const Story& story, const Evidence& evidence) {
-  if (evidence.index() == nullptr || story.moments.size() < 2) return "";
-  const JournalIndex& index = *evidence.index();
+  if (evidence.trace() == nullptr || story.moments.size() < 2) return "";
+  const Trace& trace = *evidence.trace();
   const std::vector<Traffic> all =
-      TrafficOf(index, story.moments.front().time, story.moments.back().time, story.messages);
+      TrafficOf(trace, story.moments.front().time, story.moments.back().time, story.messages);
   if (all.empty()) return "";
   std::string text = "\nAll other packets from the first to the last of these moments:\n\n";
   for (size_t i = 0; i < all.size() && i < kMostTraffic; ++i) {
-    text += Concat("    ", index.endpoints()[all[i].from].name, " -> ", index.endpoints()[all[i].to].name, "  ",
+    text += Concat("    ", trace.endpoints[all[i].from].name, " -> ", trace.endpoints[all[i].to].name, "  ",
                    all[i].port, ": ", InWords(all[i]), "\n");
   }
   if (all.size() > kMostTraffic) text += Concat("    and ", all.size() - kMostTraffic, " more directions\n");
@@ -133,7 +135,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   const RunConfig& config = evidence.config();
   std::string text = Concat("# ", story.headline.text, "\n\n");
   if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
-  const CauseWords cause = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
+  const CauseWords cause = CauseWordsOf(story);
   if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
   if (!story.why.empty() && cause.remedy.empty()) text += Concat(story.why, "\n\n");
   const size_t servers = ServerNames(config.nodes).size();

@@ -6,16 +6,16 @@
 #include "sim/base/concat.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/tellers.h"
-#include "tools/explain/story/traffic.h"
+#include "tools/trace/traffic.h"
 
 namespace gyre {
 namespace {
 
 // What a read returned, or what a cas found.
-std::string ValueIn(const Deed& deed) {
-  const bool keyed = deed.value->is_array() && deed.value->AsArray().size() == 2;
-  const Json* value = keyed ? &deed.value->AsArray()[1] : deed.value;
-  if (deed.f == "cas" && value->is_array() && !value->AsArray().empty()) value = &value->AsArray()[0];
+std::string ValueIn(const Operation& operation) {
+  const bool keyed = operation.value->is_array() && operation.value->AsArray().size() == 2;
+  const Json* value = keyed ? &operation.value->AsArray()[1] : operation.value;
+  if (operation.f == "cas" && value->is_array() && !value->AsArray().empty()) value = &value->AsArray()[0];
   return value->is_null() ? "absent" : Brief(*value);
 }
 
@@ -33,42 +33,42 @@ std::vector<std::string> StatesOf(const Json::Array& paths) {
 
 // The last read that was answered before `wrong` began, of those that the witness shows; but not if the key had become
 // something else since.
-std::optional<Deed> LastRead(const Evidence& evidence, const Json& witness, const Deed& wrong,
+std::optional<Operation> LastRead(const Evidence& evidence, const Json& witness, const Operation& wrong,
                              const std::vector<std::string>& states) {
-  std::optional<Deed> last;
+  std::optional<Operation> last;
   const Json* operations = witness.Find("operations");
   if (operations == nullptr || !operations->is_array()) return last;
   for (const Json& positions : operations->AsArray()) {
     const Json holder = Json::ObjectOf({{"op", positions}});
-    if (!NamesDeed(evidence, holder, "op")) continue;
-    const Deed deed = DeedIn(evidence, holder, "op");
-    if (deed.f != "read" || deed.end != OpType::kOk || deed.to >= wrong.from) continue;
-    if (!last.has_value() || deed.to > last->to) last = deed;
+    if (!NamesOperation(evidence, holder, "op")) continue;
+    const Operation operation = OperationIn(evidence, holder, "op");
+    if (operation.f != "read" || operation.end != OpType::kOk || operation.to >= wrong.from) continue;
+    if (!last.has_value() || operation.to > last->to) last = operation;
   }
   const bool still = last.has_value() && std::find(states.begin(), states.end(), ValueIn(*last)) != states.end();
   return still ? last : std::nullopt;
 }
 
 // The last operation of the path that changed the register.
-std::optional<Deed> LastWriter(const Evidence& evidence, const Json::Array& path) {
+std::optional<Operation> LastWriter(const Evidence& evidence, const Json::Array& path) {
   for (size_t i = path.size(); i-- > 0;) {
     const Json* op = path[i].Find("op");
     const Json* place = op == nullptr ? nullptr : op->Find("index");
     if (place == nullptr || !place->is_int() || static_cast<size_t>(place->AsInt()) >= evidence.history().size()) break;
-    const Deed deed = evidence.DeedAt(static_cast<size_t>(place->AsInt()));
-    if (deed.f != "read") return deed;
+    const Operation operation = evidence.OperationAt(static_cast<size_t>(place->AsInt()));
+    if (operation.f != "read") return operation;
   }
   return std::nullopt;
 }
 
 // What the impossible operation showed: "a read at n1 returned ", "1". Empty: not known.
-struct Shown {
+struct ShownValue {
   std::string how;
   std::string what;
   bool is_absent = false;
 };
 
-Shown ShownBy(const Deed& wrong) {
+ShownValue ShownBy(const Operation& wrong) {
   constexpr const char* kNoKey = "no such key";
   if (!wrong.value->is_array() || wrong.value->AsArray().size() != 2) return {};
   const Json* value = &wrong.value->AsArray()[1];
@@ -84,8 +84,8 @@ Shown ShownBy(const Deed& wrong) {
 
 // All that the key could be while the wrong operation was open; `states`, in which the checker's search ended, where
 // that does not show the mistake.
-std::vector<std::string> DuringOr(const std::vector<std::string>& states, const Deed& wrong, const std::string& shown,
-                                  const std::vector<PossibleValues>& values) {
+std::vector<std::string> DuringOr(const std::vector<std::string>& states, const Operation& wrong,
+                                  const std::string& shown, const std::vector<PossibleValues>& values) {
   std::vector<std::string> during;
   for (size_t i = 0; i < values.size(); ++i) {
     if (values[i].from > wrong.to || (i + 1 < values.size() && values[i + 1].from <= wrong.from)) continue;
@@ -98,26 +98,26 @@ std::vector<std::string> DuringOr(const std::vector<std::string>& states, const 
 }
 
 // That a real server answered when it had read a packet that was older than the request, and late. Empty: it had not.
-std::string LateAnswer(const Evidence& evidence, const Deed& deed) {
-  for (const uint32_t number : evidence.MessagesOf(deed)) {
-    const std::vector<IndexedMessage>& messages = evidence.index()->messages();
-    const IndexedMessage& answer = messages[number];
-    if (answer.is_packet || answer.ended != deed.to.ns() || answer.read == kNoMessageIndex) continue;
-    const IndexedMessage& packet = messages[answer.read];
-    const bool is_old = packet.sent < deed.from.ns() && packet.ended - packet.sent >= LateFrom(*evidence.index());
+std::string LateAnswer(const Evidence& evidence, const Operation& operation) {
+  for (const uint32_t number : evidence.MessagesOf(operation)) {
+    const std::vector<TraceMessage>& messages = evidence.trace()->messages;
+    const TraceMessage& answer = messages[number];
+    if (answer.is_packet || answer.ended != operation.to.ns() || answer.read == kNoMessageNumber) continue;
+    const TraceMessage& packet = messages[answer.read];
+    const bool is_old = packet.sent < operation.from.ns() && packet.ended - packet.sent >= LateFrom(*evidence.trace());
     if (!packet.is_packet || !is_old) continue;
-    const std::vector<IndexedEndpoint>& endpoints = evidence.index()->endpoints();
-    return Concat(" ", deed.node, " answered when a packet arrived that ", endpoints[packet.from].name, " had sent ",
-                  LengthInWords(Duration(packet.ended - packet.sent)), " before.");
+    const std::vector<TraceEndpoint>& endpoints = evidence.trace()->endpoints;
+    return Concat(" ", operation.node, " answered when a packet arrived that ", endpoints[packet.from].name,
+                  " had sent ", LengthInWords(Duration(packet.ended - packet.sent)), " before.");
   }
   return "";
 }
 
 // Who had asked for a value that was found: nobody, or only operations that were refused. Empty: somebody who may have
 // written it.
-std::string WhoAskedFor(const std::string& value, const Json& key, const Evidence& evidence, const Deed& wrong,
+std::string WhoAskedFor(const std::string& value, const Json& key, const Evidence& evidence, const Operation& wrong,
                         Story* story) {
-  std::optional<Deed> refused;
+  std::optional<Operation> refused;
   int count = 0;
   const History& history = evidence.history();
   for (uint32_t i = 0; i < history.size() && history[i].time <= wrong.to; ++i) {
@@ -127,9 +127,9 @@ std::string WhoAskedFor(const std::string& value, const Json& key, const Evidenc
     const Json& change = op.value.AsArray()[1];
     const bool is_pair = op.f == Atom("cas") && change.is_array() && change.AsArray().size() == 2;
     if (Brief(is_pair ? change.AsArray()[1] : change) != value) continue;
-    const Deed deed = evidence.DeedAt(i);
-    if (deed.end != OpType::kFail) return "";
-    refused = deed;
+    const Operation operation = evidence.OperationAt(i);
+    if (operation.end != OpType::kFail) return "";
+    refused = operation;
     ++count;
   }
   if (!refused.has_value()) return Concat("Nobody ever wrote ", value, ".");
@@ -141,10 +141,10 @@ std::string WhoAskedFor(const std::string& value, const Json& key, const Evidenc
 }
 
 // How what was known at `before` could miss the nodes that answered `wrong`.
-std::string WhyApart(const Evidence& evidence, const Deed& before, const Deed& wrong, Story* story) {
+std::string WhyApart(const Evidence& evidence, const Operation& before, const Operation& wrong, Story* story) {
   const std::vector<uint32_t> knew = evidence.NodesReachedBy(before);
   const std::vector<uint32_t> answered = evidence.NodesReachedBy(wrong);
-  if (evidence.index() == nullptr || knew.empty() || answered.empty()) return "";
+  if (evidence.trace() == nullptr || knew.empty() || answered.empty()) return "";
   const auto in = [](const std::vector<uint32_t>& nodes, uint32_t node) {
     return std::binary_search(nodes.begin(), nodes.end(), node);
   };
@@ -152,11 +152,11 @@ std::string WhyApart(const Evidence& evidence, const Deed& before, const Deed& w
   if (std::any_of(answered.begin(), answered.end(), [&](uint32_t node) { return in(knew, node); })) {
     return "";
   }
-  const JournalIndex& index = *evidence.index();
-  const IndexedMessage* lost = nullptr;
+  const Trace& trace = *evidence.trace();
+  const TraceMessage* lost = nullptr;
   bool heard = false;
-  for (size_t i = index.FirstSent(before.from.ns()); i < index.messages().size(); ++i) {
-    const IndexedMessage& m = index.messages()[i];
+  for (size_t i = trace.FirstSent(before.from.ns()); i < trace.messages.size(); ++i) {
+    const TraceMessage& m = trace.messages[i];
     if (m.sent > wrong.to.ns()) break;
     if (!in(knew, m.from) || !in(answered, m.to)) continue;
     heard = heard || (m.fate == Fate::kTaken && m.ended <= wrong.to.ns());
@@ -170,7 +170,7 @@ std::string WhyApart(const Evidence& evidence, const Deed& before, const Deed& w
   const std::string late = LateAnswer(evidence, wrong);
   if (heard) return late.empty() ? "" : late.substr(1);  // who answered is no reason
   if (lost != nullptr) {
-    return Concat(first, index.reasons()[lost->lost].starts_with("partition") ? ". A partition kept the news from "
+    return Concat(first, trace.reasons[lost->lost].starts_with("partition") ? ". A partition kept the news from "
                                                                               : ". Messages were lost on the way to ",
                   who, ", which gave the last answer.", late);
   }
@@ -195,25 +195,26 @@ bool Carries(const Json& json, const Json* implied, const Json& key, const std::
 }
 
 // The last message that brought the wrong value to the node that answered, back to the request that it followed from.
-void AddSource(const std::string& value, const Json& key, const Evidence& evidence, const Deed& wrong, Story* story) {
+void AddSource(const std::string& value, const Json& key, const Evidence& evidence, const Operation& wrong,
+               Story* story) {
   constexpr size_t kMostRead = 2000;  // bodies
   constexpr size_t kMostSteps = 4;
-  if (evidence.index() == nullptr || evidence.index()->has_packets()) return;
-  const JournalIndex& index = *evidence.index();
-  const std::vector<IndexedMessage>& messages = index.messages();
-  const uint32_t node = index.EndpointOf(wrong.node);
-  const auto body = [&](size_t number) { return ParseJson(index.Body(number).value_or("")).value_or(Json()); };
+  if (evidence.trace() == nullptr || evidence.trace()->has_packets) return;
+  const Trace& trace = *evidence.trace();
+  const std::vector<TraceMessage>& messages = trace.messages;
+  const uint32_t node = trace.EndpointOf(wrong.node);
+  const auto body = [&](size_t number) { return ParseJson(trace.Body(number).value_or("")).value_or(Json()); };
   size_t read = 0;
-  for (size_t i = index.FirstSent(wrong.to.ns()); i-- > 0 && read < kMostRead;) {
-    const IndexedMessage& m = messages[i];
+  for (size_t i = trace.FirstSent(wrong.to.ns()); i-- > 0 && read < kMostRead;) {
+    const TraceMessage& m = messages[i];
     if (m.to != node || m.fate != Fate::kTaken || m.ended > wrong.to.ns()) continue;
     ++read;
-    const Json asked = m.cause == kNoMessageIndex ? Json() : body(m.cause);
+    const Json asked = m.cause == kNoMessageNumber ? Json() : body(m.cause);
     if (!Carries(body(i), asked.Find("key"), key, value)) continue;
     auto number = static_cast<uint32_t>(i);
-    for (size_t step = 0; step < kMostSteps && number != kNoMessageIndex; ++step, number = messages[number].cause) {
+    for (size_t step = 0; step < kMostSteps && number != kNoMessageNumber; ++step, number = messages[number].cause) {
       story->messages.push_back(number);
-      if (index.endpoints()[messages[number].from].role == NodeRole::kClient) break;
+      if (trace.endpoints[messages[number].from].role == NodeRole::kClient) break;
     }
     return;
   }
@@ -225,17 +226,17 @@ bool TellOldValue(const Anomaly& anomaly, const Evidence& evidence, Story* story
   const Json* paths = anomaly.witness.Find("paths");
   const Json* key = anomaly.witness.Find("key");
   if (paths == nullptr || !paths->is_array() || paths->AsArray().empty() || key == nullptr) return false;
-  if (!NamesDeed(evidence, anomaly.witness, "op")) return false;
-  const Deed wrong = DeedIn(evidence, anomaly.witness, "op");
-  const Shown shown = ShownBy(wrong);
+  if (!NamesOperation(evidence, anomaly.witness, "op")) return false;
+  const Operation wrong = OperationIn(evidence, anomaly.witness, "op");
+  const ShownValue shown = ShownBy(wrong);
   const MarkedText showed = Marked(shown.how, MarkWrong(shown.what), ".");
   const std::vector<std::string> states = StatesOf(paths->AsArray());
   if (shown.how.empty() || states.empty()) return false;
   const std::string name = Concat("Key ", Brief(*key));
   // What the key was. A write that was confirmed says it best; where several were open, what was read last.
-  std::optional<Deed> before = LastWriter(evidence, paths->AsArray()[0].AsArray());
+  std::optional<Operation> before = LastWriter(evidence, paths->AsArray()[0].AsArray());
   const bool is_sure = states.size() == 1 && before.has_value() && before->end == OpType::kOk;
-  const std::optional<Deed> read = is_sure ? std::nullopt : LastRead(evidence, anomaly.witness, wrong, states);
+  const std::optional<Operation> read = is_sure ? std::nullopt : LastRead(evidence, anomaly.witness, wrong, states);
   if (read.has_value()) before = read;
   story->values = PossibleValuesOf(evidence.history(), *key, wrong.invoke,
                                    evidence.config().parity.empty() ? Parity::kOurs : Parity::kMaelstrom);

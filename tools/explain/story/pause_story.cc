@@ -16,10 +16,6 @@ namespace {
 
 using EventKind = ThreadEvent::Kind;
 
-// In the orders of the enumerations.
-constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
-constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends"};
-
 constexpr size_t kMostPausesTold = 3;     // with what happens around them
 constexpr size_t kMostPausesListed = 12;
 constexpr size_t kRowsBeforeGap = 6;  // after a pause,
@@ -150,66 +146,10 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
                 cause.is_smallest ? "" : " Less may do: the search did not come to its end.");
 }
 
-template <typename Kind, size_t kCount>
-bool ReadKind(const Json& json, const char* const (&names)[kCount], Kind* kind) {
-  const Json* name = json.is_object() ? json.Find("kind") : nullptr;
-  const auto* found = std::find_if(names, names + kCount, [&](const char* n) { return name && *name == Json(n); });
-  *kind = static_cast<Kind>(found - names);
-  return found != names + kCount;
-}
-
-int64_t IntegerIn(const Json& json, const char* name) {
-  const Json* value = json.Find(name);
-  return value != nullptr && value->is_int() ? value->AsInt() : 0;
-}
-
-std::string StringIn(const Json& json, const char* name) {
-  const Json* value = json.Find(name);
-  return value != nullptr && value->is_string() ? value->AsString() : "";
-}
-
 }  // namespace
 
-Json ToJson(const PauseCause& cause) {
-  Json::Array events;
-  for (const ThreadEvent& event : cause.events) {
-    events.push_back(Json::ObjectOf({{"kind", kEventNames[static_cast<size_t>(event.kind)]},
-                                     {"time_ns", event.time},
-                                     {"span_ns", event.span},
-                                     {"thread", int64_t{event.thread}},
-                                     {"name", event.name},
-                                     {"file", event.line.file},
-                                     {"line", event.line.number},
-                                     {"function", event.line.function},
-                                     {"call", event.call}}));
-  }
-  return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
-                         {"seeds", cause.seeds},
-                         {"is_smallest", cause.is_smallest},
-                         {"events", std::move(events)}});
-}
-
-absl::StatusOr<PauseCause> PauseCauseFromJson(const Json& json) {
-  PauseCause cause;
-  const Json* events = ReadKind(json, kCauseNames, &cause.kind) ? json.Find("events") : nullptr;
-  if (events == nullptr || !events->is_array()) return absl::DataLossError("it lacks its kind or its events");
-  cause.seeds = static_cast<uint64_t>(IntegerIn(json, "seeds"));
-  cause.is_smallest = json.Find("is_smallest") != nullptr && *json.Find("is_smallest") == Json(true);
-  for (const Json& each : events->AsArray()) {
-    EventKind kind{};
-    if (!ReadKind(each, kEventNames, &kind)) return absl::DataLossError("an event is of no known kind");
-    cause.events.push_back({kind,
-                            IntegerIn(each, "time_ns"),
-                            IntegerIn(each, "span_ns"),
-                            static_cast<uint32_t>(IntegerIn(each, "thread")),
-                            StringIn(each, "name"),
-                            {StringIn(each, "file"), IntegerIn(each, "line"), StringIn(each, "function")},
-                            StringIn(each, "call")});
-  }
-  return cause;
-}
-
-std::string PauseSentence(const PauseCause& cause, const std::string& directory) {
+std::string PauseSentence(const PauseCause& cause) {
+  const std::string& directory = cause.directory;
   switch (cause.kind) {
     case PauseCause::Kind::kPauses:
       return PausesInWords(cause, directory);
@@ -226,7 +166,8 @@ std::string PauseSentence(const PauseCause& cause, const std::string& directory)
   return "";
 }
 
-std::string PauseTable(const PauseCause& cause, const std::string& directory) {
+std::string PauseTable(const PauseCause& cause) {
+  const std::string& directory = cause.directory;
   std::vector<std::array<std::string, 4>> cells;
   std::array<size_t, 3> widths{};
   for (const PauseRow& row : RowsOf(cause)) {
@@ -244,8 +185,9 @@ std::string PauseTable(const PauseCause& cause, const std::string& directory) {
   return table;
 }
 
-void AddPauses(const PauseCause& cause, const std::string& directory, Story* story) {
-  story->why = PauseSentence(cause, directory);
+void AddPauses(const PauseCause& cause, Story* story) {
+  const std::string& directory = cause.directory;
+  story->why = PauseSentence(cause);
   std::vector<Moment> moments;
   for (const PauseRow& row : RowsOf(cause)) {
     const std::string place = PlaceInWords(row, directory);

@@ -8,6 +8,8 @@
 #include "sim/base/concat.h"
 #include "sim/history/packet_text.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/evidence.h"
+#include "tools/explain/words/template.h"
 
 namespace gyre {
 namespace {
@@ -73,6 +75,20 @@ std::string CarriedBy(std::string_view body) {
 
 std::string Brief(const Json& value) { return Shortened(EscapeForTerminal(value.Dump()), kBriefBytes); }
 
+std::string InWords(const Traffic& traffic) {
+  const auto counted = [](uint64_t count, const char* one, const char* many) {
+    return Concat(count, " ", count == 1 ? one : many);
+  };
+  std::string words = counted(traffic.packets, "packet", "packets");
+  if (traffic.bytes > 0) words += Concat(", ", SizeInWords(traffic.bytes));
+  if (traffic.connects > 0) words += Concat(", ", counted(traffic.connects, "new connection", "new connections"));
+  if (traffic.refused > 0) words += Concat(", ", traffic.refused, " refused");
+  if (traffic.resets > 0) words += Concat(", ", counted(traffic.resets, "reset", "resets"));
+  if (traffic.lost > 0) words += Concat(", ", traffic.lost, " lost at first");
+  if (traffic.longest > Duration()) words += Concat(", up to ", LengthInWords(traffic.longest), " under way");
+  return words;
+}
+
 std::string OneOf(std::vector<std::string> values) {
   // Numbers without leading zeros are ordered by their length first.
   std::sort(values.begin(), values.end(), [](const std::string& a, const std::string& b) {
@@ -91,51 +107,40 @@ std::string MessageInWords(std::string_view type, std::string_view body) {
   return words + CarriedBy(body);
 }
 
-std::string LabelOf(const JournalIndex& index, size_t message, std::string_view body) {
-  const IndexedMessage& m = index.messages()[message];
+std::string LabelOf(const Trace& trace, size_t message, std::string_view body) {
+  const TraceMessage& m = trace.messages[message];
   PacketSummary packet;
-  if (!m.is_packet) return MessageInWords(index.types()[m.type], body);
-  return ParseSummary(body, &packet) ? Shortened(PacketInWords(packet), kPacketBytes) : index.types()[m.type];
+  if (!m.is_packet) return MessageInWords(trace.types[m.type], body);
+  return ParseSummary(body, &packet) ? Shortened(PacketInWords(packet), kPacketBytes) : trace.types[m.type];
 }
 
-bool HasNews(const JournalIndex& index, size_t message, std::string_view body) {
-  const IndexedMessage& m = index.messages()[message];
-  if (!m.is_packet) return !index.types()[m.type].ends_with("_ok") || !CarriedBy(body).empty();
+bool HasNews(const Trace& trace, size_t message, std::string_view body) {
+  const TraceMessage& m = trace.messages[message];
+  if (!m.is_packet) return !trace.types[m.type].ends_with("_ok") || !CarriedBy(body).empty();
   PacketSummary packet;
   return !ParseSummary(body, &packet) || ContentOf(packet).size == 0 || !TextIn(ContentOf(packet).start).empty();
 }
 
-std::string BodyInWords(const JournalIndex& index, size_t message, std::string_view body) {
-  const IndexedMessage& m = index.messages()[message];
+std::string BodyInWords(const Trace& trace, size_t message, std::string_view body) {
+  const TraceMessage& m = trace.messages[message];
   PacketSummary packet;
   if (!m.is_packet || !ParseSummary(body, &packet)) return std::string(body);
-  return PacketInFull(packet, index.endpoints()[m.from].name, index.endpoints()[m.to].name);
+  return PacketInFull(packet, trace.endpoints[m.from].name, trace.endpoints[m.to].name);
 }
 
 std::string InWords(std::string_view phrases, std::string_view f, const Json& value, std::string_view null) {
   absl::string_view phrase = PhraseOf(phrases, f);
   if (phrase.empty()) return Concat(f, value.is_null() ? "" : " ", value.is_null() ? "" : Brief(value));
-  std::string text;
-  while (!phrase.empty()) {
-    const size_t open = phrase.find('{');
-    const size_t close = phrase.find('}', open);
-    absl::StrAppend(&text, phrase.substr(0, open));
-    if (open == absl::string_view::npos || close == absl::string_view::npos) break;
-    const absl::string_view name = phrase.substr(open + 1, close - open - 1);
-    if (name == "#") {
-      text += value.is_array() ? Concat(value.AsArray().size()) : "no";
-    } else if (name == "*") {
-      text += PartsInWords(phrases, value, null);
-    } else {
-      const Json* part = nullptr;
-      for (const absl::string_view path : absl::StrSplit(name, '|')) {
-        if (part == nullptr) part = PartOf(value, path);
-      }
-      text += part == nullptr || part->is_null() ? std::string(null) : Brief(*part);
+  const auto fill = [&](std::string_view name) -> std::optional<std::string> {
+    if (name == "#") return value.is_array() ? Concat(value.AsArray().size()) : "no";
+    if (name == "*") return PartsInWords(phrases, value, null);
+    const Json* part = nullptr;
+    for (const absl::string_view path : absl::StrSplit(ToAbsl(name), '|')) {
+      if (part == nullptr) part = PartOf(value, path);
     }
-    phrase.remove_prefix(close + 1);
-  }
-  return text;
+    return part == nullptr || part->is_null() ? std::string(null) : Brief(*part);
+  };
+  return FillTemplate(ToStd(phrase), fill)->text;
 }
 
 }  // namespace gyre

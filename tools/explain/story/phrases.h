@@ -7,7 +7,8 @@
 #include <vector>
 
 #include "sim/base/json.h"
-#include "tools/explain/story/journal_index.h"
+#include "tools/trace/trace.h"
+#include "tools/trace/traffic.h"
 
 namespace gyre {
 
@@ -18,11 +19,14 @@ std::string InWords(std::string_view phrases, std::string_view f, const Json& va
 // it carries first of: a value, an error, a key, a term. `type` is for a body that is no object.
 std::string MessageInWords(std::string_view type, std::string_view body);
 
-// The same of a message or a packet of the index, whose body is `body`; and what it carried, in full.
-std::string LabelOf(const JournalIndex& index, size_t message, std::string_view body);
-std::string BodyInWords(const JournalIndex& index, size_t message, std::string_view body);
+// The same of a message or a packet of the trace, whose body is `body`; and what it carried, in full.
+std::string LabelOf(const Trace& trace, size_t message, std::string_view body);
+std::string BodyInWords(const Trace& trace, size_t message, std::string_view body);
 // Whether its label says more than a packet's size, or than that a request was done.
-bool HasNews(const JournalIndex& index, size_t message, std::string_view body);
+bool HasNews(const Trace& trace, size_t message, std::string_view body);
+
+// "214 packets, 48 kB, 3 connects, up to 3.5 s under way"
+std::string InWords(const Traffic& traffic);
 
 // "0, 2 or 4", in order.
 std::string OneOf(std::vector<std::string> values);

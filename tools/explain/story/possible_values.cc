@@ -16,7 +16,7 @@ constexpr size_t kMostOrders = 1'000;
 constexpr size_t kMostTrials = 500'000;
 
 // Where an order of the operations may have got to. Calls are numbers of LinearProblem::calls, ascending.
-struct Order {
+struct Linearization {
   uint32_t state = 0;
   std::vector<uint32_t> open;     // that took effect, and have not ended yet
   std::vector<uint32_t> crashed;  // that took effect, and never end
@@ -51,9 +51,9 @@ LinearProblem ProblemOf(const History& history, const Json& key, const Lineariza
   return problem;
 }
 
-class Orders {
+class Linearizations {
  public:
-  Orders(const LinearProblem& problem, LinearModel* model) : problem_(problem), model_(model) {
+  Linearizations(const LinearProblem& problem, LinearModel* model) : problem_(problem), model_(model) {
     orders_.push_back({problem.initial, {}, {}});
   }
 
@@ -71,15 +71,15 @@ class Orders {
 
   void End(uint32_t call) {
     std::erase(pending_, call);
-    std::erase_if(orders_, [&](const Order& order) {
+    std::erase_if(orders_, [&](const Linearization& order) {
       return !std::binary_search(order.open.begin(), order.open.end(), call);
     });
-    for (Order& order : orders_) std::erase(order.open, call);
+    for (Linearization& order : orders_) std::erase(order.open, call);
   }
 
   std::vector<std::string> Values() const {
     std::vector<std::string> values;
-    for (const Order& order : orders_) {
+    for (const Linearization& order : orders_) {
       const Json state = model_->Show(order.state);
       std::string value = state.is_null() ? "absent" : Brief(state);
       if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(std::move(value));
@@ -90,7 +90,7 @@ class Orders {
 
  private:
   bool Try(size_t at, uint32_t call) {
-    const Order& order = orders_[at];
+    const Linearization& order = orders_[at];
     const bool crashes = problem_.calls[call].ret == LinearCall::kNever;
     const std::vector<uint32_t>& done = crashes ? order.crashed : order.open;
     if (++trials_ > kMostTrials || orders_.size() > kMostOrders) return false;
@@ -103,11 +103,11 @@ class Orders {
     if (!is_next) return true;
     const uint32_t state = model_->Step(order.state, problem_.calls[call].kind);
     if (state == kIllegal || (crashes && state == order.state)) return true;
-    Order next{state, order.open, order.crashed};
+    Linearization next{state, order.open, order.crashed};
     std::vector<uint32_t>& joined = crashes ? next.crashed : next.open;
     joined.insert(std::lower_bound(joined.begin(), joined.end(), call), call);
     // One that got there with fewer of the crashed calls can do all that this one can.
-    const bool is_known = std::any_of(orders_.begin(), orders_.end(), [&](const Order& known) {
+    const bool is_known = std::any_of(orders_.begin(), orders_.end(), [&](const Linearization& known) {
       return known.state == next.state && known.open == next.open &&
              std::includes(next.crashed.begin(), next.crashed.end(), known.crashed.begin(), known.crashed.end());
     });
@@ -118,7 +118,7 @@ class Orders {
   const LinearProblem& problem_;
   LinearModel* const model_;
   std::vector<uint32_t> pending_;  // begun, not ended
-  std::vector<Order> orders_;
+  std::vector<Linearization> orders_;
   size_t trials_ = 0;
 };
 
@@ -135,7 +135,7 @@ std::vector<PossibleValues> PossibleValuesOf(const History& history, const Json&
     calls[problem.calls[i].invoke] = i;
     if (problem.calls[i].ret != LinearCall::kNever) calls[problem.calls[i].ret] = i;
   }
-  Orders orders(problem, model.get());
+  Linearizations orders(problem, model.get());
   std::vector<PossibleValues> all = {{Instant(), orders.Values()}};
   for (const auto& [position, call] : calls) {
     if (position >= end) break;

@@ -7,12 +7,13 @@
 #include "sim/base/concat.h"
 #include "sim/error_line.h"
 #include "tools/base/console.h"
-#include "tools/explain/story/chains.h"
 #include "tools/explain/story/dead_thread.h"
 #include "tools/explain/story/tellers.h"
-#include "tools/explain/story/traffic.h"
-#include "tools/explain/words/log_line.h"
+#include "tools/explain/words/findings.h"
 #include "tools/run/run.h"
+#include "tools/trace/chains.h"
+#include "tools/trace/log_line.h"
+#include "tools/trace/traffic.h"
 
 namespace gyre {
 namespace {
@@ -48,7 +49,7 @@ void AddFault(const Evidence& evidence, const Stretch& stretch, Story* story) {
     if (last == nullptr || rank(*last) < rank(fault)) last = &fault;
   }
   if (last != nullptr) {
-    std::string text = last->text;
+    std::string text = InWords(*last);
     if (text.size() > kFaultColumns) {
       const size_t part = text.rfind("; ", kFaultColumns);  // of who does not hear whom
       text = part == std::string::npos ? Shortened(text, kFaultColumns) : Concat(text.substr(0, part), "; and so on");
@@ -66,7 +67,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   const std::vector<LogLine>& log = evidence.log();
   std::vector<uint32_t> near;
   // What the commands of a container print is in its log, too.
-  const std::string teller = story->printed.empty() ? "" : evidence.DeedAt(story->operations.back()).node;
+  const std::string teller = story->printed.empty() ? "" : evidence.OperationAt(story->operations.back()).node;
   for (uint32_t i = 0; i < log.size(); ++i) {
     if (log[i].time < stretch.from || log[i].time > stretch.to) continue;
     if (evidence.config().nodes[log[i].node].name != teller) near.push_back(i);
@@ -81,7 +82,7 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   });
   if (near.size() > kMostLines) near.resize(kMostLines);
   // Start-up lines are rare but explain nothing, except those of real servers, which tell their roles.
-  const bool has_packets = evidence.index() != nullptr && evidence.index()->has_packets();
+  const bool has_packets = evidence.trace() != nullptr && evidence.trace()->has_packets;
   const Instant begun = has_packets || evidence.history().size() == 0 ? Instant() : evidence.history()[0].time;
   const auto first = std::find_if(near.begin(), near.end(), [&](uint32_t i) { return log[i].time >= begun; });
   if (first != near.end() && IsRare(log[*first], evidence) && !is_finding) {
@@ -91,9 +92,9 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
                                              : Concat("logs: ", Shortened(EscapeForTerminal(text), kLogColumns));
     const std::string& node = evidence.config().nodes[rarest.node].name;
     story->moments.push_back({rarest.time, Moment::Kind::kLog, Concat(node, " ", does), node});
-    if (evidence.index() != nullptr) {
+    if (evidence.trace() != nullptr) {
       const std::vector<uint32_t> causes =
-          CausesOf(*evidence.index(), rarest.node, rarest.time.ns(), kMostCauses);
+          CausesOf(*evidence.trace(), rarest.node, rarest.time.ns(), kMostCauses);
       story->messages.insert(story->messages.end(), causes.begin(), causes.end());
     }
   }
@@ -103,26 +104,26 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
 
 // What a fault kept from the node that went wrong, since the first operation began: the news of it, if there was any.
 void AddKeptBack(const Evidence& evidence, Story* story) {
-  if (evidence.index() == nullptr || story->operations.size() < 2) return;
-  const Deed first = evidence.DeedAt(story->operations.front());
-  const Deed last = evidence.DeedAt(story->operations.back());
-  const uint32_t node = evidence.index()->EndpointOf(last.node);
+  if (evidence.trace() == nullptr || story->operations.size() < 2) return;
+  const Operation first = evidence.OperationAt(story->operations.front());
+  const Operation last = evidence.OperationAt(story->operations.back());
+  const uint32_t node = evidence.trace()->EndpointOf(last.node);
   if (node == kNoEndpoint) return;
   const std::vector<uint32_t> packets =
-      KeptBack(*evidence.index(), node, std::min(first.from, last.from), last.to, evidence.MessagesOf(first));
+      KeptBack(*evidence.trace(), node, std::min(first.from, last.from), last.to, evidence.MessagesOf(first));
   story->messages.insert(story->messages.end(), packets.begin(), packets.end());
 }
 
 void AddMessages(const Evidence& evidence, Story* story) {
   for (const uint32_t operation : story->operations) {
-    std::vector<uint32_t> messages = evidence.MessagesOf(evidence.DeedAt(operation));
+    std::vector<uint32_t> messages = evidence.MessagesOf(evidence.OperationAt(operation));
     if (messages.size() > kMostOfOne) messages.resize(kMostOfOne);
     story->messages.insert(story->messages.end(), messages.begin(), messages.end());
     // The message that set off an answer may belong to another operation, or to none.
     for (const uint32_t number : messages) {
-      const IndexedMessage& m = evidence.index()->messages()[number];
-      const bool is_answer = evidence.index()->endpoints()[m.to].role == NodeRole::kClient;
-      if (is_answer && m.read != kNoMessageIndex) story->messages.push_back(m.read);
+      const TraceMessage& m = evidence.trace()->messages[number];
+      const bool is_answer = evidence.trace()->endpoints[m.to].role == NodeRole::kClient;
+      if (is_answer && m.read != kNoMessageNumber) story->messages.push_back(m.read);
     }
   }
   AddKeptBack(evidence, story);
@@ -233,9 +234,9 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
   story.moments.push_back({finding.time, Moment::Kind::kWrong,
                            AsSentence(Concat(finding.node, finding.node.empty() ? "" : ": ", finding.kind))});
   if (finding.kind == "exit" || finding.kind == "signal") story.why = LastWords(finding, evidence);
-  if (evidence.index() != nullptr) {
-    const uint32_t node = evidence.index()->EndpointOf(finding.node);
-    if (node != kNoEndpoint) story.messages = CausesOf(*evidence.index(), node, finding.time.ns(), kMostCauses);
+  if (evidence.trace() != nullptr) {
+    const uint32_t node = evidence.trace()->EndpointOf(finding.node);
+    if (node != kNoEndpoint) story.messages = CausesOf(*evidence.trace(), node, finding.time.ns(), kMostCauses);
   }
   TellSetup(finding, evidence, &story);
   AddSurroundings(evidence, true, &story);

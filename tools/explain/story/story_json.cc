@@ -11,9 +11,10 @@
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/excerpt.h"
 #include "tools/explain/story/phrases.h"
-#include "tools/explain/story/traffic.h"
-#include "tools/explain/words/log_line.h"
+#include "tools/explain/words/findings.h"
 #include "tools/run/run_options.h"
+#include "tools/trace/log_line.h"
+#include "tools/trace/traffic.h"
 
 namespace gyre {
 namespace {
@@ -55,27 +56,28 @@ Json MomentsOf(const Story& story) {
   return moments;
 }
 
-std::string DoesAndEnds(const Deed& deed, const Evidence& evidence) {
-  return Concat(evidence.Does(deed), deed.status == 0 ? "" : Concat(", which ends with status ", deed.status));
+std::string DoesAndEnds(const Operation& operation, const Evidence& evidence) {
+  return Concat(evidence.Does(operation),
+                operation.status == 0 ? "" : Concat(", which ends with status ", operation.status));
 }
 
 Json OperationsOf(const Story& story, const Evidence& evidence) {
   Json::Array operations;
   for (size_t i = 0; i < story.operations.size(); ++i) {
     const uint32_t invoke = story.operations[i];
-    const Deed deed = evidence.DeedAt(invoke);
-    const bool is_command = !deed.command.empty();  // its container is the one that asks others
-    const std::string& asks = is_command ? deed.node : deed.client;
-    const std::string does = DoesAndEnds(deed, evidence);
+    const Operation operation = evidence.OperationAt(invoke);
+    const bool is_command = !operation.command.empty();  // its container is the one that asks others
+    const std::string& asks = is_command ? operation.node : operation.client;
+    const std::string does = DoesAndEnds(operation, evidence);
     operations.push_back(Json::ObjectOf({{"position", uint64_t{invoke}},
                                          {"name", i < story.names.size() ? story.names[i] : asks},
                                          {"client", asks},
-                                         {"node", is_command ? "" : deed.node},
-                                         {"from", deed.from.ns()},
-                                         {"to", deed.to.ns()},
-                                         {"f", deed.f},
+                                         {"node", is_command ? "" : operation.node},
+                                         {"from", operation.from.ns()},
+                                         {"to", operation.to.ns()},
+                                         {"f", operation.f},
                                          {"words", i < story.words.size() ? story.words[i] : does},
-                                         {"end", ToString(deed.end)}}));
+                                         {"end", ToString(operation.end)}}));
   }
   return operations;
 }
@@ -92,29 +94,29 @@ Json SightsOf(const Story& story) {
 }
 
 // `end`: of the story. What will be sent again after it is lost as far as it goes.
-Json MessagesOf(const JournalIndex& index, const std::vector<uint32_t>& numbers, int64_t end) {
+Json MessagesOf(const Trace& trace, const std::vector<uint32_t>& numbers, int64_t end) {
   Json::Array messages;
   for (const uint32_t number : numbers) {
-    const IndexedMessage& m = index.messages()[number];
-    const absl::StatusOr<std::string> read = index.Body(number);
+    const TraceMessage& m = trace.messages[number];
+    const absl::StatusOr<std::string> read = trace.Body(number);
     const std::string body = read.ok() ? *read : "";
     const bool is_lost = m.fate == Fate::kLost || (m.sent_again && (m.fate != Fate::kTaken || m.ended > end));
     Json json = Json::ObjectOf({{"number", uint64_t{number}},
                                 {"sent", m.sent},
                                 {"ended", is_lost && m.is_packet ? m.sent : m.ended},
-                                {"from", index.endpoints()[m.from].name},
-                                {"to", index.endpoints()[m.to].name},
-                                {"label", LabelOf(index, number, body)},
-                                {"news", HasNews(index, number, body)},
-                                {"body", BodyInWords(index, number, body).substr(0, kMostBody)},
+                                {"from", trace.endpoints[m.from].name},
+                                {"to", trace.endpoints[m.to].name},
+                                {"label", LabelOf(trace, number, body)},
+                                {"news", HasNews(trace, number, body)},
+                                {"body", BodyInWords(trace, number, body).substr(0, kMostBody)},
                                 {"fate", kFates[static_cast<size_t>(is_lost ? Fate::kLost : m.fate)]},
-                                {"reason", is_lost || m.sent_again ? index.reasons()[m.lost] : ""}});
+                                {"reason", is_lost || m.sent_again ? trace.reasons[m.lost] : ""}});
     for (const uint32_t end_of_it : {m.from, m.to}) {
-      const IndexedEndpoint& endpoint = index.endpoints()[end_of_it];
+      const TraceEndpoint& endpoint = trace.endpoints[end_of_it];
       if (endpoint.role == NodeRole::kClient) json.Set("client", endpoint.name);
     }
     if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
-      json.Set("port", PortOf(index, m));
+      json.Set("port", PortOf(trace, m));
       json.Set("words", Shortened(PacketInWords(packet), kPacketColumns));
     }
     messages.push_back(std::move(json));
@@ -137,7 +139,7 @@ Json LinesOf(const Story& story, const Evidence& evidence) {
   const std::vector<LogLine>& log = evidence.log();
   if (story.moments.empty() || log.empty()) return lines;
   Instant from = story.lines.empty() ? story.moments.back().time : log[story.lines.front()].time;
-  for (const uint32_t invoke : story.operations) from = std::min(from, evidence.DeedAt(invoke).from);
+  for (const uint32_t invoke : story.operations) from = std::min(from, evidence.OperationAt(invoke).from);
   const auto earlier = [](const LogLine& line, Instant time) { return line.time < time; };
   size_t next = static_cast<size_t>(std::lower_bound(log.begin(), log.end(), from, earlier) - log.begin());
   const auto add_common = [&](size_t end) {
@@ -178,34 +180,34 @@ Json FaultsOf(const Story& story, const Evidence& evidence) {
     faults.push_back(Json::ObjectOf({{"from", fault.from.ns()},
                                      {"to", fault.to.ns()},
                                      {"name", fault.name},
-                                     {"text", fault.text},
-                                     {"f", fault.fault->f},
-                                     {"details", fault.fault->details}}));
+                                     {"text", InWords(fault)},
+                                     {"f", fault.fault.f},
+                                     {"details", fault.fault.details}}));
   }
   return faults;
 }
 
 // What else was sent between nodes that have sockets, from each moment to the next.
-Json TrafficBetween(const Story& story, const JournalIndex& index) {
+Json TrafficBetween(const Story& story, const Trace& trace) {
   Json::Array parts;
-  for (size_t i = 0; i + 1 < story.moments.size() && index.has_packets(); ++i) {
+  for (size_t i = 0; i + 1 < story.moments.size() && trace.has_packets; ++i) {
     const Instant from = story.moments[i].time;
     const Instant to = story.moments[i + 1].time;
-    const std::vector<uint32_t> rare = RarePackets(index, from, to, story.messages, kMostRare);
+    const std::vector<uint32_t> rare = RarePackets(trace, from, to, story.messages, kMostRare);
     std::vector<uint32_t> shown;
     std::merge(rare.begin(), rare.end(), story.messages.begin(), story.messages.end(), std::back_inserter(shown));
     Json::Array directions;
     uint64_t packets = 0;
-    for (const Traffic& traffic : TrafficOf(index, from, to, shown)) {
+    for (const Traffic& traffic : TrafficOf(trace, from, to, shown)) {
       packets += traffic.packets;
-      directions.push_back(Json::ObjectOf({{"from", index.endpoints()[traffic.from].name},
-                                           {"to", index.endpoints()[traffic.to].name},
+      directions.push_back(Json::ObjectOf({{"from", trace.endpoints[traffic.from].name},
+                                           {"to", trace.endpoints[traffic.to].name},
                                            {"port", traffic.port},
                                            {"words", InWords(traffic)}}));
     }
     parts.push_back(Json::ObjectOf({{"from", from.ns()},
                                     {"to", to.ns()},
-                                    {"rare", MessagesOf(index, rare, story.moments.back().time.ns())},
+                                    {"rare", MessagesOf(trace, rare, story.moments.back().time.ns())},
                                     {"packets", packets},
                                     {"directions", std::move(directions)}}));
   }
@@ -215,7 +217,7 @@ Json TrafficBetween(const Story& story, const JournalIndex& index) {
 // The whole run in few numbers: in each of kParts equal stretches how many operations ended, by how; all faults.
 Json WholeRun(const Evidence& evidence) {
   const History& history = evidence.history();
-  int64_t end = evidence.index() != nullptr ? evidence.index()->end() : 1;
+  int64_t end = evidence.trace() != nullptr ? evidence.trace()->end : 1;
   for (const Op& op : history.ops()) end = std::max(end, op.time.ns());
   Json::Array ends;
   for (const OpType type : {OpType::kOk, OpType::kInfo, OpType::kFail}) {
@@ -230,7 +232,7 @@ Json WholeRun(const Evidence& evidence) {
   Json::Array faults;
   for (const FaultSpan& fault : evidence.faults()) {
     faults.push_back(Json::ObjectOf(
-        {{"from", fault.from.ns()}, {"to", std::min(fault.to.ns(), end)}, {"text", fault.text}}));
+        {{"from", fault.from.ns()}, {"to", std::min(fault.to.ns(), end)}, {"text", InWords(fault)}}));
   }
   return Json::ObjectOf({{"end", end}, {"ends", std::move(ends)}, {"faults", std::move(faults)}});
 }
@@ -238,10 +240,10 @@ Json WholeRun(const Evidence& evidence) {
 Json ExcerptIn(const Story& story, const Evidence& evidence) {
   const Excerpt excerpt = ExcerptOf(story, evidence);
   if (excerpt.messages.empty()) return {};
-  const JournalIndex& index = *evidence.index();
+  const Trace& trace = *evidence.trace();
   Json::Array messages;
   for (const auto& [number, repeats] : excerpt.messages) {
-    messages.push_back(MessagesOf(index, {number}, INT64_MAX).AsArray()[0]);
+    messages.push_back(MessagesOf(trace, {number}, INT64_MAX).AsArray()[0]);
     messages.back().Set("repeats", repeats);
   }
   Json::Array events;
@@ -250,17 +252,17 @@ Json ExcerptIn(const Story& story, const Evidence& evidence) {
   };
   for (const FaultSpan& fault : evidence.faults()) {
     if (fault.to < excerpt.from || fault.from > excerpt.to) continue;
-    add(fault.from, "fault begins", fault.text);
-    if (fault.to <= excerpt.to) add(fault.to, "fault ends", fault.text);
+    add(fault.from, "fault begins", InWords(fault));
+    if (fault.to <= excerpt.to) add(fault.to, "fault ends", InWords(fault));
   }
   for (const uint32_t place : excerpt.events) {
-    const IndexedEvent& event = index.events()[place];
-    add(Instant(event.time), event.node < index.endpoints().size() ? index.endpoints()[event.node].name : "",
-        event.kind == JournalRecord::Kind::kStart ? "starts" : event.text);
+    const TraceEvent& event = trace.events[place];
+    add(event.time, event.node < trace.endpoints.size() ? trace.endpoints[event.node].name : "",
+        event.kind == TraceEvent::Kind::kStart ? "starts" : InWords(event, trace, WordingOf(evidence.config())));
   }
   Json::Array lines;
   for (const uint32_t place : excerpt.lines) lines.push_back(LineOf(evidence.log()[place], false, evidence));
-  return Json::ObjectOf({{"of", uint64_t{index.messages().size()}},
+  return Json::ObjectOf({{"of", uint64_t{trace.messages.size()}},
                          {"messages", std::move(messages)},
                          {"events", std::move(events)},
                          {"lines", std::move(lines)}});
@@ -280,7 +282,7 @@ Json ValueLanesOf(const std::vector<ValueLane>& lanes) {
 }
 
 Json CauseIn(const Story& story) {
-  const CauseWords words = story.cause.has_value() ? InWords(*story.cause) : CauseWords();
+  const CauseWords words = CauseWordsOf(story);
   if (words.label.empty()) return {};
   const Blame blame = story.cause->blame.value_or(Blame());
   return Json::ObjectOf({{"label", words.label},
@@ -296,7 +298,7 @@ Json CauseIn(const Story& story) {
 }  // namespace
 
 Json ToJson(const Story& story, const Evidence& evidence) {
-  const JournalIndex* index = evidence.index();
+  const Trace* trace = evidence.trace();
   const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
   Json::Array blamed;
   for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
@@ -313,9 +315,9 @@ Json ToJson(const Story& story, const Evidence& evidence) {
                          {"moments", MomentsOf(story)},
                          {"operations", OperationsOf(story, evidence)},
                          {"sights", SightsOf(story)},
-                         {"messages", index == nullptr ? Json(Json::Array()) : MessagesOf(*index, story.messages, end)},
+                         {"messages", trace == nullptr ? Json(Json::Array()) : MessagesOf(*trace, story.messages, end)},
                          {"lines", LinesOf(story, evidence)},
-                         {"traffic", index == nullptr ? Json(Json::Array()) : TrafficBetween(story, *index)},
+                         {"traffic", trace == nullptr ? Json(Json::Array()) : TrafficBetween(story, *trace)},
                          {"faults", FaultsOf(story, evidence)}});
 }
 

@@ -9,6 +9,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/findings.h"
 #include "tools/run/run.h"
 
 namespace gyre {
@@ -42,31 +43,32 @@ std::string AsSentence(std::string text) {
   return text;
 }
 
-bool NamesDeed(const Evidence& evidence, const Json& witness, std::string_view member) {
+bool NamesOperation(const Evidence& evidence, const Json& witness, std::string_view member) {
   return IsOfClient(evidence, PositionIn(witness, member));
 }
 
-Deed DeedIn(const Evidence& evidence, const Json& witness, std::string_view member) {
-  CHECK(NamesDeed(evidence, witness, member));
-  return evidence.DeedAt(static_cast<size_t>(PositionIn(witness, member)));
+Operation OperationIn(const Evidence& evidence, const Json& witness, std::string_view member) {
+  CHECK(NamesOperation(evidence, witness, member));
+  return evidence.OperationAt(static_cast<size_t>(PositionIn(witness, member)));
 }
 
-Moment MomentOf(const Evidence& evidence, const Deed& deed, bool wrong) {
-  const bool is_open = deed.end == OpType::kInfo && !wrong;  // nobody knows when it took effect, if it did
-  return {is_open ? deed.from : deed.to, wrong ? Moment::Kind::kWrong : Moment::Kind::kOperation, evidence.Tell(deed)};
+Moment MomentOf(const Evidence& evidence, const Operation& operation, bool wrong) {
+  const bool is_open = operation.end == OpType::kInfo && !wrong;  // nobody knows when it took effect, if it did
+  return {is_open ? operation.from : operation.to, wrong ? Moment::Kind::kWrong : Moment::Kind::kOperation,
+          evidence.Tell(operation)};
 }
 
 std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& nodes) {
   std::string text;
   for (size_t i = 0; i < nodes.size(); ++i) {
-    text += Concat(i == 0 ? "" : i + 1 == nodes.size() ? " and " : ", ", evidence.index()->endpoints()[nodes[i]].name);
+    text += Concat(i == 0 ? "" : i + 1 == nodes.size() ? " and " : ", ", evidence.trace()->endpoints[nodes[i]].name);
   }
   return text;
 }
 
 void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
-  const CheckOptions options = CheckOptionsOf(evidence.config());
-  const Naming naming{[&](ProcessId process) { return evidence.ClientOf(process); }, false};
+  const CheckOptions& options = evidence.options();
+  const Naming naming{[&](ProcessId process) { return ClientOf(process, options); }, false};
   if (const auto words = WordsOf(anomaly, evidence.history(), options, naming)) {
     story->headline = EscapeForTerminal(words->what);
     story->headline.text = AsSentence(std::move(story->headline.text));
@@ -78,17 +80,17 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   std::vector<uint32_t> invocations;
   for (const NamedOperation& named : OperationsOf(anomaly.witness)) {
     if (!IsOfClient(evidence, named.position)) continue;
-    const Deed deed = evidence.DeedAt(static_cast<size_t>(named.position));
-    if (std::find(invocations.begin(), invocations.end(), deed.invoke) == invocations.end()) {
-      invocations.push_back(deed.invoke);
+    const Operation operation = evidence.OperationAt(static_cast<size_t>(named.position));
+    if (std::find(invocations.begin(), invocations.end(), operation.invoke) == invocations.end()) {
+      invocations.push_back(operation.invoke);
     }
   }
   if (invocations.size() > kMostNamed) invocations.resize(kMostNamed);
-  Deed last;
+  Operation last;
   for (const uint32_t invoke : invocations) {
-    const Deed deed = evidence.DeedAt(invoke);
-    story->moments.push_back(MomentOf(evidence, deed));
-    if (deed.to >= last.to) last = deed;
+    const Operation operation = evidence.OperationAt(invoke);
+    story->moments.push_back(MomentOf(evidence, operation));
+    if (operation.to >= last.to) last = operation;
   }
   if (!last.client.empty()) story->subject = Concat(last.client, " at ", last.node);
   for (Moment& moment : story->moments) {
@@ -100,13 +102,13 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
 void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story) {
   constexpr size_t kMostOfSetup = 12;
   const Json* failures = finding.facts.Find("failures");
-  if (evidence.index() == nullptr || failures == nullptr || !failures->is_array()) return;
+  if (evidence.trace() == nullptr || failures == nullptr || !failures->is_array()) return;
   const Json* name = failures->AsArray().empty() ? nullptr : failures->AsArray()[0].Find("node");
   if (name == nullptr || !name->is_string()) return;
-  const uint32_t node = evidence.index()->EndpointOf(name->AsString());
-  const std::vector<IndexedMessage>& messages = evidence.index()->messages();
+  const uint32_t node = evidence.trace()->EndpointOf(name->AsString());
+  const std::vector<TraceMessage>& messages = evidence.trace()->messages;
   for (size_t i = messages.size(); i-- > 0 && story->messages.size() < kMostOfSetup;) {
-    const IndexedMessage& message = messages[i];
+    const TraceMessage& message = messages[i];
     if (message.from != node && message.to != node) continue;
     story->messages.push_back(static_cast<uint32_t>(i));
     if (message.fate == Fate::kTaken || !story->why.empty()) continue;

@@ -24,11 +24,11 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
 // What the tellers share.
 
 // "Client c7 writes 4 to key 1 at n5."
-Moment MomentOf(const Evidence& evidence, const Deed& deed, bool wrong = false);
+Moment MomentOf(const Evidence& evidence, const Operation& operation, bool wrong = false);
 // The member of a witness that names an operation by one position or two. REQUIRES: it does.
-Deed DeedIn(const Evidence& evidence, const Json& witness, std::string_view member);
+Operation OperationIn(const Evidence& evidence, const Json& witness, std::string_view member);
 // Whether the witness has such a member, and it is of this history.
-bool NamesDeed(const Evidence& evidence, const Json& witness, std::string_view member);
+bool NamesOperation(const Evidence& evidence, const Json& witness, std::string_view member);
 // With a capital, unless it begins with a name, and a full stop.
 std::string AsSentence(std::string text);
 // "n1 and n3"; the names of endpoints of the index.

@@ -11,7 +11,7 @@ namespace gyre {
 namespace {
 
 // ["r", 3, 7]
-struct MicroOp {
+struct TxnStep {
   std::string f;
   const Json* key = nullptr;
   const Json* value = nullptr;
@@ -20,10 +20,10 @@ struct MicroOp {
 };
 
 // Those of a transaction; none if it is no such one.
-std::vector<MicroOp> MicroOpsOf(const Deed& deed) {
-  std::vector<MicroOp> all;
-  if (!deed.value->is_array()) return all;
-  for (const Json& each : deed.value->AsArray()) {
+std::vector<TxnStep> MicroOpsOf(const Operation& operation) {
+  std::vector<TxnStep> all;
+  if (!operation.value->is_array()) return all;
+  for (const Json& each : operation.value->AsArray()) {
     const bool fits = each.is_array() && each.AsArray().size() == 3 && each.AsArray()[0].is_string();
     if (!fits) return {};
     const Json::Array& parts = each.AsArray();
@@ -35,12 +35,12 @@ std::vector<MicroOp> MicroOpsOf(const Deed& deed) {
 std::string ValueOf(const Json& value) { return value.is_null() ? "nothing" : Brief(value); }
 
 // "read 7", "appended 4"
-std::string Did(const MicroOp& op) {
+std::string Did(const TxnStep& op) {
   return Concat(op.is_read() ? "read " : op.f == "append" ? "appended " : "wrote ", ValueOf(*op.value));
 }
 
 // All that the transaction did to the key from its read before on: "wrote 7 to key 3 and then read 5".
-MarkedText DidItself(const std::vector<MicroOp>& ops, size_t read) {
+MarkedText DidItself(const std::vector<TxnStep>& ops, size_t read) {
   std::vector<size_t> same = {read};
   for (size_t i = read; i-- > 0;) {
     if (!(*ops[i].key == *ops[read].key)) continue;
@@ -59,16 +59,16 @@ MarkedText DidItself(const std::vector<MicroOp>& ops, size_t read) {
 
 bool TellRead(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   const Json* place = anomaly.witness.Find("mop-index");
-  if (place == nullptr || !place->is_int() || !NamesDeed(evidence, anomaly.witness, "op")) return false;
-  const Deed reader = DeedIn(evidence, anomaly.witness, "op");
-  const std::vector<MicroOp> ops = MicroOpsOf(reader);
+  if (place == nullptr || !place->is_int() || !NamesOperation(evidence, anomaly.witness, "op")) return false;
+  const Operation reader = OperationIn(evidence, anomaly.witness, "op");
+  const std::vector<TxnStep> ops = MicroOpsOf(reader);
   const size_t at = static_cast<size_t>(place->AsInt());
   if (at >= ops.size() || !ops[at].is_read()) return false;
   const Json* element = anomaly.witness.Find("element");  // of the list that was read
   const std::string what = ValueOf(element == nullptr ? *ops[at].value : *element);
   const std::string read = Concat(reader.Who(), " read ", what, " from key ", Brief(*ops[at].key));
-  const bool has_writer = NamesDeed(evidence, anomaly.witness, "writer");
-  const Deed writer = has_writer ? DeedIn(evidence, anomaly.witness, "writer") : reader;
+  const bool has_writer = NamesOperation(evidence, anomaly.witness, "writer");
+  const Operation writer = has_writer ? OperationIn(evidence, anomaly.witness, "writer") : reader;
   if (anomaly.kind == "G1a" && has_writer) {
     story->headline = Marked(read, ", which ", writer.Who(), " had written in a transaction that was ",
                              MarkWrong("aborted"), ".");
@@ -93,8 +93,8 @@ bool TellRead(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
 }
 
 // The first write of a transaction to the key; nullptr: there is none.
-const Json* WrittenTo(const Json& key, const std::vector<MicroOp>& ops) {
-  for (const MicroOp& op : ops) {
+const Json* WrittenTo(const Json& key, const std::vector<TxnStep>& ops) {
+  for (const TxnStep& op : ops) {
     if (!op.is_read() && *op.key == key) return op.value;
   }
   return nullptr;
@@ -104,31 +104,32 @@ bool TellLostUpdate(const Anomaly& anomaly, const Evidence& evidence, Story* sto
   const Json* key = anomaly.witness.Find("key");
   const Json* all = anomaly.witness.Find("ops");
   if (anomaly.kind != "lost-update" || key == nullptr || all == nullptr || !all->is_array()) return false;
-  std::vector<Deed> deeds;
+  std::vector<Operation> operations;
   std::string wrote;
   const Json* read = nullptr;
   for (const Json& positions : all->AsArray()) {
     const Json holder = Json::ObjectOf({{"op", positions}});
-    if (!NamesDeed(evidence, holder, "op")) return false;
-    const Deed deed = DeedIn(evidence, holder, "op");
-    const std::vector<MicroOp> ops = MicroOpsOf(deed);
+    if (!NamesOperation(evidence, holder, "op")) return false;
+    const Operation operation = OperationIn(evidence, holder, "op");
+    const std::vector<TxnStep> ops = MicroOpsOf(operation);
     const Json* written = WrittenTo(*key, ops);
     if (written == nullptr) return false;
-    for (const MicroOp& op : ops) {
+    for (const TxnStep& op : ops) {
       if (read == nullptr && op.is_read() && *op.key == *key) read = op.value;
     }
-    if (deeds.size() == 2) break;  // two of them show it
-    wrote += Concat(deeds.empty() ? "" : " and ", Brief(*written));
-    deeds.push_back(deed);
+    if (operations.size() == 2) break;  // two of them show it
+    wrote += Concat(operations.empty() ? "" : " and ", Brief(*written));
+    operations.push_back(operation);
   }
-  if (deeds.size() < 2 || read == nullptr) return false;
-  story->headline = Marked(deeds[0].Who(), " and ", deeds[1].Who(), " both read ", ValueOf(*read), " from key ",
-                           Brief(*key), " and then wrote to it: ", wrote, ". One ",
-                           MarkWrong("overwrote the other unseen"), ".");
+  if (operations.size() < 2 || read == nullptr) return false;
+  story->headline =
+      Marked(operations[0].Who(), " and ", operations[1].Who(), " both read ", ValueOf(*read), " from key ",
+             Brief(*key), " and then wrote to it: ", wrote, ". One ", MarkWrong("overwrote the other unseen"), ".");
   story->subject = Concat("key ", Brief(*key));
-  for (const Deed& deed : deeds) {
-    story->moments.push_back(MomentOf(evidence, deed, deed.to == std::max(deeds[0].to, deeds[1].to)));
-    story->operations.push_back(deed.invoke);
+  for (const Operation& operation : operations) {
+    story->moments.push_back(
+        MomentOf(evidence, operation, operation.to == std::max(operations[0].to, operations[1].to)));
+    story->operations.push_back(operation.invoke);
   }
   return true;
 }

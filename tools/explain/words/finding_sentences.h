@@ -1,9 +1,9 @@
 // Sentences: the words for what findings are about, a row for each sort of facts. Constant table, any thread.
 //
-// In a text $name is the fact of that name, else the advice of that name in the language of the node's program, and
-// $at is " at 0.5s": the fact at_ns, or else the time of the finding. Of a list each text has a line of its own; facts
-// within facts are sentences, and a list of them is one with semicolons, unless they begin lines. What stands in <> is
-// left out where one of its facts is missing. What stands between two * is wrong, and may be emphasized.
+// Texts are templates (template.h). {name} is the fact of that name, or otherwise the advice of that name in the
+// language of the node's program. {at} is " at 0.5s": the fact at_ns, or otherwise the time of the finding. Each string
+// of a list has its own line. Nested facts are sentences, and a list of them is joined with semicolons, unless they
+// begin lines.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 namespace gyre {
 
 // What stands in front of a text that tells of a deed.
-enum class Subject : uint8_t {
+enum class Lead : uint8_t {
   kNone,         // the text names the node itself
   kName,         // "n1 "
   kNameAndTime,  // "n1 at 0.5s "
@@ -24,7 +24,7 @@ enum class Subject : uint8_t {
 
 struct Sentence {
   std::string_view what;  // the fact of that name
-  Subject subject;
+  Lead subject;
   std::string_view text;
 };
 

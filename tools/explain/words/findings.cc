@@ -9,14 +9,17 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/explain/words/finding_sentences.h"
+#include "tools/explain/words/template.h"
 
 namespace gyre {
 namespace {
 
+constexpr size_t kEventBytes = 2'000;
 constexpr char kSaid[] = "said";
 // Of Sentence::text.
 constexpr char kAlike = '|';
-constexpr char kEmphasis = '*';
+// The words to emphasize in the sentences that earlier releases stored instead of facts.
+constexpr std::string_view kEmphasizedInOldRuns[] = {"ended with", "wrote nothing"};
 
 // What all sentences of one finding share.
 struct Scene {
@@ -83,30 +86,7 @@ std::optional<std::string> ValueOf(std::string_view name, const Json& facts, con
 
 // The text with its facts; nothing if one is missing.
 std::optional<MarkedText> Filled(std::string_view text, const Json& facts, const Scene& scene) {
-  constexpr std::string_view kNameCharacters = "abcdefghijklmnopqrstuvwxyz_";
-  MarkedText filled;
-  std::optional<size_t> emphasis;  // where it began
-  while (!text.empty()) {
-    const size_t next = std::min(text.find_first_of("$<*"), text.size());
-    filled.text += text.substr(0, next);
-    text.remove_prefix(next);
-    if (text.starts_with('<')) {
-      const size_t end = text.find('>');
-      filled += Filled(text.substr(1, end - 1), facts, scene).value_or(MarkedText());
-      text.remove_prefix(end + 1);
-    } else if (text.starts_with(kEmphasis)) {
-      if (emphasis.has_value()) filled.marks.push_back({*emphasis, filled.text.size() - *emphasis, true});
-      emphasis = emphasis.has_value() ? std::nullopt : std::optional(filled.text.size());
-      text.remove_prefix(1);
-    } else if (text.starts_with('$')) {
-      const size_t end = std::min(text.find_first_not_of(kNameCharacters, 1), text.size());
-      const std::optional<std::string> value = ValueOf(text.substr(1, end - 1), facts, scene);
-      if (!value.has_value()) return std::nullopt;
-      filled.text += *value;
-      text.remove_prefix(end);
-    }
-  }
-  return filled;
+  return FillTemplate(text, [&](std::string_view name) { return ValueOf(name, facts, scene); });
 }
 
 const Sentence* SentenceOf(const Json& facts) {
@@ -126,37 +106,28 @@ MarkedText Text(const Json& facts, const Scene& scene) {
 
 std::string SubjectOf(const Json& facts, const Scene& scene) {
   const Sentence* sentence = SentenceOf(facts);
-  switch (sentence == nullptr ? Subject::kName : sentence->subject) {
-    case Subject::kNone:
+  switch (sentence == nullptr ? Lead::kName : sentence->subject) {
+    case Lead::kNone:
       return "";
-    case Subject::kName:
+    case Lead::kName:
       return Concat(scene.node, " ");
-    case Subject::kNameAndTime:
+    case Lead::kNameAndTime:
       return Concat(scene.node, scene.At(), " ");
-    case Subject::kNode:
+    case Lead::kNode:
       return Concat("node ", scene.node, " ");
-    case Subject::kNodeSays:
+    case Lead::kNodeSays:
       return Concat("node ", scene.node, ": ");
   }
   return "";
 }
 
-// What stands between two * in its text; empty: nothing.
-std::string_view Emphasized(const Sentence& sentence) {
-  const size_t begin = sentence.text.find(kEmphasis);
-  if (begin == std::string_view::npos) return "";
-  const std::string_view rest = sentence.text.substr(begin + 1);
-  return rest.substr(0, rest.find(kEmphasis));
-}
-
-// A sentence of an earlier release, which names the time in itself. It has no marks, so they are where today's are.
+// A sentence of an earlier release, which names the time in itself.
 MarkedText SaidInWords(std::string text, const Scene& scene) {
   const std::string when = Concat(" at ", ToString(scene.time));
   const size_t at = scene.wording->says_when ? std::string::npos : text.substr(0, text.find('\n')).find(when);
   if (at != std::string::npos) text.erase(at, when.size());
-  for (const Sentence& sentence : Sentences()) {
-    const std::string_view words = Emphasized(sentence);
-    const size_t begin = words.empty() ? std::string::npos : text.find(words);
+  for (const std::string_view words : kEmphasizedInOldRuns) {
+    const size_t begin = text.find(words);
     if (begin != std::string::npos) return {std::move(text), {{begin, words.size(), true}}};
   }
   return {std::move(text)};
@@ -232,6 +203,23 @@ std::string InWords(const JournalRecord& record, std::string_view node, const Wo
   return InWords(RunFinding{record.time, std::string(node), "", *facts}, wording);
 }
 
+std::string InWords(const TraceEvent& event, const Trace& trace, const Wording& wording) {
+  const std::string_view node = event.node < trace.endpoints.size() ? trace.endpoints[event.node].name.c_str() : "";
+  JournalRecord record;
+  record.time = event.time;
+  record.text = event.text;
+  record.facts = event.facts;
+  return InWords(record, node, wording).substr(0, kEventBytes);
+}
+
+Wording WordingOf(const RunConfig& config) {
+  Wording wording{.program = config.program};
+  for (const NodeConfig& node : config.nodes) {
+    if (node.program.has_value() && !node.container.has_value()) wording.own_programs[node.name] = *node.program;
+  }
+  return wording;
+}
+
 std::string EndInWords(const Json& facts, const Wording& wording) {
   return facts.is_null() ? "" : InWords(RunFinding{Instant(), "", "", facts}, wording);
 }
@@ -241,9 +229,9 @@ std::string InOneLine(std::string_view text) {
   return first.ends_with(':') || first.ends_with('?') ? JoinedLines(text) : std::string(first);
 }
 
-void WordExceptions(const Wording& wording, History* history) {
+bool WordExceptions(const Wording& wording, History* history) {
   const auto has_facts = [](const Op& op) { return op.exception.Find("facts") != nullptr; };
-  if (std::none_of(history->ops().begin(), history->ops().end(), has_facts)) return;
+  if (std::none_of(history->ops().begin(), history->ops().end(), has_facts)) return false;
   std::vector<Op> ops = history->ops();
   for (Op& op : ops) {
     if (!has_facts(op)) continue;
@@ -255,6 +243,7 @@ void WordExceptions(const Wording& wording, History* history) {
   absl::StatusOr<History> worded = History::Make(std::move(ops));
   CHECK_THAT(worded.ok(), worded.status().ToString());
   *history = *std::move(worded);
+  return true;
 }
 
 Json Said(std::string_view sentence) { return Json::ObjectOf({{kSaid, sentence}}); }

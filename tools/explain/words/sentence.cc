@@ -7,6 +7,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "tools/explain/words/template.h"
 
 namespace gyre {
 namespace {
@@ -88,31 +89,10 @@ std::string FilledBlank(std::string_view blank, Facts& facts) {
   return row->fill(facts, blank.substr(space + 1));
 }
 
-std::string FilledWords(std::string_view words, Facts& facts) {
-  std::string text;
-  for (size_t open = words.find('{'); open != std::string_view::npos; open = words.find('{')) {
-    const size_t close = words.find('}', open);
-    text += words.substr(0, open);
-    text += FilledBlank(words.substr(open + 1, close - open - 1), facts);
-    words.remove_prefix(close + 1);
-  }
-  return text += words;
-}
-
 }  // namespace
 
 MarkedText Filled(std::string_view sentence, Facts& facts) {
-  MarkedText text;
-  for (size_t open = sentence.find('['); open != std::string_view::npos; open = sentence.find('[')) {
-    const size_t close = sentence.find(']', open);
-    const bool is_right = sentence[open + 1] == '=';
-    const size_t begin = open + (is_right ? 2 : 1);
-    const std::string marked = FilledWords(sentence.substr(begin, close - begin), facts);
-    text += Marked(FilledWords(sentence.substr(0, open), facts), is_right ? MarkRight(marked) : MarkWrong(marked));
-    sentence.remove_prefix(close + 1);
-  }
-  text.text += FilledWords(sentence, facts);
-  return text;
+  return *FillTemplate(sentence, [&](std::string_view blank) { return std::optional(FilledBlank(blank, facts)); });
 }
 
 std::string HowItChanged(const Json& sent, const Json& received) {

@@ -1,4 +1,4 @@
-// Sentences with blanks, which are filled in with facts. A blank in braces names a member of the witness, by its path:
+// The blanks of templates (template.h) about anomalies. A blank names a field of the witness by its path:
 //
 //   {token}                  its value, as JSON
 //   {text reason}            a string without quotes, or several
@@ -6,7 +6,7 @@
 //   {by op} {all ops}        both, of one operation or of each
 //   {if polled}              nothing: a sentence for anomalies that have the member
 //
-// and others: the table in sentence.cc. Words in brackets are what is wrong, [=words] what was right.
+// and others: the table in sentence.cc.
 #pragma once
 
 #include <string>

@@ -13,7 +13,7 @@ std::string StepsInWords(Facts& facts, absl::Span<const ReasonRow> reasons) {
     const auto row = std::find_if(reasons.begin(), reasons.end(),
                                   [&](const ReasonRow& each) { return own.Get("why") == Json(each.why); });
     if (row == reasons.end()) return facts.MarkIncomplete();
-    text += Concat("  - ", last ? "However, " : "", Filled("{T from} < {T to}, because ", own).text,
+    text += Concat("  - ", last ? "However, " : "", Filled("{T from} \\< {T to}, because ", own).text,
                    Filled(row->words, own).text, last ? ": a contradiction!" : ".\n");
     if (!own.complete()) facts.MarkIncomplete();
   };

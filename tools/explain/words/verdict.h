@@ -7,8 +7,7 @@
 
 namespace gyre {
 
-// A valid verdict that rests on no answer is unknown, and an unknown one has a reason, as "error" among its details.
-// Checkers leave that to whoever shows their verdict, as the reference implementation calls such histories valid.
+// The verdict after Settle, with its doubt in words as "error" among its details.
 Verdict Settled(Verdict verdict, const History& history, const CheckOptions& options);
 
 }  // namespace gyre

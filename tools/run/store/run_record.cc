@@ -7,11 +7,9 @@
 #include "sim/history/edn_json.h"
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
-#include "tools/explain/story/story.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/version.h"
-#include "tools/web/plot/cycle_picture.h"
 
 namespace gyre {
 namespace {
@@ -62,10 +60,6 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);
   record.program = program.ok() ? program->Hex() : "";
   record.result = Summarize(config, result);
-  if (!result.anomalies.empty() && result.anomalies[0].kind == record.result.anomaly) {
-    const std::string headline = HeadlineOf(result.anomalies[0], config, result.simulation.history);
-    if (!headline.empty()) record.result.text = headline;
-  }
   for (const NodeReport& node : result.nodes) {
     record.nodes.push_back({node.name, node.call_digest.Hex(), node.stops, node.calls});
   }
@@ -148,8 +142,6 @@ absl::Status WriteRun(const std::string& directory, const RunRecord& record, con
   status.Update(WriteFileAtomically(in("results.edn"), PrettyPrint(ResultsToEdn(result.results))));
   status.Update(WriteHistory(result.simulation.history, {in("history.jsonl"), in("history.edn"), in("history.txt")}));
   status.Update(WriteCalls(in(kCallFile), result.nodes));
-  PictureCounts counts;
-  status.Update(WritePictures(in(kPicturesDirectory), result.simulation.history, result.anomalies, &counts).status());
   return status;
 }
 

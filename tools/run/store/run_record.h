@@ -48,7 +48,7 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json);
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory);
 
 // Writes all files of a finished run to `directory` but those that were streamed: run.json, results.json, results.edn,
-// the history in three formats, and pictures of cycles in kPicturesDirectory.
+// the history in three formats, and the system calls.
 absl::Status WriteRun(const std::string& directory, const RunRecord& record, const RunResult& result);
 
 }  // namespace gyre

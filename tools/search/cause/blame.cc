@@ -44,15 +44,15 @@ Json QuotedOf(const TraceEvent& message, const std::vector<std::string>& fields)
   return quoted;
 }
 
-std::optional<Sighting> SightingOf(const Trace& trace, EventId id, const std::vector<std::string>& fields) {
+std::optional<EventSummary> SightingOf(const Trace& trace, EventId id, const std::vector<std::string>& fields) {
   if (id == kNoEvent) return std::nullopt;
   const TraceEvent& event = trace[id];
   const TraceEvent& message = MessageOf(trace, id);
-  Sighting seen;
+  EventSummary seen;
   seen.kind = event.kind;
   seen.time = seen.sent = event.time;
   if (event.kind != TraceEvent::Kind::kFault && event.kind != TraceEvent::Kind::kDecision) {
-    seen.node = trace.names[event.node];
+    seen.node = trace.endpoints[event.node].name;
   }
   if (!message.is_sent()) {
     seen.details = DetailsOf(event);
@@ -61,12 +61,12 @@ std::optional<Sighting> SightingOf(const Trace& trace, EventId id, const std::ve
   }
   seen.text = message.said.type;
   seen.details = QuotedOf(message, fields);
-  seen.peer = trace.names[event.peer];
+  seen.peer = trace.endpoints[event.peer].name;
   seen.message = message.message;
   seen.sent = message.time;
   seen.is_packet = message.kind == TraceEvent::Kind::kPacket;
   if (event.kind == TraceEvent::Kind::kDrop) seen.dropped = event.text;
-  if (event.root != kNoEvent) seen.client = trace.names[trace[event.root].node];
+  if (event.root != kNoEvent) seen.client = trace.endpoints[trace[event.root].node].name;
   return seen;
 }
 
@@ -89,7 +89,7 @@ std::vector<std::string> FieldsOf(const Trace& trace, const Fact& fact) {
 std::vector<ValueLane> LanesOf(const Trace& trace, const std::string& name, const TraceEvent& about, bool heard,
                                Instant from, Instant to) {
   const NamedValue* key = about.said.Find("key");
-  std::vector<ValueLane> lanes(trace.names.size());
+  std::vector<ValueLane> lanes(trace.endpoints.size());
   for (EventId id = 0; id < trace.size(); ++id) {
     const TraceEvent& event = trace[id];
     const bool counts = heard ? event.shape == about.shape && event.kind != TraceEvent::Kind::kDrop : event.is_output();
@@ -99,7 +99,7 @@ std::vector<ValueLane> LanesOf(const Trace& trace, const std::string& name, cons
     if (field == nullptr || !field->value.is_int()) continue;
     if (key != nullptr && (said.Find("key") == nullptr || said.Find("key")->value != key->value)) continue;
     auto& values = lanes[event.node].values;
-    lanes[event.node].node = trace.names[event.node];
+    lanes[event.node].node = trace.endpoints[event.node].name;
     if (!values.empty() && values.back().second == field->value.AsInt()) continue;
     if (event.time < from) values.clear();
     if (values.size() == kMostLaneValues) values.erase(values.begin());
@@ -140,7 +140,7 @@ Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& fail
   if (blame.event.kind == TraceEvent::Kind::kFinding && !blame.restart.has_value() && !blame.third.has_value()) {
     blame.restart = SightingOf(trace, NextStart(failing, fact.event), fields);
   }
-  for (const uint32_t node : fact.nodes) blame.nodes.push_back(trace.names[node]);
+  for (const uint32_t node : fact.nodes) blame.nodes.push_back(trace.endpoints[node].name);
   blame.amount = fact.amount;
   blame.passing = suspect.passing;
   blame.failing = suspect.failing;

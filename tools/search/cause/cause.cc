@@ -11,13 +11,11 @@ namespace gyre {
 namespace {
 
 constexpr int kCauseFormat = 1;
-constexpr std::string_view kEventKinds[] = {"send",  "packet", "receive", "drop",  "log",
-                                            "start", "death",  "finding", "fault", "decision"};
 
 template <typename T, typename Visit>
 void ForMembers(T& of, Visit visit) {
   using Type = std::remove_const_t<T>;
-  if constexpr (std::is_same_v<Type, Sighting>) {
+  if constexpr (std::is_same_v<Type, EventSummary>) {
     visit("kind", of.kind), visit("time", of.time), visit("node", of.node), visit("text", of.text);
     visit("details", of.details), visit("peer", of.peer), visit("message", of.message), visit("sent", of.sent);
     visit("is_packet", of.is_packet), visit("dropped", of.dropped), visit("client", of.client);

@@ -8,12 +8,15 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/search/cause/trace.h"
+#include "sim/faults/nemesis.h"
+#include "sim/host/host.h"
+#include "sim/net/decisions.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 
 // An event, as far as a sentence or a picture needs it.
-struct Sighting {
+struct EventSummary {
   TraceEvent::Kind kind = TraceEvent::Kind::kSend;
   Instant time;
   std::string node;
@@ -52,18 +55,18 @@ struct ValueLane {
 // A fact that the failure needs, and the experiment that shows it.
 struct Blame {
   std::string pattern;
-  Sighting event;
-  std::optional<Sighting> earlier;
-  std::optional<Sighting> third;
-  std::optional<Sighting> trigger;  // the delivery that an output followed from
-  std::optional<Sighting> restart;  // of the node, between `earlier` and `event`
+  EventSummary event;
+  std::optional<EventSummary> earlier;
+  std::optional<EventSummary> third;
+  std::optional<EventSummary> trigger;  // the delivery that an output followed from
+  std::optional<EventSummary> restart;  // of the node, between `earlier` and `event`
   std::vector<std::string> nodes;
   int64_t amount = 0;
 
   Share passing;  // runs with the fact's trait
   Share failing;
   std::string remedy;
-  Sighting changed;    // by the remedy
+  EventSummary changed;    // by the remedy
   std::string spared;  // the node, if the remedy spares one
   bool others_remain = false;  // the remedy takes this failure away, but not all of the run's
   Share control;       // runs that pass when another delivery is changed instead
@@ -73,6 +76,84 @@ struct Blame {
   std::vector<ValueLane> passing_lanes;
 };
 
+// The outcome of a decision.
+struct DecisionOutcome {
+  int64_t value = 0;     // a delay, a thread's place in its queue, instructions until it is preempted, a state's age
+  bool is_lost = false;  // of a message
+  bool is_sent = true;   // false: the run does not have that message
+};
+
+// One thing that can be decided otherwise in a run.
+struct Change {
+  std::vector<Decision> overrides;  // that decide it otherwise
+  std::optional<size_t> fault;      // instead of them: the fault, by its place in the plan, that does not happen
+  Instant at;                       // of virtual time
+  std::string kind = {};            // of the decision; "delay" also for a loss; "fault"
+  // "n1 -> n2 {...}" for a message, or {process, node, f, value, command} for an operation.
+  Json subject = {};
+  Instant decided = {};  // in the run that fails
+  DecisionOutcome was = {};
+  DecisionOutcome becomes = {};
+  Fault left_out = {};  // with `fault`
+};
+
+// The rest of the run from an instant on, with fresh randomness: how often it failed all the same. None were tried
+// where nothing is left to chance from there on.
+struct Reruns {
+  Instant from;  // true virtual time
+  size_t failed = 0;
+  size_t tried = 0;
+};
+
+// One decision in which two runs differ: one fails as the run does that was given, one passes.
+struct Flip {
+  Change decision;
+  // In how many decisions the run that fails differs from the one that was given. 0: it is that one.
+  size_t away = 0;
+  bool nothing_seen = false;  // what passes does so because it has no operation any more that shows anything
+  // Reruns with new random numbers after the decision, for each of its outcomes: they show how sure the result is.
+  Reruns after_failing = {};
+  Reruns after_passing = {};
+  bool cut_short = false;  // both end soon after the failure was seen, and not when the given run does
+};
+
+enum class NoFlip : uint8_t { kNoTime, kRunWithoutResult, kNothingToChange, kFailsAnyway, kOtherFailure };
+
+// A reason that the messages of a run show without any experiment.
+struct DeliveryGap {
+  enum class Kind : uint8_t {
+    kLost,         // a message with the element was lost and not sent again
+    kNeverSent,    // no message between nodes had the element
+    kNoGossip,     // there were no messages between nodes
+    kNoResponses,  // the nodes sent nothing after the setup
+  };
+  Kind kind = Kind::kLost;
+  // Of kLost.
+  std::string from = {};
+  std::string to = {};
+  Instant time = {};
+  std::string reason = {};
+};
+
+inline constexpr char kPausesFile[] = "pauses.json";
+
+struct PauseCause {
+  enum class Kind : uint8_t {
+    kPauses,         // the run passes without them
+    kRandomNumbers,  // it fails without any pause, and other seeds pass without any
+    kPlainOrder,     // seeds pass only with pauses
+    kAlways,         // no seed passed
+  };
+  Kind kind = Kind::kPauses;
+  uint64_t seeds = 0;               // that were tried, for kAlways
+  bool is_smallest = false;         // no pause can go, and none can be shorter
+  std::vector<ThreadEvent> events;  // the pauses, and what threads did around them
+  std::string directory;            // of the test; reports name files from there. Not in pauses.json
+};
+
+Json ToJson(const PauseCause& cause);
+
+// The result of every search for the reason of a failure. Each search sets the parts that it found.
 struct Cause {
   std::string anomaly;  // the failure that is explained: the kind and the subject of its story
   std::string subject;
@@ -81,6 +162,12 @@ struct Cause {
   bool is_elsewhere = false;  // the failure or its cause is only to be seen in the run that is cut short
   std::optional<Blame> blame;
   std::optional<TurningPoint> turning_point;
+  // These are not in cause.json. A run keeps `pauses` in pauses.json, and `gap` as a sentence in its results.
+  std::optional<PauseCause> pauses;
+  std::optional<DeliveryGap> gap;
+  std::optional<Flip> flip;
+  NoFlip no_flip = NoFlip::kNoTime;  // if there is no flip
+
   Share calm;               // runs that fail without faults, losses and reordering
   std::string passing_run;  // its directory; empty: it is not stored
   Json passing_picture;     // that run as the page draws it (tools/explain/story/story_json.h), or null
@@ -94,5 +181,7 @@ inline constexpr char kCauseFile[] = "cause.json";
 Json ToJson(const Cause& cause);
 // Errors name the member that is wrong.
 absl::StatusOr<Cause> CauseFromJson(const Json& json);
+// Reads pauses.json, of a test in `directory`. An error is a clause.
+absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& directory);
 
 }  // namespace gyre

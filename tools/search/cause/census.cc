@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/base/digest.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre {
 namespace {

@@ -239,8 +239,8 @@ void FindDeliveries(RunFacts* facts) {
   for (const TraceEvent& event : trace.events) {
     if (event.repeats != kNoEvent) is_repeated[event.repeats] = true;
   }
-  std::vector<std::vector<EventId>> taken(trace.names.size());
-  std::vector<EventId> starts(trace.names.size());
+  std::vector<std::vector<EventId>> taken(trace.endpoints.size());
+  std::vector<EventId> starts(trace.endpoints.size());
   for (EventId id = 0; id < facts->horizon(); ++id) {
     const TraceEvent& event = trace[id];
     if (event.kind == TraceEvent::Kind::kStart) starts[event.node] = id;

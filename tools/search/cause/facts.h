@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "tools/search/cause/remedy.h"
-#include "tools/search/cause/trace.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "tools/explain/words/log_line.h"
 #include "tools/search/cause/facts.h"
+#include "tools/trace/log_line.h"
 
 namespace gyre {
 namespace {
@@ -100,7 +100,7 @@ bool Lists(const Json* names, const std::string& name) {
 class FaultFinder {
  public:
   explicit FaultFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()) {
-    while (lives_.size() < trace_.roles.size() && trace_.roles[lives_.size()] == NodeRole::kServer) {
+    while (lives_.size() < trace_.endpoints.size() && trace_.endpoints[lives_.size()].role == NodeRole::kServer) {
       lives_.emplace_back();
     }
   }
@@ -266,10 +266,10 @@ class FaultFinder {
     for (uint32_t node = 0; node < lives_.size(); ++node) {
       Life& life = lives_[node];
       if (f == "start-partition" || f == "stop-partition") life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
-      if (f == "skew-clock") Skew(id, fault.Find("clocks")->Find(trace_.names[node]), node);
+      if (f == "skew-clock") Skew(id, fault.Find("clocks")->Find(trace_.endpoints[node].name), node);
       if (f == "reset-clock" && life.ahead != 0) Jump(id, -life.ahead, node);
       if (f == "resume" && life.pause != kNoEvent) life.resumed = std::min(life.resumed, trace_[id].time);
-      if (f != "pause" || !Lists(fault.Find("nodes"), trace_.names[node])) continue;
+      if (f != "pause" || !Lists(fault.Find("nodes"), trace_.endpoints[node].name)) continue;
       life.pause = id;
       life.resumed = Instant::Max();
     }
@@ -278,8 +278,8 @@ class FaultFinder {
   std::vector<uint32_t> OutOfReach(const Json* grudge, uint32_t node) const {
     std::vector<uint32_t> others;
     for (uint32_t other = 0; other < lives_.size() && grudge != nullptr; ++other) {
-      const std::string& one = trace_.names[node];
-      const std::string& two = trace_.names[other];
+      const std::string& one = trace_.endpoints[node].name;
+      const std::string& two = trace_.endpoints[other].name;
       if (Lists(grudge->Find(one), two) || Lists(grudge->Find(two), one)) others.push_back(other);
     }
     return others;

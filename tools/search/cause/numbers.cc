@@ -46,7 +46,7 @@ constexpr Pattern kOutdated{"outdated", Pattern::Sort::kLag, 3, Prevent};
 
 class NumberFinder {
  public:
-  explicit NumberFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()), starts_(trace_.names.size()) {
+  explicit NumberFinder(RunFacts* facts) : facts_(facts), trace_(facts->trace()), starts_(trace_.endpoints.size()) {
     for (EventId id = 0; id < facts->horizon(); ++id) {
       const TraceEvent& event = trace_[id];
       has_packets_ = has_packets_ || event.kind == TraceEvent::Kind::kPacket;

@@ -188,11 +188,11 @@ void Remedies::Without(EventId fault) {
 void Remedies::Spares(EventId fault, uint32_t node) {
   const std::optional<size_t> place = PlaceInPlan(fault);
   if (!place.has_value()) return;
-  const std::optional<Fault> rest = WithoutNode(trace_.names[node], config_.faults[*place]);
+  const std::optional<Fault> rest = WithoutNode(trace_.endpoints[node].name, config_.faults[*place]);
   if (!rest.has_value()) return Without(fault);
   std::vector<Fault> faults = config_.faults;
   faults[*place] = *rest;
-  if (faults != config_.faults) all_.push_back({"spares", fault, {}, std::move(faults), trace_.names[node]});
+  if (faults != config_.faults) all_.push_back({"spares", fault, {}, std::move(faults), trace_.endpoints[node].name});
 }
 
 void Remedies::Later(EventId fault) {
@@ -212,7 +212,7 @@ std::vector<Fault> Remedies::WithoutDeaths(EventId from, std::optional<uint32_t>
     const bool ends = is_later && (fault.f == "kill" || fault.f == "power-off");
     if (!ends) faults.push_back(fault);
     if (!ends || !node.has_value()) continue;
-    if (const std::optional<Fault> rest = WithoutNode(trace_.names[*node], fault)) faults.push_back(*rest);
+    if (const std::optional<Fault> rest = WithoutNode(trace_.endpoints[*node].name, fault)) faults.push_back(*rest);
   }
   return faults;
 }
@@ -227,7 +227,7 @@ std::vector<Fault> Remedies::WithPauses(EventId from, std::optional<uint32_t> no
       return event.kind == TraceEvent::Kind::kStart && event.node == death.node;
     });
     if (start == trace_.events.end()) continue;
-    const Json nodes = Json::ObjectOf({{"nodes", Json::Array{trace_.names[death.node]}}});
+    const Json nodes = Json::ObjectOf({{"nodes", Json::Array{trace_.endpoints[death.node].name}}});
     faults = Merged(std::move(faults), {{death.time - trace_.main_start, "pause", "one", nodes},
                                         {start->time - trace_.main_start, "resume", ""}});
   }
@@ -239,7 +239,7 @@ void Remedies::Paused(EventId death, std::optional<uint32_t> node) {
   const std::optional<size_t> place = PlaceInPlan(fault);
   // A fault behind the time limit only strikes a run that waits for its last operations.
   if (!place.has_value() || config_.faults[*place].at >= config_.time_limit) return;
-  const std::string name = node.has_value() ? trace_.names[*node] : "";
+  const std::string name = node.has_value() ? trace_.endpoints[*node].name : "";
   Remedy remedy{node.has_value() ? "paused" : "all-paused", fault, {}, WithPauses(fault, node), name};
   // A paused node would read later what a dead one misses.
   for (EventId id = fault; id < trace_.size(); ++id) {
@@ -261,7 +261,7 @@ void Remedies::NoMoreDeaths(EventId death) {
 
 Json DetailsOf(const TraceEvent& event) {
   if (event.kind != TraceEvent::Kind::kFault && event.kind != TraceEvent::Kind::kFinding) return {};
-  return ParseJson(event.text).value_or(Json());
+  return ParseJson(event.kind == TraceEvent::Kind::kFault ? event.text : event.facts).value_or(Json());
 }
 
 EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::optional<uint32_t> node) {
@@ -271,7 +271,7 @@ EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::op
     if (!IsAct(fault, f)) continue;
     const Json* nodes = fault.Find("nodes");
     if (!node.has_value() || nodes == nullptr) return id;
-    if (std::count(nodes->AsArray().begin(), nodes->AsArray().end(), Json(trace.names[*node])) > 0) return id;
+    if (std::count(nodes->AsArray().begin(), nodes->AsArray().end(), Json(trace.endpoints[*node].name)) > 0) return id;
   }
   return kNoEvent;
 }

@@ -6,7 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/search/cause/trace.h"
+#include "tools/run/run.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 

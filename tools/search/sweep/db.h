@@ -15,7 +15,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "tools/search/sweep/report.h"
+#include "tools/search/sweep/outcome.h"
 
 struct sqlite3;
 struct sqlite3_stmt;

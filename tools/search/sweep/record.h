@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "sim/base/file.h"
 #include "tools/run/seed_range.h"
-#include "tools/search/sweep/report.h"
+#include "tools/search/sweep/outcome.h"
 
 namespace gyre {
 

@@ -1,36 +1,12 @@
 #include "tools/web/plot/calls.h"
 
 #include <algorithm>
-#include <optional>
 
-#include "checkers/commands.h"
 #include "sim/fault_plan.h"
 
 namespace gyre {
 
 Instant EndOf(const History& history) { return history.size() == 0 ? Instant() : history[history.size() - 1].time; }
-
-std::vector<PlottedCall> CallsOf(const History& history) {
-  std::vector<PlottedCall> calls;
-  for (uint32_t i = 0; i < history.size(); ++i) {
-    const Op& op = history[i];
-    if (op.process == kNemesis || op.type != OpType::kInvoke) continue;
-    PlottedCall call;
-    call.invoke = i;
-    call.completion = history.pair(i);
-    call.process = op.process;
-    const std::optional<CommandRun> run = ParseCommandRun(op);
-    call.f = run.has_value() ? run->command : op.f.text();
-    call.from = op.time;
-    call.to = EndOf(history);
-    if (call.completion != History::kNone) {
-      call.type = history[call.completion].type;
-      call.to = history[call.completion].time;
-    }
-    calls.push_back(call);
-  }
-  return calls;
-}
 
 std::vector<FaultWindow> FaultWindowsOf(const History& history) {
   std::vector<FaultWindow> windows;
@@ -51,9 +27,9 @@ std::vector<FaultWindow> FaultWindowsOf(const History& history) {
   return windows;
 }
 
-std::vector<std::string_view> FunctionsOf(const std::vector<PlottedCall>& calls) {
+std::vector<std::string_view> FunctionsOf(const std::vector<Operation>& calls) {
   std::vector<std::string_view> names;
-  for (const PlottedCall& call : calls) names.push_back(call.f);
+  for (const Operation& call : calls) names.push_back(call.name());
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   return names;

@@ -1,5 +1,5 @@
-// What a history's pictures are drawn from: its calls (an invocation and its completion) and the spans of time in which
-// a fault was at work. Pure functions, any thread.
+// What a history's pictures are drawn from, in addition to its operations: the spans of time in which a fault
+// was at work. Pure functions, any thread.
 #pragma once
 
 #include <cstdint>
@@ -8,20 +8,9 @@
 #include <vector>
 
 #include "sim/history/op.h"
+#include "tools/trace/operation.h"
 
 namespace gyre {
-
-struct PlottedCall {
-  uint32_t invoke = 0;                   // position in the history
-  uint32_t completion = History::kNone;  // kNone: it never ended
-  OpType type = OpType::kInfo;           // of the completion; an open call is kInfo
-  ProcessId process;
-  std::string_view f;  // of a test command its name
-  Instant from;
-  Instant to;  // of an open call: the history's last entry
-};
-// Of clients, in the order of invocation.
-std::vector<PlottedCall> CallsOf(const History& history);
 
 struct FaultWindow {
   std::string name;  // "partition", "kill"
@@ -35,6 +24,6 @@ std::vector<FaultWindow> FaultWindowsOf(const History& history);
 Instant EndOf(const History& history);
 
 // The sorted names of the functions that were called.
-std::vector<std::string_view> FunctionsOf(const std::vector<PlottedCall>& calls);
+std::vector<std::string_view> FunctionsOf(const std::vector<Operation>& calls);
 
 }  // namespace gyre

@@ -27,13 +27,13 @@ constexpr std::string_view kStyle =
     ".q0 { stroke: #2f8fe0; fill: #2f8fe0; } .q1 { stroke: #1a9c6c; fill: #1a9c6c; }\n"
     ".q2 { stroke: #d98200; fill: #d98200; } .q3 { stroke: #e0177a; fill: #e0177a; } path.q { fill: none; }\n";
 
-double Milliseconds(const PlottedCall& call) { return static_cast<double>((call.to - call.from).ns()) / 1e6; }
+double Milliseconds(const Operation& call) { return static_cast<double>((call.to - call.from).ns()) / 1e6; }
 
 // A logarithmic axis in whole decades around the latencies of those calls that ended.
-ValueAxis LatencyAxis(const std::vector<PlottedCall>& calls) {
+ValueAxis LatencyAxis(const std::vector<Operation>& calls) {
   double least = 1e9;
   double most = 0;
-  for (const PlottedCall& call : calls) {
+  for (const Operation& call : calls) {
     if (call.completion == History::kNone) continue;
     least = std::min(least, std::max(Milliseconds(call), 1e-6));
     most = std::max(most, Milliseconds(call));
@@ -59,17 +59,17 @@ using Legend = std::vector<std::pair<std::string, std::string>>;
 }  // namespace
 
 std::string LatencyRaw(const History& history) {
-  const std::vector<PlottedCall> calls = CallsOf(history);
+  const std::vector<Operation> calls = OperationsIn(history);
   const size_t step = std::max<size_t>((calls.size() + kMostPoints - 1) / kMostPoints, 1);
   Legend legend = {{"ok", "ok"}, {"info", "info"}, {"fail", "fail"}};
   if (step > 1) legend.emplace_back("none", Concat("1 of ", step, " is drawn"));
   Chart chart("latency-raw", EndOf(history), LatencyAxis(calls), FaultWindowsOf(history), legend,
               Concat(kStyle, ".none { fill: none; }\n"));
   for (size_t i = 0; i < calls.size(); i += step) {
-    const PlottedCall& call = calls[i];
-    const std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.f, ", ",
-                                   ToString(call.type), ", ", ToString(call.to - call.from));
-    chart.svg().Dot(ToString(call.type), chart.X(call.from), chart.Y(Milliseconds(call)), 2,
+    const Operation& call = calls[i];
+    const std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.name(), ", ",
+                                   ToString(call.end), ", ", ToString(call.to - call.from));
+    chart.svg().Dot(ToString(call.end), chart.X(call.from), chart.Y(Milliseconds(call)), 2,
                     calls.size() <= kMostPoints / 4 ? tip : "");
   }
   return std::move(chart).Finish();
@@ -77,13 +77,13 @@ std::string LatencyRaw(const History& history) {
 
 std::string LatencyQuantiles(const History& history) {
   constexpr std::pair<double, const char*> kQuantiles[] = {{0.5, "0.5"}, {0.95, "0.95"}, {0.99, "0.99"}, {1, "1"}};
-  const std::vector<PlottedCall> calls = CallsOf(history);
+  const std::vector<Operation> calls = OperationsIn(history);
   const std::vector<std::string_view> functions = FunctionsOf(calls);
   const Duration bucket = BucketOf(EndOf(history));
   std::map<std::pair<std::string_view, int64_t>, std::vector<double>> latencies;
-  for (const PlottedCall& call : calls) {
+  for (const Operation& call : calls) {
     if (call.completion == History::kNone) continue;
-    latencies[{call.f, call.from.ns() / bucket.ns()}].push_back(Milliseconds(call));
+    latencies[{call.name(), call.from.ns() / bucket.ns()}].push_back(Milliseconds(call));
   }
   for (auto& [key, values] : latencies) std::sort(values.begin(), values.end());
 
@@ -114,7 +114,7 @@ std::string LatencyQuantiles(const History& history) {
 }
 
 std::string Rate(const History& history) {
-  const std::vector<PlottedCall> calls = CallsOf(history);
+  const std::vector<Operation> calls = OperationsIn(history);
   const std::vector<std::string_view> functions = FunctionsOf(calls);
   const Duration bucket = BucketOf(EndOf(history));
   // A last bucket that is mostly beyond the end would look like a fall.
@@ -122,9 +122,9 @@ std::string Rate(const History& history) {
   const size_t buckets = std::max<size_t>(
       static_cast<size_t>(EndOf(history).ns() / bucket.ns()) + (rest > bucket.ns() / 2 ? 1 : 0), 1);
   std::map<std::pair<std::string_view, OpType>, std::vector<uint64_t>> counts;
-  for (const PlottedCall& call : calls) {
+  for (const Operation& call : calls) {
     if (call.completion == History::kNone) continue;
-    std::vector<uint64_t>& line = counts[{call.f, call.type}];
+    std::vector<uint64_t>& line = counts[{call.name(), call.end}];
     line.resize(buckets);
     const size_t at = static_cast<size_t>(call.to.ns() / bucket.ns());
     if (at < buckets) ++line[at];

@@ -6,18 +6,15 @@
 #include <tuple>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
-#include "sim/history/journal.h"
 #include "sim/history/packet_text.h"
+#include "tools/trace/trace.h"
 #include "tools/web/plot/svg.h"
 
 namespace gyre {
 namespace {
-
-using Kind = JournalRecord::Kind;
 
 constexpr double kLeft = 110;
 constexpr double kLane = 150;
@@ -47,8 +44,8 @@ struct Arrow {
   size_t sent = 0;             // row
   size_t ended = SIZE_MAX;     // row; SIZE_MAX: still under way where the picture ends
   Instant at;
+  Instant ended_at;
   MessageId id;
-  bool is_packet = false;
   std::string style = "server";
   std::string label;
   std::string body;
@@ -98,44 +95,41 @@ std::string FaultText(std::string_view text) {
 
 class Diagram {
  public:
-  explicit Diagram(const SpaceTimeOptions& options) : options_(options) {}
+  Diagram(const Trace& trace, const SpaceTimeOptions& options) : trace_(trace), options_(options), bodies_(trace) {}
 
-  // False: what follows is not drawn.
-  bool Add(const JournalRecord& record) {
-    if (record.kind == Kind::kEndpoint) {
-      names_.emplace_back(record.text);
-      roles_.push_back(record.role);
-      return true;
+  // Adds sends, ends and other events in the order of the journal.
+  void AddAll() {
+    size_t message = trace_.FirstSent(options_.from.ns());
+    const size_t end = options_.to == Instant::Max() ? trace_.messages.size() : trace_.FirstSent(options_.to.ns() + 1);
+    auto event = std::partition_point(trace_.events.begin(), trace_.events.end(),
+                                      [&](const TraceEvent& each) { return each.time < options_.from; });
+    while (!cut_ || !ends_.empty()) {
+      const uint64_t next_send = message < end && !cut_ ? trace_.messages[message].position : UINT64_MAX;
+      const uint64_t next_end = ends_.empty() ? UINT64_MAX : ends_.begin()->first;
+      if (event != trace_.events.end() && event->time <= options_.to &&
+          event->position < std::min(next_send, next_end)) {
+        AddMark(*event++);
+      } else if (next_end < next_send) {
+        Arrow& arrow = arrows_[ends_.extract(ends_.begin()).mapped()];
+        arrow.ended = Row(arrow.ended_at);
+      } else if (next_send == UINT64_MAX) {
+        return;
+      } else if (arrows_.size() >= options_.messages) {
+        cut_ = true;
+      } else {
+        Send(message++);
+      }
     }
-    if (record.time < options_.from) return true;
-    if (record.time > options_.to) return false;
-    switch (record.kind) {
-      case Kind::kSend:
-      case Kind::kPacket:
-        if (arrows_.size() >= options_.messages) cut_ = true;
-        else if (record.kind == Kind::kSend) Send(record);
-        else SendPacket(record);
-        break;
-      case Kind::kReceive:
-      case Kind::kDrop:
-      case Kind::kHold:
-        End(record);
-        break;
-      default:
-        AddMark(record);
-    }
-    return !cut_ || open_.size() > 0;
   }
 
-  // `torn`: why the journal ends early; empty: it does not.
-  std::string Draw(std::string_view torn) {
+  std::string Draw() {
     const double width = kLeft + kLane * static_cast<double>(std::max<size_t>(Place(), 5));
     const double height = Y(times_.size()) + 40;
     Svg svg(width, height, "messages", kStyle);
     svg.Text("title", 16, 30, "messages");
     std::string words = "Time goes down; a row for each record of the journal.";
     if (cut_) words += Concat(" Only the first ", options_.messages, " messages: `gyre plot --messages N` draws more.");
-    if (!torn.empty()) words += Concat(" The journal is not whole: ", torn);
+    if (!trace_.damage.empty()) words += Concat(" The journal is not whole: ", trace_.damage);
     svg.Text("dim", 16, 50, words);
     DrawLanes(svg);
     for (const Mark& mark : marks_) DrawMark(svg, mark, width);
@@ -150,7 +144,7 @@ class Diagram {
 
   // Only endpoints that anything happens at have a lane. How many those are.
   size_t Place() {
-    std::vector<bool> used(names_.size());
+    std::vector<bool> used(trace_.endpoints.size());
     for (const Arrow& arrow : arrows_) used[arrow.from] = used[arrow.to] = true;
     for (const Mark& mark : marks_) {
       if (!mark.everywhere) used[mark.lane] = true;
@@ -164,109 +158,88 @@ class Diagram {
     times_.push_back(time);
     return times_.size() - 1;
   }
-  bool Known(NodeId id) const { return id.value() < names_.size(); }
+  const std::string& NameOf(uint32_t lane) const { return trace_.endpoints[lane].name; }
 
-  // What both messages and packets have.
-  Arrow Sent(const JournalRecord& record) {
+  void Send(size_t number) {
+    const TraceMessage& m = trace_.messages[number];
+    const std::string_view text = bodies_.Read(number).value_or("");
+    const bool has_ended = m.fate != Fate::kUnderWay && Instant(m.ended) <= options_.to;
+    const bool is_lost = has_ended && m.fate == Fate::kLost;
     Arrow arrow;
-    arrow.from = record.node.value();
-    arrow.to = record.peer.value();
-    arrow.sent = Row(record.time);
-    arrow.at = record.time;
-    arrow.id = record.message;
-    return arrow;
-  }
-
-  void Keep(Arrow arrow) {
-    open_[arrow.id] = arrows_.size();
+    arrow.from = m.from;
+    arrow.to = m.to;
+    arrow.at = Instant(m.sent);
+    arrow.ended_at = Instant(m.ended);
+    arrow.id = MessageId(m.id);
+    if (!m.is_packet) {
+      LabelMessage(text, &arrow);
+    } else if (!LabelPacket(text, &arrow)) {
+      return AddToFold(arrow.at, is_lost || m.sent_again);
+    }
+    arrow.sent = Row(arrow.at);
+    if (m.sent_again) arrow.held = trace_.reasons[m.lost];
+    if (is_lost) {
+      arrow.fate = trace_.reasons[m.lost];
+      arrow.style = "lost";
+    }
+    if (has_ended) ends_[m.end_position] = arrows_.size();
     arrows_.push_back(std::move(arrow));
   }
 
-  // Adds it to the packets that were folded shortly before, or begins a new row.
-  void AddToFold(const JournalRecord& record) {
-    if (folds_.empty() || folds_.back().row + kFoldRows < times_.size()) folds_.push_back({Row(record.time)});
+  // Adds a packet to those that were folded shortly before, or begins a new row.
+  void AddToFold(Instant time, bool is_lost) {
+    if (folds_.empty() || folds_.back().row + kFoldRows < times_.size()) folds_.push_back({Row(time)});
     ++folds_.back().packets;
-    folded_[record.message] = folds_.size() - 1;
+    folds_.back().lost += is_lost;
   }
 
-  // TCP's acknowledgements are left out: no program sent them.
-  void SendPacket(const JournalRecord& record) {
+  // False if the packet is like earlier ones.
+  bool LabelPacket(std::string_view summary, Arrow* arrow) {
     PacketSummary packet;
-    if (!Known(record.node) || !Known(record.peer)) return;
-    if (!ParseSummary(record.text, &packet)) return;
-    if (packet.kind == Packet::Kind::kTook || packet.kind == Packet::Kind::kAck) return;
+    if (!ParseSummary(summary, &packet)) return false;
     const std::string words = PacketInWords(packet);
-    if (++alike_[{record.node, record.peer, words}] > kMostAlike) return AddToFold(record);
-    Arrow arrow = Sent(record);
-    arrow.is_packet = true;
-    arrow.label = Cut(words, kLabel);
-    std::string body = PacketInFull(packet, names_[arrow.from], names_[arrow.to]);
+    if (++alike_[{arrow->from, arrow->to, words}] > kMostAlike) return false;
+    arrow->label = Cut(words, kLabel);
+    std::string body = PacketInFull(packet, NameOf(arrow->from), NameOf(arrow->to));
     std::replace(body.begin(), body.end(), '\n', ' ');
-    arrow.body = Cut(body, kTip);
-    Keep(std::move(arrow));
+    arrow->body = Cut(body, kTip);
+    return true;
   }
 
-  void Send(const JournalRecord& record) {
-    if (!Known(record.node) || !Known(record.peer)) return;
-    Arrow arrow = Sent(record);
-    const absl::StatusOr<Json> body = ParseJson(record.text);
+  void LabelMessage(std::string_view text, Arrow* arrow) const {
+    const absl::StatusOr<Json> body = ParseJson(text);
     const Json* type = body.ok() ? body->Find("type") : nullptr;
     const std::string type_name = type != nullptr && type->is_string() ? type->AsString() : "";
-    arrow.label = body.ok() ? LabelOf(*body, type_name) : Cut(record.text, kLabel);
-    arrow.body = Cut(record.text, kTip);
-    const auto has = [&](NodeRole role) { return roles_[arrow.from] == role || roles_[arrow.to] == role; };
-    if (type_name == "error") arrow.style = "error";
-    else if (has(NodeRole::kClient)) arrow.style = "client";
-    else if (has(NodeRole::kService)) arrow.style = "service";
-    Keep(std::move(arrow));
+    arrow->label = body.ok() ? LabelOf(*body, type_name) : Cut(text, kLabel);
+    arrow->body = Cut(text, kTip);
+    const auto has = [&](NodeRole role) {
+      return trace_.endpoints[arrow->from].role == role || trace_.endpoints[arrow->to].role == role;
+    };
+    if (type_name == "error") arrow->style = "error";
+    else if (has(NodeRole::kClient)) arrow->style = "client";
+    else if (has(NodeRole::kService)) arrow->style = "service";
   }
 
-  void End(const JournalRecord& record) {
-    if (const auto folded = folded_.find(record.message); folded != folded_.end()) {
-      folds_[folded->second].lost += record.kind != Kind::kReceive;
-      folded_.erase(folded);
-      return;
-    }
-    const auto found = open_.find(record.message);
-    if (found == open_.end()) return;
-    Arrow& arrow = arrows_[found->second];
-    if (record.kind == Kind::kHold && arrow.is_packet) {
-      arrow.held = record.text;
-      return;
-    }
-    if (record.kind == Kind::kHold) {
-      marks_.push_back({Row(record.time), arrow.to, false, "dim", Concat("held: ", record.text)});
-      return;
-    }
-    arrow.ended = Row(record.time);
-    if (record.kind == Kind::kDrop) {
-      arrow.fate = record.text;
-      arrow.style = "lost";
-    }
-    // A copy of it that comes later is not drawn.
-    open_.erase(found);
-  }
-
-  void AddMark(const JournalRecord& record) {
-    if (cut_) return;
-    const bool everywhere = record.kind == Kind::kFault || record.kind == Kind::kPhase;
-    if (!everywhere && !Known(record.node)) return;
-    const std::string style = record.kind == Kind::kPhase ? "phase" : everywhere ? "band"
-                              : record.kind == Kind::kStart ? "begin" : "mark";
-    const std::string text =
-        record.kind == Kind::kPhase   ? std::string(record.text)
-        : record.kind == Kind::kFault ? FaultText(record.text)
-                                      : Concat(ToString(record.kind), " ",
-                                               InWords(record, names_[record.node.value()], options_.wording));
-    marks_.push_back({Row(record.time), record.node.value(), everywhere, style, text});
+  void AddMark(const TraceEvent& event) {
+    using Kind = TraceEvent::Kind;
+    const bool everywhere = event.kind == Kind::kFault || event.kind == Kind::kPhase;
+    if (cut_ || (!everywhere && event.node >= trace_.endpoints.size())) return;
+    const std::string style = event.kind == Kind::kPhase ? "phase" : everywhere ? "band"
+                              : event.kind == Kind::kStart ? "begin" : event.kind == Kind::kHold ? "dim" : "mark";
+    const std::string text = event.kind == Kind::kPhase   ? event.text
+                             : event.kind == Kind::kFault ? FaultText(event.text)
+                             : event.kind == Kind::kHold
+                                 ? Concat("held: ", event.text)
+                                 : Concat(ToString(event.kind), " ", InWords(event, trace_, options_.wording));
+    marks_.push_back({Row(event.time), event.node, everywhere, style, text});
   }
 
   void DrawLanes(Svg& svg) const {
-    for (uint32_t lane = 0; lane < names_.size(); ++lane) {
+    for (uint32_t lane = 0; lane < trace_.endpoints.size(); ++lane) {
       if (places_[lane] == kNowhere) continue;
       svg.Line("lane", X(lane), kTop, X(lane), Y(times_.size()));
       for (size_t row = 0; row <= times_.size(); row += kNameRows) {
-        svg.Text("name", X(lane), Y(row) - 20, Cut(names_[lane], 18), "middle");
+        svg.Text("name", X(lane), Y(row) - 20, Cut(NameOf(lane), 18), "middle");
       }
     }
     for (size_t row = 0; row < times_.size(); row += kTimeRows) {
@@ -300,7 +273,7 @@ class Diagram {
     const double x2 = arrow.from == arrow.to ? x1 + 22 : open ? x1 + (X(arrow.to) > x1 ? 40 : -40) : X(arrow.to);
     const double y2 = open ? y1 + kRow : Y(arrow.ended);
     svg.BeginGroup(Concat("m ", open ? "open" : arrow.style),
-                   Concat("#", arrow.id.value(), " ", names_[arrow.from], " to ", names_[arrow.to], ", sent at ",
+                   Concat("#", arrow.id.value(), " ", NameOf(arrow.from), " to ", NameOf(arrow.to), ", sent at ",
                           ToString(arrow.at), ", ",
                           open                 ? "under way where this picture ends"
                           : arrow.fate.empty() ? Concat("taken at ", ToString(times_[arrow.ended]))
@@ -320,32 +293,27 @@ class Diagram {
     svg.EndGroup();
   }
 
+  const Trace& trace_;
   const SpaceTimeOptions options_;
-  std::vector<std::string> names_;
-  std::vector<NodeRole> roles_;
+  BodyReader bodies_;
   std::vector<size_t> places_;  // of the lanes, from the left
   std::vector<Instant> times_;  // of the rows
   std::vector<Arrow> arrows_;
   std::vector<Mark> marks_;
   std::vector<Fold> folds_;
-  std::map<std::tuple<NodeId, NodeId, std::string>, size_t> alike_;  // packets by sender, receiver and words
-  absl::flat_hash_map<MessageId, size_t> folded_;  // looked up only
-  absl::flat_hash_map<MessageId, size_t> open_;  // looked up only
+  std::map<std::tuple<uint32_t, uint32_t, std::string>, size_t> alike_;  // packets by sender, receiver and words
+  std::map<uint64_t, size_t> ends_;  // arrows that have yet to end, by the position of their end in the journal
   bool cut_ = false;
 };
 
 }  // namespace
 
 absl::StatusOr<std::string> SpaceTime(const std::string& journal, const SpaceTimeOptions& options) {
-  const absl::StatusOr<std::unique_ptr<JournalReader>> reader = JournalReader::Open(journal);
-  if (!reader.ok()) return reader.status();
-  Diagram diagram(options);
-  JournalRecord record;
-  while (true) {
-    const absl::StatusOr<bool> more = (*reader)->Next(&record);
-    if (!more.ok()) return diagram.Draw(ToStd(more.status().message()));
-    if (!*more || !diagram.Add(record)) return diagram.Draw("");
-  }
+  const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(journal);
+  if (!trace.ok()) return trace.status();
+  Diagram diagram(**trace, options);
+  diagram.AddAll();
+  return diagram.Draw();
 }
 
 }  // namespace gyre

@@ -41,7 +41,7 @@ constexpr std::string_view kHead =
 // A process stays in the column it began in; one that follows a process that crashed takes over its column.
 class ThreadColumns {
  public:
-  size_t Of(const PlottedCall& call) {
+  size_t Of(const Operation& call) {
     const auto found = columns_.find(call.process.value());
     size_t column = found != columns_.end() ? found->second : next_;
     if (found == columns_.end()) {
@@ -49,7 +49,7 @@ class ThreadColumns {
       else ++next_;
       columns_[call.process.value()] = column;
     }
-    if (call.completion != History::kNone && call.type == OpType::kInfo) ended_.push_back({call.completion, column});
+    if (call.completion != History::kNone && call.end == OpType::kInfo) ended_.push_back({call.completion, column});
     return column;
   }
   // What crashed before entry `at` has left its column.
@@ -72,13 +72,13 @@ std::string Style(size_t left, size_t top, size_t height) {
   return Concat("style=\"left:", left, "px;top:", top, "px;height:", height, "px\"");
 }
 
-std::string Box(const History& history, const PlottedCall& call, size_t column, uint32_t last) {
+std::string Box(const History& history, const Operation& call, size_t column, uint32_t last) {
   const Op& op = history[call.completion == History::kNone ? call.invoke : call.completion];
   const uint32_t end = std::min(call.completion == History::kNone ? last : call.completion, last);
   const std::string value = Cut(op.value.Dump(), kText);
-  std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.f, " ",
+  std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.name(), " ",
                            Cut(history[call.invoke].value.Dump(), kText), "\n", ToString(call.from), " to ",
-                           ToString(call.to), ", took ", ToString(call.to - call.from), "\n", ToString(call.type), " ",
+                           ToString(call.to), ", took ", ToString(call.to - call.from), "\n", ToString(call.end), " ",
                            value);
   if (!op.error.is_null()) tip += Concat("\nerror ", Cut(op.error.Dump(), kText));
   std::string escaped;
@@ -87,9 +87,9 @@ std::string Box(const History& history, const PlottedCall& call, size_t column, 
     escaped += Concat(begin == 0 ? "" : "&#10;", XmlText(std::string_view(tip).substr(begin, feed - begin)));
     begin = feed + 1;
   }
-  return Concat("<div class=\"call ", ToString(call.type), "\" id=\"op", call.invoke, "\" ",
+  return Concat("<div class=\"call ", ToString(call.end), "\" id=\"op", call.invoke, "\" ",
                 Style(kLeft + column * kColumn, kTop + call.invoke * kRow, (end - call.invoke + 1) * kRow - 2),
-                " title=\"", escaped, "\">", XmlText(call.f), " ", XmlText(Cut(value, 40)), "</div>\n");
+                " title=\"", escaped, "\">", XmlText(call.name()), " ", XmlText(Cut(value, 40)), "</div>\n");
 }
 
 std::string Faults(const History& history, uint32_t last, size_t width) {
@@ -112,7 +112,7 @@ std::string Faults(const History& history, uint32_t last, size_t width) {
 }  // namespace
 
 std::string Timeline(const History& history, size_t most) {
-  const std::vector<PlottedCall> calls = CallsOf(history);
+  const std::vector<Operation> calls = OperationsIn(history);
   const size_t shown = std::min(most, calls.size());
   const uint32_t last =
       shown == calls.size() ? static_cast<uint32_t>(history.size()) : calls[shown].invoke;  // rows, exclusive

@@ -37,7 +37,7 @@ constexpr std::string_view kStyle =
 constexpr std::string_view kAbout[] = {"op", "missed-by", "read"};
 
 // An operation that the witness names.
-struct Named {
+struct ShownOperation {
   std::string_view member;  // of the witness: "add", "missed-by"
   uint32_t invoke = 0;
   uint32_t completion = History::kNone;
@@ -52,16 +52,17 @@ std::string PositionsText(uint32_t invoke, uint32_t completion) {
   return completion == History::kNone ? Concat("op ", invoke) : Concat("ops ", invoke, " to ", completion);
 }
 
-std::vector<Named> OperationsIn(const History& history, const Json& witness) {
-  std::vector<Named> all;
+std::vector<ShownOperation> OperationsIn(const History& history, const Json& witness) {
+  std::vector<ShownOperation> all;
   for (const NamedOperation& operation : OperationsOf(witness)) {
     if (operation.position < 0 || static_cast<uint64_t>(operation.position) >= history.size()) continue;
-    Named named;
+    ShownOperation named;
     named.member = operation.member;
     named.invoke = static_cast<uint32_t>(operation.position);
     named.completion = history.pair(named.invoke);
     if (named.completion < named.invoke) std::swap(named.invoke, named.completion);
-    if (std::any_of(all.begin(), all.end(), [&](const Named& other) { return other.invoke == named.invoke; })) continue;
+    if (std::any_of(all.begin(), all.end(), [&](const ShownOperation& other) { return other.invoke == named.invoke; }))
+      continue;
     const bool is_known = named.completion != History::kNone && history[named.completion].type == OpType::kOk;
     const Json& value = history[is_known ? named.completion : named.invoke].value;
     named.did = Cut(Concat(history[named.invoke].f.text(), " ", value.Dump()), kLabel);
@@ -78,7 +79,8 @@ struct Read {
 };
 
 // The reads of a set from `from` on; of very many an even share, and those that are named.
-std::vector<Read> ReadsOf(const History& history, const Json& element, uint32_t from, const std::vector<Named>& named) {
+std::vector<Read> ReadsOf(const History& history, const Json& element, uint32_t from,
+                          const std::vector<ShownOperation>& named) {
   std::vector<const Op*> all;
   for (uint32_t i = from; i < history.size(); ++i) {
     const Op& op = history[i];
@@ -87,8 +89,8 @@ std::vector<Read> ReadsOf(const History& history, const Json& element, uint32_t 
   const size_t stride = (all.size() + kMostReads - 1) / kMostReads;
   std::vector<Read> reads;
   for (size_t i = 0; i < all.size(); ++i) {
-    const bool is_named =
-        std::any_of(named.begin(), named.end(), [&](const Named& n) { return n.completion == all[i]->index.value(); });
+    const bool is_named = std::any_of(named.begin(), named.end(),
+                                      [&](const ShownOperation& n) { return n.completion == all[i]->index.value(); });
     if (i % stride != 0 && !is_named) continue;
     const Json::Array& values = all[i]->value.AsArray();
     reads.push_back({all[i], std::find(values.begin(), values.end(), element) != values.end()});
@@ -96,16 +98,16 @@ std::vector<Read> ReadsOf(const History& history, const Json& element, uint32_t 
   return reads;
 }
 
-class Picture {
+class WitnessDrawing {
  public:
-  Picture(const History& history, const Anomaly& anomaly)
+  WitnessDrawing(const History& history, const Anomaly& anomaly)
       : history_(history), witness_(anomaly.witness), named_(OperationsIn(history, anomaly.witness)),
         title_(anomaly.kind) {
     if (named_.size() > kMostOps) {
       left_out_ = named_.size() - kMostOps;
       named_.resize(kMostOps);
     }
-    for (const Named& op : named_) lanes_.emplace(history[op.invoke].process.value(), 0);
+    for (const ShownOperation& op : named_) lanes_.emplace(history[op.invoke].process.value(), 0);
     size_t lane = 0;
     for (auto& [process, place] : lanes_) place = lane++;
     PlaceColumns();
@@ -143,8 +145,8 @@ class Picture {
  private:
   // A column for each event, as narrow as texts allow: those of an operation end before the next of its process begins.
   void PlaceColumns() {
-    std::map<uint32_t, const Named*> begins;
-    for (const Named& op : named_) {
+    std::map<uint32_t, const ShownOperation*> begins;
+    for (const ShownOperation& op : named_) {
       begins.emplace(op.invoke, &op);
       columns_.emplace(op.invoke, 0);
       if (op.completion != History::kNone) columns_.emplace(op.completion, 0);
@@ -171,7 +173,7 @@ class Picture {
       svg.Text("dim", kLeft - 12, Y(process) + 26, Concat("process ", process), "end");
       svg.Line("lane", kLeft - 6, Y(process) + 38, width - 8, Y(process) + 38);
     }
-    for (const Named& op : named_) {
+    for (const ShownOperation& op : named_) {
       const double x = columns_.at(op.invoke);
       const bool open = op.completion == History::kNone || history_[op.completion].type == OpType::kInfo;
       const double end = op.completion == History::kNone ? right_ : columns_.at(op.completion);
@@ -281,7 +283,7 @@ class Picture {
 
   const History& history_;
   const Json& witness_;
-  std::vector<Named> named_;
+  std::vector<ShownOperation> named_;
   const std::string title_;
   size_t left_out_ = 0;
   std::map<int32_t, size_t> lanes_;     // by process
@@ -297,7 +299,7 @@ bool NamesOperations(const Anomaly& anomaly) { return !OperationsOf(anomaly.witn
 
 std::string WitnessPicture(const History& history, const Anomaly& anomaly) {
   CHECK(NamesOperations(anomaly));
-  return Picture(history, anomaly).Draw();
+  return WitnessDrawing(history, anomaly).Draw();
 }
 
 }  // namespace gyre

@@ -1,0 +1,222 @@
+#include "tools/cli/check_judgement.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/base/text_file.h"
+#include "tools/explain/words/verdict.h"
+#include "workloads/kinds.h"
+#include "workloads/registry.h"
+
+namespace gyre {
+namespace {
+
+Verdict NotJudged(std::string_view why) {
+  Verdict verdict;
+  verdict.valid = Validity::kUnknown;
+  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"error", why}});
+  return verdict;
+}
+
+bool Says(const Json& opts, std::string_view name, const Json& value) {
+  return opts.Find(name) != nullptr && *opts.Find(name) == value;
+}
+
+// Calls get, put and set by a register's names, unless the history is of the kind kv, whose values are all texts.
+void RenameToRegister(std::string_view kind, History* history) {
+  const Atom cas("cas"), get("get"), put("put"), set("set");
+  bool has_others = false;
+  bool is_kv = !kind.ends_with("register");
+  if (is_kv && !kind.empty() && kind != "lin-kv") return;
+  for (const Op& op : history->ops()) {
+    if (op.process == kNemesis) continue;
+    if (op.f != cas && op.f != get && op.f != put && op.f != set) return;
+    has_others = has_others || op.f != cas;
+    const bool has_text = op.value.is_array() && op.value.AsArray().size() == 2 && op.value.AsArray()[1].is_string();
+    if (op.f == cas || op.f == set || (op.type == OpType::kOk && !has_text)) is_kv = false;
+  }
+  if (is_kv || !has_others) return;
+  std::vector<Op> ops = history->ops();
+  for (Op& op : ops) {
+    if (op.process != kNemesis && op.f != cas) op.f = op.f == get ? "read" : "write";
+  }
+  *history = *History::Make(std::move(ops), Overlap::kLeavesOpen);
+}
+
+// One history on its way to a verdict.
+class HistoryCheck {
+ public:
+  HistoryCheck(const JudgementRequest& request, const HistorySource& source, const LabelledHistory& labelled,
+               CheckOutcome* out)
+      : request_(request),
+        source_(source),
+        labelled_(labelled),
+        history_(*labelled.history),
+        form_(history_),
+        opts_(labelled.opts.is_object() ? labelled.opts : Json(Json::Object())),
+        out_(*out) {
+    // Testers of weak isolation have no stronger level than causal, and the order of sessions in all of them.
+    if (labelled.notation == Notation::kAwdit || labelled.notation == Notation::kPlume) {
+      opts_.Set("sessions", true);
+      opts_.Set("consistency-models", Json::Array{"causal"});
+    }
+    for (const auto& [name, value] : request.opts.AsObject()) opts_.Set(name, value);
+  }
+
+  absl::StatusOr<Verdict> Run() {
+    if (out_.kind.empty() && !FindKind()) return NotJudged(form_.WhyNone());
+    judge_ = FindJudge(out_.kind);
+    out_.keyed = Says(opts_, "keyed", true);
+    if (const absl::Status status = CheckRequest(); !status.ok()) return status;
+    if (out_.kind != source_.kind) {
+      if (const std::string other = form_.WhyOther({judge_, out_.keyed}); !other.empty()) return NotJudged(other);
+    }
+    absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, out_.options, opts_);
+    if (!verdict.ok()) return verdict;
+    NoteLoneCompletions();
+    if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not judged.");
+    if (verdict->valid == Validity::kInvalid) {
+      NoteAssumptions();
+    } else {
+      NoteStricterRules(verdict->valid);
+    }
+    return verdict;
+  }
+
+ private:
+  // The first option of the command line that the judge lacks; nullptr: none.
+  const std::string* ForeignOption(const Judge& judge) const {
+    for (const auto& [name, value] : request_.opts.AsObject()) {
+      if (!HasOption(judge, name)) return &name;
+    }
+    return nullptr;
+  }
+
+  bool FindKind() {
+    const std::vector<HistoryForm::Kind> kinds = form_.Fitting();
+    if (kinds.empty()) return false;
+    const auto merit = [&](const HistoryForm::Kind& kind) {
+      return std::tuple(ForeignOption(*kind.judge) == nullptr, kind.judge->kind == source_.test_name,
+                        labelled_.notation == Notation::kGyre && FindWorkload(kind.judge->kind) != nullptr);
+    };
+    const HistoryForm::Kind best =
+        *std::max_element(kinds.begin(), kinds.end(),
+                          [&](const HistoryForm::Kind& a, const HistoryForm::Kind& b) { return merit(a) < merit(b); });
+    out_.kind = best.judge->kind;
+    out_.kind_was_found = true;
+    if (best.keyed) opts_.Set("keyed", true);
+    return true;
+  }
+
+  absl::Status CheckRequest() const {
+    if (judge_ == nullptr) {
+      return absl::InvalidArgumentError(
+          Concat("there is no kind of history '", out_.kind, "' (gyre check --help lists the kinds)"));
+    }
+    const std::string* name = ForeignOption(*judge_);
+    if (name == nullptr) return absl::OkStatus();
+    return absl::InvalidArgumentError(Concat("a history of kind ", out_.kind, " has no option \"", *name, "\"",
+                                             judge_->options[0] == '\0' ? "" : "; it has ", judge_->options));
+  }
+
+  // Elle's short form has no invocations at all, and needs none.
+  void NoteLoneCompletions() {
+    const auto is_lone = [&](const Op& op) {
+      return op.process != kNemesis && op.type == OpType::kOk && history_.pair(op.index.value()) == History::kNone;
+    };
+    const auto first = std::find_if(history_.ops().begin(), history_.ops().end(), is_lone);
+    if (first == history_.ops().end() || HasOption(*judge_, "consistency-models")) return;
+    const auto more = std::count_if(first + 1, history_.ops().end(), is_lone);
+    out_.notes.push_back(Concat("Op ", first->index.value(), ", of process ", first->process.value(),
+                                ", completes without an invocation", more == 0 ? "" : Concat(", like ", more, " more"),
+                                ": is a part of the history missing?"));
+  }
+
+  // Names what gyre chose by itself, and what a system that promises less would need instead.
+  void NoteAssumptions() {
+    constexpr std::pair<std::string_view, const char*> kWeaker[] = {
+        {"bank", "The total is that of most reads, and no balance may be negative, unless --opts says "
+                 "{:total-amount N} or {:negative-balances? true}."},
+        {"counter", "If reads may be stale: -w pn-counter judges only those that are marked as final."},
+        {"fifo-queue", "If the queue promises no order: -w unordered-queue. If null means empty: --nil-read absent."},
+        {"linear-set", "Each key was judged as a linearizable set, so a stale read counts."}};
+    for (const auto& [kind, note] : kWeaker) {
+      if (out_.kind_was_found && out_.kind == kind) out_.notes.emplace_back(note);
+    }
+    if (out_.kind_was_found && HasOption(*judge_, "consistency-models") && !opts_.Find("consistency-models")) {
+      out_.notes.emplace_back("Judged as strict-serializable; --consistency-models names another model.");
+    }
+    if (labelled_.notation == Notation::kLog && Says(opts_, "failed-cas", "mismatch") &&
+        out_.kind.ends_with("register") && HasOption(*judge_, "failed-cas") && !request_.opts.Find("failed-cas")) {
+      out_.notes.emplace_back("Judged as Porcupine judges such logs; as Knossos: --nil-read any --failed-cas nothing.");
+    }
+  }
+
+  bool ReadsNull() const {
+    return std::any_of(history_.ops().begin(), history_.ops().end(), [&](const Op& op) {
+      const bool has_key = out_.keyed && op.value.is_array() && op.value.AsArray().size() == 2;
+      return op.type == OpType::kOk && op.f.text() == "read" && (has_key ? op.value.AsArray()[1] : op.value).is_null();
+    });
+  }
+
+  // Judges a second time, but only where our rules can convict: of lists and logs they add what makes Jepsen give up.
+  void NoteStricterRules(Validity valid) {
+    constexpr std::string_view kStricter[] = {"broadcast", "g-set", "lin-kv", "rw-register", "set-full",
+                                              "txn-rw-register"};
+    constexpr uint64_t kStepsForANote = 200'000;
+    const Parity parity = out_.options.parity;
+    const bool is_register = out_.kind == "register" || out_.kind == "cas-register";
+    const bool has_lists = out_.kind.ends_with("list-append");
+    const bool gave_up = (has_lists || out_.kind == "kafka") && valid == Validity::kUnknown;
+    const bool differs = std::count(std::begin(kStricter), std::end(kStricter), out_.kind) > 0 || gave_up ||
+                         (has_lists && parity == Parity::kMaelstrom);
+    if (is_register ? opts_.Find("nil-read") != nullptr || !ReadsNull() : parity == Parity::kOurs || !differs) return;
+    Json opts = opts_;
+    opts.Set("steps", kStepsForANote);
+    if (is_register) opts.Set("nil-read", "absent");
+    CheckOptions ours = out_.options;
+    ours.parity = Parity::kOurs;
+    const absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, ours, opts);
+    if (!verdict.ok() || verdict->valid != Validity::kInvalid || verdict->anomalies.empty()) return;
+    out_.notes.push_back(Concat("By stricter rules it is INVALID (", verdict->anomalies[0].kind, "): ",
+                                is_register ? "--nil-read absent" : "--parity ours", " shows why."));
+  }
+
+  const JudgementRequest& request_;
+  const HistorySource& source_;
+  const LabelledHistory& labelled_;
+  const History& history_;
+  const HistoryForm form_;
+  Json opts_;
+  const Judge* judge_ = nullptr;
+  CheckOutcome& out_;
+};
+
+}  // namespace
+
+CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource& source, LabelledHistory* labelled) {
+  CheckOutcome out;
+  out.kind = !request.kind.empty() ? request.kind : !source.kind.empty() ? source.kind : labelled->kind;
+  out.options = source.options;
+  out.options.parity = request.parity.value_or(labelled->notation == Notation::kGyre ? Parity::kOurs : Parity::kJepsen);
+  out.notes = labelled->notes;
+  absl::StatusOr<Verdict> verdict;
+  if (labelled->history.ok()) {
+    RenameToRegister(out.kind, &*labelled->history);
+    verdict = HistoryCheck(request, source, *labelled, &out).Run();
+  } else {
+    // A file in no known notation is taken for EDN, and may not be text at all.
+    absl::Status status = labelled->notation == Notation::kEdn ? CheckText(source.text) : absl::OkStatus();
+    status.Update(labelled->history.status());
+    verdict = status;
+  }
+  out.status = verdict.status();
+  if (verdict.ok()) out.as_others = verdict->valid;
+  out.verdict = verdict.ok() ? Settled(*std::move(verdict), *labelled->history, out.options)
+                             : NotJudged(ToStd(out.status.message()));
+  return out;
+}
+
+}  // namespace gyre

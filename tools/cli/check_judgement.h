@@ -1,0 +1,36 @@
+// Judges a history from a file: chooses its kind, rules and options, and says what the verdict depends on. Any thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "checkers/verdict.h"
+#include "sim/history/labelled.h"
+#include "tools/cli/check_source.h"
+
+namespace gyre {
+
+// Settings from the command line, which override those of the file.
+struct JudgementRequest {
+  std::string kind;
+  Json opts = Json(Json::Object());
+  std::optional<Parity> parity;
+};
+
+struct CheckOutcome {
+  absl::Status status;  // why the history could not be read, or the request not be met; the verdict is then unknown
+  std::string kind;
+  bool kind_was_found = false;  // from the operations
+  bool keyed = false;
+  CheckOptions options;
+  Verdict verdict;
+  Validity as_others = Validity::kUnknown;  // where other tools call valid what nobody has checked
+  std::vector<std::string> notes;           // sentences
+};
+
+// May rename operations of the history to those of its kind; positions stay.
+CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource& source, LabelledHistory* labelled);
+
+}  // namespace gyre

@@ -1,0 +1,149 @@
+#include "tools/cli/stored_run.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <ctime>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/explain/describe.h"
+#include "tools/explain/told_run.h"
+#include "tools/run/cores.h"
+#include "tools/run/run_files.h"
+#include "tools/run/store/call_file.h"
+#include "tools/web/plot/cycle_picture.h"
+
+namespace gyre {
+namespace {
+
+// Calls of a node that a doublecheck keeps, in memory.
+constexpr size_t kMostComparedCalls = 1u << 20;
+// Messages and packets of a failed run from which on its stories are written with it: they take longer than 200 ms.
+constexpr uint64_t kManyMessages = 200'000;
+
+// What surrounds the second run of a doublecheck and must not matter: variables in gyre's own environment and
+// shifted descriptors. The host does the rest (RunSurroundings::differ).
+class Disguise {
+ public:
+  Disguise() {
+    for (const char* name : kNames) setenv(name, "a variable that no node may see", 1);
+    for (int i = 0; i < kDescriptors; ++i) {
+      const int fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
+      if (fd >= 0) descriptors_.push_back(fd);
+    }
+  }
+  ~Disguise() {
+    for (const char* name : kNames) unsetenv(name);
+    for (const int fd : descriptors_) close(fd);
+  }
+  Disguise(const Disguise&) = delete;
+  Disguise& operator=(const Disguise&) = delete;
+
+ private:
+  static constexpr const char* kNames[] = {"GYRE_DOUBLECHECK", "GYRE_DOUBLECHECK_AGAIN", "A_VARIABLE_MORE"};
+  static constexpr int kDescriptors = 7;
+  std::vector<int> descriptors_;
+};
+
+// The journal of a run in `directory`; nothing if it is not whole, since then it cannot be compared record by record.
+std::string JournalIn(const std::string& directory, const RunResult& result) {
+  return directory.empty() || !result.files.ok() ? "" : Concat(directory, "/", kJournalFile);
+}
+
+// A line for each file of the nodes that was written to after `start`. Hashes alone do not tell: they are taken at the
+// end of a run, so a change during the first is in both.
+std::string FilesChangedSince(const timespec& start, const RunResult& first, const RunResult& second) {
+  std::map<std::string, std::set<std::string>> hashes;
+  for (const RunResult* result : {&first, &second}) {
+    for (const auto& [path, hash] : result->manifest) hashes[path].insert(hash);
+  }
+  std::string text;
+  for (const auto& [path, seen] : hashes) {
+    struct stat status = {};
+    const bool is_newer =
+        stat(path.c_str(), &status) != 0 ||
+        std::pair(status.st_ctim.tv_sec, status.st_ctim.tv_nsec) > std::pair(start.tv_sec, start.tv_nsec);
+    if ((is_newer && !S_ISDIR(status.st_mode)) || seen.size() > 1)
+      text += Concat("Changed during the two runs: ", EscapeForTerminal(path), "\n");
+  }
+  return text;
+}
+
+// The second run, different on purpose, compared with the first.
+absl::StatusOr<Comparison> DoubleCheck(const RunConfig& config, const StoredRunOptions& options,
+                                       const StoredRun& first, const timespec& start) {
+  RunSurroundings surroundings = options.surroundings;
+  surroundings.directory = options.second_directory;
+  surroundings.differ = true;
+  surroundings.core = OtherCore();
+  surroundings.keep_files = false;
+  surroundings.keep_calls = kMostComparedCalls;
+  surroundings.console = nullptr;
+  // Listeners hear the first run alone.
+  surroundings.logged = nullptr;
+  surroundings.recorded = nullptr;
+  surroundings.sent = nullptr;
+  surroundings.decided = nullptr;
+  const Disguise disguise;
+  const absl::StatusOr<RunResult> result = Run(config, surroundings);
+  if (!result.ok()) return result.status();
+  ComparedRun a = ComparedOf("first", first.record, JournalIn(options.surroundings.directory, first.result));
+  ComparedRun b = ComparedOf("second", MakeRecord(config, *result), JournalIn(options.second_directory, *result));
+  a.reports = &first.result.nodes;
+  b.reports = &result->nodes;
+  Comparison comparison = Compare(a, b);
+  if (!comparison.digest_equal || !comparison.calls_equal) {
+    comparison.text.insert(0, FilesChangedSince(start, first.result, *result));
+  }
+  return comparison;
+}
+
+}  // namespace
+
+absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOptions& options) {
+  RunSurroundings surroundings = options.surroundings;
+  if (!surroundings.directory.empty()) surroundings.keep_calls = kMostRecordedCalls;
+  if (options.doublecheck) surroundings.keep_calls = kMostComparedCalls;
+  timespec start = {};
+  clock_gettime(CLOCK_REALTIME, &start);
+  absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
+  if (!result.ok()) return result.status();
+
+  StoredRun run;
+  run.result = *std::move(result);
+  run.record = MakeRecord(config, run.result);
+  run.status = StatusOf(run.record.result);
+  run.files = run.result.files;
+  const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;
+  if (options.doublecheck && !interrupted) {
+    absl::StatusOr<Comparison> comparison = DoubleCheck(config, options, run, start);
+    if (!comparison.ok()) return comparison.status();
+    run.comparison = *std::move(comparison);
+    const bool equal = run.comparison.digest_equal && run.comparison.calls_equal;
+    run.record.result.doublecheck = !run.comparison.comparable ? "impossible" : equal ? "equal" : "different";
+    if (!equal) run.status = Worst(run.status, ExitStatus::kNotReproduced);
+    const volatile int* asked = options.surroundings.interrupted;
+    if (asked != nullptr && *asked != 0) run.status = ExitStatus::kInterrupted;
+  }
+  const std::string& directory = options.surroundings.directory;
+  if (directory.empty() || (run.status == ExitStatus::kValid && !options.write_valid)) return run;
+  run.files.Update(WriteRun(directory, run.record, run.result));
+  PictureCounts counts;
+  const absl::StatusOr<std::vector<std::string>> pictures = WritePictures(
+      Concat(directory, "/", kPicturesDirectory), run.result.simulation.history, run.result.anomalies, &counts);
+  run.files.Update(pictures.status());
+  if (pictures.ok() && !pictures->empty()) run.picture = pictures->front().substr(directory.size());
+  const uint64_t sent = run.record.result.messages + run.result.simulation.packets;
+  if (run.files.ok() && run.status != ExitStatus::kValid && !interrupted && sent >= kManyMessages) {
+    run.files.Update(WriteStories(directory));
+  }
+  return run;
+}
+
+}  // namespace gyre

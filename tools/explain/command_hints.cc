@@ -1,0 +1,107 @@
+#include "tools/explain/command_hints.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <fstream>
+#include <string_view>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "checkers/commands.h"
+#include "sim/base/concat.h"
+#include "sim/test_failure.h"
+#include "tools/base/console.h"
+#include "tools/explain/words/findings.h"
+#include "tools/run/environment.h"
+
+namespace gyre {
+namespace {
+
+// Sockets that libraries try at each start, and do without.
+constexpr std::string_view kOptionalServices[] = {"/dbus/", "/dev/log", "/nscd/", "/sss/", "/systemd/"};
+
+// How runtimes say that a name was not found. The host does not see the name: it is looked for in /etc/hosts.
+constexpr std::string_view kUnknownHost[] = {"Could not resolve host", "ENOTFOUND", "Name or service not known",
+                                             "UnknownHostException", "failure in name resolution", "no such host"};
+
+// proc(5): the state 0A is LISTEN.
+bool MachineListensAt(uint32_t port) {
+  for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+    std::ifstream sockets(table);
+    for (std::string line; std::getline(sockets, line);) {
+      const std::vector<std::string> fields = absl::StrSplit(line, ' ', absl::SkipEmpty());
+      if (fields.size() > 3 && fields[3] == "0A" && fields[1].ends_with(absl::StrFormat(":%04X", port))) return true;
+    }
+  }
+  return false;
+}
+
+bool IsServiceOfMachine(const std::string& address) {
+  if (address.starts_with('/')) {
+    struct stat status {};
+    const auto is_part = [&](std::string_view part) { return address.find(part) != std::string::npos; };
+    return stat(address.c_str(), &status) == 0 && S_ISSOCK(status.st_mode) &&
+           std::none_of(std::begin(kOptionalServices), std::end(kOptionalServices), is_part);
+  }
+  uint32_t port = 0;
+  const bool is_local = address.starts_with("127.") || address.starts_with("[::") || address.starts_with("0.0.0.0");
+  return is_local && absl::SimpleAtoi(address.substr(address.rfind(':') + 1), &port) && MachineListensAt(port);
+}
+
+}  // namespace
+
+std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
+  constexpr int kStatusOfSignals = 128;
+  const SimulationResult& simulation = result.simulation;
+  for (RunFinding finding : simulation.findings) {
+    finding.node = "The command";
+    if (finding.invalidates) return InWords(finding, WordingOf(config));
+  }
+  if (!simulation.end_facts.is_null()) return Concat("The run ended early: ", EndInWords(simulation.end_facts));
+  const std::vector<Op>& ops = simulation.history.ops();
+  const std::optional<CommandRun> run = ops.empty() ? std::nullopt : ParseCommandRun(ops.back());
+  if (!run.has_value()) return "The command was not run.";
+  const int signal = static_cast<int>(run->status) - kStatusOfSignals;
+  const char* name = signal > 0 ? sigabbrev_np(signal) : nullptr;
+  const std::string headline = result.anomalies.empty() ? "" : FailureField(result.anomalies[0].witness, "headline");
+  return Concat(headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command ended with status ",
+                run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
+}
+
+std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::string_view> output) {
+  std::vector<std::string> names = WithheldSecrets(env);
+  std::erase_if(names, [&](const std::string& name) { return output && output->find(name) == std::string_view::npos; });
+  if (names.empty()) return "";
+  return EscapeLines(
+      Concat("Hint: gyre does not pass on environment variables that look like secrets. If the test needs "
+             "them, add: --env ",
+             absl::StrJoin(names, " --env "), "\n"));
+}
+
+std::string HintForCommand(const RunConfig& config, const RunResult& result) {
+  constexpr std::string_view kAdvice = "Start what it needs within the command, or let it out with --allow-network.\n";
+  for (const std::string& address : result.nodes[0].connects) {
+    if (!IsServiceOfMachine(address)) continue;
+    return Concat("Hint: it tried to reach ", EscapeForTerminal(address),
+                  ", a service of this machine, which the simulation does not have. ",
+                  address.starts_with('/') ? "Start that service within the command.\n" : kAdvice);
+  }
+  for (const RunFinding& finding : result.simulation.findings) {
+    if (finding.kind != "network" || *finding.facts.Find("what") != Json("outside")) continue;
+    return Concat("Hint: it tried to reach ", EscapeForTerminal(finding.facts.Find("address")->AsString()),
+                  ", and the simulation has no other machine. ", kAdvice);
+  }
+  const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
+  const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
+  if (printed == nullptr) return "";
+  if (std::none_of(std::begin(kUnknownHost), std::end(kUnknownHost), is_printed)) {
+    return HintOfWithheldSecrets(config.program.env, printed->AsString());
+  }
+  return Concat("Hint: it did not find a host by its name, and the simulation has no other machine. ", kAdvice);
+}
+
+}  // namespace gyre

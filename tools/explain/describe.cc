@@ -1,0 +1,120 @@
+#include "tools/explain/describe.h"
+
+#include <memory>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/test_failure.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/story.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/findings.h"
+#include "tools/run/run_files.h"
+#include "tools/run/summary.h"
+#include "tools/search/cause/delivery_gap.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kLineColumns = 500;
+
+void AddCauseFromJournal(const RunConfig& config, const std::string& directory, RunResult* result) {
+  if (result->anomalies.empty() || !MayHaveDeliveryGap(result->anomalies[0])) return;
+  Anomaly& anomaly = result->anomalies[0];
+  // A finding already explains why no operation succeeded.
+  if (anomaly.kind == "no-success" && !result->simulation.findings.empty()) return;
+  const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
+  if (!trace.ok()) return;
+  const Cause cause = FindDeliveryGap(anomaly, config, result->simulation.history, **trace);
+  if (cause.gap.has_value()) anomaly.witness.Set("why", InWords(cause).why);
+}
+
+Json AnomaliesJson(const RunResult& result, const CheckOptions& options) {
+  Json::Array anomalies;
+  for (const Anomaly& anomaly : result.anomalies) {
+    const std::string text = TextOf(anomaly, result.simulation.history, options);
+    anomalies.push_back(Json::ObjectOf({{"kind", anomaly.kind}, {"text", text}, {"witness", anomaly.witness}}));
+  }
+  return anomalies;
+}
+
+Json FindingsJson(const SimulationResult& simulation, const Wording& wording) {
+  Json::Array findings;
+  for (const RunFinding& finding : simulation.findings) {
+    findings.push_back(Json::ObjectOf({{"time", finding.time.ns()},
+                                       {"node", finding.node},
+                                       {"kind", finding.kind},
+                                       {"text", InWords(finding, wording)},
+                                       {"invalidates", finding.invalidates},
+                                       {"facts", finding.facts}}));
+  }
+  return findings;
+}
+
+// Several lines.
+std::string TextOfFirstProblem(const RunConfig& config, const RunResult& result) {
+  const FirstProblem first = FirstProblemOf(result);
+  if (first.anomaly != nullptr) {
+    const Json& witness = first.anomaly->witness;
+    const std::string headline = first.anomaly->kind == "command-failed" ? FailureField(witness, "headline") : "";
+    if (!headline.empty()) return Concat(witness.Find("command")->AsString(), " failed: ", headline);
+    return LineOf(*first.anomaly, result.simulation.history, CheckOptionsOf(config));
+  }
+  if (first.ended_early) return EndInWords(result.simulation.end_facts, WordingOf(config));
+  if (first.finding != nullptr) {
+    const std::string headline = FailureField(first.finding->facts, "headline");
+    if (!headline.empty()) return Concat(first.finding->node, " failed: ", headline);
+    return Concat(first.finding->node, ": ", InWords(*first.finding, WordingOf(config)));
+  }
+  const Json* workload = result.results.Find("workload");
+  const Json* error = workload == nullptr ? nullptr : workload->Find("error");
+  return result.valid != Validity::kValid && error != nullptr && error->is_string() ? error->AsString() : "";
+}
+
+std::string LineOfFirstProblem(const RunConfig& config, const RunResult& result) {
+  const Anomaly* anomaly = FirstProblemOf(result).anomaly;
+  const std::string headline = anomaly == nullptr ? "" : HeadlineOf(*anomaly, config, result.simulation.history);
+  return headline.empty() ? Shortened(InOneLine(TextOfFirstProblem(config, result)), kLineColumns) : headline;
+}
+
+}  // namespace
+
+void Describe(const RunConfig& config, const std::string& directory, RunResult* result) {
+  const Wording wording = WordingOf(config);
+  const CheckOptions options = CheckOptionsOf(config);
+  // Checkers quote errors from the history, so they must see the final texts.
+  if (WordExceptions(wording, &result->simulation.history)) CheckResult(config, result);
+  if (!directory.empty()) AddCauseFromJournal(config, directory, result);
+  if (result->doubt.has_value()) {
+    Json workload = *result->results.Find("workload");
+    workload.Set("error", TextOf(*result->doubt, result->simulation.history, options));
+    result->results.Set("workload", std::move(workload));
+  }
+  result->results.Set("anomalies", AnomaliesJson(*result, options));
+  result->results.Set("findings", FindingsJson(result->simulation, wording));
+  for (const NodeReport& node : result->nodes) {
+    if (node.leak.is_null() || !result->leak.empty()) continue;
+    result->leak = Concat(node.name, ": ", InWords(RunFinding{Instant(), node.name, "leak", node.leak}));
+  }
+  result->text = LineOfFirstProblem(config, *result);
+}
+
+absl::StatusOr<RunResult> RunAndDescribe(const RunConfig& config, const RunSurroundings& surroundings) {
+  absl::StatusOr<RunResult> result = Run(config, surroundings);
+  if (result.ok()) Describe(config, surroundings.directory, &*result);
+  return result;
+}
+
+FailureLocation LocateFailure(const RunConfig& config, const RunResult& result, const Anomaly* anomaly) {
+  FailureLocation location;
+  if (anomaly != nullptr) {
+    const Story story = TellAnomaly(*anomaly, "", Evidence(config, result.simulation.history, nullptr, ""));
+    location = {story.subject, {story.operations.begin(), story.operations.end()},
+                story.moments.empty() ? Instant::Max() : story.moments.back().time, story.headline.text};
+  }
+  if (location.headline.empty()) location.headline = EscapeForTerminal(LineOfFirstProblem(config, result));
+  return location;
+}
+
+}  // namespace gyre

@@ -1,0 +1,143 @@
+#include "tools/explain/hints.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "checkers/commands.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/console.h"
+#include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
+#include "tools/explain/command_hints.h"
+#include "tools/explain/words/missed.h"
+#include "tools/run/containers.h"
+#include "tools/run/run_files.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kHintLogBytes = 16'384;  // at the end of a log: room for a long stack trace
+
+std::string LogOfNode(const NodeSpec& node, const std::string& directory) {
+  return directory.empty() ? "" : ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
+}
+
+// What operations were refused with, if none succeeded.
+std::string RefusalIn(const RunResult& result) {
+  for (const Anomaly& anomaly : result.anomalies) {
+    const Json* failed = anomaly.kind == "no-success" ? anomaly.witness.Find("failed") : nullptr;
+    if (failed != nullptr && failed->is_string()) return failed->AsString();
+  }
+  return "";
+}
+
+// An argument that names a file from here, and from where nodes begin does not.
+std::string HintOfArguments(const NodeSpec& node) {
+  for (const std::string& arg : node.program.args) {
+    if (arg.empty() || arg[0] == '/' || arg[0] == '-' || !Exists(arg) || IsDirectory(arg)) continue;
+    return Concat("the argument ", ShellWord(arg),
+                  " is a file here, but nodes begin in a directory of their own: give its whole path.");
+  }
+  return "";
+}
+
+std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const SimulationResult& simulation,
+                       const std::string& directory) {
+  const auto was_found = [&](std::string_view kind) {
+    return std::any_of(simulation.findings.begin(), simulation.findings.end(),
+                       [&](const RunFinding& finding) { return finding.node == node.name && finding.kind == kind; });
+  };
+  const bool never_up = simulation.reason == EndReason::kSetupFailed;
+  // After a fault, a refused connection or a missing file is what the test is about.
+  const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
+  std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
+  if (hint.empty() && (never_up || died)) {
+    const std::string log = LogOfNode(node, directory);
+    hint = WhatIsMissed(node, std::string_view(log).substr(log.size() - std::min(log.size(), kHintLogBytes)));
+  }
+  const auto read_nothing = [&](const RunFinding& finding) {
+    const Json* last_read = finding.kind == "unread-input" ? finding.facts.Find("read_ns") : nullptr;
+    return finding.node == node.name && last_read != nullptr && *last_read == Json(0);
+  };
+  if (!hint.empty() || !never_up) return hint;
+  if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
+  return Concat("a node reads requests from stdin. A server that speaks HTTP or a protocol of its own needs an "
+                "adapter: `", ProgramName(), " new python ", config.workload,
+                " --server` writes one, and `gyre help servers` explains it.");
+}
+
+// A run that passed has shown nothing about faults if it was over before the first.
+std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simulation) {
+  const Duration took = std::min(simulation.end - simulation.main_start, config.time_limit);
+  const bool has_begun = !config.faults.empty() && config.faults[0].at <= took;
+  if (has_begun || config.nemesis.faults.empty() || config.nemesis.interval.has_value()) return "";
+  const auto strikes = [&](const std::string& name) {
+    const size_t count = StruckBy(name, config).size();
+    return count > 0 && !FaultNames(NemesisOptions{.faults = {name}, .partition_kinds = {}}, count).empty();
+  };
+  if (std::none_of(config.nemesis.faults.begin(), config.nemesis.faults.end(), strikes)) return "";
+  return Concat("Hint: the test was over after ", took.ns() / 1'000'000, " ms, before the first fault. With "
+                "--nemesis-interval ", FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
+                " faults begin at once, and change while it runs.\n");
+}
+
+// Commands that began before the cluster was set up may have failed for that alone.
+std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
+  const std::vector<Op>& ops = simulation.history.ops();
+  const std::optional<Instant> complete = simulation.setup_complete_at;
+  if (config.compose.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
+  return Concat("Hint: the test began at ", ToString(ops[0].time), ", and setup-complete was only reported at ",
+                ToString(*complete), ". With --setup-timeout 300 gyre waits for it.\n");
+}
+
+// A run that is valid without its finally_ has not been checked to the end.
+std::string HintOfSkippedEnding(const RunConfig& config, const History& history) {
+  const auto has_finally = [](const NodeConfig& node) {
+    if (!node.container.has_value()) return false;
+    const std::vector<std::string>& paths = node.container->test_commands;
+    return std::any_of(paths.begin(), paths.end(),
+                       [](const std::string& path) { return path.find("/finally_") != std::string::npos; });
+  };
+  const auto last = std::find_if(history.ops().rbegin(), history.ops().rend(),
+                                 [](const Op& op) { return op.process != kNemesis; });
+  if (last == history.ops().rend() || last->error != Json(kCommandStopped)) return "";
+  if (std::none_of(config.nodes.begin(), config.nodes.end(), has_finally)) return "";
+  return Concat("Hint: no finally_ command ran, since ", EscapeForTerminal(last->value.AsString()),
+                " did not end by itself.\n");
+}
+
+// Causes of a failure that are gyre's doing, by what the nodes logged.
+std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
+  for (const NodeSpec& node : NodesOf(config)) {
+    const std::string log = LogOfNode(node, directory);
+    if (!config.date.has_value() && MentionsExpiredCertificate(log)) {
+      return Concat("Hint: ", node.name, " logged an expired certificate. The clocks of a run start on 2030-01-01; use "
+                    "--date now for certificates that are valid today.\n");
+    }
+    std::string hint = node.command.has_value() ? HintOfWithheldSecrets(node.program.env, log) : "";
+    if (!hint.empty()) return hint;
+  }
+  return "";
+}
+
+}  // namespace
+
+std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
+  if (std::string hint = HintOfLateSetup(config, result.simulation); !hint.empty()) return hint;
+  if (result.valid == Validity::kValid) {
+    return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
+  }
+  if (std::string hint = HintOfLogs(config, directory); !hint.empty()) return hint;
+  const std::string refusal = RefusalIn(result);
+  for (const NodeSpec& node : NodesOf(config)) {
+    if (node.container.has_value() || (node.command.has_value() && node.role == NodeRole::kClient)) continue;
+    std::string hint = HintOfNode(node, config, result.simulation, directory);
+    if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
+    if (hint.empty() && ServerNames(config.nodes).size() > 1) hint = WhyPeersRefuse(refusal);
+    if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
+  }
+  return "";
+}
+
+}  // namespace gyre

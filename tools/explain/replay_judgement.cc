@@ -1,0 +1,101 @@
+#include "tools/explain/replay_judgement.h"
+
+#include <algorithm>
+#include <map>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/console.h"
+#include "tools/explain/comparison.h"
+#include "tools/run/stack.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kChangedShown = 5;
+
+// The inputs of the recorded run that differ now: files, images, the configuration of services, and secrets.
+std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecord& again) {
+  std::vector<std::string> changed = ChangesOfStack(recorded.config, again.config);
+  const std::map<std::string, std::string> hashes(again.manifest.begin(), again.manifest.end());
+  for (const auto& [path, hash] : recorded.manifest) {
+    const auto now = hashes.find(path);
+    if (now == hashes.end() ? !Exists(path) : now->second != hash) changed.push_back(path);
+  }
+  for (const Secret& secret : recorded.config.secrets) {
+    const auto is_same = [&](const Secret& now) { return now.name == secret.name && now.checksum == secret.checksum; };
+    if (std::none_of(again.config.secrets.begin(), again.config.secrets.end(), is_same)) {
+      changed.push_back(Concat("the environment variable ", secret.name));
+    }
+  }
+  return changed;
+}
+
+std::string Named(const std::vector<std::string>& changed) {
+  std::string text;
+  for (size_t i = 0; i < std::min(changed.size(), kChangedShown); ++i) {
+    text += Concat("Changed since the run was recorded: ", EscapeForTerminal(changed[i]), "\n");
+  }
+  if (changed.size() > kChangedShown) text += Concat("And ", changed.size() - kChangedShown, " more.\n");
+  return text;
+}
+
+// A file that only the replay read may be the reason for a difference, as a new .pth file of Python is, or its effect.
+std::string NewlyRead(const RunRecord& recorded, const RunRecord& again) {
+  if (recorded.manifest.empty()) return "";
+  std::string text;
+  size_t shown = 0;
+  for (const auto& file : again.manifest) {
+    const auto same_path = [&](const auto& entry) { return entry.first == file.first; };
+    if (std::any_of(recorded.manifest.begin(), recorded.manifest.end(), same_path)) continue;
+    if (++shown <= kChangedShown) text += Concat("Only the replay read ", EscapeForTerminal(file.first), "\n");
+  }
+  return text;
+}
+
+// Whether programs have other arguments, or are others' where nodes have their own.
+bool HaveOtherWords(const RunConfig& recorded, const RunConfig& again) {
+  const auto is_same = [](const Program* a, const Program* b) { return a->bin == b->bin && a->args == b->args; };
+  std::vector<const Program*> before = ProgramsOf(recorded), after = ProgramsOf(again);
+  // The program of --bin is identified by its digest, not by its path.
+  std::erase(before, &recorded.program);
+  std::erase(after, &again.program);
+  return again.program.args != recorded.program.args ||
+         !std::equal(before.begin(), before.end(), after.begin(), after.end(), is_same);
+}
+
+}  // namespace
+
+ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
+                            const std::string& again_directory, bool forced) {
+  ReplayJudgement judgement;
+  judgement.changed = ChangedInputs(recorded, again);
+  judgement.text = Named(judgement.changed);
+  if (recorded.rules != again.rules) {
+    judgement.reproduction = Reproduction::kOtherRules;
+    judgement.text += Concat(kOtherRules, ": only the verdict counts, digests are not compared.\n");
+    return judgement;
+  }
+  const Comparison comparison =
+      Compare(ComparedIn("recorded", recorded, recorded_directory), ComparedIn("replayed", again, again_directory));
+  if (!comparison.comparable) {
+    judgement.reproduction = Reproduction::kIncomparable;
+    judgement.text += comparison.text;
+  } else if (comparison.digest_equal && comparison.calls_equal) {
+    judgement.reproduction = Reproduction::kReproduced;
+    judgement.text += Concat("Reproduced: digest ", recorded.result.digest, "\n");
+  } else if (forced || again.program != recorded.program || HaveOtherWords(recorded.config, again.config) ||
+             !judgement.changed.empty()) {
+    judgement.reproduction = Reproduction::kChanged;
+    judgement.text += "The program or its decisions have changed: only the verdict counts, digests are not compared.\n";
+  } else if (comparison.digest_equal) {
+    judgement.reproduction = Reproduction::kOtherCalls;
+    judgement.text += Concat("Reproduced, with other system calls (a failure with --strict).\n", comparison.text);
+  } else {
+    judgement.reproduction = Reproduction::kNotReproduced;
+    judgement.text += Concat("NOT REPRODUCED\n", comparison.text, NewlyRead(recorded, again));
+  }
+  return judgement;
+}
+
+}  // namespace gyre

@@ -1,0 +1,348 @@
+#include "tools/explain/results.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
+#include "checkers/stats.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+#include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
+#include "tools/explain/story/story.h"
+#include "tools/explain/words/anomaly.h"
+#include "tools/explain/words/findings.h"
+#include "tools/run/run_options.h"
+#include "tools/run/store/store.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kFindingsShown = 8;  // groups
+
+std::string Indented(std::string_view text) {
+  return absl::StrReplaceAll(EscapeLines(ToStd(absl::StripTrailingAsciiWhitespace(ToAbsl(text)))), {{"\n", "\n    "}});
+}
+
+std::string Count(size_t number, std::string_view noun) { return Concat(number, " ", noun, number == 1 ? "" : "s"); }
+
+Paint PaintOf(Validity validity) {
+  if (validity == Validity::kUnknown) return Paint::kUnknown;
+  return validity == Validity::kValid ? Paint::kValid : Paint::kInvalid;
+}
+
+// How many anomalies of a kind the workload's checker counted, which lists only the first ones; 0 if it does not say.
+size_t CountOf(const std::string& kind, const RunResult& result) {
+  const Json* workload = result.results.Find("workload");
+  const Json* count = workload == nullptr || !workload->is_object() ? nullptr : workload->Find(Concat(kind, "-count"));
+  return count != nullptr && IsCount(*count) ? count->AsUint() : 0;
+}
+
+// The first in full; of the others how many of which kind.
+std::string Anomalies(const RunConfig& config, const RunResult& result, std::string_view heading, bool colour) {
+  if (result.anomalies.empty()) return "";
+  const Anomaly& first = result.anomalies[0];
+  const std::string headline = HeadlineOf(first, config, result.simulation.history);
+  std::string out = Concat("\n", Painted(Paint::kStrong, heading, colour), "\n",
+                           headline.empty() ? "" : Concat("  ", headline, "\n"), "  ",
+                           Painted(PaintOf(result.valid), EscapeForTerminal(first.kind), colour), ": ",
+                           Indented(TextOf(first, result.simulation.history, CheckOptionsOf(config))), "\n");
+  std::map<std::string, size_t> counts;
+  for (const Anomaly& anomaly : result.anomalies) ++counts[anomaly.kind];
+  size_t others = 0;
+  std::string kinds;
+  for (const auto& [kind, listed] : counts) {
+    const size_t more = std::max(listed, CountOf(kind, result)) - (kind == first.kind ? 1 : 0);
+    if (more > 0) kinds += Concat(kinds.empty() ? "" : ", ", more, " ", EscapeForTerminal(kind));
+    others += more;
+  }
+  if (others == 0) return out;
+  return Concat(out, "  and ", others, counts.size() == 1 ? " more like it in results.json" : " more in results.json: ",
+                counts.size() == 1 ? "" : kinds, "\n");
+}
+
+// Findings of one kind that say the same, or are of one node.
+struct FindingGroup {
+  const RunFinding* first;
+  bool is_told = false;  // as what ended the run
+  size_t more = 0;
+  std::vector<std::string> nodes;
+
+  explicit FindingGroup(const RunFinding* finding) : first(finding), nodes{finding->node} {}
+  bool Takes(const RunFinding& finding) const {
+    const bool of_node = std::find(nodes.begin(), nodes.end(), finding.node) != nodes.end();
+    return first->kind == finding.kind && (of_node || (Shares(finding, "what") && Shares(finding, "request")));
+  }
+
+ private:
+  bool Shares(const RunFinding& finding, std::string_view fact) const {
+    const Json* a = first->facts.Find(fact);
+    const Json* b = finding.facts.Find(fact);
+    return a == nullptr || b == nullptr ? a == b : *a == *b;
+  }
+};
+
+// Whether the reason for which the run ended early names the finding. Of nodes that wrote other things than an answer
+// it names the first.
+bool IsToldBy(const Json& end, const RunFinding& finding) {
+  if (finding.facts == end) return true;
+  const Json* failures = end.Find("failures");
+  if (failures == nullptr) return false;
+  for (const Json& failure : failures->AsArray()) {
+    if (const Json* wrote = failure.Find("wrote")) return *wrote == finding.facts;
+  }
+  return false;
+}
+
+// Whether it explains what clients saw, or the verdict.
+bool IsCause(const RunFinding& finding) {
+  return finding.invalidates || finding.casts_doubt || finding.kind == "unread-input";
+}
+
+// By what they say: nodes run one program, so that one that prints a greeting before each message is to blame once.
+// Causes come first.
+std::vector<FindingGroup> GroupsOf(const RunResult& result) {
+  std::vector<FindingGroup> groups;
+  for (const RunFinding& finding : result.simulation.findings) {
+    if (finding.kind == "more-findings") continue;  // which says where to find those that results.json lacks
+    auto same =
+        std::find_if(groups.begin(), groups.end(), [&](const FindingGroup& group) { return group.Takes(finding); });
+    if (same == groups.end()) {
+      same = groups.emplace(same, &finding);
+    } else {
+      ++same->more;
+      if (same->nodes.back() != finding.node) same->nodes.push_back(finding.node);
+    }
+    same->is_told = same->is_told || IsToldBy(result.simulation.end_facts, finding);
+  }
+  std::erase_if(groups, [](const FindingGroup& group) { return group.is_told; });
+  const auto is_cause = [](const FindingGroup& group) { return IsCause(*group.first); };
+  std::stable_partition(groups.begin(), groups.end(), is_cause);
+  return groups;
+}
+
+std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup>& groups, std::string_view heading) {
+  if (groups.empty()) return "";
+  std::string out = Concat("\n", heading, "\n");
+  for (size_t i = 0; i < std::min(kFindingsShown, groups.size()); ++i) {
+    const FindingGroup& group = groups[i];
+    const RunFinding* finding = group.first;
+    out += Concat("  ", ToString(finding->time), " ", finding->node, finding->node.empty() ? "" : " ", finding->kind,
+                  IsCause(*finding) ? ": " : " (not counted as an error): ",
+                  Indented(DeedInWords(*finding, WordingOf(config))), "\n");
+    if (group.more == 0) continue;
+    out +=
+        Concat("    and ", group.more, " more like it in results.json",
+               group.nodes.size() == 1 ? "" : Concat(", of ", NameNodes(ServerNames(config.nodes), group.nodes)), "\n");
+  }
+  if (groups.size() > kFindingsShown) {
+    out += Concat("  and ", groups.size() - kFindingsShown, " of other kinds or nodes in results.json\n");
+  }
+  return out;
+}
+
+// What went wrong, the cause first: a node that does not keep to the protocol explains what clients saw.
+std::string WhatWentWrong(const RunConfig& config, const RunResult& result, bool colour) {
+  constexpr std::string_view kFirst = "Look at this first:";
+  const std::vector<FindingGroup> groups = GroupsOf(result);
+  if (result.anomalies.empty() || groups.empty() || !IsCause(*groups[0].first)) {
+    return Concat(Anomalies(config, result, kFirst, colour), WhatNodesDid(config, groups, "What the nodes did:"));
+  }
+  return Concat(WhatNodesDid(config, groups, Painted(Paint::kStrong, kFirst, colour)),
+                Anomalies(config, result, "What clients saw:", colour));
+}
+
+// Why the workload's checker could not judge what clients saw, where neither an anomaly nor the run's end says it.
+std::string WhyUnknown(const RunResult& result) {
+  const bool ended_early = !result.simulation.end_facts.is_null();
+  if (result.valid != Validity::kUnknown || !result.anomalies.empty() || ended_early) return "";
+  const Json* workload = result.results.Find("workload");
+  const Json* error = workload == nullptr ? nullptr : workload->Find("error");
+  if (error == nullptr || !error->is_string() || error->AsString().empty()) return "";
+  std::string text = error->AsString();
+  text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
+  return Concat("\n", EscapeForTerminal(text), ".\n");
+}
+
+// What clients made nothing of, but for replies that did not fit, which are findings: from the checker's groups, the
+// first of each kind in full.
+std::string Exceptions(const RunResult& result) {
+  const Json* checked = result.results.Find("exceptions");
+  const Json* groups = checked == nullptr ? nullptr : checked->Find("exceptions");
+  if (groups == nullptr) return "";
+  std::string out;
+  for (const Json& group : groups->AsArray()) {
+    if (*group.Find("class") == Json("malformed-reply")) continue;
+    const Json* example = group.Find("example");
+    const Json* exception = example->Find("exception");
+    const Json* message = exception == nullptr ? nullptr : exception->Find("message");
+    const int64_t more = group.Find("count")->AsInt() - 1;
+    const Instant time(example->Find("time")->AsInt());
+    out += Concat("  ", ToString(time), " ",
+                  message == nullptr ? group.Find("class")->Dump() : Indented(message->AsString()), "\n");
+    if (more > 0) out += Concat("    and ", more, " more like it, from then on\n");
+  }
+  return out.empty() ? out : "\nWhat clients could not make sense of:\n" + out;
+}
+
+// "996 (990 ok, 2 fail, 4 info)", from the history itself.
+std::string Operations(const RunResult& result, const RunSummary& summary) {
+  size_t counts[4] = {};
+  for (const Op& op : result.simulation.history.ops()) {
+    if (op.process != kNemesis) ++counts[static_cast<size_t>(op.type)];
+  }
+  return absl::StrFormat("%d (%d ok, %d fail, %d info)", summary.operations, counts[1], counts[2], counts[3]);
+}
+
+// The numbers of the workload's own checker: "attempt-count 998, lost-count 0, ...".
+std::string Checker(const RunResult& result) {
+  const Json* workload = result.results.Find("workload");
+  if (workload == nullptr || !workload->is_object()) return "";
+  std::string out;
+  for (const auto& [name, value] : workload->AsObject()) {
+    if (value.is_number()) out += Concat(out.empty() ? "" : ", ", name, " ", value.Dump());
+  }
+  return out;
+}
+
+// How long it took until all reads had an element, where the checker says it.
+std::string StableLatencies(const RunResult& result) {
+  const Json* workload = result.results.Find("workload");
+  const Json* latencies = workload == nullptr ? nullptr : workload->Find("stable-latencies");
+  if (latencies == nullptr) return "";
+  const auto ms = [&](const char* quantile) { return Concat(latencies->Find(quantile)->AsInt(), " ms"); };
+  return Concat("after ", ms("0.5"), " (median), ", ms("0.95"), " (95%), ", ms("1"), " (greatest)");
+}
+
+// "3; this run did not meet: sometimes "a leader is deposed" (raft.py:88)"
+std::string AssertionsText(const RunResult& result) {
+  const std::vector<AssertionSeen>& all = result.simulation.coverage.assertions;
+  std::string unmet;
+  for (const AssertionSeen& seen : all) {
+    if (seen.met || !MustBeMet(seen)) continue;
+    unmet += Concat(unmet.empty() ? "; this run did not meet: " : ", ", NameOf(seen));
+  }
+  return all.empty() ? "" : Concat(all.size(), EscapeForTerminal(unmet));
+}
+
+std::string Messages(const RunResult& result, const RunSummary& summary) {
+  std::string out =
+      absl::StrFormat("%d, of them %d between nodes", summary.messages, result.simulation.net.servers.messages);
+  if (summary.operations > 0) {
+    absl::StrAppendFormat(
+        &out, " (%.2f an operation)",
+        static_cast<double>(result.simulation.net.servers.messages) / static_cast<double>(summary.operations));
+  }
+  if (result.simulation.packets > 0) absl::StrAppendFormat(&out, "; %d packets", result.simulation.packets);
+  return out;
+}
+
+std::string Time(const RunSummary& summary) {
+  const double virtual_seconds = static_cast<double>(summary.virtual_time.ns()) / 1e9;
+  std::string out = absl::StrFormat("%.3f s virtual in %.2f s", virtual_seconds, summary.wall_seconds);
+  if (summary.wall_seconds > 0)
+    absl::StrAppendFormat(&out, ", %.1fx real time", virtual_seconds / summary.wall_seconds);
+  return out;
+}
+
+std::string Grade(const RunSummary& summary) {
+  if (summary.digest.empty()) return Concat("none: the run was cut short (", summary.reason, ")");
+  std::string out = Concat(summary.grade, ", digest ", summary.digest);
+  if (!summary.leak.empty()) out += Concat("\n  first leak  ", EscapeForTerminal(summary.leak));
+  return out;
+}
+
+// Where a run is, and the commands that look into it: `place` is its directory or the link to it.
+std::string WhereToLook(const RunConfig& config, const RunResult& result, const std::string& place,
+                        const RunNames& names, bool colour) {
+  const std::string store = StoreOptions().store;
+  // Commands take the last run of this directory's store where none is named.
+  const std::string run = place == LatestIn(store) ? "" : Concat(" ", ShellWord(place));
+  const auto line = [&](const char* what, const char* command, const std::string& word) {
+    return Concat(what, ": ", ProgramName(), " ", command, EscapeForTerminal(word), "\n");
+  };
+  std::string out = Concat("Everything is in ", Painted(Paint::kStrong, EscapeForTerminal(ShellWord(place)), colour),
+                           ": results.json, history.txt, node-logs/\n");
+  if (!names.picture.empty()) out += Concat("Picture: ", EscapeForTerminal(ShellWord(place + names.picture)), "\n");
+  out += line("Every message", "journal", run);
+  // Before a node has answered init, nothing happens that needs more words, or could be less.
+  if (result.valid != Validity::kInvalid || result.simulation.reason == EndReason::kSetupFailed) return out;
+  std::filesystem::path home = std::filesystem::path(place).parent_path();
+  if (home.filename() == config.workload) home = home.parent_path();  // and not store/latest
+  return Concat(out, line("What happened", "explain", run), line("Why", "bisect", run),
+                line("A smaller run with this failure", "shrink", run),
+                line("On a web page", "serve", home == store ? "" : Concat(" ", ShellWord(home.string()))));
+}
+
+}  // namespace
+
+std::string FormatStart(const RunConfig& config) {
+  if (const NodeConfig* test = LoneTestOf(config)) {
+    return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
+                  ShellWord(test->workspace->directory), "\n");
+  }
+  return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ",
+                Count(ServerNames(config.nodes).size(), "node"), ", ", Count(config.concurrency, "client"), ", ",
+                FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s\n",
+                HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
+}
+
+std::string HowToReplay(const RunConfig& config, const RunSummary& summary) {
+  if (!summary.store.empty()) return Concat(ProgramName(), " replay ", ShellWord(summary.store));
+  // Forced decisions are in a file of the caller's.
+  return HasShellCommand(config) ? ShellCommand(config) : "this command again, with its --override FILE";
+}
+
+std::string FormatDoublecheck(const RunSummary& summary, const Comparison& comparison) {
+  if (summary.doublecheck == "equal") {
+    return "Doublecheck: a second run in other surroundings did exactly the same.\n";
+  }
+  if (summary.doublecheck == "impossible") return Concat("Doublecheck: ", comparison.text);
+  if (summary.doublecheck != "different") return "";
+  return Concat("Doublecheck: NOT REPRODUCED by a second run in other surroundings.\n", comparison.text,
+                "A node depends on something that gyre does not control: look at what it reads there.\n");
+}
+
+std::string FormatResults(const RunConfig& config, const RunResult& result, const RunSummary& summary,
+                          const Comparison& doublecheck, bool colour, const RunNames& names) {
+  const std::string verdict = absl::AsciiStrToUpper(ToAbsl(ToString(result.valid)));
+  std::string out = Concat("\n", Painted(PaintOf(result.valid), verdict, colour), "  ", config.workload, "\n");
+  const History& history = result.simulation.history;
+  if (const std::optional<Anomaly> doubt = WhyValidMeansLittle(history);
+      result.valid == Validity::kValid && doubt.has_value()) {
+    out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " this says little. ",
+                  EscapeForTerminal(TextOf(*doubt, history, CheckOptionsOf(config))), ".\n");
+  }
+  if (!result.simulation.end_facts.is_null()) {
+    out += Concat("\nThe run ended early, at ", ToString(result.simulation.end), " (", summary.reason,
+                  "): ", Indented(EndInWords(result.simulation.end_facts, WordingOf(config))), "\n");
+  }
+  out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
+  out += Concat("  operations  ", Operations(result, summary), "\n");
+  if (const std::string checker = Checker(result); !checker.empty()) {
+    out += Concat("  checker     ", checker, "\n");
+  }
+  if (const std::string stable = StableLatencies(result); !stable.empty()) {
+    out += Concat("  stable      ", stable, "\n");
+  }
+  if (const std::string assertions = AssertionsText(result); !assertions.empty()) {
+    out += Concat("  assertions  ", assertions, "\n");
+  }
+  out += Concat("  messages    ", Messages(result, summary), "\n");
+  out += Concat("  time        ", Time(summary), "\n");
+  out += Concat("  determinism ", Grade(summary), "\n\n");
+  out += FormatDoublecheck(summary, doublecheck);
+  if (!summary.store.empty()) {
+    out += WhereToLook(config, result, names.latest.empty() ? summary.store : names.latest, names, colour);
+  } else if (!names.keep.empty()) {
+    out += Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
+  }
+  const std::string replay = EscapeForTerminal(names.again.empty() ? HowToReplay(config, summary) : names.again);
+  out += Concat("Seed ", ToString(SeedOf(config)), ". Replay: ", Painted(Paint::kStrong, replay, colour), "\n");
+  return out;
+}
+
+}  // namespace gyre

@@ -1,0 +1,168 @@
+#include "tools/explain/sweep_report.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kColumns = 160;
+
+struct StatusWord {
+  ExitStatus status;
+  const char* word;
+};
+// In the order of the summary.
+constexpr StatusWord kStatusWords[] = {{ExitStatus::kValid, "valid"},
+                                       {ExitStatus::kInvalid, "invalid"},
+                                       {ExitStatus::kUnknown, "unknown"},
+                                       {ExitStatus::kNotReproduced, "not reproduced"},
+                                       {ExitStatus::kBug, "ended by a bug in gyre"}};
+
+const char* Word(ExitStatus status) {
+  for (const StatusWord& each : kStatusWords) {
+    if (each.status == status) return each.word;
+  }
+  return "interrupted";
+}
+
+std::string Xml(std::string_view text) {
+  // XML 1.0 does not allow U+FFFE and U+FFFF, not even as character references.
+  return absl::StrReplaceAll(EscapeLines(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\"", "&quot;"},
+                                                 {"\xef\xbf\xbe", "\\ufffe"}, {"\xef\xbf\xbf", "\\uffff"}});
+}
+
+// As GitHub reads the data of a workflow command; a property's value has ':' and ',' escaped too.
+std::string WorkflowData(std::string_view text, bool property) {
+  std::string out = absl::StrReplaceAll(EscapeLines(text), {{"%", "%25"}, {"\r", "%0D"}, {"\n", "%0A"}});
+  return property ? absl::StrReplaceAll(out, {{":", "%3A"}, {",", "%2C"}}) : out;
+}
+
+// " with --p-loss 0.05, which the sweep drew"
+std::string With(const std::string& drawn) {
+  return drawn.empty() ? "" : Concat(" with ", drawn, ", which the sweep drew");
+}
+
+}  // namespace
+
+void SweepReport::Add(const SweepOutcome& outcome) {
+  ++count_;
+  ++by_status_[outcome.status];
+  if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
+  coverage_.Add(outcome.seed, outcome.summary.coverage);
+  if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
+  const bool failed = IsFailure(outcome);
+  const bool is_new = IsNewFailure(outcome);
+  if (is_new) {
+    ++failures_;
+    if (outcome.status == ExitStatus::kUnknown) ++unknown_;
+    status_ = Worst(status_, outcome.status);
+  }
+  if (failed) {
+    Group& group = (is_new ? groups_ : old_groups_)[GroupOf(outcome)];
+    // Seeds end in any order; the smallest one speaks for its group, so that the summary does not depend on it.
+    if (group.count++ == 0 || outcome.seed < group.first_seed.number) {
+      group.first_seed = SeedOf(outcome);
+      group.status = outcome.status;
+      group.text = outcome.text;
+      group.replay = outcome.replay;
+      group.command = outcome.command;
+      group.drawn = outcome.drawn;
+    }
+  }
+  if (!keep_all_) return;
+  cases_.push_back({SeedOf(outcome), outcome.status, outcome.summary.wall_seconds, failed ? GroupOf(outcome) : "",
+                    failed ? outcome.text : "", failed ? outcome.command : "", is_new});
+}
+
+uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
+  const auto found = groups_.find(GroupOf(outcome));
+  return found == groups_.end() ? 0 : found->second.count;
+}
+
+std::string SweepReport::Progress() const {
+  const std::string covered = coverage_.Text();
+  return Concat(failures_, " failures in ", groups_.size(), " groups", covered.empty() ? "" : "; ", covered);
+}
+
+std::string SweepReport::Summary() const {
+  std::vector<std::string> parts;
+  for (const StatusWord& each : kStatusWords) {
+    const auto found = by_status_.find(each.status);
+    if (found != by_status_.end()) parts.push_back(Concat(found->second, " ", each.word));
+  }
+  std::string out = Concat(
+      "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none ended" : absl::StrJoin(parts, ", "),
+      "; ", doublechecked_, " run twice\n");
+  if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
+  if (const std::string unseen = coverage_.Unseen(); count_ > 0 && !unseen.empty()) {
+    out += Concat("faults that no run had: ", unseen, "\n");
+  }
+  if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
+    out += Concat("assertions that no run met:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
+  }
+  if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
+    out += Concat("commands that never succeeded: ", useless, "\n");
+  }
+  for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
+    for (const auto& [name, group] : *groups) {
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for instance seed %s%s: %s\n    %s\n", EscapeForTerminal(name),
+                            since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
+                            With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
+    }
+  }
+  return out + changes_.Summary();
+}
+
+std::string SweepReport::GithubAnnotations(const std::string& workload) const {
+  std::string out;
+  for (const auto& [name, group] : groups_) {
+    const std::string title =
+        Concat("gyre ", workload, ": ", name, group.count > 1 ? Concat(" in ", group.count, " seeds") : "");
+    const std::string text =
+        Concat("seed ", ToString(group.first_seed), ": ", group.text, "\nReplay: ", group.command);
+    out += Concat(group.status == ExitStatus::kUnknown ? "::warning" : "::error", " title=", WorkflowData(title, true),
+                  "::", WorkflowData(text, false), "\n");
+  }
+  return out;
+}
+
+std::string SweepReport::JUnit(const std::string& workload) const {
+  CHECK(keep_all_);
+  std::vector<Case> cases = cases_;
+  std::sort(cases.begin(), cases.end(), [](const Case& a, const Case& b) { return a.seed.number < b.seed.number; });
+  std::string out = absl::StrFormat(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"gyre %s\" tests=\"%d\" failures=\"%d\">\n",
+      Xml(workload), count_, failures_);
+  for (const Case& each : cases) {
+    absl::StrAppendFormat(&out, "  <testcase classname=\"gyre.%s\" name=\"seed %s\" time=\"%.3f\"", Xml(workload),
+                          ToString(each.seed), each.wall_seconds);
+    if (each.status == ExitStatus::kValid) {
+      out += Concat("/>\n");
+      continue;
+    }
+    if (!each.is_new) {
+      absl::StrAppendFormat(&out, ">\n    <skipped message=\"fails as before: %s\"/>\n  </testcase>\n", Xml(each.text));
+      continue;
+    }
+    absl::StrAppendFormat(&out, ">\n    <failure type=\"%s\" message=\"%s\">%s</failure>\n  </testcase>\n",
+                          Xml(each.group), Xml(each.text), Xml(each.command));
+  }
+  return out + "</testsuite>\n";
+}
+
+std::string FormatFailure(const SweepOutcome& outcome) {
+  const char* const word =
+      outcome.against.has_value() ? NameOf(ChangeBetween(*outcome.against, EndOf(outcome))) : Word(outcome.status);
+  return absl::StrFormat("seed %s  %s  %s%s: %s\n  %s\n", ToString(SeedOf(outcome)), word,
+                         EscapeForTerminal(GroupOf(outcome)), With(outcome.drawn),
+                         Shortened(EscapeForTerminal(outcome.text), kColumns), outcome.replay);
+}
+
+}  // namespace gyre

@@ -1,0 +1,85 @@
+// What a sweep, or a test of several seeds, has seen: counts, failures in groups by anomaly with one replay command
+// each, and the reports made of them. One thread. Memory: a few words a seed when `keep_all`, else only the groups.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/rules.h"
+#include "tools/base/exit_status.h"
+#include "tools/base/option.h"
+#include "tools/run/summary.h"
+#include "tools/search/sweep/baseline.h"
+#include "tools/search/sweep/coverage.h"
+#include "tools/search/sweep/outcome.h"
+
+namespace gyre {
+
+class SweepReport {
+ public:
+  // `keep_all` for JUnit, which names every seed.
+  explicit SweepReport(bool keep_all) : keep_all_(keep_all) {}
+
+  void Add(const SweepOutcome& outcome);
+  // Coverage of the runs so far. Its Expect takes the faults that could occur.
+  SweepCoverage& coverage() { return coverage_; }
+  uint64_t count() const { return count_; }
+  // New ones.
+  uint64_t failures() const { return failures_; }
+  // The same without the seeds whose verdict is unknown.
+  uint64_t definite_failures() const { return failures_ - unknown_; }
+  // New failures so far of the group that `outcome` is of.
+  uint64_t GroupSize(const SweepOutcome& outcome) const;
+  // The worst of the new failures; kValid at first.
+  ExitStatus status() const { return changes_.SayNothing() ? Worst(status_, ExitStatus::kUnknown) : status_; }
+
+  // "3 failures in 2 groups; 41 orders of messages (2 new in the last 100 seeds), faults: loss"
+  std::string Progress() const;
+  // The lines at the end of a sweep.
+  std::string Summary() const;
+  // GitHub's annotations: a line for each group of failures.
+  std::string GithubAnnotations(const std::string& workload) const;
+  // A JUnit report: a test case for each seed. REQUIRES: keep_all.
+  std::string JUnit(const std::string& workload) const;
+
+ private:
+  struct Group {
+    uint64_t count = 0;
+    Seed first_seed;
+    ExitStatus status = ExitStatus::kUnknown;
+    std::string text;
+    std::string replay;
+    std::string command;
+    std::string drawn;
+  };
+  struct Case {
+    Seed seed;
+    ExitStatus status;
+    double wall_seconds;
+    std::string group;  // of failures
+    std::string text;
+    std::string command;
+    bool is_new;
+  };
+
+  const bool keep_all_;
+  uint64_t count_ = 0;
+  uint64_t failures_ = 0;
+  uint64_t unknown_ = 0;  // among those
+  uint64_t doublechecked_ = 0;
+  ExitStatus status_ = ExitStatus::kValid;
+  SweepCoverage coverage_;
+  std::map<ExitStatus, uint64_t> by_status_;
+  std::map<std::string, Group> groups_;
+  std::map<std::string, Group> old_groups_;  // of failures that the old program has, too
+  ChangedSeeds changes_;
+  std::vector<Case> cases_;
+};
+
+// "seed 17  invalid  lost: element 14 ..." and the replay command below: what is printed when a seed fails.
+std::string FormatFailure(const SweepOutcome& outcome);
+
+}  // namespace gyre

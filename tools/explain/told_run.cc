@@ -1,0 +1,177 @@
+#include "tools/explain/told_run.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/history/history_files.h"
+#include "tools/explain/story/cause_story.h"
+#include "tools/explain/story/story_json.h"
+#include "tools/explain/story/tellers.h"
+#include "tools/explain/words/findings.h"
+#include "tools/run/run_files.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMostStories = 20;
+constexpr char kStoryFile[] = "/story.json";
+
+std::string TextIn(const Json& json, std::string_view member) {
+  const Json* value = json.Find(member);
+  return value != nullptr && value->is_string() ? value->AsString() : "";
+}
+
+const Json::Array& ListIn(const Json& json, std::string_view member) {
+  static const Json::Array* const none = new Json::Array;
+  const Json* value = json.Find(member);
+  return value != nullptr && value->is_array() ? value->AsArray() : *none;
+}
+
+Anomaly AnomalyIn(const Json& json) {
+  const Json* witness = json.Find("witness");
+  return {TextIn(json, "kind"), witness == nullptr ? Json() : *witness};
+}
+
+RunFinding FindingIn(const Json& json) {
+  const Json* time = json.Find("time");
+  const Json* invalidates = json.Find("invalidates");
+  const Json* facts = json.Find("facts");  // earlier releases wrote none
+  RunFinding finding;
+  finding.time = Instant(time != nullptr && time->is_int() ? time->AsInt() : 0);
+  finding.node = TextIn(json, "node");
+  finding.kind = TextIn(json, "kind");
+  finding.facts = facts != nullptr ? *facts : Said(TextIn(json, "text"));
+  finding.invalidates = invalidates == nullptr || !invalidates->is_bool() || invalidates->AsBool();
+  return finding;
+}
+
+// From cause.json or pauses.json. NotFound: nobody has looked for one.
+absl::StatusOr<Cause> ReadCause(const std::string& directory, const NodeConfig* lone_test = nullptr) {
+  const std::string path = Concat(directory, "/", lone_test != nullptr ? kPausesFile : kCauseFile);
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok()) return text.status();
+  const absl::StatusOr<Json> json = ParseJson(*text);
+  absl::StatusOr<Cause> cause = !json.ok()             ? json.status()
+                                : lone_test != nullptr ? PausesFromJson(*json, lone_test->workspace->directory)
+                                                       : CauseFromJson(*json);
+  if (cause.ok()) return cause;
+  return absl::DataLossError(
+      Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
+}
+
+// The failure that has an explanation is the easiest to read, so it comes first.
+void PutCauseFirst(const Cause& cause, ToldRun* told) {
+  std::vector<Story>& stories = told->stories;
+  if (stories.empty()) return;
+  if (cause.pauses.has_value()) return AddCause(cause, *told->evidence, stories.data());
+  if (stories[0].kind != cause.anomaly) return;
+  const auto rank = [&](const Story& story) {
+    const bool is_other = story.kind != cause.anomaly || story.subject != cause.subject || story.moments.empty();
+    return is_other ? Instant::Max() : story.moments.back().time;
+  };
+  const auto first = std::min_element(stories.begin(), stories.end(),
+                                      [&](const Story& a, const Story& b) { return rank(a) < rank(b); });
+  std::rotate(stories.begin(), first, first + 1);
+  AddCause(cause, *told->evidence, stories.data());
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, const Trace* trace,
+                                                 const History* history) {
+  auto told = std::make_unique<ToldRun>();
+  absl::StatusOr<RunRecord> record = ReadRecord(directory);
+  if (!record.ok()) return record.status();
+  told->record = *std::move(record);
+  if (history == nullptr) {
+    absl::StatusOr<History> read = ReadHistory(Concat(directory, "/history.jsonl"));
+    if (!read.ok()) return read.status();
+    told->history = *std::move(read);
+    history = &told->history;
+  }
+  const absl::StatusOr<std::string> text = ReadFile(Concat(directory, "/results.json"));
+  if (!text.ok()) return text.status();
+  const absl::StatusOr<Json> results = ParseJson(*text);
+  if (!results.ok()) {
+    return absl::DataLossError(Concat(directory, "/results.json is damaged: ", results.status().message()));
+  }
+
+  if (trace == nullptr) {
+    absl::StatusOr<std::unique_ptr<Trace>> built = ReadTrace(Concat(directory, "/", kJournalFile));
+    if (built.ok()) told->trace = *std::move(built);
+    trace = told->trace.get();
+  }
+  told->evidence = std::make_unique<Evidence>(told->record.config, *history, trace, directory);
+  std::vector<Story>& stories = told->stories;
+  std::vector<RunFinding> findings;
+  for (const Json& json : ListIn(*results, "findings")) findings.push_back(FindingIn(json));
+  for (const Json& anomaly : ListIn(*results, "anomalies")) {
+    if (stories.size() == kMostStories) break;
+    stories.push_back(TellAnomaly(AnomalyIn(anomaly), TextIn(anomaly, "text"), *told->evidence));
+    TellWhyNoSuccess(findings, *told->evidence, &stories.back());
+  }
+  for (const RunFinding& finding : findings) {
+    if (finding.invalidates && stories.size() < kMostStories) {
+      stories.push_back(TellFinding(finding, *told->evidence));
+    }
+  }
+  const RunSummary& summary = told->record.result;
+  if (stories.empty() && summary.valid != Validity::kValid) {
+    const Json* facts = results->Find("end");
+    const RunFinding end{Instant() + summary.virtual_time, "", summary.anomaly,
+                         facts != nullptr ? *facts : Said(summary.text)};
+    stories.push_back(TellFinding(end, *told->evidence));
+  }
+  std::stable_partition(stories.begin(), stories.end(),
+                        [&](const Story& story) { return story.kind == summary.anomaly; });
+  const absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
+  if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
+  if (cause.ok()) PutCauseFirst(*cause, told.get());
+  return told;
+}
+
+absl::StatusOr<std::string> StoriesOf(const std::string& directory, const Trace* trace, const History* history) {
+  absl::StatusOr<std::string> stored = StoredStoriesOf(directory);
+  if (stored.ok()) return stored;
+  const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory, trace, history);
+  if (!told.ok()) return told.status();
+  return ToJson((*told)->stories, *(*told)->evidence, directory).Dump();
+}
+
+absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory) {
+  const absl::StatusOr<std::string> text = ReadFile(Concat(directory, kStoryFile));
+  if (!text.ok()) return text.status();
+  absl::StatusOr<Json> stories = ParseJson(*text);
+  if (!stories.ok() || !stories->is_object()) return absl::DataLossError("story.json is damaged");
+  SetDirectory(directory, &*stories);  // a run gets its name when it is whole, and may be copied
+  return stories->Dump();
+}
+
+absl::Status WriteStories(const std::string& directory) {
+  const absl::StatusOr<std::string> stories = StoriesOf(directory);
+  return stories.ok() ? WriteFileAtomically(Concat(directory, kStoryFile), *stories) : stories.status();
+}
+
+absl::Status WriteCause(const std::string& directory, Cause cause) {
+  const absl::StatusOr<Cause> known = ReadCause(directory);
+  if (known.ok() && known->blame.has_value() && !cause.blame.has_value()) return absl::OkStatus();
+  const auto write = [&] { return WriteFileAtomically(Concat(directory, "/", kCauseFile), ToJson(cause).Dump()); };
+  absl::Status written = write();
+  if (written.ok() && !cause.passing_run.empty()) {
+    const absl::StatusOr<std::unique_ptr<ToldRun>> failing = TellRun(directory);
+    const absl::StatusOr<std::unique_ptr<ToldRun>> passing = TellRun(cause.passing_run);
+    if (failing.ok() && passing.ok() && !(*failing)->stories.empty() && (*failing)->stories[0].cause.has_value()) {
+      const Evidence& other = *(*passing)->evidence;
+      cause.passing_picture = ToJson(PassingStory((*failing)->stories[0], *(*failing)->evidence, other), other);
+      written = write();
+    }
+  }
+  if (written.ok() && unlink(Concat(directory, kStoryFile).c_str()) == 0) return WriteStories(directory);
+  return written;
+}
+
+}  // namespace gyre

@@ -1,0 +1,42 @@
+// The stories of a stored run. One thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/history/op.h"
+#include "tools/explain/story/evidence.h"
+#include "tools/explain/story/story.h"
+#include "tools/run/store/run_record.h"
+
+namespace gyre {
+
+struct ToldRun {
+  RunRecord record;
+  History history;                      // if it was not given
+  std::unique_ptr<Trace> trace;  // if it was not given
+  std::unique_ptr<Evidence> evidence;   // borrows the above
+  std::vector<Story> stories;          // what is to be looked at first comes first; none: nothing is wrong
+};
+
+// Of the run in `directory`. Errors name the file that cannot be read. `trace` and `history`: of its files, if the
+// caller has them; they are borrowed. A journal that is missing leaves out what it would tell.
+absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, const Trace* trace = nullptr,
+                                                 const History* history = nullptr);
+
+// All stories of the run in `directory`, as the web page takes them (story_json.h). They are read from its story.json,
+// if it has one. `trace` and `history` as above.
+absl::StatusOr<std::string> StoriesOf(const std::string& directory, const Trace* trace = nullptr,
+                                      const History* history = nullptr);
+// The same only from that file. NotFound: there is none.
+absl::StatusOr<std::string> StoredStoriesOf(const std::string& directory);
+// Writes that file: for runs whose stories take so long that a page should not wait for them.
+absl::Status WriteStories(const std::string& directory);
+
+// Writes the cause.json of the run in `directory`, with a picture of the run that passes. A cause that was named before
+// is not replaced by a mere moment, as a search that was cut short finds one.
+absl::Status WriteCause(const std::string& directory, Cause cause);
+
+}  // namespace gyre

@@ -1,0 +1,132 @@
+// The verdict of a run, from its history and from how its nodes behaved (run.h).
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/strip.h"
+#include "checkers/availability.h"
+#include "checkers/compose.h"
+#include "checkers/exceptions.h"
+#include "checkers/net.h"
+#include "checkers/stats.h"
+#include "sim/base/check.h"
+#include "tools/run/run.h"
+#include "workloads/registry.h"
+
+namespace gyre {
+namespace {
+
+bool KeepsClients(std::string_view workload) {
+  const WorkloadRow* row = FindWorkload(workload);
+  WorkloadOptions options;
+  options.nodes = {"n1"};
+  return row != nullptr && row->make(options).client.reusable;
+}
+
+MessageCounts CountsOf(const NetCounts& counts) { return {counts.send, counts.recv, counts.messages}; }
+
+// The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.
+Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation) {
+  const CheckOptions options = CheckOptionsOf(config);
+  const History& history = simulation.history;
+  const NetTraffic traffic{CountsOf(simulation.net.all), CountsOf(simulation.net.clients),
+                           CountsOf(simulation.net.servers)};
+  const AvailabilityGoal goal = *ParseAvailability(config.availability);
+  Verdict workload = JudgeHistory(config, history);
+  Settle(&workload);
+  std::optional<Anomaly> doubt = workload.doubt;
+  std::vector<Anomaly> anomalies = workload.anomalies;
+  workload.anomalies.clear();
+  Verdict all = Compose({{"stats", CheckStats(history, options)},
+                         {"availability", CheckAvailability(history, goal, options.parity)},
+                         {"exceptions", CheckExceptions(history)},
+                         {"net", CheckNet(history, traffic)},
+                         {"workload", std::move(workload)}});
+  anomalies.insert(anomalies.end(), all.anomalies.begin(), all.anomalies.end());
+  all.anomalies = std::move(anomalies);
+  all.doubt = std::move(doubt);
+  return all;
+}
+
+// The verdict from the end of the run and from the findings, regardless of the history.
+Validity ValidityOf(const SimulationResult& simulation) {
+  Validity valid = Validity::kValid;
+  switch (simulation.reason) {
+    case EndReason::kCompleted:
+      break;
+    case EndReason::kSetupFailed:
+      valid = Validity::kInvalid;
+      break;
+    case EndReason::kMessageLimit:
+    case EndReason::kMessageStorm:  // a finding has already made the run invalid
+    case EndReason::kLivelock:
+    case EndReason::kStuck:
+    case EndReason::kInterrupted:
+      valid = Validity::kUnknown;
+      break;
+  }
+  for (const RunFinding& finding : simulation.findings) {
+    if (finding.invalidates) valid = Validity::kInvalid;
+  }
+  return valid;
+}
+
+Json AssertionsOf(const SimulationResult& simulation) {
+  Json::Array assertions;
+  for (const AssertionSeen& seen : simulation.coverage.assertions) {
+    assertions.push_back(Json::ObjectOf(
+        {{"kind", seen.kind}, {"message", seen.message}, {"place", seen.place}, {"met", seen.met}}));
+  }
+  return assertions;
+}
+
+}  // namespace
+
+CheckOptions CheckOptionsOf(const RunConfig& config) {
+  CheckOptions options;
+  options.parity = config.parity == "maelstrom" ? Parity::kMaelstrom : Parity::kOurs;
+  options.nodes = AskedNodes(config);
+  // Reports name the service, not its adapter.
+  if (FindNode(config.nodes, NodeConfig::Role::kAdapter) != nullptr) {
+    for (std::string& node : options.nodes) node = std::string(absl::StripSuffix(node, kAdapterEnding));
+  }
+  options.keeps_clients = KeepsClients(config.workload);
+  options.concurrency = config.concurrency;
+  options.availability_asked = !config.availability.empty();
+  options.consistency_models = config.consistency_models;
+  options.fifo = config.queue_order == "fifo";
+  options.exclusive_lock = config.lock_promise == "exclusion";
+  return options;
+}
+
+Verdict JudgeHistory(const RunConfig& config, const History& history) {
+  const WorkloadRow* row = FindWorkload(config.workload);
+  CHECK_THAT(row != nullptr, config.workload);
+  return row->check(history, CheckOptionsOf(config));
+}
+
+void CheckResult(const RunConfig& config, RunResult* result) {
+  const SimulationResult& simulation = result->simulation;
+  Verdict verdict = JudgeRun(config, simulation);
+  const Validity of_nodes = ValidityOf(simulation);
+  // A run that ended early has a partial history: the operations that checkers miss might have come later.
+  if (of_nodes == Validity::kUnknown) verdict.valid = Validity::kUnknown;
+  // A finding, or the checker of test commands, explains better why no operation succeeded.
+  if (verdict.valid == Validity::kUnknown && (of_nodes == Validity::kInvalid || config.workload == kCommandsWorkload)) {
+    std::erase_if(verdict.anomalies, [](const Anomaly& anomaly) { return anomaly.kind == "no-success"; });
+  }
+  result->valid = Merge(verdict.valid, of_nodes);
+  for (const RunFinding& finding : simulation.findings) {
+    if (finding.casts_doubt) result->valid = Merge(result->valid, Validity::kUnknown);
+  }
+  result->anomalies = std::move(verdict.anomalies);
+  result->doubt = std::move(verdict.doubt);
+  Json& results = result->results = std::move(verdict.details);
+  results.Set("anomalies", Json::Array());
+  results.Set("findings", Json::Array());
+  if (!simulation.end_facts.is_null()) results.Set("end", simulation.end_facts);
+  if (!simulation.coverage.assertions.empty()) results.Set("assertions", AssertionsOf(simulation));
+  if (!result->extra_members.is_null()) results.Set("extra-members", result->extra_members);
+  results.Set("valid?", ToJson(result->valid));
+}
+
+}  // namespace gyre

@@ -1,0 +1,92 @@
+#include "tools/run/run.h"
+#include "tools/search/cause/delivery_gap.h"
+#include "tools/trace/operation.h"
+
+#include <algorithm>
+
+
+namespace gyre {
+namespace {
+
+// Whether `element` is anywhere in the JSON but in the numbers of requests; `text` is how it reads there, as a name or
+// within a string.
+bool Contains(const Json& json, const Json& element, const std::string& text) {
+  if (json == element) return true;
+  if (json.is_string()) return json.AsString().find(text) != std::string::npos;
+  if (json.is_array()) {
+    const Json::Array& parts = json.AsArray();
+    return std::any_of(parts.begin(), parts.end(), [&](const Json& part) { return Contains(part, element, text); });
+  }
+  if (!json.is_object()) return false;
+  const Json::Object& members = json.AsObject();
+  return std::any_of(members.begin(), members.end(), [&](const auto& member) {
+    if (member.first == "msg_id" || member.first == "in_reply_to") return false;
+    return member.first.find(text) != std::string::npos || Contains(member.second, element, text);
+  });
+}
+
+bool Carries(std::string_view body, const Json& element, const std::string& text) {
+  if (body.find(text) == std::string_view::npos) return false;  // most of them, which need not be parsed
+  const absl::StatusOr<Json> json = ParseJson(body);
+  return json.ok() && Contains(*json, element, text);
+}
+
+// The node that answered the read which missed the element.
+std::string WhoMissedIt(const Json& witness, const RunConfig& config, const History& history) {
+  const Json* read = witness.Find("missed-by");
+  if (read == nullptr || !read->is_array() || read->AsArray().empty()) return "";
+  return OperationAt(history, static_cast<size_t>(read->AsArray()[0].AsInt()), CheckOptionsOf(config)).node;
+}
+
+std::optional<DeliveryGap> WhyLost(const Json& witness, const RunConfig& config, const History& history,
+                                   const Trace& trace) {
+  const Json* element = witness.Find("element");
+  if (element == nullptr || trace.has_packets) return std::nullopt;  // whose bytes are the nodes' own matter
+  const std::string text = element->Dump();
+  const uint32_t reader = trace.EndpointOf(WhoMissedIt(witness, config, history));
+  const auto rank = [&](const TraceMessage& m) { return std::pair(m.to != reader, m.end_position); };
+  DeliveryGap::Kind otherwise = DeliveryGap::Kind::kNoGossip;
+  bool was_sent = false;
+  const TraceMessage* lost = nullptr;
+  BodyReader bodies(trace);
+  for (size_t i = 0; i < trace.messages.size(); ++i) {
+    const TraceMessage& m = trace.messages[i];
+    if (!trace.IsServer(m.from) || trace.IsClient(m.to)) continue;
+    otherwise = DeliveryGap::Kind::kNeverSent;
+    if (!Carries(bodies.Read(i).value_or(""), *element, text)) continue;
+    // Then it was not the network that kept the element from that node.
+    if (m.fate == Fate::kTaken && m.to == reader) return std::nullopt;
+    was_sent = true;
+    if (m.fate == Fate::kLost && (lost == nullptr || rank(m) < rank(*lost))) lost = &m;
+  }
+  if (lost != nullptr) {
+    return DeliveryGap{DeliveryGap::Kind::kLost, trace.endpoints[lost->from].name, trace.endpoints[lost->to].name,
+                       Instant(lost->ended), trace.reasons[lost->lost]};
+  }
+  if (was_sent || ServerNames(config.nodes).size() == 1) return std::nullopt;
+  return DeliveryGap{otherwise};
+}
+
+// Whether nodes were silent after the setup, in which they answer init.
+bool WereSilent(const Trace& trace) {
+  const auto begun = std::find_if(trace.events.begin(), trace.events.end(), [](const TraceEvent& event) {
+    return event.kind == TraceEvent::Kind::kPhase && event.text != "setup";
+  });
+  return trace.damage.empty() && std::none_of(trace.messages.begin(), trace.messages.end(), [&](const TraceMessage& m) {
+           return begun != trace.events.end() && m.position > begun->position &&
+                  (m.is_packet || trace.IsServer(m.from));
+         });
+}
+
+}  // namespace
+
+bool MayHaveDeliveryGap(const Anomaly& anomaly) { return anomaly.kind == "lost" || anomaly.kind == "no-success"; }
+
+Cause FindDeliveryGap(const Anomaly& anomaly, const RunConfig& config, const History& history, const Trace& trace) {
+  Cause cause;
+  if (anomaly.kind == "lost") cause.gap = WhyLost(anomaly.witness, config, history, trace);
+  if (anomaly.kind == "no-success" && WereSilent(trace)) cause.gap = {DeliveryGap::Kind::kNoResponses};
+  return cause;
+}
+
+}  // namespace gyre

@@ -1,0 +1,75 @@
+// The reader and the writer of pauses.json (cause.h).
+#include <algorithm>
+#include <utility>
+
+#include "tools/search/cause/cause.h"
+
+namespace gyre {
+namespace {
+
+// In the orders of the enumerations.
+constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
+constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends"};
+
+template <typename Kind, size_t kCount>
+bool ReadKind(const Json& json, const char* const (&names)[kCount], Kind* kind) {
+  const Json* name = json.is_object() ? json.Find("kind") : nullptr;
+  const auto* found = std::find_if(names, names + kCount, [&](const char* n) { return name && *name == Json(n); });
+  *kind = static_cast<Kind>(found - names);
+  return found != names + kCount;
+}
+
+int64_t IntegerIn(const Json& json, const char* name) {
+  const Json* value = json.Find(name);
+  return value != nullptr && value->is_int() ? value->AsInt() : 0;
+}
+
+std::string StringIn(const Json& json, const char* name) {
+  const Json* value = json.Find(name);
+  return value != nullptr && value->is_string() ? value->AsString() : "";
+}
+
+}  // namespace
+
+Json ToJson(const PauseCause& cause) {
+  Json::Array events;
+  for (const ThreadEvent& event : cause.events) {
+    events.push_back(Json::ObjectOf({{"kind", kEventNames[static_cast<size_t>(event.kind)]},
+                                     {"time_ns", event.time},
+                                     {"span_ns", event.span},
+                                     {"thread", int64_t{event.thread}},
+                                     {"name", event.name},
+                                     {"file", event.line.file},
+                                     {"line", event.line.number},
+                                     {"function", event.line.function},
+                                     {"call", event.call}}));
+  }
+  return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
+                         {"seeds", cause.seeds},
+                         {"is_smallest", cause.is_smallest},
+                         {"events", std::move(events)}});
+}
+
+absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& directory) {
+  Cause whole;
+  PauseCause& cause = whole.pauses.emplace();
+  cause.directory = directory;
+  const Json* events = ReadKind(json, kCauseNames, &cause.kind) ? json.Find("events") : nullptr;
+  if (events == nullptr || !events->is_array()) return absl::DataLossError("its kind or its events are missing");
+  cause.seeds = static_cast<uint64_t>(IntegerIn(json, "seeds"));
+  cause.is_smallest = json.Find("is_smallest") != nullptr && *json.Find("is_smallest") == Json(true);
+  for (const Json& each : events->AsArray()) {
+    ThreadEvent::Kind kind{};
+    if (!ReadKind(each, kEventNames, &kind)) return absl::DataLossError("an event has an unknown kind");
+    cause.events.push_back({kind,
+                            IntegerIn(each, "time_ns"),
+                            IntegerIn(each, "span_ns"),
+                            static_cast<uint32_t>(IntegerIn(each, "thread")),
+                            StringIn(each, "name"),
+                            {StringIn(each, "file"), IntegerIn(each, "line"), StringIn(each, "function")},
+                            StringIn(each, "call")});
+  }
+  return whole;
+}
+
+}  // namespace gyre

@@ -1,0 +1,28 @@
+#include "tools/search/sweep/outcome.h"
+
+namespace gyre {
+
+std::string GroupOf(const SweepOutcome& outcome) {
+  if (outcome.status == ExitStatus::kBug) return "internal-error";
+  if (outcome.status == ExitStatus::kNotReproduced) return "not-reproduced";
+  const RunSummary& summary = outcome.summary;
+  if (summary.anomaly.empty()) return std::string(ToString(summary.valid));
+  return NameOfFailure(summary);
+}
+
+SeedEnd EndOf(const SweepOutcome& outcome) { return {outcome.status, IsFailure(outcome) ? GroupOf(outcome) : ""}; }
+
+bool IsNewFailure(const SweepOutcome& outcome) { return IsFailure(outcome) && outcome.against != EndOf(outcome); }
+
+std::string ToJsonLine(const SweepOutcome& outcome) {
+  Json json = ToJsonWithCoverage(outcome.summary);
+  json.Set("rules", outcome.rules);
+  json.Set("status", static_cast<int>(outcome.status));
+  if (IsFailure(outcome)) json.Set("replay", outcome.replay);
+  if (outcome.status == ExitStatus::kBug) json.Set("text", outcome.text);
+  if (outcome.against.has_value()) json.Set("against", ToJson(*outcome.against));
+  if (!outcome.files.is_null()) json.Set("files", outcome.files);
+  return json.Dump() + "\n";
+}
+
+}  // namespace gyre

@@ -1,0 +1,65 @@
+#include "tools/trace/faults.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "sim/faults/some_nodes.h"
+
+namespace gyre {
+namespace {
+
+// A restarted node is not paused, so a pause is over when the last of its nodes has died.
+void EndPauseByDeaths(const Trace& trace, FaultSpan* span) {
+  std::vector<uint32_t> paused;
+  for (const std::string& name : NamesIn(span->fault)) paused.push_back(trace.EndpointOf(name));
+  for (const TraceEvent& event : trace.events) {
+    if (event.kind != TraceEvent::Kind::kDeath || event.time < span->from) continue;
+    if (std::erase(paused, event.node) > 0 && paused.empty()) span->to = std::min(span->to, event.time);
+  }
+}
+
+}  // namespace
+
+Fault AsApplied(Fault fault, Instant time, const History& history) {
+  if (fault.kind != kLeaders || fault.details.Find(kNodes) == nullptr) return fault;
+  const std::vector<Op>& ops = history.ops();
+  auto op = std::partition_point(ops.begin(), ops.end(), [&](const Op& each) { return each.time < time; });
+  for (; op != ops.end() && op->time == time; ++op) {
+    // The nemesis records the outcome for each affected node: {"n1": "paused"}.
+    if (op->process != kNemesis || op->f.text() != fault.f || !op->value.is_object()) continue;
+    Json::Array nodes;
+    for (const auto& [node, outcome] : op->value.AsObject()) nodes.emplace_back(node);
+    fault.details.Set(kNodes, std::move(nodes));
+    break;
+  }
+  return fault;
+}
+
+std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const History& history, const Trace* trace) {
+  const Instant main_start = trace == nullptr ? Instant() : trace->main_start;
+  const Instant end = trace == nullptr ? Instant::Max() : Instant(trace->end);
+  std::vector<FaultSpan> spans;
+  std::map<std::string, std::vector<size_t>> open;  // by the name of the nemesis
+  for (const Fault& fault : plan) {
+    const NemesisAct* act = FindNemesisAct(fault.f);
+    const Instant time = main_start + fault.at;
+    if (act == nullptr || time > end) continue;
+    const Nemesis& nemesis = NemesisOf(*act);
+    if (act != &nemesis.begin) {
+      for (const size_t span : std::exchange(open[nemesis.name], {})) spans[span].to = time;
+      continue;
+    }
+    Fault applied = AsApplied(fault, time, history);
+    const Json* nodes = applied.details.Find(kNodes);
+    if (nodes != nullptr && nodes->AsArray().empty()) continue;
+    open[nemesis.name].push_back(spans.size());
+    spans.push_back({time, end, nemesis.name, std::move(applied)});
+  }
+  for (FaultSpan& span : spans) {
+    if (trace != nullptr && span.fault.f == "pause") EndPauseByDeaths(*trace, &span);
+  }
+  return spans;
+}
+
+}  // namespace gyre

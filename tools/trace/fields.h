@@ -1,0 +1,35 @@
+// Fields: the named numbers and words of a message or a log line, found without knowledge of the program. Pure
+// functions, any thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/json.h"
+
+namespace gyre {
+
+// A field.
+struct NamedValue {
+  std::string name;  // "term"; of a nested member "counts.n2", of a list's length "#entries"
+  uint64_t id = 0;   // hash of the name
+  Json value;        // an integer, a short string or a boolean
+};
+
+struct Utterance {
+  std::string type;  // a message's type, or a log line with its numbers left out
+  std::vector<NamedValue> fields;
+  uint64_t content = 0;  // hash of all but msg_id and in_reply_to: equal for a request that is sent again
+  int64_t msg_id = -1;
+
+  // nullptr if it has no such field.
+  const NamedValue* Find(std::string_view name) const;
+};
+
+Utterance UtteranceOfBody(std::string_view body);
+// A number is named by the word before it: "leads term 3" has the field term. Dates, addresses and ids are no fields.
+Utterance UtteranceOfLine(std::string_view line);
+
+}  // namespace gyre

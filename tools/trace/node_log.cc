@@ -1,0 +1,91 @@
+#include "tools/trace/node_log.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "sim/base/file.h"
+#include "tools/trace/log_line.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kShapeBytes = 48;
+
+// A line without its words that have digits, and only its beginning: "leader of term 32" is like "leader of term 7".
+std::string ShapeOfLine(std::string_view text) {
+  std::string shape;
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(text.substr(0, 4 * kShapeBytes)), ' ')) {
+    const bool has_digit = std::any_of(word.begin(), word.end(), [](char c) { return c >= '0' && c <= '9'; });
+    absl::StrAppend(&shape, has_digit ? "#" : word, " ");
+    if (shape.size() > kShapeBytes) break;
+  }
+  return shape;
+}
+
+struct Written {
+  int64_t time = 0;
+  uint64_t offset = 0;
+};
+
+// The lines of <node>.times.
+std::vector<Written> ReadTimes(const std::string& path) {
+  std::vector<Written> all;
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok()) return all;
+  for (const absl::string_view line : absl::StrSplit(*text, '\n', absl::SkipEmpty())) {
+    const std::pair<absl::string_view, absl::string_view> parts = absl::StrSplit(line, absl::MaxSplits(' ', 1));
+    Written written;
+    if (!absl::SimpleAtoi(parts.first, &written.time) || !absl::SimpleAtoi(parts.second, &written.offset)) return all;
+    all.push_back(written);
+  }
+  return all;
+}
+
+void AddLines(const std::string& path, uint32_t node, std::vector<LogLine>* lines) {
+  const std::vector<Written> times = ReadTimes(Concat(path, ".times"));
+  const absl::StatusOr<std::string> log = ReadFile(Concat(path, ".log"));
+  if (!log.ok()) return;
+  size_t at = log->size() > kMostLogRead ? log->size() - kMostLogRead : 0;
+  if (at > 0) at = std::min(log->find('\n', at), log->size() - 1) + 1;
+  size_t next = 0;  // of `times`
+  while (at < log->size()) {
+    const size_t end = std::min(log->find('\n', at), log->size());
+    while (next < times.size() && times[next].offset <= at) ++next;
+    if (end > at) {
+      const int64_t time = next == 0 ? 0 : times[next - 1].time;
+      lines->push_back({Instant(time), node, log->substr(at, end - at), 0});
+    }
+    at = end + 1;
+  }
+}
+
+}  // namespace
+
+std::string AsText(const LogLine& line) { return LogLineInWords(line.text); }
+
+std::vector<LogLine> ReadNodeLogs(const std::string& directory, const std::vector<std::string>& nodes) {
+  std::vector<LogLine> lines;
+  for (uint32_t node = 0; node < nodes.size(); ++node) {
+    AddLines(Concat(directory, "/", nodes[node]), node, &lines);
+  }
+  std::stable_sort(lines.begin(), lines.end(), [](const LogLine& a, const LogLine& b) { return a.time < b.time; });
+  absl::flat_hash_map<uint64_t, uint32_t> alike;  // looked up only
+  std::vector<uint64_t> shapes;
+  shapes.reserve(lines.size());
+  for (LogLine& line : lines) {
+    const std::string text = AsText(line);
+    line.is_known = !MeaningOfLogLine(text).empty();
+    shapes.push_back(Hash64(ShapeOfLine(text)));
+    ++alike[shapes.back()];
+  }
+  for (size_t i = 0; i < lines.size(); ++i) lines[i].alike = alike[shapes[i]];
+  return lines;
+}
+
+}  // namespace gyre

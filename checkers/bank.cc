@@ -13,7 +13,7 @@ namespace {
 
 struct BankRead {
   uint32_t position = 0;
-  std::optional<int64_t> total = 0;  // none: a balance is not a whole number
+  std::optional<int64_t> total = 0;  // nullopt if a balance is not an integer, or the sum overflows
   bool has_debt = false;
 
   void Add(const Json& balance) {

@@ -10,8 +10,8 @@
 namespace gyre {
 
 struct BankOptions {
-  std::optional<int64_t> total = {};  // by default the one that most reads found
-  bool negative_balances = false;     // are allowed
+  std::optional<int64_t> total = {};  // default: the most common total among the reads
+  bool negative_balances = false;     // whether negative balances are allowed
 };
 
 // A read's value is {account: balance} or a list of balances. Keys: valid?, total-amount, read-count, error-count.

@@ -9,7 +9,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kStatus = 1, kPrinted = 2, kFailure = 3;  // places in a completion's value
+constexpr size_t kStatus = 1, kPrinted = 2, kFailure = 3;  // indices into a completion's value
 constexpr int64_t kNs = Seconds(1).ns();
 
 struct CommandCounts {
@@ -63,8 +63,8 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
     verdict.anomalies.push_back(*std::move(unfinished));
   }
   if (verdict.answers == 0) verdict.doubt = std::move(stopped);
-  verdict.missing = "no command has ended";
-  // One from a file may have lost them.
+  verdict.missing = "no command finished";
+  // A simulated run without commands is valid. A history from a file is not, because it may have lost its commands.
   if (commands.empty() && !options.nodes.empty()) verdict.answers = 1;
   Json counts{Json::Object{}};
   for (const auto& [command, count] : commands) {

@@ -1,4 +1,4 @@
-// Commands: the test commands of containers must end with status 0.
+// Commands: the test commands of containers must exit with status 0.
 #pragma once
 
 #include <cstdint>
@@ -11,22 +11,23 @@
 
 namespace gyre {
 
-// Errors of commands without a status: a driver that was killed after the time limit, and a command that had to end.
+// Errors for commands without an exit status. "stopped": a driver was killed after the time limit. "unfinished": a
+// command that must finish timed out.
 inline constexpr char kCommandStopped[] = "stopped";
 inline constexpr char kCommandUnfinished[] = "unfinished";
 
-// Operations are `run` of "node/command"; a completion is [that, status, the end of what the command printed]. A failed
-// command may have a fourth element, its TestFailure (sim/test_failure.h). A run without any operation is valid:
-// nothing was to be run, and the containers lived.
+// Each operation is a `run` of "node/command". Its completion is ["node/command", exit status, end of the output]. A
+// failed command may have a fourth element, its TestFailure (sim/test_failure.h). A run without operations is valid,
+// because it only tests that the containers stay up.
 Verdict CheckCommands(const History& history, const CheckOptions& options);
 
-// An operation of these histories.
+// A parsed `run` operation.
 struct CommandRun {
   std::string_view node;     // the container that ran it
   std::string_view command;  // "first_fill.sh"
-  int64_t status = 0;        // of one that has ended
+  int64_t status = 0;        // exit status; 0 until the command has finished
 };
-// The command of an invocation or completion, whose text it borrows. Empty: an operation of another workload.
+// Parses an invocation or completion. The result borrows from `op`. Returns nullopt for other workloads' operations.
 std::optional<CommandRun> ParseCommandRun(const Op& op);
 
 }  // namespace gyre

@@ -17,7 +17,7 @@ Verdict BeyondRange(uint32_t position) {
   verdict.valid = Validity::kUnknown;
   verdict.details = Json::ObjectOf(
       {{"valid?", ToJson(verdict.valid)},
-       {"error", Concat("the sum of the additions leaves the range of 64 bits at op ", position)}});
+       {"error", Concat("the sum of the additions overflows 64 bits at op ", position)}});
   return verdict;
 }
 

@@ -31,7 +31,7 @@ Verdict CheckEcho(const History& history, const CheckOptions&) {
     if (errors.size() <= kMaxAnomaliesOfAKind) verdict.anomalies.push_back(WrongEcho(history, i));
   }
   if (!errors.empty()) verdict.valid = Validity::kInvalid;
-  verdict.missing = "no echo was answered";
+  verdict.missing = "no echo succeeded";
   verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"errors", std::move(errors)}});
   return verdict;
 }

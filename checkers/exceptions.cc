@@ -29,7 +29,7 @@ Verdict CheckExceptions(const History& history) {
   std::stable_sort(groups.begin(), groups.end(), [](const Group* a, const Group* b) { return a->count > b->count; });
 
   Verdict verdict;
-  verdict.missing = "exceptions are listed, and none of them says whether an answer was right";
+  verdict.missing = "this checker only lists exceptions";
   verdict.details = Json::ObjectOf({{"valid?", true}});
   Json::Array exceptions;
   for (const Group* group : groups) {

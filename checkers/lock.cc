@@ -117,7 +117,7 @@ Verdict LockCheck::Judge() {
   Verdict verdict;
   if (!anomalies_.empty()) verdict.valid = Validity::kInvalid;
   verdict.answers = acquires_;
-  verdict.missing = "nobody got the lock";
+  verdict.missing = "no client acquired the lock";
   verdict.anomalies = std::move(anomalies_);
   verdict.details = Json::ObjectOf(
       {{"valid?", ToJson(verdict.valid)}, {"acquire-count", acquires_}, {"write-count", writes_}});

@@ -88,7 +88,7 @@ Scan ScanCounter(const History& history) {
     if (op.type != OpType::kOk && op.type != OpType::kInfo && !open) continue;
     const int64_t delta = op.value.is_int() ? op.value.AsInt() : 0;
     if (!op.value.is_int() || delta > kMost || delta < -kMost) {
-      scan.trouble = Concat("op ", i, " adds ", Quoted(op.value), ", which is no integer that can be counted with");
+      scan.trouble = Concat("op ", i, " adds ", Quoted(op.value), ", which is not an integer in the supported range");
       return scan;
     }
     scan.subtracts = scan.subtracts || delta < 0;
@@ -98,7 +98,7 @@ Scan ScanCounter(const History& history) {
       uncertain.push_back(delta);
     }
     if (scan.acknowledged > kMost || scan.acknowledged < -kMost) {
-      scan.trouble = Concat("the sum of the additions leaves the range of 64 bits at op ", i);
+      scan.trouble = Concat("the sum of the additions overflows 64 bits at op ", i);
       return scan;
     }
   }
@@ -111,7 +111,7 @@ Scan ScanCounter(const History& history) {
     size_t end = i;
     while (end < uncertain.size() && uncertain[end] == uncertain[i]) ++end;
     if (!Extend(uncertain[i], static_cast<int64_t>(end - i), &scan.acceptable)) {
-      scan.trouble = "too many additions may or may not have happened for their sums to be listed";
+      scan.trouble = "cannot enumerate the possible sums: too many additions have an unknown outcome";
       return scan;
     }
     i = end;
@@ -168,7 +168,7 @@ Verdict CheckPnCounter(const History& history, const CheckOptions&) {
   }
   if (!errors.empty()) verdict.valid = Validity::kInvalid;
   verdict.answers = static_cast<int64_t>(reads.size());
-  verdict.missing = "no read succeeded at the end";
+  verdict.missing = "no final read succeeded";
   verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)},
                                     {"errors", errors.empty() ? Json() : Json(std::move(errors))},
                                     {"final-reads", std::move(reads)},

@@ -173,7 +173,7 @@ class SetFull {
 
   std::string WhyUnknown() const {
     if (scan_.unreadable != History::kNone) {
-      return Concat("the read that completed at op ", scan_.unreadable, " has a value that is no list: ",
+      return Concat("the read that completed at op ", scan_.unreadable, " did not return a list: ",
                           Quoted(history_[scan_.unreadable].value));
     }
     return Concat(WhyNothingWasChecked(), ", so nothing was checked");
@@ -181,7 +181,7 @@ class SetFull {
 
   std::string WhyNothingWasChecked() const {
     if (judged_.empty()) return "nothing was added";
-    if (scan_.reads == 0) return "no read was answered";
+    if (scan_.reads == 0) return "no read succeeded";
     return "no element was ever read, and none was known to be in the set when a read began";
   }
 

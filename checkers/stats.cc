@@ -203,7 +203,7 @@ Verdict CheckStats(const History& history, const CheckOptions& options) {
   // One for all kinds.
   if (all.ok == 0 && verdict.anomalies.size() > 1) verdict.anomalies = {NeverSucceeded("", all_reasons)};
   verdict.answers = judged;
-  verdict.missing = "no operation ended";
+  verdict.missing = "no operation completed";
   Json::Object details = DetailsOfCounts(all, verdict.valid);
   details.emplace_back("by-f", std::move(details_by_f));
   verdict.details = std::move(details);

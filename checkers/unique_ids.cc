@@ -78,7 +78,7 @@ Verdict CheckUniqueIds(const History& history, const CheckOptions&) {
   Verdict verdict;
   if (!duplicates.empty()) verdict.valid = Validity::kInvalid;
   verdict.answers = static_cast<int64_t>(acknowledged.size());
-  verdict.missing = "no id was given";
+  verdict.missing = "no id was generated";
   for (size_t i = 0; i < std::min(duplicates.size(), kMaxAnomaliesOfAKind); ++i) {
     verdict.anomalies.push_back(GivenTwice(history, duplicates[i]));
   }

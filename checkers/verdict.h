@@ -32,7 +32,7 @@ struct Verdict {
   std::optional<Anomaly> doubt;
   // How many answers of the system were compared with what they should be, and what was missing if there were none.
   int64_t answers = 0;
-  std::string missing = "no answer was judged";
+  std::string missing = "no operation returned a result";
 };
 
 // A valid verdict that rests on no answer becomes unknown. An unknown verdict gets its reason as "error" in its

@@ -40,14 +40,14 @@ struct GroupRead {
   uint32_t position = 0;
   JsonSet seen;  // keys
 
-  // A key that it saw and the other did not; nullptr: none.
+  // Returns a key that this read saw and `other` did not, or nullptr.
   const Json* Beyond(const GroupRead& other) const {
     const auto found = std::find_if(seen.begin(), seen.end(), [&](const Json& key) { return !other.seen.count(key); });
     return found == seen.end() ? nullptr : &*found;
   }
 };
 
-// Sets form a chain if each is within the next by size, so neighbours are all that must be compared.
+// Sorted by size, the sets form a chain if each set is a subset of the next. So it is enough to compare neighbours.
 void FindFork(const History& history, std::vector<GroupRead>& reads, ReadTally* tally) {
   std::stable_sort(reads.begin(), reads.end(),
                    [](const GroupRead& a, const GroupRead& b) { return a.seen.size() < b.seen.size(); });
@@ -80,7 +80,7 @@ struct CommentThread {
   std::vector<Event> acknowledged;
   std::vector<Event> reads;
 
-  // The id whose write began last must come after the most others.
+  // Checks only the visible id whose write began last, because that write has the most predecessors.
   void Judge(const History& history, const Event& read, ReadTally* tally) const {
     const JsonSet seen(read.value->AsArray().begin(), read.value->AsArray().end());
     std::optional<Event> last;
@@ -126,7 +126,7 @@ Verdict CheckLongFork(const History& history, const CheckOptions&) {
   }
   ReadTally tally;
   for (auto& [keys, group] : groups) FindFork(history, group, &tally);
-  return std::move(tally).ToVerdict("no group of keys was read twice with something written in it");
+  return std::move(tally).ToVerdict("no group of keys was read twice with a write visible");
 }
 
 Verdict CheckComments(const History& history, bool keyed) {
@@ -144,7 +144,7 @@ Verdict CheckComments(const History& history, bool keyed) {
   for (const auto& [key, thread] : threads) {
     for (const CommentThread::Event& each : thread.reads) thread.Judge(history, each, &tally);
   }
-  return std::move(tally).ToVerdict("no read saw a write that began after another had ended");
+  return std::move(tally).ToVerdict("no read saw a write that began after another write had completed");
 }
 
 Verdict CheckSequential(const History& history, const CheckOptions&) {

@@ -99,7 +99,7 @@ class KafkaHistoryReader {
   void ReadKeys(const Op& op) {
     if (!op.value.is_array()) {
       if (op.value.is_null()) return;
-      Refuse(op, Concat("the keys of an ", op.f.text(), " are a list, not ", ShortQuoted(op.value)));
+      Refuse(op, Concat("the keys of ", op.f.text(), " must be a list, not ", ShortQuoted(op.value)));
       return;
     }
     for (const Json& key : op.value.AsArray()) AddRun(KeyOf(key));
@@ -109,13 +109,13 @@ class KafkaHistoryReader {
   const Json::Array* MicroOperationsOf(const Op& op) {
     if (op.value.is_null()) return nullptr;
     if (!op.value.is_array()) {
-      Refuse(op, Concat("its value is no list of sends and polls: ", ShortQuoted(op.value)));
+      Refuse(op, Concat("its value is not a list of sends and polls: ", ShortQuoted(op.value)));
       return nullptr;
     }
     for (const Json& mop : op.value.AsArray()) {
       const bool named = mop.is_array() && !mop.AsArray().empty() && mop.AsArray()[0].is_string();
       if (named && (mop.AsArray()[0].AsString() == "poll" || mop.AsArray()[0].AsString() == "send")) continue;
-      Refuse(op, Concat("it has something that is neither a send nor a poll: ", ShortQuoted(mop)));
+      Refuse(op, Concat("a micro-operation is neither a send nor a poll: ", ShortQuoted(mop)));
       return nullptr;
     }
     return &op.value.AsArray();
@@ -155,13 +155,13 @@ class KafkaHistoryReader {
       const Json::Array& words = mop.AsArray();
       if (words[0].AsString() != "poll" || words.size() < 2 || words[1].is_null()) continue;
       if (!words[1].is_object()) {
-        Refuse(op, Concat("a poll returns a list of messages for each key, not ", ShortQuoted(words[1])));
+        Refuse(op, Concat("a poll must return a list of messages for each key, not ", ShortQuoted(words[1])));
         return;
       }
       for (const auto& [name, messages] : words[1].AsObject()) {
         const uint32_t key = KeyNamed(name);
         if (!messages.is_array() && !messages.is_null()) {
-          Refuse(op, Concat("a poll returns a list of messages for key ", name, ", not ", ShortQuoted(messages)));
+          Refuse(op, Concat("a poll must return a list of messages for key ", name, ", not ", ShortQuoted(messages)));
           return;
         }
         // One poll has each key once: what it returned is a run as it stands.
@@ -176,7 +176,7 @@ class KafkaHistoryReader {
   void ReadPolled(const Op& op, uint32_t key, const Json::Array& messages, bool in_run) {
     for (const Json& pair : messages) {
       if (!pair.is_array() || pair.AsArray().size() < 2) {
-        Refuse(op, Concat("a polled message is [offset, message], not ", ShortQuoted(pair)));
+        Refuse(op, Concat("a polled message must be [offset, message], not ", ShortQuoted(pair)));
         return;
       }
       const KafkaRecord record{MessageOf(key, pair.AsArray()[1]), OffsetOf(op, pair.AsArray()[0])};
@@ -214,7 +214,7 @@ class KafkaHistoryReader {
   int64_t OffsetOf(const Op& op, const Json& offset) {
     if (offset.is_null()) return kNoOffset;
     const std::optional<int64_t> integer = AsInteger(offset);
-    if (!integer.has_value()) Refuse(op, Concat("an offset is an integer below 2^63, not ", ShortQuoted(offset)));
+    if (!integer.has_value()) Refuse(op, Concat("an offset must be an integer below 2^63, not ", ShortQuoted(offset)));
     return std::max(integer.value_or(kNoOffset), kNoOffset);
   }
 
@@ -242,8 +242,8 @@ class KafkaHistoryReader {
 
   void Refuse(const Op& op, std::string_view why) {
     if (!out_.unreadable.empty()) return;
-    out_.unreadable = Concat("op ", op.index.value(), " (", ToString(op.type), " ", op.f.text(), ") is not as a kafka "
-                             "history has it: ", why);
+    out_.unreadable = Concat("op ", op.index.value(), " (", ToString(op.type), " ", op.f.text(),
+                             ") is not a valid kafka operation: ", why);
   }
 
   struct Other {

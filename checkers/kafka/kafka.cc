@@ -111,7 +111,7 @@ class Judgement {
     for (auto& [type, errors] : by_type) verdict.details.Set(type, std::move(errors));
     Tell(&verdict.anomalies);
     verdict.answers = kafka_.polls_ok;
-    verdict.missing = "no poll was answered";
+    verdict.missing = "no poll succeeded";
     return verdict;
   }
 

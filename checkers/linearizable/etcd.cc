@@ -1,6 +1,6 @@
-// Every write changes the version or revision, so each choice and order of writes that timed out would be a state of
-// its own. But the answers name their revisions: a write without an answer can only have made one that no answered
-// write has made, and matters only up to the last that anybody saw. Both models refuse it elsewhere.
+// Every write changes the version or revision, so each subset and order of timed-out writes would be a distinct state.
+// Responses include their revision, which lets both models prune the search. A timed-out write can only have created a
+// revision that no acknowledged write created. It is also irrelevant after the last revision that any client saw.
 #include "checkers/linearizable/etcd.h"
 
 #include <algorithm>
@@ -16,7 +16,7 @@ namespace etcd_models {
 namespace {
 
 struct Revisions {
-  std::set<int64_t> made;  // by answered writes
+  std::set<int64_t> made;  // revisions created by acknowledged writes
   int64_t last_seen = 0;
 
   void Saw(int64_t revision, bool made_it) {
@@ -38,7 +38,7 @@ class VersionedRegister : public RememberingModel {
     if (Reads(call) && !call.returned) return false;
     const bool has_version = IsPair(call.value) && (First(call.value).is_null() || First(call.value).is_int());
     if (!has_version || !(Reads(call) || call.f == write_ || (call.f == cas_ && IsPair(Second(call.value))))) {
-      return Unreadable("versioned register", call.f, call.value, "read, write or cas of [version, value]");
+      return Unreadable("versioned-register", call.f, call.value, "read, write or cas of [version, value]");
     }
     const Json& version = First(call.value);
     if (Reads(call) && version.is_null() && !KnowsValue(call)) return false;
@@ -67,7 +67,7 @@ class VersionedRegister : public RememberingModel {
   Revisions versions_;
 };
 
-// A value of Go in JSON, where what is missing is zero. Borrows.
+// A borrowed view of a Go value encoded as JSON. Missing fields read as zero values.
 class GoValue {
  public:
   GoValue(const Json& json) : json_(&json) {}
@@ -86,7 +86,7 @@ class GoValue {
   const Json* json_;
 };
 
-// The store while a request changes it. Each request returns whether the response is the one that it would give.
+// A mutable copy of the store. Serve() applies a request and returns whether the recorded response matches the model.
 class Store {
  public:
   explicit Store(GoValue state) : revision_(state["revision"].number()), compacted_(state["compacted"].number()) {
@@ -207,7 +207,7 @@ bool IsKnownRequest(GoValue request) {
     }
   }
   const std::string_view type = request["Type"].text();
-  if (type == "range") return request["Range"]["Key"].json().is_null();  // as before Start and End
+  if (type == "range") return request["Range"]["Key"].json().is_null();  // old reports have Key, not Start and End
   return type == "txn" || type == "leaseGrant" || type == "leaseRevoke" || type == "compact";
 }
 
@@ -218,7 +218,7 @@ class Etcd : public RememberingModel {
     const GoValue request = GoValue(call.value)["request"], response = GoValue(call.value)["response"];
     if (request["Type"].text() == "defragment") return false;
     if (!IsKnownRequest(request)) {
-      return Unreadable("report of etcd", "request", request.json(), "range, txn, leaseGrant, leaseRevoke or compact");
+      return Unreadable("etcd", "request", request.json(), "range, txn, leaseGrant, leaseRevoke or compact");
     }
     if (call.returned) Learn(request, response);
     return call.returned || !Reads(call);
@@ -234,7 +234,7 @@ class Etcd : public RememberingModel {
       wrote = wrote || result["Deleted"].number() > 0;
       LearnValues(result);
     }
-    // Reads at old revisions are not judged, so a wrong one must not rule out a put.
+    // Reads at old revisions are not checked, so an incorrect one must not rule out a put.
     if (request["Range"]["Revision"].number() == 0) LearnValues(response["Range"]);
     revisions_.Saw(response["Revision"].number(), wrote);
     revisions_.Saw(request["Compact"]["Revision"].number(), false);
@@ -246,7 +246,7 @@ class Etcd : public RememberingModel {
     }
   }
 
-  // Whether a request without an answer can have made the revision of this state.
+  // Whether a timed-out request could have created this state's revision.
   bool MayHaveMade(GoValue state) const {
     const int64_t revision = state["revision"].number();
     const auto found = written_.find(revision);
@@ -261,7 +261,7 @@ class Etcd : public RememberingModel {
   bool Apply(const Json& state, const Call& call, Json* next) const override {
     const GoValue request = GoValue(call.value)["request"], response = GoValue(call.value)["response"];
     const int64_t before = GoValue(state)["revision"].number(), answered = response["Revision"].number();
-    // Most trials end here, before the store is copied. A transaction changes nothing without a revision.
+    // Most candidates are rejected here, before the store is copied. A transaction that writes needs a new revision.
     const std::string_view type = request["Type"].text();
     if (answered > 0 && answered != before && answered != before + 1 && type != "compact") return false;
     if (!call.returned && type == "txn" && !revisions_.IsOpen(before + 1)) return false;
@@ -275,7 +275,7 @@ class Etcd : public RememberingModel {
   }
 
   Revisions revisions_;
-  std::map<int64_t, Json> written_;  // by revision: a key and its value, as a read has shown them
+  std::map<int64_t, Json> written_;  // by revision: the key and value that a read returned
 };
 
 }  // namespace

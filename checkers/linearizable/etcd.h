@@ -1,4 +1,4 @@
-// The models by which etcd is tested: Jepsen's, of one key, and that of etcd's robustness tests, of the whole store.
+// Two models of etcd: Jepsen's single-key model, and the whole-store model of etcd's robustness tests.
 #pragma once
 
 #include <memory>
@@ -7,11 +7,11 @@
 
 namespace gyre {
 
-// A register whose values are [version, value]. Each write and cas raises the version by one; null is not known.
+// A register whose values are [version, value]. Each write and cas increments the version. Null means unknown.
 std::unique_ptr<LinearModel> MakeVersionedRegister(const ModelOptions& options);
 
-// Ranges, transactions, leases and compactions of a store that begins empty at revision 1, with values as
-// sim/history/porcupine.h makes them. Of a read at an old revision only the store's revision is judged.
+// Ranges, transactions, leases and compactions on a store that starts empty at revision 1. Values are in the format of
+// sim/history/porcupine.h. For a read at an old revision, only the store's current revision is checked.
 std::unique_ptr<LinearModel> MakeEtcd(const ModelOptions& options);
 
 }  // namespace gyre

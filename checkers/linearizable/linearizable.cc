@@ -75,8 +75,8 @@ class Check {
   bool saw_success() const { return saw_success_; }
   // The observation that was missing, if operations succeeded and none of them is an answer.
   std::string_view missing() const {
-    return saw_silence_ ? "nothing but null was read, which says nothing (--nil-read absent: that there was no value)"
-                        : "no operation succeeded that depends on those before it, such as a read";
+    return saw_silence_ ? "all reads returned null, which matches any value (unless you pass --nil-read absent)"
+                        : "no read or other state-dependent operation succeeded";
   }
 
  private:
@@ -310,7 +310,7 @@ Verdict Check::Judge(bool names_cause) {
       verdict.valid = Validity::kUnknown;
       verdict.details = Json::ObjectOf(
           {{"valid?", ToJson(verdict.valid)},
-           {"error", Concat("gave up after ", outcome.steps, " steps: too many operations were under way at once")}});
+           {"error", Concat("gave up after ", outcome.steps, " steps: too many concurrent operations")}});
       return verdict;
     case LinearOutcome::Answer::kNot:
       break;

@@ -324,8 +324,8 @@ Verdict QueueCheck::Judge() {
   if (!anomalies_.empty()) verdict.valid = Validity::kInvalid;
   std::string error;
   if (anomalies_.empty() && options_.parity == Parity::kOurs && missing_.size() > unanswered_.size()) {
-    error = Concat(missing_.size(), " elements never came out, and the queue was not found empty after them: nobody "
-                                    "knows whether they are lost");
+    error = Concat(missing_.size(), " elements were never dequeued, but no later dequeue found the queue empty, so "
+                                    "they may or may not be lost");
   }
   if (!error.empty()) verdict.valid = Validity::kUnknown;
   verdict.anomalies = std::move(anomalies_);

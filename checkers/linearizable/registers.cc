@@ -26,7 +26,7 @@ class RegisterModel : public LinearModel {
       return Number({Effect::kWrite, NumberOf(value), 0});
     }
     if (f != cas_ || !value.is_array() || value.AsArray().size() != 2) {
-      return absl::InvalidArgumentError(Concat("a register has no ", f.text(), " of ", Quoted(value),
+      return absl::InvalidArgumentError(Concat("the register model does not support ", f.text(), " of ", Quoted(value),
                                                "; expected read, write of a value, or cas of [from, to]"));
     }
     const uint32_t from = NumberOf(value.AsArray()[0]);

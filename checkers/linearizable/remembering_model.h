@@ -1,4 +1,4 @@
-// RememberingModel: the base of models whose states and calls are any JSON. It numbers them, and remembers all steps.
+// RememberingModel: the base class for models with JSON states and calls. It interns both and memoizes every step.
 // Owned by one check. One thread.
 #pragma once
 
@@ -51,19 +51,19 @@ class RememberingModel : public LinearModel {
     Json value;
     bool returned;
   };
-  // Whether a call says anything; an error if it is none of this model's.
+  // Returns whether the call is relevant to the check, or an error if the model does not support the call.
   virtual absl::StatusOr<bool> Accepts(const Call& call) = 0;
   virtual bool Reads(const Call& call) const = 0;
-  // Whether some states forbid it.
+  // Whether the call is illegal in some states, and so reveals something about the state.
   virtual bool Tells(const Call& call) const { return Reads(call); }
-  // The state after the call; false if it is not legal in `state`.
+  // Stores the state after the call in `next`. Returns false if the call is illegal in `state`.
   virtual bool Apply(const Json& state, const Call& call, Json* next) const = 0;
   virtual Json Canonical(Json state) const { return state; }
   const Call& KnownCall(uint32_t kind) const { return calls_[kind]; }
 
   static absl::Status Unreadable(std::string_view model, Atom f, const Json& value, std::string_view expected) {
     return absl::InvalidArgumentError(
-        Concat("a ", model, " has no ", f.text(), " of ", Quoted(value), "; expected ", expected));
+        Concat("the ", model, " model does not support ", f.text(), " of ", Quoted(value), "; expected ", expected));
   }
 
   ModelOptions options_;
@@ -77,7 +77,7 @@ class RememberingModel : public LinearModel {
 
   std::vector<Json> states_;
   std::vector<Call> calls_;
-  absl::flat_hash_map<Json, uint32_t, HashJson> state_ids_;  // all three are looked up only
+  absl::flat_hash_map<Json, uint32_t, HashJson> state_ids_;  // these three maps are never iterated
   absl::flat_hash_map<Json, uint32_t, HashJson> kinds_;
   absl::flat_hash_map<uint64_t, uint32_t> steps_;
 };

@@ -11,7 +11,7 @@ namespace gyre {
 std::optional<Sourceless> FindSourceless(const LinearProblem& problem, const LinearModel& model) {
   const std::vector<LinearCall>& calls = problem.calls;
   absl::flat_hash_map<uint32_t, int64_t> written_until{{problem.initial, -1}};  // by state: the latest return so far
-  std::optional<uint32_t> last_write;                                           // that has returned, by invocation
+  std::optional<uint32_t> last_write;                                           // the last-invoked completed write
   std::vector<std::optional<uint32_t>> write_before(calls.size());
   using Return = std::pair<uint32_t, uint32_t>;  // position, call
   std::priority_queue<Return, std::vector<Return>, std::greater<>> open;

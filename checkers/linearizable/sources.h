@@ -1,4 +1,4 @@
-// Finds, in one pass and without a search, a call that saw a value of a register which no write can have left there.
+// Finds a call that observed a register value that no write can explain. Takes one pass, without a search.
 // Sound, not complete. Pure, any thread.
 #pragma once
 
@@ -12,12 +12,12 @@ namespace gyre {
 
 struct Sourceless {
   uint32_t call = 0;  // indices into LinearProblem::calls
-  // A write that ended before the call began, and began after all writes of the value had ended. None: no write of
-  // the value had begun, and it is not the initial one.
+  // A write that began after all writes of the value had completed, and completed before the call began. nullopt if
+  // the value is not the initial value and no write of it had begun.
   std::optional<uint32_t> overwriter;
 };
 
-// The one that returns first. Nothing also for models that are not registers.
+// Finds the sourceless call that returns first. Returns nullopt if there is none, or if the model is not a register.
 std::optional<Sourceless> FindSourceless(const LinearProblem& problem, const LinearModel& model);
 
 }  // namespace gyre

@@ -73,10 +73,10 @@ class TxnReader {
  private:
   absl::Status ReadValue(const Op& op) {
     if (op.value.is_null()) return absl::OkStatus();
-    if (!op.value.is_array()) return Wrong(op, op.value, "is no list of micro-operations");
+    if (!op.value.is_array()) return Wrong(op, op.value, "is not a list of micro-operations");
     for (const Json& mop : op.value.AsArray()) {
       if (!mop.is_array() || mop.AsArray().size() < 2 || mop.AsArray().size() > 3) {
-        return Wrong(op, mop, "is no micro-operation [f, key, value]");
+        return Wrong(op, mop, "is not a micro-operation [f, key, value]");
       }
       if (const absl::Status status = ReadMop(op, mop); !status.ok()) return status;
     }
@@ -100,7 +100,7 @@ class TxnReader {
     } else if (!mop.null && kind_ == ObjectKind::kRegister) {
       mop.version = VersionOf(mop.key, value);
     } else if (!mop.null) {
-      if (!value.is_array()) return Wrong(op, json, "reads what is no list");
+      if (!value.is_array()) return Wrong(op, json, "reads a value that is not a list");
       mop.first = static_cast<uint32_t>(out_.elements_.size());
       mop.length = static_cast<uint32_t>(value.AsArray().size());
       for (const Json& element : value.AsArray()) out_.elements_.push_back(VersionOf(mop.key, element));

@@ -197,7 +197,7 @@ std::optional<std::string> AppendedTwice(const TxnHistory& txns) {
       if (asked[mop.version]) {
         return Concat("op ", txns.history()[txn.invocation].index.value(), ": value ",
                       Quoted(txns.value(mop.version)), " is appended to key ", Quoted(txns.key(mop.key)),
-                      " a second time; elements of a key must differ for reads to tell their order");
+                      " a second time; the checker needs unique elements per key to infer their order");
       }
       asked[mop.version] = true;
     }

@@ -89,7 +89,7 @@ std::optional<std::string> WrittenTwice(const TxnHistory& txns, const RegisterAc
     if (writers.size() < 2 || accesses.readers(slot).empty()) continue;
     return Concat("key ", Quoted(txns.key(accesses.KeyOf(slot))), " had value ", Quoted(accesses.ValueOf(slot)),
                   " written by more than one op: ", txns.op(writers[0]).index.value(), " and ",
-                  txns.op(writers[1]).index.value(), "; values of a key must differ for reads to tell whose they are");
+                  txns.op(writers[1]).index.value(), "; the checker needs unique values per key");
   }
   return std::nullopt;
 }

@@ -1,7 +1,7 @@
-"""The workload bank, for any server that has transactions.
+"""The bank workload, for any server that has transactions.
 
-Keys are read one by one, and a transfer writes what it has computed from its reads: only the server's isolation keeps
-the balances right. Adapters import this at the first request, as it takes time that other workloads need not spend.
+Keys are read one by one, and a transfer writes balances computed from its reads. Only the server's isolation keeps the
+total correct. Adapters import this module lazily, so that other workloads do not pay for the import.
 """
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any, Callable, Protocol, TypeVar
 import adapter
 
 ACCOUNTS = range(5)
-OPENING_BALANCE = 20  # Of an account that was never written, so that nobody has to create the accounts.
+OPENING_BALANCE = 20  # The balance of an unwritten account, so accounts need no setup.
 Result = TypeVar("Result")
 
 
@@ -37,7 +37,7 @@ def transfer(client: Client, request: dict[str, int]) -> None:
         balances = {account: balance(client, account) + change for account, change in changes.items()}
         if balances[request["from"]] < 0:
             return False
-        for account in sorted(balances):  # Writers that lock in one order do not wait for each other in a circle.
+        for account in sorted(balances):  # A consistent lock order prevents deadlocks.
             client.micro_operation("w", account, balances[account])
         return True
 

@@ -1,4 +1,4 @@
-"""What an adapter needs: it starts real servers, waits until they work, and passes requests on to them.
+"""The adapter library. An adapter starts real servers, waits until they are ready, and forwards requests to them.
 
     def start(node):
         node.run("my-server", "--peers", ",".join(node.names))
@@ -6,7 +6,7 @@
     class Client:
         def __init__(self, node):  # Connects to a server.
             ...
-        def prepare(self):  # Raises as long as the cluster does not work. May create tables and the like.
+        def prepare(self):  # Raises until the cluster is ready. May do setup, such as creating tables.
             ...
         def read(self, request):  # One method for each type of request. Returns the fields of the reply.
             ...
@@ -15,9 +15,9 @@
 
     adapter.main("my-system", start, Client)
 
-A request that raises DefiniteError did not happen and never will. After any other exception it may have happened. What
-fails before a client is connected did not happen. A client serves one request at a time; when one fails because of the
-server, not of the data, the next request gets a new client.
+Raise DefiniteError if a request had no effect and never will. Any other exception means that the outcome is unknown,
+except while a client is connecting. A client serves one request at a time. After a failure that was caused by the server
+rather than by the data, the next request gets a new client.
 """
 import json
 import os
@@ -67,7 +67,7 @@ def as_user(name):
     def change_names():
         new_user_namespace = 0x10000000  # CLONE_NEWUSER
         if ctypes.CDLL(None, use_errno=True).unshare(new_user_namespace) != 0:
-            raise OSError(ctypes.get_errno(), "a user namespace is refused here")
+            raise OSError(ctypes.get_errno(), "cannot create a user namespace")
         for file, text in (("setgroups", "deny"), ("uid_map", f"{user.pw_uid} 0 1"), ("gid_map", f"{user.pw_gid} 0 1")):
             with open(f"/proc/self/{file}", "w", encoding="ascii") as names:
                 names.write(text)
@@ -195,7 +195,7 @@ class Adapter:
             install = os.path.join(os.path.dirname(os.path.abspath(__file__)), "install")
             if os.path.exists(install):
                 end(f"{error.filename} is not installed: `{install} {self.system}` installs it")
-            end(f"{error.filename} was not found; check its name, or give its whole path")
+            end(f"{error.filename} was not found; check its name, or use an absolute path")
         except Exception as error:
             end(f"{self.system} could not be started: {error!r}")
         last = None
@@ -230,7 +230,7 @@ class Adapter:
         if method is None and kind == "leave":
             raise DefiniteError(f"the adapter of {self.system} has no method `leave`", NOT_SUPPORTED)
         if method is None:
-            end(f"The adapter of {self.system} has no method `{kind}`, which this workload asks for")
+            end(f"The adapter of {self.system} has no method `{kind}`, which this workload requires")
         if not self.works.is_set():
             raise DefiniteError(f"{self.system} is not up yet")
         if getattr(self.own, "client", None) is None:

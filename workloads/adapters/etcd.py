@@ -5,18 +5,18 @@
     gyre test -w lock --bin workloads/adapters/etcd.py --node-count 3 --rate 20 --latency 5 --nemesis pause
     gyre test -w lin-kv --bin workloads/adapters/etcd.py --node-count 3 --rate 20 --latency 5 --nemesis member
 
-All members know each other from the start (--initial-cluster). One that was killed finds its data and its cluster in its
-directory. One that leaves and joins has another member change the cluster. Requests go through etcd's JSON gateway.
+The cluster is bootstrapped with --initial-cluster. A killed member restarts from its data directory. To leave or join, a
+member has another member change the membership. Requests go through etcd's JSON gateway.
 
 A lock is a key with a lease, which this node keeps alive for its clients, as etcd's client library does. The revision at
 which the key was written is the fencing token.
 
 A transaction reads all keys at the revision of its first read. It sends its writes at the end, in one `txn` of etcd, on
-the condition that nothing that it has read has changed.
+the condition that none of the keys it read has changed.
 
---serializable: reads are answered by the member from what it knows; they may be old.
---unfenced: what the lock protects is written without a look at tokens.
-All other arguments are etcd's: -- --heartbeat-interval 50 --election-timeout 500
+--serializable: each member serves reads from its local state, so reads may be stale.
+--unfenced: writes under the lock do not check the fencing token.
+All other arguments go to etcd: -- --heartbeat-interval 50 --election-timeout 500
 """
 import binascii
 import json

@@ -3,13 +3,13 @@
 
     gyre test -w txn-list-append --bin workloads/adapters/mariadb.py --node-count 3 --rate 20 --latency 5 --nemesis kill
 
-The first node makes the cluster. The others copy its files with rsync, also later if they have missed too much.
+The first node bootstraps the cluster. The others copy its files with rsync, and again if they fall too far behind.
 A list or an account is a row. To see that transactions on different nodes are not serializable:
 
     gyre test -w txn-list-append --bin workloads/adapters/mariadb.py --node-count 3 --rate 100 --concurrency 4n --latency 5
         --key-count 5 --time-limit 10 --seed 1
 
-All arguments are those of mariadbd: -- --transaction-isolation=REPEATABLE-READ
+All arguments go to mariadbd: -- --transaction-isolation=REPEATABLE-READ
 """
 import json
 import os

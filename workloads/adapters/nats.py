@@ -3,12 +3,12 @@
 
     gyre test -w kafka --bin workloads/adapters/nats.py --node-count 3 --rate 20 --latency 5 --nemesis partition
 
-The servers find each other by `routes` and elect leaders, one for JetStream and one for the stream. One that was killed
-finds its data in its directory. A key's messages are those of the subject log.KEY, and the offset of one is its number
-in the stream. committed.KEY holds how far the key was committed; it is changed only if nobody else has done so since it
-was read.
+The servers connect through `routes` and elect two leaders, one for JetStream and one for the stream. A killed server
+restarts from its data directory. A key's messages are published to the subject log.KEY. A message's offset is its
+sequence number in the stream. The subject committed.KEY holds the key's committed offset, which is updated with
+compare-and-set.
 
-Arguments are those of nats-server: -- --debug
+All arguments go to nats-server: -- --debug
 """
 import base64
 import json

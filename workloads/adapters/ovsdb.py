@@ -3,11 +3,11 @@
 
     gyre test -w lin-kv --bin workloads/adapters/ovsdb.py --node-count 3 --rate 20 --latency 5 --nemesis partition
 
-A register is a row. OVSDB promises that transactions which write are linearizable, at any server. So a read writes, too: it
-leaves its mark in another table.
+A register is a row. OVSDB promises that transactions which write are linearizable, at any server. So each read also writes
+a marker to another table.
 
---read-only: reads leave no mark. They may return old values then, as OVSDB's manual says.
-All other arguments are those of ovsdb-server.
+--read-only: reads write no marker, so they may be stale, as OVSDB's manual says.
+All other arguments go to ovsdb-server.
 """
 import json
 import os

@@ -3,18 +3,18 @@
 
     gyre test -w txn-list-append --bin workloads/adapters/postgresql.py --node-count 2 --rate 20 --latency 5 --nemesis pause
 
-A standby begins as a copy that pg_basebackup makes. All transactions go to the primary; there is no failover, so that
-nothing is done while the primary is down. A list or an account is a row.
+Each standby starts from a pg_basebackup copy. All transactions go to the primary. There is no failover, so no
+transaction succeeds while the primary is down. A list or an account is a row.
 
 --isolation=LEVEL: serializable, which is the default, repeatable-read or read-committed.
 
---read-standby: a node asks its own server where a transaction only reads. That is not serializable: a standby makes a
-transaction visible before the primary does, and knows nothing of conflicts. To see it:
+--read-standby: read-only transactions go to the node's own server. This is not serializable, because a standby makes a
+transaction visible before the primary does and does not detect conflicts. To reproduce:
 
     gyre test -w txn-list-append --bin workloads/adapters/postgresql.py --node-count 2 --rate 200 --concurrency 8n --latency 20
         --max-txn-length 2 --key-count 5 --time-limit 10 --seed 1 -- --read-standby
 
-All other arguments are those of postgres: -- -c synchronous_commit=remote_apply
+All other arguments go to postgres: -- -c synchronous_commit=remote_apply
 """
 import glob
 import json
@@ -46,7 +46,7 @@ read_standby = "--read-standby" in sys.argv
 levels = [argument.partition("=")[2] for argument in sys.argv if argument.startswith("--isolation=")]
 isolation = levels[-1].replace("-", " ").upper() if levels else "SERIALIZABLE"
 if isolation not in ("SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"):
-    adapter.end(f"--isolation is serializable, repeatable-read or read-committed, not {levels[-1]}")
+    adapter.end(f"--isolation must be serializable, repeatable-read or read-committed, not {levels[-1]}")
 postgres_arguments = [word for word in sys.argv[1:] if word != "--read-standby" and not word.startswith("--isolation=")]
 
 

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
-"""g-set on PySyncObj, a library that replicates objects by Raft: here it runs in the adapter itself, on each node.
+"""g-set on PySyncObj, a library that replicates objects with Raft. The library runs inside the adapter on each node.
 
     gyre test -w g-set --bin workloads/adapters/pysyncobj_set.py --node-count 3 --rate 10 --nemesis kill,partition
 
-Operations, reads too, go through the log, which is a file, as a dump of the object is from time to time.
+All operations, including reads, go through the Raft log. The log and periodic snapshots are stored in files.
 
---keep-votes: the term and the vote are written to disk as well, as Raft requires and PySyncObj does not.
+--keep-votes: also writes the term and the vote to disk. Raft requires this, but PySyncObj does not do it.
 """
 import json
 import os

@@ -4,15 +4,15 @@
     gyre test -w lin-kv --bin workloads/adapters/redis.py --node-count 3 --rate 20 --latency 5 --nemesis partition
     gyre test -w lock --bin workloads/adapters/redis.py --node-count 3 --rate 20 --latency 5 --nemesis pause
 
-The first node begins as the master, the others as its replicas. When a majority of the Sentinels no longer hears the
-master, they promote a replica. Redis replicates after it has answered, so that a failover loses writes, by design.
-Servers and Sentinels write what changes to their configuration files, and find it there when they start again.
-One that leaves stops, and has the other Sentinels forget all that they know but the master; if it is that, a replica takes
-its place before.
+The first node starts as the master, the others as its replicas. When a majority of the Sentinels cannot reach the
+master, they promote a replica. Redis replicates asynchronously, so a failover loses writes by design.
+Servers and Sentinels save changes in their configuration files and reload them after a restart.
+To leave the cluster, a node shuts down and resets the other Sentinels. If the node is the master, it triggers a failover
+first.
 
 A lock is a key that expires, as by SET NX PX, which this node renews for its clients; a counter gives the fencing tokens.
 
-Arguments are those of redis-server: -- --min-replicas-to-write 1 --min-replicas-max-lag 1
+All arguments go to redis-server: -- --min-replicas-to-write 1 --min-replicas-max-lag 1
 """
 import json
 import os

@@ -3,12 +3,12 @@
 
     gyre test -w lin-kv --bin workloads/adapters/zookeeper.py --node-count 3 --rate 20 --latency 5 --nemesis partition
 
-All servers know each other from the start (server.N in zoo.cfg). One that was killed finds its data in its directory. A
-key is a znode. A read asks for `sync` first, so that the server catches up with the leader; a cas compares the znode's
+The membership is static (server.N in zoo.cfg). A killed server restarts from its data directory. A key is a znode.
+A read calls `sync` first, so that the server catches up with the leader. A cas compares the znode's
 version.
 
---no-sync: reads are answered by the server from what it knows; they may be old.
---write-first: a read sets a znode of its own first instead, which takes a majority; reads are linearizable then.
+--no-sync: each server serves reads from its local state, so reads may be stale.
+--write-first: instead of `sync`, a read first writes a separate znode. That needs a majority, so reads are linearizable.
 """
 import json
 import os

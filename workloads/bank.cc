@@ -1,4 +1,4 @@
-// Bank: transfers between accounts neither make nor lose money, and no read sees half of one.
+// Bank: transfers between accounts must preserve the total, and no read may see a partial transfer.
 #include "checkers/bank.h"
 
 #include <memory>
@@ -10,9 +10,9 @@
 namespace gyre::bank {
 namespace {
 
-enum : size_t { kTransfer, kRead };  // places in the protocol
+enum : size_t { kTransfer, kRead };  // indices into Protocol::rpcs
 
-// The protocol's text has these numbers, too. Few accounts make transfers conflict; large amounts empty them.
+// The protocol description repeats these numbers. Few accounts cause conflicts, and large amounts drain accounts.
 constexpr uint64_t kAccounts = 5;
 constexpr int64_t kTotal = 100;
 constexpr int64_t kMostAmount = 10;
@@ -29,16 +29,18 @@ std::pair<Atom, Json> MakeReadOp(uint64_t, const GeneratorContext&, Draw&) { ret
 const Protocol& BankProtocol() {
   static const Protocol* const protocol = new Protocol{
       "bank",
-      "Five accounts, 0 to 4, that begin with 20 each. The balances always sum to 100, and none is negative.",
+      "Five accounts, 0 to 4, each with an initial balance of 20. The balances must always sum to 100, and no balance "
+      "may be negative.",
       {{{"transfer",
-         {{"from", FieldType::kInteger, Presence::kRequired, "the account that pays"},
-          {"to", FieldType::kInteger, Presence::kRequired, "another account"},
+         {{"from", FieldType::kInteger, Presence::kRequired, "the source account"},
+          {"to", FieldType::kInteger, Presence::kRequired, "the destination account"},
           {"amount", FieldType::kInteger, Presence::kRequired, "from 1 to 10"}}},
         {"transfer_ok", {}},
-        "moves money. Error 22 if the account has too little, error 30 if the transfer conflicts with others."},
+        "moves money between two accounts. Return error 22 for insufficient funds, or error 30 if the transfer "
+        "conflicts with another transaction."},
        {{"read", {}},
-        {"read_ok", {{"balances", FieldType::kArray, Presence::kRequired, "five integers, by account"}}},
-        "requests all balances as they were at one moment."}}};
+        {"read_ok", {{"balances", FieldType::kArray, Presence::kRequired, "five integers, indexed by account"}}},
+        "requests a consistent snapshot of all balances."}}};
   return *protocol;
 }
 
@@ -67,7 +69,7 @@ absl::StatusOr<Verdict> JudgeBank(const Judge&, const History& history, const Ch
   BankOptions bank;
   if (!options.nodes.empty()) bank.total = kTotal;  // a stored run
   if (const Json* total = FindMember(opts, "total-amount")) {
-    if (!total->is_int()) return WrongMember("total-amount", "a whole number", *total);
+    if (!total->is_int()) return WrongMember("total-amount", "an integer", *total);
     bank.total = total->AsInt();
   }
   if (absl::Status status = ReadFlag(opts, "negative-balances?", &bank.negative_balances); !status.ok()) return status;
@@ -77,7 +79,7 @@ absl::StatusOr<Verdict> JudgeBank(const Judge&, const History& history, const Ch
 const RegisteredWorkload kRegistered({.protocol = &BankProtocol(),
                                       .make = MakeBank,
                                       .operations = "a mix of `transfer` of 1 to 10 between five accounts and `read` "
-                                                    "of all; at the end one `read` per thread",
+                                                    "of all balances; one final `read` per thread",
                                       .check = Check,
                                       .wrong_history = "0:r 0:ok[50,50] 1:transfer{'from':0,'to':1,'amount':3} 0:r "
                                                        "0:ok[47,50] 1:ok",

@@ -41,16 +41,16 @@ const Protocol& BroadcastProtocol() {
       "A message sent to one node must reach every node.",
       {{{"topology",
          {{"topology", FieldType::kNodeLists, Presence::kRequired,
-           "the neighbours of each node; only a suggestion, a node may talk to any other node"}}},
+           "the suggested neighbours of each node (a node may still send to any other node)"}}},
         {"topology_ok", {}},
         "sent once to each node, after init."},
-       {{"broadcast", {{"message", FieldType::kAny, Presence::kRequired, "a value that was not broadcast before"}}},
+       {{"broadcast", {{"message", FieldType::kAny, Presence::kRequired, "a unique value"}}},
         {"broadcast_ok", {}},
-        "sends a message that all nodes must learn."},
+        "submits a message that must reach every node."},
        {{"read", {}},
         {"read_ok",
          {{"messages", FieldType::kArray, Presence::kRequired,
-           "all messages that the node knows, in any order, each once"}}},
+           "all messages that the node has received, in any order, without duplicates"}}},
         "requests all messages."}}};
   return *protocol;
 }
@@ -102,8 +102,8 @@ Verdict CheckBroadcast(const History& history, const CheckOptions& options) {
 
 const RegisteredWorkload kRegistered({.protocol = &BroadcastProtocol(),
                                       .make = MakeBroadcast,
-                                      .operations = "a mix of `broadcast` of 0, 1, 2, ... and `read`; at the end one "
-                                                    "`read` per thread",
+                                      .operations = "a mix of `broadcast` of 0, 1, 2, ... and `read`; one final `read` "
+                                                    "per thread",
                                       .check = CheckBroadcast,
                                       .wrong_history = "0:broadcast1 0:ok 1:r 1:ok[1] 1:r 1:ok[]",
                                       .form = "broadcast read=list",

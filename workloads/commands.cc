@@ -1,15 +1,15 @@
-// Commands: clients run the test commands that containers bring along, in the order that their names ask for. This is
-// the form of tests that Antithesis made common: executable files /opt/antithesis/test/v1/TEMPLATE/PREFIX_NAME.
+// Commands: clients run the test commands in containers. The layout is that of Antithesis tests: executable files
+// named /opt/antithesis/test/v1/TEMPLATE/PREFIX_NAME. The prefix determines when a command runs:
 //
-//   first_             one of them, alone, before faults begin
-//   parallel_driver_   again and again, beside others of their kind
-//   serial_driver_     again and again, but beside no other driver
+//   first_             one such command runs alone, before faults begin
+//   parallel_driver_   repeatedly, concurrently with other parallel drivers
+//   serial_driver_     repeatedly, but never concurrently with another driver
 //   singleton_driver_  once, in a run that has no other driver
-//   anytime_           again and again, beside anything
-//   eventually_        one of them ends the run, alone, when all faults are healed
-//   finally_           the same, if all commands that were started have ended by themselves
+//   anytime_           repeatedly, concurrently with any driver
+//   eventually_        one such command runs alone at the end, after all faults have healed
+//   finally_           like eventually_, but only if every started command has exited on its own
 //
-// A run uses the commands of one template. That of `gyre run` has a single command, which counts as first_.
+// A run uses the commands of one template. `gyre run` has a template with a single command, which counts as first_.
 #include "checkers/commands.h"
 
 #include <algorithm>
@@ -26,8 +26,8 @@
 namespace gyre::commands {
 namespace {
 
-// Beyond the time limit: how long a command may take, and how long drivers may go on before they are killed. Less for
-// eventually_, which need not wait for them.
+// Grace periods after the time limit, for any command and for drivers. Drivers are killed sooner before an eventually_
+// command, which does not need them to finish.
 constexpr Duration kLongestCommand = Seconds(600);
 constexpr Duration kLongestDriver = Seconds(120);
 constexpr Duration kLongestBeforeEventually = Seconds(5);
@@ -43,9 +43,9 @@ struct TestCommand {
   Kind kind = Kind::kFirst;
   std::string node;
   std::string path;
-  uint64_t place = 0;  // among those of its node
+  uint64_t place = 0;  // index among the node's commands
 
-  // As histories name it: "client/first_fill.sh". A run has one template, so this is unique.
+  // The command's name in histories: "client/first_fill.sh". A run has one template, so this is unique.
   Json Value() const { return node + path.substr(path.rfind('/')); }
 };
 
@@ -67,7 +67,7 @@ Templates TemplatesOf(const WorkloadOptions& options) {
   return templates;
 }
 
-// The commands of the run's template that are of these kinds.
+// Returns the commands of the given kinds from the run's template.
 std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, const std::set<Kind>& kinds) {
   std::vector<TestCommand> commands;
   if (templates.empty()) return commands;
@@ -80,14 +80,14 @@ std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, c
 
 // Progress of a run, which its generators and clients share.
 struct Progress {
-  uint64_t seed = 0;  // set by the generators: it decides the template
-  uint64_t open = 0;  // commands that were started and have not ended by themselves
-  uint64_t random_key = 0;   // of the command that is about to start
-  Instant drivers_until;     // when those that still run are killed
-  bool is_given_up = false;  // a command that had to end still runs, so no other may start
+  uint64_t seed = 0;  // selects the template; set by the generators
+  uint64_t open = 0;  // commands that were started and have not exited on their own
+  uint64_t random_key = 0;   // seeds the random numbers of the next command
+  Instant drivers_until;     // drivers that are still running at this time are killed
+  bool is_given_up = false;  // a command that must finish has timed out, so no other command may start
 };
 
-// Depends only on the operation's place in its generator, so it stays when shrink removes other operations.
+// The key depends only on the operation's position in its generator, so it is stable when shrink removes operations.
 uint64_t RandomKeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash() >> 16; }
 
 bool IsRepeated(Kind kind) { return kind == Kind::kParallel || kind == Kind::kSerial || kind == Kind::kAnytime; }
@@ -97,7 +97,7 @@ const TestCommand& DrawOne(const std::vector<TestCommand>& commands, uint64_t se
   return commands[Draw(seed, "operation", Key(path).hash()).Below(commands.size())];
 }
 
-// One command of these kinds, drawn from the seed; none if there is none.
+// Emits at most one command of the given kinds, chosen by the seed.
 class OneGenerator : public Generator {
  public:
   OneGenerator(std::string path, const Templates& templates, std::set<Kind> kinds, bool final,
@@ -136,7 +136,7 @@ class OneGenerator : public Generator {
   bool taken_ = false;
 };
 
-// Drivers, while faults strike.
+// Emits drivers and anytime_ commands during the main phase, while faults are injected.
 class DriverGenerator : public Generator {
  public:
   DriverGenerator(std::string path, Templates templates, Duration limit, std::shared_ptr<Progress> progress)
@@ -180,7 +180,7 @@ class DriverGenerator : public Generator {
   }
 
  private:
-  // Draws whether one command drives this run alone.
+  // Sets the deadlines, and decides whether this run uses a singleton driver.
   void Begin(const GeneratorContext& context) {
     progress_->seed = context.seed;
     until_ = context.now + limit_;
@@ -254,21 +254,21 @@ class CommandClient : public Client {
  private:
   const std::shared_ptr<const Templates> templates_;
   const std::shared_ptr<Progress> progress_;
-  bool must_end_ = false;  // the command that runs
+  bool must_end_ = false;  // whether the current command must finish on its own
 };
 
 const Protocol& CommandsProtocol() {
   static const Protocol* const protocol = new Protocol{
       "commands",
-      "Test commands that the containers of a cluster bring along. Each must end with status 0. gyre itself answers "
+      "Runs the test commands in a cluster's containers. Each command must exit with status 0. gyre itself handles "
       "these requests in each container.",
-      {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "which one, in the order of their paths"},
-                 {"random", FieldType::kInteger, Presence::kOptional, "selects the command's own random numbers"},
-                 {"limit_ms", FieldType::kInteger, Presence::kOptional, "the time after which it is killed"}}},
+      {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "the command's index, sorted by path"},
+                 {"random", FieldType::kInteger, Presence::kOptional, "seeds the command's random numbers"},
+                 {"limit_ms", FieldType::kInteger, Presence::kOptional, "kill the command after this timeout"}}},
         {"run_ok",
-         {{"status", FieldType::kInteger, Presence::kRequired, "its exit status; 128 and the signal if it was killed"},
-          {"output", FieldType::kString, Presence::kRequired, "the end of what it printed"},
-          {"long_output", FieldType::kString, Presence::kOptional, "the last 256 KiB of it, if the command failed"}}},
+         {{"status", FieldType::kInteger, Presence::kRequired, "the exit status, or 128 + the signal number"},
+          {"output", FieldType::kString, Presence::kRequired, "the end of the command's output"},
+          {"long_output", FieldType::kString, Presence::kOptional, "the last 256 KiB, if the command failed"}}},
         "runs a command."}}};
   return *protocol;
 }

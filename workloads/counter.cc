@@ -28,8 +28,8 @@ std::vector<RpcShape> Shapes(const char* delta) {
            "adds a number to the counter."},
           {{"read", {}},
            {"read_ok",
-            {{"value", FieldType::kInteger, Presence::kRequired, "the counter's value, as far as the node knows"}}},
-           "requests the counter's value. Reads at the end, after all faults have ended, must be exact."}};
+            {{"value", FieldType::kInteger, Presence::kRequired, "the node's current view of the counter"}}},
+           "requests the counter's value. The final reads, after all faults have healed, must be exact."}};
 }
 
 Workload MakeCounter(const char* name, const Protocol& protocol, OpMaker add, const WorkloadOptions& options) {
@@ -55,14 +55,14 @@ Workload MakeCounter(const char* name, const Protocol& protocol, OpMaker add, co
 
 const Protocol& GCounterProtocol() {
   static const Protocol* const protocol =
-      new Protocol{"g-counter", "A counter that only grows. No addition may be lost or counted twice.",
+      new Protocol{"g-counter", "A grow-only counter. No addition may be lost or counted twice.",
                    Shapes("from 0 to 4")};
   return *protocol;
 }
 
 const Protocol& PnCounterProtocol() {
   static const Protocol* const protocol = new Protocol{
-      "pn-counter", "A counter that grows and shrinks. No addition may be lost or counted twice.",
+      "pn-counter", "A counter that supports increments and decrements. No addition may be lost or counted twice.",
       Shapes("from -5 to 4")};
   return *protocol;
 }
@@ -79,8 +79,7 @@ constexpr char kCounterKeys[] = "final-reads acceptable";
 
 const RegisteredWorkload kGCounter({.protocol = &GCounterProtocol(),
                                     .make = MakeGCounter,
-                                    .operations = "a mix of `add` of 0 to 4 and `read`; at the end one `read` per "
-                                                  "thread",
+                                    .operations = "a mix of `add` of 0 to 4 and `read`; one final `read` per thread",
                                     .check = CheckPnCounter,
                                     .wrong_history = "0:add1 0:ok 9:r 9:ok5",
                                     .form = "final add read=number",
@@ -89,8 +88,7 @@ const RegisteredWorkload kGCounter({.protocol = &GCounterProtocol(),
                                     .compared = kCounterKeys});
 const RegisteredWorkload kPnCounter({.protocol = &PnCounterProtocol(),
                                      .make = MakePnCounter,
-                                     .operations = "a mix of `add` of -5 to 4 and `read`; at the end one `read` per "
-                                                   "thread",
+                                     .operations = "a mix of `add` of -5 to 4 and `read`; one final `read` per thread",
                                      .check = CheckPnCounter,
                                      .wrong_history = "0:add1 0:ok 9:r 9:ok5",
                                      .form = "final add read=number",

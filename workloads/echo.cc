@@ -21,7 +21,7 @@ std::pair<Atom, Json> MakeOp(uint64_t, const GeneratorContext&, Draw& draw) {
 const Protocol& EchoProtocol() {
   static const Protocol* const protocol = new Protocol{
       "echo",
-      "A node answers with what it was sent.",
+      "A node replies with the value that it received.",
       {{{"echo", {{"echo", FieldType::kAny, Presence::kRequired, "any value"}}},
         {"echo_ok", {{"echo", FieldType::kAny, Presence::kRequired, "the same value"}}},
         "requests the same value back."}}};
@@ -49,7 +49,7 @@ const RegisteredWorkload kRegistered({.protocol = &EchoProtocol(),
                                       .check = CheckEcho,
                                       .wrong_history = "0:echo'a' 0:ok{'echo':'b'}",
                                       .form = "echo",
-                                      .phrases = "echo: is answered {echo}"});
+                                      .phrases = "echo: receives {echo}"});
 
 }  // namespace
 }  // namespace gyre::echo

@@ -18,14 +18,14 @@ std::pair<Atom, Json> MakeReadOp(uint64_t, const GeneratorContext&, Draw&) { ret
 const Protocol& GSetProtocol() {
   static const Protocol* const protocol = new Protocol{
       "g-set",
-      "A set that only grows. An element added at one node must reach every node.",
-      {{{"add", {{"element", FieldType::kAny, Presence::kRequired, "a value that was not added before"}}},
+      "A grow-only set. An element added at one node must reach every node.",
+      {{{"add", {{"element", FieldType::kAny, Presence::kRequired, "a unique value"}}},
         {"add_ok", {}},
         "adds an element."},
        {{"read", {}},
         {"read_ok",
          {{"value", FieldType::kArray, Presence::kRequired,
-           "all elements that the node knows, in any order, each once"}}},
+           "all elements that the node has received, in any order, without duplicates"}}},
         "requests all elements."}}};
   return *protocol;
 }
@@ -55,8 +55,8 @@ Verdict CheckGSet(const History& history, const CheckOptions& options) { return 
 
 const RegisteredWorkload kRegistered({.protocol = &GSetProtocol(),
                                       .make = MakeGSet,
-                                      .operations = "a mix of `add` of 0, 1, 2, ... and `read`; at the end one `read` "
-                                                    "per thread",
+                                      .operations = "a mix of `add` of 0, 1, 2, ... and `read`; one final `read` per "
+                                                    "thread",
                                       .check = CheckGSet,
                                       .wrong_history = "0:add1 0:ok 1:r 1:ok[1] 1:r 1:ok[]",
                                       .form = "add read=list",

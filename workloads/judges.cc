@@ -71,7 +71,8 @@ absl::StatusOr<Verdict> JudgeEtcd(const Judge&, const History& history, const Ch
     return *revision == Json(1) || (*revision == Json(2) && IsPlainPut(op.value.Find("request")));
   });
   if (!verdict.ok() || verdict->valid != Validity::kInvalid || began_empty) return verdict;
-  return NotCheckable("the answers do not fit a store that begins empty, and no first revision shows that it did");
+  return NotCheckable("the responses do not match an initially empty store, but no revision proves that the store "
+                      "started empty");
 }
 
 absl::StatusOr<Verdict> JudgeComments(const Judge&, const History& history, const CheckOptions&, const Json& opts) {
@@ -106,7 +107,7 @@ absl::StatusOr<IsolationOptions> IsolationOptionsOf(const CheckOptions& options,
   for (const std::string& model : isolation.models) {
     const absl::Span<const std::string_view> names = ConsistencyModelNames();
     if (std::find(names.begin(), names.end(), model) != names.end()) continue;
-    return absl::InvalidArgumentError(Concat("there is no consistency model '", model, "'; there are ",
+    return absl::InvalidArgumentError(Concat("unknown consistency model '", model, "'; choose one of ",
                                              absl::StrJoin(names, ", ", [](std::string* out, std::string_view each) {
                                                out->append(each);
                                              })));
@@ -203,7 +204,7 @@ absl::StatusOr<Verdict> JudgeLinearizable(LinearizableOptions linearizable, cons
   constexpr Setting<FailedCas> kFailedCases[] = {{"mismatch", FailedCas::kMismatch}, {"nothing", FailedCas::kNothing}};
   if (const Json* initial = opts.Find("init")) linearizable.object.initial = *initial;
   if (const Json* steps = FindMember(opts, "steps")) {
-    if (!steps->is_int() || steps->AsInt() <= 0) return WrongMember("steps", "a whole number from 1", *steps);
+    if (!steps->is_int() || steps->AsInt() <= 0) return WrongMember("steps", "a positive integer", *steps);
     linearizable.step_budget = steps->AsUint();
   }
   absl::Status status = ReadFlag(opts, "keyed", &linearizable.split_keys);

@@ -178,30 +178,30 @@ class KafkaClient : public Client {
 const Protocol& KafkaProtocol() {
   static const Protocol* const protocol = new Protocol{
       "kafka",
-      "Append-only logs, one per key. Each message has an offset, and polls return messages in the order of their "
-      "offsets, which may have gaps. An acknowledged message must never be lost, repeated or moved.",
+      "Append-only logs, one per key. Each message has an offset, and polls return messages in offset order. Offsets "
+      "may have gaps. An acknowledged message must never be lost, duplicated or moved.",
       {{{"send",
-         {{"key", FieldType::kString, Presence::kRequired, "the log; it may be new"},
+         {{"key", FieldType::kString, Presence::kRequired, "the log, which may be new"},
           {"msg", FieldType::kAny, Presence::kRequired, "the message"}}},
         {"send_ok",
          {{"offset", FieldType::kOffset, Presence::kRequired,
-           "the offset of the message: an integer that no other message of the key has"}}},
+           "the message's offset, an integer that is unique within the log"}}},
         "appends a message to a log."},
        {{"poll", {{"offsets", FieldType::kOffsets, Presence::kRequired, "for each log, the offset to start from"}}},
         {"poll_ok",
          {{"msgs", FieldType::kMessages, Presence::kRequired,
-           "for each log, the messages from there on: as many as the node likes, in order, none left out; a key "
-           "without messages may be missing, or null"}}},
+           "for each log, any number of consecutive messages from the requested offset, in order. A log without "
+           "messages may be omitted or null"}}},
         "requests messages."},
        {{"commit_offsets",
          {{"offsets", FieldType::kOffsets, Presence::kRequired,
            "for each log, the offset of the last message that the client has processed"}}},
         {"commit_offsets_ok", {}},
-        "stores how far the client is. A commit never goes back to an earlier offset."},
+        "records the client's progress. A committed offset never moves backwards."},
        {{"list_committed_offsets", {{"keys", FieldType::kStrings, Presence::kRequired, "the logs"}}},
         {"list_committed_offsets_ok",
          {{"offsets", FieldType::kOffsets, Presence::kRequired,
-           "for each log, the offset that was committed; a key without one may be missing"}}},
+           "the committed offset of each log. A log without a committed offset may be omitted"}}},
         "requests the committed offsets."}}};
   return *protocol;
 }
@@ -248,8 +248,9 @@ Verdict CheckKafkaRun(const History& history, const CheckOptions& options) { ret
 const RegisteredWorkload kRegistered(
     {.protocol = &KafkaProtocol(),
      .make = MakeKafka,
-     .operations = "`send` of 1, 2, 3, ... to a key or `poll`, equally often; at times `assign` of keys, and `crash`; "
-                   "at the end crash, assign of all keys from the start, and polls until all is read, up to 10 s",
+     .operations = "`send` of 1, 2, 3, ... to a key or `poll`, equally often; occasional `assign` and `crash`; finally "
+                   "clients crash, assign all keys and poll from the start until they have read everything, for up to "
+                   "10 s",
      .check = CheckKafkaRun,
      .wrong_history = "0:send[['send','x',1]] 0:ok[['send','x',[5,1]]] 0:send[['send','x',2]] 0:ok[['send','x',[3,2]]] "
                       "1:poll[['poll']] 1:ok[['poll',{'x':[[3,2],[5,1]]}]]",

@@ -137,14 +137,14 @@ std::string HistoryForm::Misfit(const Kind& kind) const {
     if (operation == nullptr) return Concat(such, " has no ", name);
     const uint8_t answers = keyed ? seen.keyed_answers : seen.answers;
     if (operation->answers == 0 || answers == 0 || (operation->answers & answers) != 0) continue;
-    return Concat("in ", such, " the answer to ", name, " is a ", operation->answers == kNumber ? "number" : "list");
+    return Concat("in ", such, " the result of ", name, " is a ", operation->answers == kNumber ? "number" : "list");
   }
   if (keyed && invocations_ > 0 && keyed_ == 0) {
     return Concat(kind.keyed ? "with --keyed" : Concat("in ", such), " all values are [key, value]");
   }
   // Only who asks for a key has [key, null], or a cas of [key, [from, to]].
   if (!keyed && asking_ > 0 && keyed_ == invocations_) return "all values are [key, value]";
-  if (form.final && reads_ && !final_reads_) return Concat("in ", such, " the reads that count are final ones");
+  if (form.final && reads_ && !final_reads_) return Concat("in ", such, " only final reads are checked");
   const KindSignature* signature = FindSignature(kind.judge->kind);
   if (signature != nullptr && Any(signature->fits, false, kind)) return Concat("in ", such, " ", signature->values);
   return "";
@@ -179,11 +179,11 @@ std::vector<HistoryForm::Kind> HistoryForm::Fitting() const {
 
 std::string HistoryForm::WhyNone() const {
   if (history_.size() == 0) return "the history is empty, so nothing was checked";
-  if (seen_.empty()) return "no operation of a client has a name (\"f\") or is a list such as [[\"r\", key, value]]";
+  if (seen_.empty()) return "no client operation has a name (\"f\") or a value such as [[\"r\", key, value]]";
   std::string names;
   for (const Seen& seen : seen_) names += Concat(names.empty() ? "" : ", ", seen.name.text());
-  return Concat("no kind of history has these operations with such values: ", names,
-                "; name the nearest with -w (gyre check --help lists the kinds)");
+  return Concat("no known kind of history matches these operations and their values: ", names,
+                "; choose the closest kind with -w (gyre check --help lists the kinds)");
 }
 
 bool HistoryForm::SharesMoreThanReads(const Kind& kind) const {
@@ -199,16 +199,17 @@ std::string HistoryForm::WhyOther(const Kind& kind) const {
   // A register takes any value, and would be convicted of returning what nobody wrote.
   const bool takes_any = ParsedForm(*kind.judge).Find("cas") != nullptr && FindSignature(kind.judge->kind) == nullptr;
   const bool is_special = takes_any && seen_.size() > 1 && !fitting.empty() && ShowsSignature(fitting[0]);
-  if (misfit.empty() && is_special) misfit = Concat("here ", FindSignature(fitting[0].judge->kind)->values);
+  if (misfit.empty() && is_special) misfit = Concat("in this history ", FindSignature(fitting[0].judge->kind)->values);
   if (misfit.empty()) return "";
   // With or without its option the same kind is the nearest.
   Kind best{kind.judge, !kind.keyed};
   if (is_special || !TakesKeys(*kind.judge) || !Misfit(best).empty()) best = fitting.empty() ? Kind() : fitting[0];
-  if (best.judge == nullptr) return SharesMoreThanReads(kind) ? "" : Concat(misfit, ", and no other kind fits");
+  if (best.judge == nullptr) return SharesMoreThanReads(kind) ? "" : Concat(misfit, ", and no other kind matches");
   if (best.judge == kind.judge) {
-    return Concat(misfit, best.keyed ? ": --keyed judges each key as its own object" : ", and here none is");
+    return Concat(misfit,
+                  best.keyed ? ": use --keyed to check each key separately" : ", but this history has no such values");
   }
-  return Concat(misfit, "; -w ", best.judge->kind, best.keyed ? " --keyed" : "", " judges this one");
+  return Concat(misfit, "; use -w ", best.judge->kind, best.keyed ? " --keyed" : "", " to check this history");
 }
 
 }  // namespace gyre

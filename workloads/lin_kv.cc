@@ -58,23 +58,25 @@ std::vector<OpCodec> MakeCodecs() {
 const Protocol& LinKvProtocol() {
   static const Protocol* const protocol = new Protocol{
       "lin-kv",
-      "A linearizable map: each operation takes effect at one moment, as if there were a single copy of the map.",
+      "A linearizable key-value store. Each operation takes effect atomically, as if there were a single copy of the "
+      "data.",
       {{{"read", {{"key", FieldType::kAny, Presence::kRequired, "the key"}}},
-        {"read_ok", {{"value", FieldType::kAny, Presence::kRequired, "the value that was written last"}}},
-        "requests the value of a key. Error 20 if it has none, which is an answer, and judged like any other."},
+        {"read_ok", {{"value", FieldType::kAny, Presence::kRequired, "the most recently written value"}}},
+        "requests the value of a key. Return error 20 if the key does not exist. That error is checked like any other "
+        "read result."},
        {{"write",
-         {{"key", FieldType::kAny, Presence::kRequired, "the key; it may be new"},
+         {{"key", FieldType::kAny, Presence::kRequired, "the key, which may be new"},
           {"value", FieldType::kAny, Presence::kRequired, "the new value"}}},
         {"write_ok", {}},
         "sets the value of a key."},
        {{"cas",
          {{"key", FieldType::kAny, Presence::kRequired, "the key"},
-          {"from", FieldType::kAny, Presence::kRequired, "the value that the key must have"},
+          {"from", FieldType::kAny, Presence::kRequired, "the expected current value"},
           {"to", FieldType::kAny, Presence::kRequired, "the new value"}}},
         {"cas_ok", {}},
-        "compare-and-set: sets the value of a key to `to` if it is `from`. Error 20 if it has none, 22 if it has "
-        "another. Error 10 if the service has no such operation: then the node is not asked for one again, nor judged "
-        "by it."}}};
+        "compare-and-set: sets a key to `to` if its current value is `from`. Return error 20 if the key does not "
+        "exist, or error 22 if the value differs. Return error 10 if your service does not support cas. The node then "
+        "gets no more cas requests, and the error does not count against it."}}};
   return *protocol;
 }
 
@@ -114,9 +116,9 @@ absl::StatusOr<Verdict> JudgeLinKv(const Judge&, const History& history, const C
 
 const RegisteredWorkload kRegistered({.protocol = &LinKvProtocol(),
                                       .make = MakeLinKv,
-                                      .operations = "a key for each 2n threads: half of them `read`, the others "
-                                                    "`write` 0 to 4 or, twice as often, `cas`; at the end "
-                                                    "one `read` of each key",
+                                      .operations = "one key per group of 2n threads: half of the threads `read`, the "
+                                                    "others `write` 0 to 4 or, twice as often, `cas`; one final `read` "
+                                                    "of each key",
                                       .check = CheckLinKv,
                                       .wrong_history = "0:write[0,1] 0:ok 0:write[0,2] 0:ok 1:r[0,null] 1:ok[0,1]",
                                       .form = "keyed cas read write",

@@ -64,21 +64,23 @@ class HolderGenerator : public Generator {
 const Protocol& LockProtocol() {
   static const Protocol* const protocol = new Protocol{
       "lock",
-      "A lock that one client holds at a time, and a register that it protects. Each holder gets a fencing token: a "
-      "number greater than all before. The register refuses writes whose token is smaller than one that it has seen.",
+      "A distributed lock that protects a register. Only one client may hold the lock at a time. Each holder gets a "
+      "fencing token, a number greater than all earlier tokens. The register rejects a write whose token is lower than "
+      "the highest token that it has seen.",
       {{{"acquire", {{"holder", FieldType::kString, Presence::kRequired, "the name of the client"}}},
-        {"acquire_ok", {{"token", FieldType::kInteger, Presence::kRequired, "the fencing token, a new one each time"}}},
-        "takes the lock. Error 22 if another client has it. A client that had it and does not know gets it again."},
+        {"acquire_ok", {{"token", FieldType::kInteger, Presence::kRequired, "a new fencing token"}}},
+        "acquires the lock. Return error 22 if another client holds it. If this client already holds the lock, for "
+        "example after a lost reply, grant the lock again."},
        {{"write",
          {{"token", FieldType::kInteger, Presence::kRequired, "the client's fencing token"},
           {"value", FieldType::kAny, Presence::kRequired, "the new value"}}},
         {"write_ok", {}},
-        "writes to the register. Error 22 if a greater token was used before."},
+        "writes to the register. Return error 22 if a higher token has already been used."},
        {{"release",
          {{"holder", FieldType::kString, Presence::kRequired, "the name of the client"},
-          {"token", FieldType::kInteger, Presence::kRequired, "its fencing token"}}},
+          {"token", FieldType::kInteger, Presence::kRequired, "the client's fencing token"}}},
         {"release_ok", {}},
-        "gives the lock back. Error 22 if the client no longer has it with this token."}}};
+        "releases the lock. Return error 22 if the client no longer holds the lock with this token."}}};
   return *protocol;
 }
 
@@ -106,7 +108,7 @@ Workload MakeLock(const WorkloadOptions& options) {
 
 const RegisteredWorkload kRegistered({.protocol = &LockProtocol(),
                                       .make = MakeLock,
-                                      .operations = "each thread in turn `acquire`, two `write`, `release`",
+                                      .operations = "each thread repeats `acquire`, two `write`, `release`",
                                       .check = CheckLock,
                                       .wrong_history = "0:acquire 0:ok[\"a\",1] 1:acquire 1:ok[\"b\",2]",
                                       .form = "acquire=list release write",

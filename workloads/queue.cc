@@ -58,15 +58,15 @@ class DrainGenerator : public Generator {
 const Protocol& QueueProtocol() {
   static const Protocol* const protocol = new Protocol{
       "queue",
-      "A linearizable queue. Each element comes out once, and what went in first comes out first (`--queue-order any`: "
-      "in any order).",
-      {{{"enqueue", {{"element", FieldType::kAny, Presence::kRequired, "a value that was not enqueued before"}}},
+      "A linearizable queue. Each element is dequeued exactly once, in FIFO order. With `--queue-order any`, any order "
+      "is allowed.",
+      {{{"enqueue", {{"element", FieldType::kAny, Presence::kRequired, "a unique value"}}},
         {"enqueue_ok", {}},
-        "puts an element at the end of the queue."},
+        "adds an element to the end of the queue."},
        {{"dequeue", {}},
         {"dequeue_ok",
          {{"element", FieldType::kAny, Presence::kRequired, "the element, or null if the queue was empty"}}},
-        "takes the first element out of the queue."}}};
+        "removes and returns the first element."}}};
   return *protocol;
 }
 
@@ -106,9 +106,8 @@ absl::StatusOr<Verdict> JudgeQueue(const Judge&, const History& history, const C
 
 const RegisteredWorkload kRegistered({.protocol = &QueueProtocol(),
                                       .make = MakeQueue,
-                                      .operations = "`dequeue` or, three times as often, `enqueue` of a number, a new "
-                                                    "one each time; at the end each thread dequeues until the queue is "
-                                                    "empty, up to 30 s",
+                                      .operations = "`dequeue` or, three times as often, `enqueue` of a unique number; "
+                                                    "finally each thread drains the queue, for up to 30 s",
                                       .check = CheckUniqueQueue,
                                       .wrong_history = "0:enqueue1 0:ok 1:dequeue 1:ok1 1:dequeue 1:ok1",
                                       .form = "dequeue drain enqueue",

@@ -224,7 +224,7 @@ const BodyShape& ErrorShape() {
   static const BodyShape* const shape = new BodyShape{
       "error",
       {{"code", FieldType::kInteger, Presence::kRequired, "one of the codes below"},
-       {"text", FieldType::kString, Presence::kOptional, "words for people"}}};
+       {"text", FieldType::kString, Presence::kOptional, "a human-readable message"}}};
   return *shape;
 }
 
@@ -308,23 +308,27 @@ void DescribeRpc(const RpcShape& rpc, std::string* doc) {
 
 std::string MakeProtocolDoc(const std::vector<const Protocol*>& protocols) {
   std::string doc =
-      "Each request and each reply is the `body` of a message. A request also has a `msg_id`; its reply has that\n"
-      "number as `in_reply_to`. More members are allowed. The first request gives a node its name:\n\n"
+      "Each request and each reply is the `body` of a message. A request also has a\n"
+      "`msg_id`, which the reply returns as `in_reply_to`. Extra fields are allowed.\n"
+      "The first request gives a node its name:\n\n"
       "    {\"type\": \"init\", \"node_id\": string, \"node_ids\": [string, ...]}\n"
       "    {\"type\": \"init_ok\"}\n\n";
   for (const Protocol* protocol : protocols) {
     doc += Concat("### ", protocol->workload, "\n\n", protocol->meaning, "\n\n");
     for (const RpcShape& rpc : protocol->rpcs) DescribeRpc(rpc, &doc);
   }
-  doc += "### Services\n\nA node can use these by sending messages to their names:\n\n";
+  doc += "### Services\n\nTo use a service, a node sends requests to the service's name:\n\n";
   for (const ServiceRow& service : Services()) doc += Concat("- `", service.name, "`: ", service.meaning, "\n");
   doc +=
-      "\nMaps take `read {key}`, `write {key, value}` and `cas {key, from, to, create_if_not_exists}`, and answer as\n"
-      "in the workload lin-kv. `create_if_not_exists: true` creates a missing key.\n\n";
-  doc += Concat("### Errors\n\nAny request may be answered by an error:\n\n    ", Pattern(ErrorShape()), "\n\n");
+      "\nThe key-value services accept `read {key}`, `write {key, value}` and\n"
+      "`cas {key, from, to, create_if_not_exists}`. They reply as in the lin-kv\n"
+      "workload. `create_if_not_exists: true` creates a missing key.\n\n";
+  doc += Concat("### Errors\n\nA node may reply to any request with an error:\n\n    ", Pattern(ErrorShape()), "\n\n");
   doc +=
-      "A definite error means that the operation did not and will not happen: it ends as `fail`. After any other\n"
-      "error it may have happened: it ends as `info`. Codes that are not listed are indefinite.\n\n"
+      "A definite error means that the operation did not take effect and never will.\n"
+      "The history records it as `fail`. After an indefinite error, the operation may\n"
+      "still take effect, so the history records it as `info`. Unlisted codes are\n"
+      "indefinite.\n\n"
       "| code | name | definite |\n|---|---|---|\n";
   constexpr int kLastNamedCode = 30;
   for (int code = 0; code <= kLastNamedCode; ++code) {

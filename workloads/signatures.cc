@@ -43,12 +43,12 @@ bool FitsVersioned(const Op& op, const Json& value) {
 
 constexpr KindSignature kSignatures[] = {
     {"bank", "a read returns all balances", FitsBank, IsMapRead},
-    {"comments", "a write has one id, and a read returns a list of them", FitsComments, IsAnsweredRead},
-    {"counter", "nothing negative is added", FitsCounter, TellsNothing},
+    {"comments", "a write has one id, and a read returns a list of ids", FitsComments, IsAnsweredRead},
+    {"counter", "additions are never negative", FitsCounter, TellsNothing},
     {"long-fork", "a transaction writes one key or reads several", FitsLongFork, IsAnsweredRead},
     {"pn-counter", "", FitsAny, IsFinalRead},
     {"sequential", "a write has one key, and a read returns [key, parts]", FitsSequential, IsAnsweredRead},
-    {"versioned-register", "values are [version, value], and only answers have a version", FitsVersioned, FitsAny},
+    {"versioned-register", "values are [version, value], and only responses have a version", FitsVersioned, FitsAny},
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Signatures: what tells apart kinds of histories whose operations have the same names, mostly read and write.
+// Signatures distinguish kinds of histories whose operations have the same names, usually read and write.
 // Constant.
 #pragma once
 
@@ -11,14 +11,14 @@ namespace gyre {
 
 struct KindSignature {
   const char* kind;
-  const char* values;  // a clause for people
-  // Both are about an entry and its value without the key. All invocations and answers must fit; one that tells makes
-  // this kind likelier than those without a signature.
+  const char* values;  // describes the kind's values in error messages
+  // Both predicates take a history entry and its value without the key. `fits` must hold for every invocation and ok
+  // completion. If `tells` holds for any of these entries, this kind ranks above kinds without a signature.
   bool (*fits)(const Op& op, const Json& value);
   bool (*tells)(const Op& op, const Json& value);
 };
 
-// nullptr where the kind has none.
+// Returns nullptr if the kind has no signature.
 const KindSignature* FindSignature(std::string_view kind);
 
 }  // namespace gyre

@@ -121,27 +121,26 @@ Workload MakeTxn(const Protocol& protocol, const WorkloadOptions& options) {
 std::vector<RpcShape> Shapes(const char* sent, const char* came) {
   return {{{"txn", {{"txn", FieldType::kMicroOps, Presence::kRequired, sent}}},
            {"txn_ok", {{"txn", FieldType::kMicroOps, Presence::kRequired, came}}},
-           "executes all micro-operations in order, or none. Error 30 if the transaction conflicts with others; a "
-           "definite error means that nothing was executed."}};
+           "executes the micro-operations atomically, in order. Return error 30 if the transaction conflicts with "
+           "another transaction. A definite error means that nothing was executed."}};
 }
 
 const Protocol& TxnListAppendProtocol() {
   static const Protocol* const protocol = new Protocol{
       "txn-list-append",
-      "Transactions over lists: each reads some and appends to some, as if it ran alone.",
-      Shapes("`[\"r\", key, null]` reads a list, `[\"append\", key, element]` appends to it; an element is appended "
-             "to a key only once",
-             "the same; the null of each read is replaced by the key's list, and stays if there is none")};
+      "Transactions that read and append to lists. Each transaction must appear to run in isolation.",
+      Shapes("`[\"r\", key, null]` reads a list, and `[\"append\", key, element]` appends to it. Elements are unique "
+             "per key",
+             "the same micro-operations, with each read's result filled in (null if the key does not exist)")};
   return *protocol;
 }
 
 const Protocol& TxnRwRegisterProtocol() {
   static const Protocol* const protocol = new Protocol{
       "txn-rw-register",
-      "Transactions over registers: each reads some and writes some, as if it ran alone.",
-      Shapes("`[\"r\", key, null]` reads a register, `[\"w\", key, value]` writes it; a value is written to a key "
-             "only once",
-             "the same; the null of each read is replaced by the key's value, and stays if there is none")};
+      "Transactions that read and write registers. Each transaction must appear to run in isolation.",
+      Shapes("`[\"r\", key, null]` reads a register, and `[\"w\", key, value]` writes it. Values are unique per key",
+             "the same micro-operations, with each read's result filled in (null if the key does not exist)")};
   return *protocol;
 }
 
@@ -157,9 +156,10 @@ Workload MakeTxnRwRegister(const WorkloadOptions& options) {
 const Protocol& LongForkProtocol() {
   static const Protocol* const protocol = new Protocol{
       "long-fork",
-      "All readers must see writes to different keys in one order. A node for txn-rw-register answers this as it is.",
+      "All readers must see writes to different keys in the same order. A txn-rw-register node can run this workload "
+      "unchanged.",
       Shapes("one `[\"w\", key, 1]`, the only write to that key, or `[\"r\", key, null]` for each of three keys",
-             "the same; the null of each read is replaced by the key's value, and stays if there is none")};
+             "the same micro-operations, with each read's result filled in (null if the key does not exist)")};
   return *protocol;
 }
 
@@ -186,7 +186,8 @@ Workload MakeLongFork(const WorkloadOptions& options) {
 const RegisteredWorkload kLongFork(
     {.protocol = &LongForkProtocol(),
      .make = MakeLongFork,
-     .operations = "in turn a `write` to each of three new keys, and six `read` of all three; each is a `txn`",
+     .operations = "rounds of one `write` to each of three new keys, then six `read` of all three keys; each operation "
+                   "is a `txn`",
      .check = CheckLongFork,
      .wrong_history = "0:write[['w',0,1]] 1:write[['w',1,1]] 2:r[['r',0,null],['r',1,null]] "
                       "2:ok[['r',0,1],['r',1,null]] 3:r[['r',0,null],['r',1,null]] 3:ok[['r',0,null],['r',1,1]]",

@@ -16,11 +16,11 @@ std::pair<Atom, Json> MakeOp(uint64_t, const GeneratorContext&, Draw&) { return 
 const Protocol& UniqueIdsProtocol() {
   static const Protocol* const protocol = new Protocol{
       "unique-ids",
-      "Nodes generate ids. No id may be generated twice, by any nodes at any time.",
+      "Nodes generate globally unique ids. No id may ever be returned twice, even by different nodes.",
       {{{"generate", {}},
         {"generate_ok",
          {{"id", FieldType::kAny, Presence::kRequired,
-           "any JSON value; many JSON libraries round integers beyond 2^53, but not strings"}}},
+           "any JSON value. Use a string for integers above 2^53, which many JSON libraries round"}}},
         "requests a new id."}}};
   return *protocol;
 }

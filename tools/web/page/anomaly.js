@@ -10,14 +10,14 @@ export class Anomalies {
     this.list = run.stored.results?.anomalies ?? [];
     this.shown = SHOWN;
     this.body = el("div");
-    this.element = this.list.length ? el("section", {id: "anomalies"}, el("h2", {}, "What is wrong"), this.body) : el("section", {id: "anomalies"}, this.otherwise());
+    this.element = this.list.length ? el("section", {id: "anomalies"}, el("h2", {}, "Anomalies"), this.body) : el("section", {id: "anomalies"}, this.otherwise());
     if (this.list.length) this.draw();
   }
 
   otherwise() {
     const result = this.run.stored.run?.result;
     if (!result) return null;
-    if (result.valid === true) return el("p", {}, "Nothing was found to be wrong.");
+    if (result.valid === true) return el("p", {}, "No anomalies found.");
     return el("p", {}, visible(`${result.anomaly ?? ""}${result.text ? `: ${result.text}` : ""}`));
   }
 

@@ -3,7 +3,7 @@
 export async function get(address, onProgress) {
   for (;;) {
     const response = await fetch(address);
-    const value = await response.json().catch(() => ({error: `The answer of ${address} cannot be read.`}));
+    const value = await response.json().catch(() => ({error: `The response from ${address} is not valid JSON.`}));
     if (!response.ok) throw new Error(value.error ?? `${address}: ${response.status}`);
     if (response.status !== 202) return value;
     onProgress?.(value.progress);

@@ -1,14 +1,14 @@
-// The cause of a failure on its page: the sentence, the run that passes, and the values of the number that it is about.
+// Shows the root cause of a failure: its description, the passing run, and each node's values of the number that the cause names.
 import {el, visible} from "./dom.js";
 
-// `cause` is missing until `gyre bisect` has looked for one.
+// `cause` is missing until `gyre bisect` has run.
 export function causeElements(cause) {
   if (!cause) return [];
   return [el("p", {class: `answer${cause.remedy ? " blames" : ""}`}, el("b", {}, `${visible(cause.label)}: `), visible(cause.why)),
     el("p", {class: "evidence"}, visible(cause.evidence))];
 }
 
-// The story of the run that passes, to be drawn in place of `story`; null if there is none.
+// Returns the story of the passing run, which can be drawn instead of `story`. Returns null if there is no passing run.
 export function passingStory(story) {
   const passing = story.cause?.passing;
   if (!passing?.moments?.length) return null;
@@ -17,8 +17,8 @@ export function passingStory(story) {
     cause: {number: story.cause.number, lanes: story.cause.passing_lanes}};
 }
 
-// [{node, from, to, text, apart}] of lanes {node: [{from, text}]}; the last `to` of a node is null. A value is apart from the
-// time on at which some node has had a higher one.
+// Converts lanes {node: [{from, text}]} to intervals [{node, from, to, text, apart}]. A node's last interval has `to: null`.
+// `apart` is true once any node has had a higher value.
 export function valueStretches(lanes) {
   const all = Object.values(lanes).flat().sort((a, b) => a.from - b.from);
   return Object.entries(lanes).flatMap(([node, values]) => values.flatMap(({from, text}, i) => {

@@ -16,8 +16,8 @@ export class Charts {
     this.plots = [];
     this.places = el("div", {class: "charts"});
     this.element = el("section", {id: "charts"}, el("h2", {}, "Latency and rate"), this.places,
-      el("p", {class: "quiet"}, "Drag over a stretch to see its messages; click to set the time cursor; shaded: faults.",
-        run.calls.stride > 1 ? ` 1 of ${run.calls.stride} operations is drawn.` : ""));
+      el("p", {class: "quiet"}, "Drag over a time range to see its messages. Click to set the time cursor. Shaded areas are faults.",
+        run.calls.stride > 1 ? ` Showing 1 in ${run.calls.stride} operations.` : ""));
     run.view.on("cursor window", () => this.plots.forEach((plot) => this.mark(plot)));
     // Of charts that are out of sight nothing is moved.
     this.seen = new IntersectionObserver((places) => places.forEach(({target, isIntersecting}) => {
@@ -154,7 +154,7 @@ export class Charts {
         series.push({label: `${visible(name)} ${title}, ms`, stroke: colour(SHADES[i]), width: 1.5, dash: DASHES[f % DASHES.length], spanGaps: true, points: {show: false}});
       });
     });
-    this.plot("latency-quantiles", "Latency that a share of the operations does not exceed", data, series, {distr: 3, range: decades});
+    this.plot("latency-quantiles", "Latency quantiles", data, series, {distr: 3, range: decades});
   }
 
   rate() {
@@ -175,7 +175,7 @@ export class Charts {
         series.push({label: `${visible(name)} ${title}, 1/s`, stroke: colour(title), width: 1.5, dash: DASHES[f % DASHES.length], points: {show: false}});
       }
     });
-    this.plot("rate", "Operations that ended, per second", data, series, {range: (u, least, most) => [0, Math.max(most * 1.05, 1)]});
+    this.plot("rate", "Completed operations per second", data, series, {range: (u, least, most) => [0, Math.max(most * 1.05, 1)]});
   }
 
   resize() {

@@ -7,6 +7,7 @@ import {Tiles} from "./tiles.js";
 
 const NEAR = 6;       // pixels from the pointer
 const HEAD = 22;      // pixels above the lanes, for times
+const FATES = {taken: "delivered", lost: "lost"};
 
 // Which lane each endpoint has. Clients of one thread, one after the other, share theirs.
 export function lanesOf(overview, concurrency) {
@@ -67,11 +68,11 @@ export class Diagram {
     this.aloneBox = el("input", {type: "checkbox", id: "alone", onchange: (e) => this.view.showAlone(e.target.checked)});
     const span = () => this.view.to - this.view.from;
     return el("div", {class: "controls"},
-      button("−", "show more time (key -)", () => this.view.zoom(2)), button("+", "show less time (key +)", () => this.view.zoom(0.5)),
+      button("−", "zoom out (key -)", () => this.view.zoom(2)), button("+", "zoom in (key +)", () => this.view.zoom(0.5)),
       button("all", "show the whole run (key Home)", () => this.view.setWindow(0, this.view.end)),
       button("←", "earlier (key left)", () => this.view.pan(-span() / 2)), button("→", "later (key right)", () => this.view.pan(span() / 2)),
       el("details", {}, el("summary", {}, "nodes"), this.laneBoxes), el("details", {}, el("summary", {}, "types"), this.typeBoxes),
-      el("label", {title: "of the operation that is selected"}, this.aloneBox, " only its messages"));
+      el("label", {title: "show only the messages of the selected operation"}, this.aloneBox, " selected operation only"));
   }
 
   // Whether only the chain of the operation that is selected is drawn.
@@ -215,7 +216,7 @@ export class Diagram {
     };
     if (hit.call) {
       const call = hit.call;
-      replace(this.tip, `op ${call.invoke}: ${visible(this.run.calls.f[call.f])}, process ${call.process}, ${["", "ok", "fail", "info"][call.type]}, ${seconds(call.to - call.from)}`);
+      replace(this.tip, `op ${call.invoke}: ${visible(this.run.calls.f[call.f])}, ${this.run.clientOf(call.process)}, ${["", "ok", "fail", "info"][call.type]}, ${seconds(call.to - call.from)}`);
       place();
       return;
     }
@@ -224,7 +225,7 @@ export class Diagram {
     place();
     const message = await this.run.message(hit.number).catch(() => null);
     if (!message || this.tipFor !== hit.number) return;
-    replace(this.tip, el("b", {}, `${message.from} → ${message.to}`), ` sent ${seconds(message.sent)}, ${message.fate}`,
+    replace(this.tip, el("b", {}, `${message.from} → ${message.to}`), ` sent ${seconds(message.sent)}, ${FATES[message.fate] ?? "still in flight"}`,
       message.reason ? ` (${visible(message.reason)})` : "", el("br"), visible(message.body.slice(0, 600)));
     place();
   }

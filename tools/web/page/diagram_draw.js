@@ -384,8 +384,8 @@ export class Painter {
     const d = this.diagram;
     const text = d.tiles.failure ? d.tiles.failure.message
       : `${seconds(Math.round(Math.max(d.view.from, 0)))} to ${seconds(Math.round(d.view.to))}` +
-        (d.alone ? `; only messages that belong to op ${d.view.operation} are drawn` : stride > 1 ? `; 1 of ${stride} messages is drawn, the bands say how many there are: zoom in for all` : "; all messages are drawn") +
-        (this.passing && !d.alone ? `; ${this.passing * stride} packets that are under way all this time are left out` : "") +
+        (d.alone ? `; showing only the messages of op ${d.view.operation}` : stride > 1 ? `; showing 1 in ${stride} messages (the bands show the message rate); zoom in to see all` : "; showing all messages") +
+        (this.passing && !d.alone ? `; ${this.passing * stride} packets are hidden because they are in flight for this whole range` : "") +
         (waiting ? " ..." : "");
     if (text !== this.said) d.note.textContent = this.said = text;
   }

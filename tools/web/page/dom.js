@@ -53,6 +53,11 @@ export function bytes(size) {
   return size < 1 << 30 ? `${(size / (1 << 20)).toFixed(1)} MiB` : `${(size / (1 << 30)).toFixed(2)} GiB`;
 }
 
+// A seed as `gyre test --seed` accepts it: "s7" if the seed also chose the run's options, otherwise "7".
+export function seedText(seed, varied) {
+  return `${varied ? "s" : ""}${seed}`;
+}
+
 export function verdictOf(valid) {
   return valid === true ? "valid" : valid === false ? "invalid" : "unknown";
 }

@@ -1,7 +1,7 @@
 // The page of the store: news of sweeps, and below them all runs: sorted, searched, filtered, as a table or as a grid of seeds; read again as the store grows.
 import {get} from "./api.js";
 import {News, when} from "./news.js";
-import {el, replace, verdictOf, visible} from "./dom.js";
+import {el, replace, seedText, verdictOf, visible} from "./dom.js";
 
 const PAGE = 200;       // rows that are made at a time
 const REFRESH = 5000;   // ms
@@ -16,11 +16,15 @@ const COLUMNS = [
   {key: "operations", title: "operations", value: (run) => run.operations ?? -1, number: true},
   {key: "messages", title: "messages", value: (run) => run.messages ?? -1, number: true},
   {key: "speed", title: "speed", value: (run) => speed(run), number: true},
-  {key: "text", title: "what to look at first", value: (run) => run.error ?? run.text ?? ""},
+  {key: "text", title: "summary", value: (run) => run.error ?? run.text ?? ""},
 ];
 
 function speed(run) {
   return run.wall_s > 0 ? run.virtual_s / run.wall_s : 0;
+}
+
+function seedOf(run) {
+  return seedText(run.seed ?? "", run.varied);
 }
 
 function stateOf(run) {
@@ -35,6 +39,7 @@ function cell(run, column) {
   switch (column.key) {
     case "verdict": return el("a", {href: link(run), class: `verdict ${stateOf(run)}`}, stateOf(run));
     case "time": return el("a", {href: link(run)}, when(run));
+    case "seed": return visible(seedOf(run));
     case "speed": return speed(run) ? `${speed(run).toFixed(1)}x` : "";
     case "text": return el("span", {class: "cut", title: visible(run.anomaly ?? "")}, visible(run.error ?? (run.anomaly ? run.text ?? "" : "")));
     default: return visible(run[column.key] ?? "");
@@ -60,9 +65,9 @@ class List {
     const search = el("input", {type: "search", id: "search", placeholder: "search: text, seed, anomaly", "aria-label": "search",
       value: this.search, oninput: (e) => this.set({search: e.target.value})});
     const verdicts = el("select", {id: "verdict", "aria-label": "verdict", onchange: (e) => this.set({verdict: e.target.value})},
-      [["", "all verdicts"], ["invalid", "invalid"], ["unknown", "unknown"], ["valid", "valid"], ["broken", "not readable"]]
+      [["", "all verdicts"], ["invalid", "invalid"], ["unknown", "unknown"], ["valid", "valid"], ["broken", "unreadable"]]
         .map(([value, text]) => el("option", {value, selected: value === this.verdict}, text)));
-    const view = el("button", {id: "view", onclick: () => this.set({grid: !this.grid})}, "table or grid of seeds");
+    const view = el("button", {id: "view", onclick: () => this.set({grid: !this.grid})}, "switch between table and grid");
     replace(app, el("header", {class: "top"}, el("a", {href: "/"}, "gyre"), this.place = el("span", {class: "quiet"})), this.news.element,
       this.controls = el("div", {}, el("h2", {}, "Runs"), el("div", {class: "controls"}, search, verdicts, this.workloads, view)),
       this.summary, this.body);
@@ -97,7 +102,7 @@ class List {
     const column = COLUMNS.find((each) => each.key === this.sort) ?? COLUMNS.find((each) => each.key === "time");
     const chosen = this.runs.filter((run) => (!this.verdict || stateOf(run) === this.verdict) &&
       (!this.workload || run.workload === this.workload) &&
-      words.every((word) => [run.id, run.program, run.seed, run.anomaly, run.text, run.nemesis].join(" ").toLowerCase().includes(word)));
+      words.every((word) => [run.id, run.program, seedOf(run), run.anomaly, run.text, run.nemesis].join(" ").toLowerCase().includes(word)));
     const keyed = chosen.map((run) => [column.value(run), run]);
     keyed.sort(([a, x], [b, y]) => (a < b ? -1 : a > b ? 1 : x.name < y.name ? -1 : 1) * (this.down ? -1 : 1));
     return keyed.map(([, run]) => run);
@@ -108,7 +113,7 @@ class List {
     const counts = ["invalid", "unknown", "valid", "broken"].map((state) => [state, chosen.filter((run) => stateOf(run) === state).length]);
     replace(this.summary, `${chosen.length} of ${this.runs.length} runs: `,
       counts.filter(([, count]) => count).map(([state, count], i) =>
-        [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state === "broken" ? "not readable" : state}`)]),
+        [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state === "broken" ? "unreadable" : state}`)]),
       this.writing ? `; ${this.writing} being written` : "");
     const shown = chosen.slice(0, this.grid ? this.limit * 10 : this.limit);
     replace(this.body, this.grid ? this.squares(shown) : this.table(shown),
@@ -129,8 +134,8 @@ class List {
   squares(runs) {
     const bySeed = [...runs].sort((a, b) => a.workload.localeCompare(b.workload) || (a.seed ?? 0) - (b.seed ?? 0));
     return el("div", {class: "squares"}, bySeed.map((run) =>
-      el("a", {href: link(run), class: `square ${stateOf(run)}`, title: visible(`${run.workload}, seed ${run.seed ?? "?"}, ${stateOf(run)}: ${run.error ?? run.text ?? ""}`)},
-        run.seed ?? "?")));
+      el("a", {href: link(run), class: `square ${stateOf(run)}`, title: visible(`${run.workload}, seed ${seedOf(run) || "?"}, ${stateOf(run)}: ${run.error ?? run.text ?? ""}`)},
+        seedOf(run) || "?")));
   }
 }
 

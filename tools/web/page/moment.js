@@ -26,7 +26,7 @@ export class Moment {
     const t = this.run.view.cursor;
     if (document.activeElement !== this.input) this.input.value = t === null ? "" : seconds(t);
     if (t === null) {
-      replace(this.body, el("p", {class: "quiet"}, "Set the cursor, by a click beside the messages or in a chart, to see what was the case then."));
+      replace(this.body, el("p", {class: "quiet"}, "Click an empty spot in the diagram or a chart to see the state of the run at that time."));
       return;
     }
     const answer = await get(this.run.addresses.moment(t)).catch((error) => ({error}));
@@ -42,14 +42,14 @@ export class Moment {
     const at = this.run.faults.filter((fault) => fault.from <= t && t < fault.to);
     const down = this.down(t);
     const phase = this.run.overview.events.filter((event) => event.kind === "phase" && event.time <= t).at(-1);
-    return [el("p", {}, `Phase ${visible(phase?.text ?? "none")}. `, at.length || down.length ? null : "No fault at work; all nodes up."),
+    return [el("p", {}, `Phase ${visible(phase?.text ?? "none")}. `, at.length || down.length ? null : "No active faults. All nodes are up."),
       at.map((fault) => el("div", {class: "card fault"}, el("b", {}, fault.name), ` since ${seconds(fault.from)}, until ${seconds(fault.to)}`,
         fault.fault.kind ? ` (${visible(fault.fault.kind)})` : "",
         fault.fault.nodes ? `: ${visible(fault.fault.nodes.join(", "))}` : "",
         fault.fault.clocks ? el("ul", {}, Object.entries(fault.fault.clocks)
           .map(([node, clock]) => el("li", {}, `${visible(node)}: ${visible(JSON.stringify(clock))}`))) : null,
         fault.fault.grudge ? el("ul", {class: "grudge"}, Object.entries(fault.fault.grudge).filter(([, from]) => from.length)
-          .map(([node, from]) => el("li", {}, `${visible(node)} hears nothing from ${visible(from.join(", "))}`))) : null)),
+          .map(([node, from]) => el("li", {}, `${visible(node)} cannot receive from ${visible(from.join(", "))}`))) : null)),
       down.length ? el("p", {}, el("b", {class: "bad"}, "down: "), down.map(([name, why]) => `${name} (${visible(why)})`).join(", ")) : null];
   }
 
@@ -67,16 +67,16 @@ export class Moment {
   waiting(t) {
     const {calls, overview} = this.run;
     const open = calls.list.filter((call) => call.from <= t && t < call.to);
-    if (!open.length) return el("p", {class: "quiet"}, "No client waits for anything.");
-    return el("details", {open: open.length <= 8}, el("summary", {}, `${open.length} clients wait`), el("ul", {class: "rows"},
+    if (!open.length) return el("p", {class: "quiet"}, "No client is waiting.");
+    return el("details", {open: open.length <= 8}, el("summary", {}, `${open.length} ${open.length === 1 ? "client" : "clients"} waiting`), el("ul", {class: "rows"},
       open.slice(0, MOST).map((call) => el("li", {}, el("button", {onclick: () => this.run.selectOperation(call.invoke)},
-        `process ${call.process}: ${visible(calls.f[call.f])}, op ${call.invoke}`), ` for ${duration(t - call.from)}`))));
+        `${this.run.clientOf(call.process)}: ${visible(calls.f[call.f])}, op ${call.invoke}`), ` for ${duration(t - call.from)}`))));
   }
 
   underWay({count, messages}, t) {
-    if (!count) return el("p", {class: "quiet"}, "No message is under way.");
+    if (!count) return el("p", {class: "quiet"}, "No messages in flight.");
     const {endpoints, types} = this.run.overview;
-    return el("details", {open: count <= 8}, el("summary", {}, `${count} messages under way`), el("ul", {class: "rows"},
+    return el("details", {open: count <= 8}, el("summary", {}, `${count} ${count === 1 ? "message" : "messages"} in flight`), el("ul", {class: "rows"},
       rows(messages, MESSAGE).slice(0, MOST).map((m) => el("li", {}, el("button", {onclick: () => this.run.selectMessage(m.number)},
         `${endpoints[m.from].name} → ${endpoints[m.to].name} ${visible(types[m.type])}`), ` for ${duration(t - m.sent)}`,
       m.fate === 1 ? el("b", {class: "bad"}, ", will be lost") : null))));
@@ -84,8 +84,8 @@ export class Moment {
 
   logs(logs) {
     const told = Object.entries(logs).filter(([, lines]) => lines.length);
-    if (!told.length) return el("p", {class: "quiet"}, "No node has logged anything by then.");
-    return told.map(([node, lines]) => el("details", {open: told.length <= 5}, el("summary", {}, `${visible(node)} logged last`),
+    if (!told.length) return el("p", {class: "quiet"}, "No node has logged anything yet.");
+    return told.map(([node, lines]) => el("details", {open: told.length <= 5}, el("summary", {}, `latest log lines of ${visible(node)}`),
       el("pre", {class: "log"}, lines.map((line) => `${visible(line)}\n`))));
   }
 }

@@ -1,6 +1,6 @@
 // What became of each program since its sweep before: a sentence, and for each program its sweeps, one above the other, with
 // the same seed in the same column, and its failures in groups.
-import {el, replace, svg, visible} from "./dom.js";
+import {el, replace, seedText, svg, visible} from "./dom.js";
 
 const COLUMN = ["tried", "failing", "unknown", "bugs", "first"];
 const WIDEST = 24;   // px of a column
@@ -66,15 +66,15 @@ class Program {
     const {tried, failing, compared, failed, before, stride} = this.program;
     const now = failing ? `${failing.toLocaleString("en")} of ${count(tried, "seed")} ${failing === 1 ? "fails" : "fail"}`
       : `${tried === 1 ? "the seed passes" : `all ${count(tried, "seed")} pass`}`;
-    const then = before ? `; ${compared === tried ? "" : `of the ${compared.toLocaleString("en")} that it tried, `}${failed.toLocaleString("en")} failed before` : "";
-    return `${now}${then}${stride > 1 ? `; ${stride.toLocaleString("en")} seeds a column` : ""}`;
+    const then = before ? `; ${compared === tried ? "" : `of the ${compared.toLocaleString("en")} in both sweeps, `}${failed.toLocaleString("en")} failed before` : "";
+    return `${now}${then}${stride > 1 ? `; ${stride.toLocaleString("en")} seeds per column` : ""}`;
   }
 
   row(sweep, i) {
     const field = el("a", {class: "field", href: `/sweep/${encodeURIComponent(sweep.name)}`,
       "aria-label": `sweep of ${when(sweep)}: ${sweep.failing} of ${count(sweep.tried, "seed")} fail`});
     const row = {sweep, field, columns: [], element: el("div", {class: i ? "sweep older" : "sweep"},
-      el("span", {class: "quiet", title: visible(sweep.command)}, shortly(sweep), sweep.comparable ? "" : ", other options"), field)};
+      el("span", {class: "quiet", title: visible(sweep.command)}, shortly(sweep), sweep.comparable ? "" : ", different options"), field)};
     field.addEventListener("pointermove", (event) => this.tell(row, this.at(row, event)));
     field.addEventListener("pointerleave", () => replace(this.sum, this.summary()));
     field.addEventListener("click", (event) => {
@@ -93,7 +93,8 @@ class Program {
     if (!column?.tried) return replace(this.sum, "not tried");
     const state = column.failing ? "fails" : column.unknown ? "unknown" : "valid";
     const kinds = this.program.bugs.filter((_, i) => column.bugs & (1 << i)).map((bug) => visible(bug.kind)).join(", ");
-    replace(this.sum, el("b", {}, column.tried === 1 ? `seed ${column.first} ` : `${column.failing} of ${count(column.tried, "seed")} fail, from ${column.first} `),
+    const first = seedText(column.first, row.sweep.varied);
+    replace(this.sum, el("b", {}, column.tried === 1 ? `seed ${first} ` : `${column.failing} of ${count(column.tried, "seed")} fail, starting at ${first} `),
       column.tried === 1 ? state : "", kinds ? `: ${kinds}` : "");
   }
 
@@ -130,7 +131,7 @@ class Program {
       : `/sweep/${encodeURIComponent(this.program.sweeps[0].name)}#seed=${bug.seed}`;
     return el("a", {class: "bug", href: address, onpointerenter: point(i), onpointerleave: point(null), onfocus: point(i), onblur: point(null)},
       el("b", {}, bug.count.toLocaleString("en")), el("span", {class: "words"}, visible(bug.text || bug.kind),
-        el("span", {class: "quiet"}, ` ${visible(bug.kind)}${bug.new ? ", new" : ""}`)), el("span", {class: "more"}, `seed ${bug.seed}`));
+        el("span", {class: "quiet"}, ` ${visible(bug.kind)}${bug.new ? ", new" : ""}`)), el("span", {class: "more"}, `seed ${seedText(bug.seed, this.program.sweeps[0].varied)}`));
   }
 }
 
@@ -155,11 +156,11 @@ export class News {
     const others = told.length - NAMED;
     replace(this.headline, named.length ? [named, others > 0 ? `, and ${others} more` : "", "."] : "All programs pass.");
     const kinds = programs.some(({bugs}) => bugs.length);
-    replace(this.note, programs.some(changed) ? "Since the sweep before, on the same seeds. " : programs.some(({compared}) => compared) ? "As in the sweep before. " : "",
-      kinds ? "Failures of one kind are shown as one bug, which is a guess." : "");
+    replace(this.note, programs.some(changed) ? "Compared with the previous sweep, on the same seeds. " : programs.some(({compared}) => compared) ? "No change since the previous sweep. " : "",
+      kinds ? "Failures are grouped by kind. A group may contain more than one bug." : "");
     this.programs = programs.map((program) => new Program(program));
     replace(this.body, this.programs.map(({element}) => element),
-      damaged.map((name) => el("p", {class: "problem"}, `sweeps/${visible(name)}.jsonl is not the record of a sweep, or not one of this version of gyre.`)));
+      damaged.map((name) => el("p", {class: "problem"}, `sweeps/${visible(name)}.jsonl is not a sweep record that this version of gyre can read.`)));
     this.draw();
   }
 

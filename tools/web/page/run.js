@@ -8,7 +8,7 @@ import {Diagram} from "./diagram.js";
 import {Moment} from "./moment.js";
 import {StoryView} from "./story.js";
 import {View} from "./view.js";
-import {bytes, el, replace, seconds, verdictOf, visible} from "./dom.js";
+import {bytes, el, replace, seconds, seedText, verdictOf, visible} from "./dom.js";
 
 const CALL = ["invoke", "completion", "process", "from", "to", "type", "f"];
 
@@ -39,6 +39,13 @@ class Run {
       latestEnds.push(latest);
     }
     this.calls = {f, list, latestEnds, total, stride};
+  }
+
+  // Returns the name of a process's client, by the same rule as the server's ClientOf(). Some workloads give a new process
+  // its own client, and others reuse the thread's client.
+  clientOf(process) {
+    const own = `c${process + 1}`;
+    return this.overview.endpoints.some(({name}) => name === own) ? own : `c${process % this.concurrency + 1}`;
   }
 
   // Answers are kept: the same message is asked for by the tip, the click and the chain.
@@ -107,7 +114,7 @@ function top(run) {
   const state = result ? verdictOf(result.valid) : "broken";
   const program = record?.config?.bin?.split("/").at(-1);
   return el("header", {class: "top"}, el("a", {href: "/", title: "All runs"}, "gyre"),
-    result ? el("span", {}, program ? el("b", {}, visible(program)) : null, ` ${visible(record.config.workload)}, seed ${result.varied ? "s" : ""}${result.seed}`) : visible(run.id),
+    result ? el("span", {}, program ? el("b", {}, visible(program)) : null, ` ${visible(record.config.workload)}, seed ${seedText(result.seed, result.varied)}`) : visible(run.id),
     el("span", {class: `verdict ${state}`, id: "run-verdict"}, state), result?.anomaly ? el("span", {class: "quiet"}, visible(result.anomaly)) : null);
 }
 
@@ -122,7 +129,7 @@ function facts(run) {
     ["ended", result.reason], ["determinism", `${result.grade}${result.leak ? `: ${result.leak}` : ""}`], ["digest", result.digest ?? "none"],
   ] : [];
   return [stored.problems.map((problem) => el("p", {class: "problem", role: "alert"}, visible(problem))),
-    el("p", {class: "copy"}, "Run it again: ", el("code", {id: "replay"}, visible(again)), " ",
+    el("p", {class: "copy"}, "To reproduce: ", el("code", {id: "replay"}, visible(again)), " ",
       el("button", {onclick: () => navigator.clipboard.writeText(again).then(() => replace(copied, " copied"))}, "copy"), copied),
     el("dl", {class: "facts"}, rows.map(([name, value]) => el("div", {}, el("dt", {}, name), el("dd", {}, visible(value)))))];
 }
@@ -130,7 +137,7 @@ function facts(run) {
 function findings(run) {
   const list = run.stored.results?.findings ?? [];
   if (!list.length) return null;
-  return el("section", {}, el("h2", {}, "What the nodes did"), el("ul", {class: "findings"}, list.slice(0, 20).map((finding) =>
+  return el("section", {}, el("h2", {}, "Findings about the nodes"), el("ul", {class: "findings"}, list.slice(0, 20).map((finding) =>
     el("li", {class: finding.invalidates ? "bad" : null},
       el("button", {onclick: () => { run.view?.centre(finding.time, 2e9); run.view?.setCursor(finding.time); }}, seconds(finding.time)),
       ` ${visible(finding.node)} ${visible(finding.kind)}: `, el("span", {class: "words"}, visible(finding.text))))),
@@ -149,7 +156,7 @@ function configuration(run) {
 function files(run) {
   const pictures = ["messages.svg", "timeline.html", "latency-raw.svg", "latency-quantiles.svg", "rate.svg"];
   return el("section", {id: "files"}, el("h2", {}, "Files"),
-    el("p", {}, "Drawn from the run: ", pictures.map((name, i) => [i ? ", " : "", el("a", {href: run.addresses.picture(name)}, name)])),
+    el("p", {}, "Plots: ", pictures.map((name, i) => [i ? ", " : "", el("a", {href: run.addresses.picture(name)}, name)])),
     el("ul", {class: "files"}, run.stored.files.map((file) => el("li", {},
       el("a", {href: run.addresses.file(file.path)}, visible(file.path)), ` ${bytes(file.size)} `,
       el("a", {href: `${run.addresses.file(file.path)}?download=1`, "aria-label": `download ${visible(file.path)}`}, "download")))));
@@ -163,7 +170,7 @@ const reading = (progress) => {
 // What went wrong in the run, as soon as it is known; nothing where nothing is, or where it cannot be told.
 async function showStory(run, place, told) {
   const valid = run.stored.run?.result?.valid;
-  if (valid === true) replace(place, el("h1", {}, "Nothing is wrong in this run."));
+  if (valid === true) replace(place, el("h1", {}, "This run passed all checks."));
   if (valid === true || valid === undefined) return false;
   const answer = await told;
   if (answer.error) replace(place, el("p", {class: "problem", role: "alert"}, visible(answer.error.message)));
@@ -185,7 +192,7 @@ async function smallerRun(run) {
   const smaller = await get(run.addresses.file("smaller.json")).catch(() => null);
   if (typeof smaller?.id !== "string") return [];
   const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
-  return [el("p", {id: "smaller", class: "card"}, el("a", {href: link(smaller)}, "Begin with the smallest run that fails this way"),
+  return [el("p", {id: "smaller", class: "card"}, el("a", {href: link(smaller)}, "Start with the smallest run that reproduces this failure"),
     `: ${counted(smaller.operations, "operation")} and ${counted(smaller.faults, "fault")}.`)];
 }
 
@@ -212,7 +219,7 @@ export async function showRun(app, id) {
   if (isTold) await painted();  // the rest takes longer to make than the story
   const anomalies = new Anomalies(run).element;
   replace(whole, isTold ? el("h1", {}, "The whole run") : null, facts(run),
-    isTold ? el("details", {id: "found"}, el("summary", {}, "All that the checker found"), anomalies) : anomalies, findings(run), pictures, configuration(run), files(run));
+    isTold ? el("details", {id: "found"}, el("summary", {}, "All anomalies"), anomalies) : anomalies, findings(run), pictures, configuration(run), files(run));
   app.append(whole);
   await showPictures(run, pictures, overview);
   if (isTold && /(^#|&)(t|msg|op|from)=/.test(location.hash)) whole.scrollIntoView();  // a place in the whole run

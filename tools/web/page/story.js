@@ -32,7 +32,7 @@ export class StoryView {
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
     this.element = el("section", {id: "story"}, this.tabs, this.headline, this.cause, this.printed, this.why, this.moments, this.stage,
-      this.excerpt, el("details", {id: "checker"}, el("summary", {}, "The checker’s own words"), this.checker));
+      this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
     replace(place, this.element);
     this.read();
     this.show();
@@ -86,7 +86,7 @@ export class StoryView {
     this.spacing = el("div", {class: "switch", role: "group", "aria-label": "Spacing of the picture"},
       [[false, "To scale"], [true, "Step by step"]].map(([even, text]) => el("button", {"data-even": String(even), onclick: () => this.space(even)}, text)));
     const runs = passing && el("div", {class: "switch", id: "which-run", role: "group", "aria-label": "The run in the picture"},
-      [[false, "As it failed"], [true, visible(story.cause.remedy)]].map(([passes, text]) =>
+      [[false, "Failing run"], [true, visible(story.cause.remedy)]].map(([passes, text]) =>
         el("button", {"aria-pressed": String(passes === this.passes), onclick: () => this.turn(passes)}, text)));
     const picture = this.picture.isWorthwhile
       ? el("section", {class: "happened", "aria-label": "What happened"}, el("div", {class: "bar"}, el("h2", {}, "What happened"), keys(this.answer), runs, this.spacing),

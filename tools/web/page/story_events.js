@@ -2,13 +2,13 @@
 // the picture.
 import {duration, visible} from "./dom.js";
 
-const ENDS = {ok: "", fail: ", refused", info: ", no answer"};
+const ENDS = {ok: "", fail: ", rejected", info: ", no response"};
 
 export function secondsText(ns, digits = 3) {
   return `${(ns / 1e9).toFixed(digits)} s`;
 }
 
-// "changes key 1 from 1 to 4, refused"
+// "changes key 1 from 1 to 4, rejected"
 export function operationText(operation) {
   return visible(operation.words + ENDS[operation.end]);
 }

@@ -1,17 +1,18 @@
-// The part of the journal that bears on a failure, as a table: messages, faults, starts and log lines in their order, with the
-// story's moments as headings.
+// A table of the journal entries that are relevant to a failure: messages, faults, node starts and log lines, in time order.
+// The story's moments are the headings.
 import {el, visible} from "./dom.js";
 import {aboutMessage, secondsText} from "./story_events.js";
 
 function messageRow(message, story, links) {
   const {title, fate, body} = aboutMessage(message);
   const kind = story.blamed?.includes(message.number) ? "blamed" : message.fate === "lost" ? "lost" : "";
-  const again = message.repeats ? `; the same ${message.repeats === 1 ? "once" : `${message.repeats} times`} more` : "";
+  const again = message.repeats ? `; repeated ${message.repeats === 1 ? "once" : `${message.repeats} times`}` : "";
   const who = links ? el("button", {title: "Show in the whole run", onclick: () => links.message(message.number)}, visible(title)) : visible(title);
   return {time: message.sent, kind, who, what: [body, " ", el("i", {}, fate + again)]};
 }
 
-// Null where the server has none: for real servers, and in reports of earlier releases. Open unless a cause is named.
+// Returns null if the story has no excerpt, as with real servers and in reports from earlier releases. The table starts expanded
+// unless a root cause was found.
 export function excerptElement(story, links) {
   const {excerpt} = story;
   if (!excerpt?.messages.length) return null;
@@ -25,5 +26,5 @@ export function excerptElement(story, links) {
     rows.map(({time, kind, who, what}) => el("tr", {class: kind}, el("td", {}, secondsText(time, 6)), el("td", {}, who), el("td", {}, what))))));
   const toFirstMoment = () => { list.scrollTop = Math.max((list.querySelector(".heading")?.offsetTop ?? 0) - list.clientHeight / 3, 0); };
   return el("details", {id: "excerpt", open: !story.cause?.remedy, ontoggle: toFirstMoment},
-    el("summary", {}, `From the journal: ${excerpt.messages.length} of ${excerpt.of} messages that may bear on this`), list);
+    el("summary", {}, `From the journal: ${excerpt.messages.length} of ${excerpt.of} messages that may be relevant`), list);
 }

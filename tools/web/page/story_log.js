@@ -9,7 +9,7 @@ export class StoryLog {
     this.story = story;
     this.choose = choose;
     this.unfolded = new Set();
-    const title = story.traffic.length ? "What the nodes logged and sent" : "What the nodes logged";
+    const title = story.traffic.length ? "Node logs and packets" : "Node logs";
     this.list = el("ol", {class: "merged", tabindex: "0", "aria-label": title});
     this.element = el("section", {class: "story-log", "aria-label": title}, el("h2", {}, title), this.list);
     this.draw();
@@ -99,7 +99,7 @@ export class StoryLog {
     const count = lines.reduce((sum, line) => sum + (line.left_out ?? 1), 0);
     const key = lines.find((line) => line.time !== undefined)?.time;
     if (count > 1 && !this.unfolded.has(key)) return [this.folder(key, `${count} more lines`)];
-    return lines.map((line) => line.left_out ? el("li", {class: "fold"}, `${line.left_out} lines are in the files node-logs/ only`) : this.line(line));
+    return lines.map((line) => line.left_out ? el("li", {class: "fold"}, `${line.left_out} lines omitted; see node-logs/`) : this.line(line));
   }
 
   // Marks the last row up to `time`, and scrolls the list to it; null: none.

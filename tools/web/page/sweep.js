@@ -1,7 +1,7 @@
 // One sweep: how many seeds ended how, the failures in groups, and every seed as a square of its verdict's colour; read
 // again while it grows.
 import {getLines} from "./api.js";
-import {el, replace, visible} from "./dom.js";
+import {el, replace, seedText, visible} from "./dom.js";
 import {link} from "./list.js";
 import {when} from "./news.js";
 import {readAddress} from "./address.js";
@@ -38,7 +38,7 @@ class Sweep {
 
   async read() {
     const [head, ...outcomes] = await getLines(`/api/sweep/${encodeURIComponent(this.name)}`);
-    if (!head || !("gyre-sweep" in head)) throw new Error("This is not the record of a sweep, or not one of this version of gyre.");
+    if (!head || !("gyre-sweep" in head)) throw new Error("This is not a sweep record that this version of gyre can read.");
     if (this.outcomes?.length === outcomes.length) return;
     this.head = head;
     this.outcomes = outcomes.sort((a, b) => a.seed - b.seed);
@@ -48,10 +48,10 @@ class Sweep {
   draw() {
     const {head, outcomes} = this;
     document.title = `sweep of ${head.workload}`;
-    replace(this.title, `${visible(head.workload)}, seeds ${head.first} to ${head.last}`);
+    replace(this.title, `${visible(head.workload)}, seeds ${seedText(head.first, head.varies)} to ${seedText(head.last, head.varies)}`);
     replace(this.command, visible(head.command));
     const counts = STATES.map((state) => [state, outcomes.filter((outcome) => outcome.state === state).length]).filter(([, count]) => count);
-    replace(this.summary, `${when({name: this.name})}: ${outcomes.length} of ${head.last - head.first + 1} seeds ended: `,
+    replace(this.summary, `${when({name: this.name})}: ${outcomes.length} of ${head.last - head.first + 1} seeds finished: `,
       counts.map(([state, count], i) => [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state}`)]));
     replace(this.groups, this.groupCards());
     const shown = outcomes.filter((outcome) => !this.state || outcome.state === this.state);
@@ -62,7 +62,7 @@ class Sweep {
 
   // As `gyre test --seed` takes it.
   seedOf(outcome) {
-    return `${this.head.varies ? "s" : ""}${outcome.seed}`;
+    return seedText(outcome.seed, this.head.varies);
   }
 
   square(outcome) {
@@ -77,7 +77,7 @@ class Sweep {
       el("p", {}, `Seed ${this.seedOf(outcome)}: `, el("span", {class: `verdict ${outcome.state}`}, outcome.state),
         outcome.group ? `, ${visible(outcome.group)}` : ""),
       outcome.text ? el("p", {class: "words"}, visible(outcome.text)) : null,
-      outcome.run ? el("p", {}, el("a", {href: link({id: outcome.run})}, "Look at the run")) : null,
+      outcome.run ? el("p", {}, el("a", {href: link({id: outcome.run})}, "Open the run")) : null,
       el("p", {class: "copy"}, el("code", {}, visible(outcome.replay ?? again(this.head.command, outcome.seed))))));
     this.detail.scrollIntoView({block: "nearest"});
   }

@@ -71,7 +71,7 @@ absl::StatusOr<Duration> ParseDuration(std::string_view text, Duration unit) {
   }
   const absl::StatusOr<Ratio> ratio = ParseDecimal(number);
   if (!ratio.ok()) {
-    return absl::InvalidArgumentError(Concat("'", text, "' is not a length of time such as 10, 0.5 or 50us"));
+    return absl::InvalidArgumentError(Concat("'", text, "' is not a duration such as 10, 0.5 or 50us"));
   }
   // Both are powers of ten, so one divides the other.
   const uint64_t each = static_cast<uint64_t>(ns_each);

@@ -44,10 +44,10 @@ absl::Status CheckChoice(const OptionSpec& spec, const std::string& text) {
                  [&](const std::string& name) { return name.starts_with(text); });
   }
   if (names.size() <= kMostListed || nearest.empty()) {
-    return absl::InvalidArgumentError(Concat("'", text, "' is none of ", absl::StrJoin(names, ", ")));
+    return absl::InvalidArgumentError(Concat("'", text, "' is not one of ", absl::StrJoin(names, ", ")));
   }
   return absl::InvalidArgumentError(
-      Concat("there is no '", text, "' (did you mean ", absl::StrJoin(nearest, " or "), "?)"));
+      Concat("unknown value '", text, "' (did you mean ", absl::StrJoin(nearest, " or "), "?)"));
 }
 
 absl::Status CheckText(const OptionSpec& spec, const std::string& text) {
@@ -118,7 +118,7 @@ absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Ratio* value
   const std::string text = LastOf(texts);
   const absl::StatusOr<Ratio> ratio = ParseDecimal(text);
   if (!ratio.ok()) return ratio.status();
-  if (ratio->den > kFinest) return absl::InvalidArgumentError(Concat("'", text, "' has more than 9 decimals"));
+  if (ratio->den > kFinest) return absl::InvalidArgumentError(Concat("'", text, "' has more than 9 decimal places"));
   if (ratio->num / ratio->den > spec.max || (ratio->num / ratio->den == spec.max && ratio->num % ratio->den != 0)) {
     return absl::InvalidArgumentError(Concat("'", text, "' is not between 0 and ", spec.max));
   }

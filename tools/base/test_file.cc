@@ -8,7 +8,7 @@
 
 #define TOML_EXCEPTIONS 0
 #define TOML_ENABLE_FORMATTERS 0
-// Its parser asserts what only holds of right files, and reports the error where it may go on.
+// The toml++ parser has assertions that hold only for valid files. Without them, it reports the syntax error.
 #define TOML_ASSERT(condition) static_cast<void>(0)
 #include <toml++/toml.h>
 
@@ -36,7 +36,7 @@ std::optional<std::string> AsTyped(const toml::node& node) {
   if (const auto* number = node.as_integer()) return Concat(number->get());
   if (const auto* flag = node.as_boolean()) return flag->get() ? "true" : "false";
   if (!node.is_floating_point()) return std::nullopt;
-  // The shortest decimal that means this double is the one that was written.
+  // The shortest decimal that round-trips to this double is the one that the user wrote.
   std::array<char, 400> digits = {};
   const double number = node.as_floating_point()->get();
   return std::string(digits.data(), std::to_chars(digits.begin(), digits.end(), number, std::chars_format::fixed).ptr);
@@ -53,8 +53,8 @@ absl::StatusOr<TestSetting> SettingOf(const std::string& key, const toml::node& 
   for (const auto& [name, part] : parts) {
     const std::optional<std::string> text = AsTyped(*part);
     if (!text.has_value()) {
-      return TestFileError(setting.line, Concat(key, " must be text, a number, true, false or a list of these; a test "
-                                                     "begins with a line such as [partitions]"));
+      return TestFileError(setting.line, Concat(key, " must be a string, a number, true, false or a list of these. A "
+                                                     "test begins with a line such as [partitions]"));
     }
     setting.values.push_back(node.is_table() ? Concat(name, "=", *text) : *text);
   }
@@ -81,8 +81,8 @@ absl::StatusOr<std::vector<NamedTest>> ParseTestFile(std::string_view text) {
   const toml::parse_result file = toml::parse(text);
   if (!file) {
     return TestFileError(file.error().source().begin.line,
-                         Concat("this is not TOML (", file.error().description(), "); a line looks like rate = 10 or, "
-                                "with text in quotes, seeds = \"1-100\""));
+                         Concat("invalid TOML (", file.error().description(), "). Write lines such as rate = 10, "
+                                "with strings in quotes: seeds = \"1-100\""));
   }
   std::vector<TestSetting> shared;
   std::vector<TomlMember> tables;
@@ -112,7 +112,7 @@ bool Replaces(std::string_view later, std::string_view earlier) {
 }
 
 absl::Status TestFileError(uint32_t line, std::string_view what) {
-  return absl::InvalidArgumentError(Concat(kTestFile, ", line ", line, ": ", EscapeForTerminal(what), "."));
+  return absl::InvalidArgumentError(Concat(kTestFile, ":", line, ": ", EscapeForTerminal(what), "."));
 }
 
 }  // namespace gyre

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Makes container images for tests, without an engine.
+"""Makes container images for tests, without Docker or Podman.
 
     from make_image import Image, Layer, busybox, save
     save("kv.tar", Image("kv:1", [busybox(), Layer({"/kv": b"#!/bin/sh\\n..."})], {"Entrypoint": ["/kv"]}))
 
 usage: make_image.py ARCHIVE NAME [FOLDER [CONFIG]]
-  an archive as `docker save` writes it, with the files of FOLDER, or else with busybox; CONFIG is JSON:
-  '{"Cmd": ["/bin/server"]}'
+  Writes the image NAME to ARCHIVE, in the format of `docker save`. The image contains the files of FOLDER, or
+  busybox if there is no FOLDER. CONFIG is JSON, such as '{"Cmd": ["/bin/server"]}'.
 """
 
 import gzip

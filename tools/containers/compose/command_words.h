@@ -1,5 +1,5 @@
-// How Docker splits a command that is one text: as a shell does, but for what only a shell could do. Pure functions,
-// any thread.
+// Splits a command string as Docker does: with a shell's quoting rules, but without operators or expansion. Pure
+// functions, any thread.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@ namespace gyre::compose {
 
 struct CommandWords {
   std::vector<std::string> words = {};
-  std::string rest = {};  // from the first && or | or > on: no part of the command
-  bool is_closed = true;  // false: a quote does not close
+  std::string rest = {};  // the text from the first &&, | or > on, which is not part of the command
+  bool is_closed = true;  // false: a quote is not closed
 };
 
 CommandWords SplitCommand(std::string_view text);

@@ -36,13 +36,13 @@ void CheckNames(const ComposeFile& file, Remarks* remarks) {
     for (const std::string& name : all) {
       if (IsHostName(name)) continue;
       remarks->Refuse(service.place, Concat("\"", EscapeForTerminal(name),
-                                            "\" cannot be a name in a network: write letters, "
-                                            "digits, \"-\", \".\" and \"_\"."));
+                                            "\" is not a valid host name; use only letters, digits, \"-\", \".\" and "
+                                            "\"_\"."));
     }
     for (const std::string& name : NodesOf(service)) {
       if (IsClientName(name)) {
         remarks->Refuse(service.place, Concat("a service cannot be called ", name,
-                                              ", as c0, c1, ... are gyre's clients; choose another name."));
+                                              ", because c0, c1, ... are gyre's clients; choose another name."));
       }
       if (!names.insert(name).second) {
         remarks->Refuse(service.place, Concat("there are two nodes called ", name, "; choose another name."));
@@ -53,7 +53,7 @@ void CheckNames(const ComposeFile& file, Remarks* remarks) {
 
 absl::StatusOr<Image> FindImage(const ComposeFile& file, const ImageFinder& images, Service* service) {
   if (!service->image.empty()) return images(service->image);
-  // Docker's name for what it builds, and that of docker-compose 1.
+  // Try the name that Compose gives an image that it builds, then the name from docker-compose 1.
   service->image = Concat(file.project, "-", service->name);
   absl::StatusOr<Image> image = images(service->image);
   if (!absl::IsNotFound(image.status())) return image;
@@ -65,7 +65,7 @@ absl::StatusOr<Image> FindImage(const ComposeFile& file, const ImageFinder& imag
   return image;
 }
 
-// Says which images are missing: all at once, so that one archive brings them.
+// Reports all missing images at once, so that the user can save them in one archive.
 void RefuseMissing(const std::vector<std::pair<const Service*, absl::Status>>& missing, Remarks* remarks) {
   std::set<std::string> names;
   bool is_built = false;
@@ -74,19 +74,19 @@ void RefuseMissing(const std::vector<std::pair<const Service*, absl::Status>>& m
     is_built |= service->is_built;
     if (!absl::IsNotFound(why)) remarks->Refuse(service->image_place, ToStd(why.message()));
   }
-  const std::string build = is_built ? " after `docker compose build`" : "";
+  const std::string build = is_built ? " (after `docker compose build`)" : "";
   const Service& first = *missing[0].first;
   if (names.size() == 1) {
-    const std::string hint = is_built ? " `docker compose build` makes it." : "";
+    const std::string hint = is_built ? " Build it with `docker compose build`." : "";
     remarks->Refuse(first.image_place, Concat(missing[0].second.message(), hint));
   }
   remarks->Refuse({.file = first.place.file},
-                  Concat(names.size(), " images are not here: ", absl::StrJoin(names, ", "),
-                         ". Save them where they are", build, " by `docker save ", absl::StrJoin(names, " "),
-                         " -o images.tar`, and pass them with --images images.tar."));
+                  Concat(names.size(), " images were not found: ", absl::StrJoin(names, ", "),
+                         ". On a machine that has them", build, ", run `docker save ", absl::StrJoin(names, " "),
+                         " -o images.tar`. Then pass --images images.tar."));
 }
 
-// An image for each service; nothing if one is missing.
+// Returns one image per service, or an empty list if any image is missing.
 std::vector<Image> FindImages(const ImageFinder& images, ComposeFile* file, Remarks* remarks) {
   std::vector<Image> found;
   std::vector<std::pair<const Service*, absl::Status>> missing;
@@ -132,7 +132,7 @@ void WarnAboutImages(const ComposeFile& file, const std::vector<Image>& found, c
 namespace gyre {
 
 absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths, const ImageFinder& images) {
-  using namespace compose;  // the room's own types
+  using namespace compose;  // for the types of this directory
   CHECK(!paths.empty());
   Remarks remarks;
   Variables outer;

@@ -1,4 +1,4 @@
-// ReadCompose: from a compose file, and the images that it names, to the nodes of a cluster. Any thread.
+// ReadCompose: turns a compose file and its images into the nodes of a cluster. Any thread.
 #pragma once
 
 #include <functional>
@@ -17,12 +17,12 @@ struct ContainerNode {
   std::string name = {};
   Program program = {};
   Container container = {};
-  bool reports_setup = false;  // its command, or a script that this names, speaks of setup-complete
+  bool reports_setup = false;  // its command, or a script in its command, mentions setup-complete
 };
 
 struct ComposeCluster {
   std::vector<ContainerNode> nodes = {};  // in the order of the file
-  std::vector<std::string> notes = {};    // sentences on what is otherwise than with Docker
+  std::vector<std::string> notes = {};    // warnings about differences from Docker
   std::string project = {};               // Docker's name for the project; by default that of its directory
   // Every variable that was looked up, and every variable of an `env_file`. Sorted by name. A name appears more than
   // once if it had several values or sources.
@@ -31,12 +31,13 @@ struct ComposeCluster {
   std::vector<std::string> files = {};
 };
 
-// Finds the image that people call so: "postgres:17".
+// Finds an image by its reference, such as "postgres:17".
 using ImageFinder = std::function<absl::StatusOr<Image>(const std::string& reference)>;
 
-// Reads one or several files, later ones over earlier ones, as `docker compose -f a.yaml -f b.yaml`, or those that it
-// finds in a folder. REQUIRES: at least one path. Variables come from the environment and from .env beside the first
-// file. Errors are one sentence with the place: "docker-compose.yaml:12:5: ...".
+// Reads and merges compose files, as `docker compose -f a.yaml -f b.yaml` does. A directory stands for the compose
+// files in it. Variables come from the environment and from the .env next to the first file. Errors are one sentence
+// with the location: "docker-compose.yaml:12:5: ...".
+// REQUIRES: at least one path.
 absl::StatusOr<ComposeCluster> ReadCompose(const std::vector<std::string>& paths, const ImageFinder& images);
 
 }  // namespace gyre

@@ -28,7 +28,7 @@ Mount ReadVolumeDefinition(const Yaml::Member& member, Remarks* remarks) {
     if (const Yaml* text = option("o")) ReadMemoryOptions(text->text, text->place, &mount, remarks);
   } else if (device != nullptr || (external != nullptr && external->text != "false")) {
     remarks->Note(member.place, Concat("the volume ", EscapeForTerminal(member.name),
-                                       " starts as a new one: a run does not see its data."));
+                                       " is created anew: a run does not see its existing data."));
   }
   return mount;
 }
@@ -55,7 +55,7 @@ std::map<std::string, FileDefinition> ReadSharedFiles(std::string_view key, cons
   return files;
 }
 
-// Whether the service has profiles, and none of them is asked for.
+// Whether the service has profiles, and none of them is enabled.
 bool IsLeftOut(const Yaml::Member& service, const Variables& variables, Remarks* remarks) {
   const Yaml* value = service.value.Find("profiles");
   const Texts profiles = value == nullptr ? Texts() : ReadTexts("profiles", *value, remarks);
@@ -66,8 +66,8 @@ bool IsLeftOut(const Yaml::Member& service, const Variables& variables, Remarks*
     return std::find(wanted.begin(), wanted.end(), profile) != wanted.end();
   };
   if (is_wanted("*") || std::any_of(profiles.begin(), profiles.end(), is_wanted)) return false;
-  remarks->Note(service.place, Concat(EscapeForTerminal(service.name), " is left out; COMPOSE_PROFILES=",
-                                      EscapeForTerminal(profiles[0]), " includes it."));
+  remarks->Note(service.place, Concat(EscapeForTerminal(service.name), " is skipped; set COMPOSE_PROFILES=",
+                                      EscapeForTerminal(profiles[0]), " to include it."));
   return true;
 }
 
@@ -97,7 +97,7 @@ ComposeFile ReadComposeFiles(const std::vector<std::string>& files, Variables* v
   file.secrets = ReadSharedFiles("secrets", whole, remarks);
   const Yaml* services = whole.Find("services");
   if (services == nullptr || services->members.empty()) {
-    remarks->Refuse({.file = files[0]}, "there are no services in it.");
+    remarks->Refuse({.file = files[0]}, "the file defines no services.");
     return file;
   }
   for (const Yaml::Member& service : services->members) {

@@ -14,7 +14,7 @@
 
 namespace gyre::compose {
 
-// The source of a secret or a config. At most one field is set, and none for an external one.
+// The source of a secret or a config. At most one field is set, and none for an external secret or config.
 struct FileDefinition {
   std::string path = {};  // absolute
   std::optional<std::string> content = {};
@@ -33,8 +33,8 @@ struct ComposeFile {
   std::map<std::string, FileDefinition> configs = {}, secrets = {};
 };
 
-// Reads the files, later ones over earlier ones, with `variables` in place of ${NAME}. Errors go to `remarks`.
-// Sets the name of the project in `variables`.
+// Reads and merges the files, and substitutes `variables` for ${NAME}. Errors go to `remarks`. Sets the project name in
+// `variables`.
 ComposeFile ReadComposeFiles(const std::vector<std::string>& files, Variables* variables, Remarks* remarks);
 
 }  // namespace gyre::compose

@@ -10,9 +10,9 @@
 namespace gyre::compose {
 namespace {
 
-constexpr int kMostLinks = 40;  // as Linux
+constexpr int kMaxLinks = 40;  // as in Linux
 
-// The rest of `path` below `directory`: "" or "/x"; nothing if it lies elsewhere.
+// The part of `path` below `directory`: "" or "/x". Returns nullopt if `path` is outside `directory`.
 std::optional<std::string_view> Below(std::string_view path, std::string_view directory) {
   if (directory == "/") return path == "/" ? "" : path;
   if (!path.starts_with(directory)) return std::nullopt;
@@ -27,14 +27,14 @@ void PushWords(std::string_view path, std::vector<std::string>* words) {
 
 }  // namespace
 
-// `path` has no symbolic link in it but, perhaps, as its last word.
+// Only the last component of `path` may be a symbolic link.
 std::optional<std::string> ContainerFiles::PlaceOf(const std::string& path) const {
   const Mount* nearest = nullptr;
   for (const Mount& mount : mounts_) {
     if (Below(path, mount.target) && (nearest == nullptr || mount.target.size() >= nearest->target.size()))
       nearest = &mount;
   }
-  // A volume begins with what the image has there.
+  // A volume starts with the image's files at its mount point.
   if (nearest == nullptr || nearest->kind == Mount::Kind::kVolume) return Concat(root_, path);
   const std::string_view rest = *Below(path, nearest->target);
   if (nearest->kind != Mount::Kind::kFiles) return std::nullopt;
@@ -42,7 +42,7 @@ std::optional<std::string> ContainerFiles::PlaceOf(const std::string& path) cons
 }
 
 std::optional<std::string> ContainerFiles::Find(std::string_view path) const {
-  std::vector<std::string> words;  // still to go, the next one last
+  std::vector<std::string> words;  // the remaining components, in reverse order
   PushWords(path, &words);
   std::string here;
   for (int links = 0; !words.empty();) {
@@ -62,7 +62,7 @@ std::optional<std::string> ContainerFiles::Find(std::string_view path) const {
       here = next;
       continue;
     }
-    if (++links > kMostLinks) return std::nullopt;
+    if (++links > kMaxLinks) return std::nullopt;
     const std::string target = std::filesystem::read_symlink(*place, error).string();
     if (target.starts_with('/')) here.clear();
     PushWords(target, &words);

@@ -1,5 +1,5 @@
-// ContainerFiles: the files that a container sees when it starts: those of its image, and what mounts put over them. A
-// symbolic link leads where it does for the container, never out of it. Borrows nothing; any thread.
+// ContainerFiles: the files that a container sees when it starts, which are its image's files overlaid with its mounts.
+// Symbolic links resolve as they do in the container, and never escape it. Borrows nothing; any thread.
 #pragma once
 
 #include <optional>
@@ -16,14 +16,14 @@ class ContainerFiles {
   // `root`: the image's files on this machine.
   ContainerFiles(std::string root, std::vector<Mount> mounts) : root_(std::move(root)), mounts_(std::move(mounts)) {}
 
-  // Where the file or directory of that absolute path is on this machine; nothing if there is none, or not before the
-  // container runs.
+  // Maps an absolute path in the container to a path on this machine. Returns nullopt if the file does not exist before
+  // the container starts.
   std::optional<std::string> Find(std::string_view path) const;
-  // The names in a directory, with those that only a mount has there, sorted. Empty if it is none.
+  // The sorted names in a directory, including mount points. Empty if `path` is not a directory.
   std::vector<std::string> List(std::string_view path) const;
-  // The bytes of a regular file; empty if it is none.
+  // The content of a regular file. Empty for any other path.
   std::string Read(std::string_view path) const;
-  // Whether what Find gave belongs to the image, and not to a mount.
+  // Whether a result of Find is in the image rather than in a mount.
   bool IsInImage(std::string_view found) const { return found.starts_with(root_); }
 
  private:

@@ -13,7 +13,7 @@ namespace {
 
 using Row = std::vector<std::string>;
 
-// The rows of a file such as /etc/passwd that have so many fields or more.
+// The rows of a file such as /etc/passwd that have at least `fields` fields.
 std::vector<Row> Table(const std::string& text, size_t fields) {
   std::vector<Row> rows;
   for (const absl::string_view line : absl::StrSplit(text, '\n')) {
@@ -29,7 +29,7 @@ uint32_t NumberOf(const Row& row) {
   return absl::SimpleAtoi(row[2], &number) ? number : 0;
 }
 
-// The row of that name or number. A number is also looked for as a name.
+// The row with that name or id. A number also matches as a name.
 const Row* FindRow(const std::vector<Row>& rows, const std::string& name) {
   uint32_t number = 0;
   const bool is_number = absl::SimpleAtoi(name, &number);

@@ -1,4 +1,4 @@
-// Who runs the programs of a container, by its /etc/passwd and /etc/group. Any thread.
+// Resolves a container's user from its /etc/passwd and /etc/group. Any thread.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace gyre::compose {
 
-// `user` is as people write it: "", "postgres", "999", "postgres:daemon", "999:999". `groups`: further ones, by name or
-// number. Errors are a phrase: "there is no user postgres in its /etc/passwd".
+// `user` has Docker's syntax: "", "postgres", "999", "postgres:daemon", "999:999". `groups` lists supplementary groups,
+// by name or id. Errors are a phrase: "there is no user postgres in its /etc/passwd".
 absl::StatusOr<User> FindUser(const ContainerFiles& files, const std::string& user,
                               const std::vector<std::string>& groups);
 

@@ -49,7 +49,7 @@ std::vector<Yaml> ParseFile(const Place& file, Inputs* inputs, Remarks* remarks)
   return *std::move(documents);
 }
 
-// The documents of all files, in order. Relative paths in them begin in `directory`.
+// The documents of all files, in order. Relative paths are resolved against `directory`.
 std::vector<Yaml> ParseFiles(const Texts& files, const std::string& directory, Inputs* inputs, Remarks* remarks) {
   std::vector<Yaml> all;
   for (const std::string& file : files) {
@@ -75,14 +75,14 @@ std::string NormalProjectName(const std::string& name) {
 std::string ProjectName(const std::vector<Yaml>& documents, const std::string& directory, const Variables& variables) {
   std::string name = variables.Find("COMPOSE_PROJECT_NAME").value_or("");
   for (auto document = documents.rbegin(); document != documents.rend() && name.empty(); ++document) {
-    Texts unset;  // reported when the whole document is interpolated, as errors are
+    Texts unset;  // ignored: interpolating the whole document reports unset variables and errors
     if (const Yaml* given = document->Find("name")) name = Interpolate(given->text, variables, &unset).value_or("");
   }
   name = NormalProjectName(name);
   return name.empty() ? NormalProjectName(std::filesystem::path(directory).filename().string()) : name;
 }
 
-// Gives `environment: [NAME]` its value while the variables of an included project are at hand.
+// Gives `environment: [NAME]` its value while the variables of an included project are in scope.
 void ResolveEnvironments(const Variables& variables, Yaml* document) {
   Yaml* services = document->Find("services");
   if (services == nullptr) return;
@@ -96,10 +96,10 @@ void ResolveEnvironments(const Variables& variables, Yaml* document) {
   }
 }
 
-// Reads the files of one project. Those that it includes are projects of their own.
+// Reads the files of one project. Each included file is a separate project.
 class Reader {
  public:
-  // `including`: the files whose `include` led here. Borrows all.
+  // `including`: the files whose `include` led here. Borrows all arguments.
   Reader(const Variables& variables, const Texts& including, Remarks* remarks)
       : variables_(variables), including_(including), remarks_(remarks) {}
 
@@ -127,7 +127,7 @@ class Reader {
     unset_.insert(unset.begin(), unset.end());
   }
 
-  // Lays the document over those that it includes.
+  // Merges the document on top of the documents that it includes.
   void Include(Yaml* document) {
     const Yaml* found = document->Find("include");
     if (found == nullptr) return;
@@ -177,7 +177,7 @@ class Reader {
     return whole;
   }
 
-  // Lays the service over the one that it extends, if any; over that one's own base first.
+  // Merges the service on top of the service that it extends, if any. Resolves that base's own `extends` first.
   void Extend(const std::string& name, Yaml* services) {
     Yaml* service = services->Find(name);
     const Yaml* found = service->Find("extends");
@@ -213,11 +213,11 @@ class Reader {
     *service = std::move(whole);
   }
 
-  // Those of a file that others extend; nullptr if it cannot be read.
+  // The services of a file that `extends` refers to, or nullptr if the file cannot be read.
   Yaml* ServicesOf(const std::string& path, const Place& place) {
     const auto [entry, is_new] = extended_.try_emplace(path);
     if (is_new) {
-      if (!Exists(path)) remarks_->Refuse(place, Concat("there is no ", EscapeForTerminal(path), "."));
+      if (!Exists(path)) remarks_->Refuse(place, Concat("cannot find ", EscapeForTerminal(path), "."));
       std::vector<Yaml> documents = ParseFiles({path}, DirectoryOf(path), variables_.inputs(), remarks_);
       if (!documents.empty()) entry->second = std::move(documents[0]);
       ReplaceVariables(&entry->second);
@@ -229,7 +229,7 @@ class Reader {
   const Texts& including_;
   Remarks* const remarks_;
   std::map<std::string, Yaml> extended_;  // by path
-  std::set<std::string> extending_;       // services under way, with their files
+  std::set<std::string> extending_;       // services that are being extended, with their files
   std::set<std::string> unset_;           // variables
 };
 
@@ -244,9 +244,10 @@ Yaml ReadDocuments(const std::vector<std::string>& files, Variables* variables, 
   Yaml whole = reader.Read(std::move(documents));
   if (const std::set<std::string>& unset = reader.unset(); !unset.empty()) {
     const std::string names = absl::StrJoin(unset, ", ");
-    remarks->Note({.file = files[0]}, unset.size() == 1
-                                          ? Concat("the variable ", names, " is not set, and counts as empty.")
-                                          : Concat("these variables are not set, and count as empty: ", names, "."));
+    remarks->Note({.file = files[0]},
+                  unset.size() == 1
+                      ? Concat("the variable ", names, " is not set, and defaults to an empty string.")
+                      : Concat("these variables are not set, and default to an empty string: ", names, "."));
   }
   return whole;
 }

@@ -1,5 +1,5 @@
-// From files to one document: variables replaced, `include` and `extends` followed, later files laid over earlier ones.
-// Any thread.
+// Turns compose files into one document: interpolates variables, follows `include` and `extends`, and merges the files
+// in order. Any thread.
 #pragma once
 
 #include <string>
@@ -10,8 +10,9 @@
 
 namespace gyre::compose {
 
-// Sets the name of the project in `variables`, before it replaces any of them.
-// REQUIRES: at least one file; relative paths in all of them begin beside the first.
+// Sets the project name in `variables` before interpolation. Relative paths in all files are resolved against the first
+// file's directory.
+// REQUIRES: at least one file.
 Yaml ReadDocuments(const std::vector<std::string>& files, Variables* variables, Remarks* remarks);
 
 }  // namespace gyre::compose

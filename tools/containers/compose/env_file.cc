@@ -1,4 +1,4 @@
-// The lines of .env and env_file, as Docker reads them: NAME=value, quotes over several lines, `export`, comments.
+// Parses .env and env_file as Docker does: NAME=value, multi-line quotes, `export` and comments.
 
 #include "absl/strings/ascii.h"
 #include "tools/base/console.h"
@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kSpace = " \t\v\f";
 
 absl::Status Wrong(int line, std::string_view what) {
-  return absl::InvalidArgumentError(Concat("line ", line, ": ", what));
+  return absl::InvalidArgumentError(Concat(line, ": ", what));
 }
 
 char Unescaped(char letter) {
@@ -39,7 +39,7 @@ std::string Latin1AsUtf8(char32_t code) {
 
 class EnvFile {
  public:
-  // Borrows all.
+  // Borrows all arguments.
   EnvFile(std::string_view text, const ComposeVariable& origin, Variables* scope)
       : text_(text), origin_(origin), scope_(scope) {}
 
@@ -62,7 +62,7 @@ class EnvFile {
     text_.remove_prefix(size);
   }
   void Skip(std::string_view letters) { Advance(std::min(text_.find_first_not_of(letters), text_.size())); }
-  // Without its end, which stays.
+  // Consumes the rest of the line, but not its newline.
   std::string_view TakeLine() {
     const std::string_view line = text_.substr(0, text_.find('\n'));
     text_.remove_prefix(line.size());
@@ -83,7 +83,8 @@ class EnvFile {
       const bool fits = absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
                         std::string_view("_.-[]").find(c) != std::string_view::npos;
       if (!fits && static_cast<unsigned char>(c) < 0x80) {
-        return Wrong(line_, Concat("\"", EscapeForTerminal(name), "\" is no name of a variable; write NAME=value."));
+        return Wrong(line_,
+                     Concat("\"", EscapeForTerminal(name), "\" is not a valid variable name; write NAME=value."));
       }
     }
     if (name.empty()) return Wrong(line_, "there is no name before the value; write NAME=value.");
@@ -137,7 +138,7 @@ class EnvFile {
         value += {'\\', next};
       }
     }
-    return Wrong(begin, "a quote does not close.");
+    return Wrong(begin, "a quote is not closed.");
   }
 
   absl::StatusOr<std::string> Expand(absl::string_view value, int line) const {
@@ -167,7 +168,7 @@ Definitions ReadVariables(const std::string& path, ComposeVariable::Source sourc
   }
   absl::StatusOr<Definitions> read = ParseVariables(*text, {.source = source, .file = AbsolutePath(path)}, scope);
   if (read.ok()) return *std::move(read);
-  remarks->Refuse({.file = path}, ToStd(read.status().message()));
+  remarks->Refuse(absl::InvalidArgumentError(Concat(path, ":", read.status().message())));
   return {};
 }
 

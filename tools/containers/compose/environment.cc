@@ -24,7 +24,7 @@ Definitions ReadEnvFiles(const Service& service, const Variables& variables, Rem
   for (const VariableFile& file : service.env_files) {
     if (!seen.insert(file.path).second) continue;
     if (!Exists(file.path)) {
-      if (file.is_required) remarks->Refuse(file.place, Concat("there is no ", EscapeForTerminal(file.path), "."));
+      if (file.is_required) remarks->Refuse(file.place, Concat("cannot find ", EscapeForTerminal(file.path), "."));
       continue;
     }
     const Definitions read = ReadVariables(file.path, ComposeVariable::Source::kEnvFile, &of_files, remarks);

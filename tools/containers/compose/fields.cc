@@ -31,7 +31,7 @@ void RefuseKind(std::string_view name, std::string_view wanted, const Yaml& valu
   remarks->Refuse(value.place, Concat(name, " takes ", wanted, ", not ", given, "."));
 }
 
-// "1m30s" in nanoseconds, -1 if it is no time.
+// "1m30s" in nanoseconds, -1 if the text is not a duration.
 double ParseTime(std::string_view text) {
   static constexpr std::pair<std::string_view, double> kUnits[] = {{"ns", 1},     {"us", 1e3},    {"µs", 1e3},
                                                                    {"ms", 1e6},   {"s", 1e9},     {"m", 60e9},
@@ -59,7 +59,7 @@ std::string ReadText(std::string_view name, const Yaml& value, Remarks* remarks)
   return value.text;
 }
 
-bool ReadTruth(std::string_view name, const Yaml& value, Remarks* remarks) {
+bool ReadBool(std::string_view name, const Yaml& value, Remarks* remarks) {
   const std::string word = absl::AsciiStrToLower(value.text);
   const auto is_one_of = [&](std::initializer_list<std::string_view> words) {
     return std::find(words.begin(), words.end(), word) != words.end();
@@ -78,7 +78,7 @@ uint32_t ReadNumber(std::string_view name, const Yaml& value, Remarks* remarks) 
 Duration ReadTime(std::string_view name, const Yaml& value, Remarks* remarks) {
   const double ns = value.text == "0" ? 0 : ParseTime(value.text);
   if (ns >= 0 && ns < 9e18) return Duration(static_cast<int64_t>(ns));
-  RefuseKind(name, "a time such as 30s or 1m30s", value, remarks);
+  RefuseKind(name, "a duration such as 30s or 1m30s", value, remarks);
   return Duration();
 }
 
@@ -114,10 +114,11 @@ Pairs ReadPairs(std::string_view name, const Yaml& value, Remarks* remarks) {
 Texts ReadCommand(std::string_view name, const Yaml& value, Remarks* remarks) {
   if (!value.is_text()) return ReadTexts(name, value, remarks);
   const CommandWords command = SplitCommand(value.text);
-  if (!command.is_closed) remarks->Refuse(value.place, Concat(name, ": a quote does not close."));
+  if (!command.is_closed) remarks->Refuse(value.place, Concat(name, ": a quote is not closed."));
   if (!command.rest.empty()) {
-    remarks->Note(value.place, Concat(name, " ends before \"", EscapeForTerminal(Shortened(command.rest, 20)),
-                                      "\", as with Docker: no shell runs it. Write [sh, -c, \"...\"] for one."));
+    remarks->Note(value.place,
+                  Concat(name, " ends before \"", EscapeForTerminal(Shortened(command.rest, 20)),
+                         "\", as in Docker, because no shell runs it. To use a shell, write [sh, -c, \"...\"]."));
   }
   return command.words;
 }
@@ -125,8 +126,9 @@ Texts ReadCommand(std::string_view name, const Yaml& value, Remarks* remarks) {
 void RefuseKey(const Yaml::Member& member, const std::vector<std::string>& known, std::string_view where,
                Remarks* remarks) {
   const std::vector<std::string> near = NearestNames(member.name, known);
-  remarks->Refuse(member.place, Concat(where, " has no key \"", EscapeForTerminal(member.name), "\"",
-                                       near.empty() ? "; remove it." : Concat("; the nearest is \"", near[0], "\".")));
+  remarks->Refuse(member.place,
+                  Concat(where, " has no key \"", EscapeForTerminal(member.name), "\"",
+                         near.empty() ? "; remove it." : Concat("; the closest match is \"", near[0], "\".")));
 }
 
 void CheckKeys(std::string_view where, const Yaml& map, std::initializer_list<std::string_view> known,

@@ -10,7 +10,7 @@ void ReadTest(const ServicePart& part, const Yaml& test) {
   if (!test.is_text() && !words.empty()) words.erase(words.begin());
   const bool has_command = (kind == "CMD" || kind == "CMD-SHELL") && !words.empty();
   if (!has_command && kind != "NONE") {
-    part.remarks->Refuse(test.place, "test takes a text, or a list that begins with CMD, CMD-SHELL or NONE.");
+    part.remarks->Refuse(test.place, "test takes a string, or a list that begins with CMD, CMD-SHELL or NONE.");
   }
   health.is_disabled = kind == "NONE";
   health.is_for_shell = kind == "CMD-SHELL";
@@ -33,7 +33,7 @@ void ReadHealth(const ServicePart& part) {
   if (const Yaml* retries = part.value.Find("retries")) health.retries = ReadNumber("retries", *retries, part.remarks);
   if (const Yaml* test = part.value.Find("test")) ReadTest(part, *test);
   if (const Yaml* disable = part.value.Find("disable")) {
-    if (ReadTruth("disable", *disable, part.remarks)) health.is_disabled = true;
+    if (ReadBool("disable", *disable, part.remarks)) health.is_disabled = true;
   }
 }
 

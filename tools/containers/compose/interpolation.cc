@@ -17,7 +17,7 @@ std::string_view TakeName(std::string_view* text) {
   return name;
 }
 
-// The size up to the brace that closes the one before `text`; npos if none does.
+// The offset of the brace that closes the opening brace just before `text`, or npos.
 size_t SizeInBraces(std::string_view text) {
   int depth = 1;
   for (size_t i = 0; i < text.size(); ++i) {
@@ -29,8 +29,8 @@ size_t SizeInBraces(std::string_view text) {
 
 absl::Status Malformed(std::string_view from) {
   return absl::InvalidArgumentError(Concat("\"", EscapeForTerminal(Shortened(from, 20)),
-                                           "\" is no variable such as ${NAME} or ${NAME:-default}; for a dollar sign "
-                                           "write $$"));
+                                           "\" is not a valid variable such as ${NAME} or ${NAME:-default}; for a "
+                                           "literal dollar sign, write $$"));
 }
 
 class Interpolation {
@@ -59,7 +59,7 @@ class Interpolation {
   }
 
  private:
-  // $$, $NAME, or a dollar sign that a shell may make something of: $(date), $1.
+  // Handles $$, $NAME, and a dollar sign that is left for a shell, as in $(date) or $1.
   std::string AfterDollar(std::string_view* text) {
     text->remove_prefix(1);
     if (text->starts_with('$')) {
@@ -134,7 +134,7 @@ void InterpolateAll(const Variables& variables, Yaml* document, std::vector<std:
       return;
     }
     document->text = *std::move(text);
-    document->is_plain = false;  // a value that looks like a number is text all the same
+    document->is_plain = false;  // an interpolated value is a string, even if it looks like a number
   }
   for (Yaml& item : document->items) InterpolateAll(variables, &item, unset, remarks);
   for (Yaml::Member& member : document->members) InterpolateAll(variables, &member.value, unset, remarks);

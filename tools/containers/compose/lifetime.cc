@@ -1,4 +1,4 @@
-// When a container starts, how many of it there are, and what happens once it has started or ended.
+// Reads the keys that control a container's lifetime: dependencies, replicas, start hooks and restart policy.
 
 #include <algorithm>
 
@@ -19,7 +19,7 @@ void ReadRestartPolicy(const ServicePart& part, const Yaml& policy) {
   } else if (condition == "on-failure") {
     restart.when = Restart::When::kOnFailure;
   } else if (condition != "none" && condition != "no") {
-    part.remarks->Refuse(given->place, Concat("there is no restart condition \"", EscapeForTerminal(condition),
+    part.remarks->Refuse(given->place, Concat("unknown restart condition \"", EscapeForTerminal(condition),
                                               "\": write none, on-failure or any."));
   }
   if (const Yaml* attempts = policy.Find("max_attempts")) {
@@ -28,10 +28,12 @@ void ReadRestartPolicy(const ServicePart& part, const Yaml& policy) {
 }
 
 void SetReplicas(const ServicePart& part, const Yaml& value) {
-  constexpr uint32_t kMost = 1000;
+  constexpr uint32_t kMaxReplicas = 1000;
   const uint32_t replicas = ReadNumber(part.key, value, part.remarks);
-  if (replicas > kMost) part.remarks->Refuse(value.place, Concat("a service has up to ", kMost, " replicas."));
-  part.service->replicas = std::min(replicas, kMost);
+  if (replicas > kMaxReplicas) {
+    part.remarks->Refuse(value.place, Concat("a service can have at most ", kMaxReplicas, " replicas."));
+  }
+  part.service->replicas = std::min(replicas, kMaxReplicas);
 }
 
 }  // namespace
@@ -51,7 +53,7 @@ void ReadDependencies(const ServicePart& part) {
     ServiceDependency dependency = {.service = name, .place = place};
     CheckKeys("a dependency", value, {"condition", "required", "restart"}, part.remarks);
     if (const Yaml* required = value.Find("required")) {
-      dependency.is_required = ReadTruth("required", *required, part.remarks);
+      dependency.is_required = ReadBool("required", *required, part.remarks);
     }
     const Yaml* condition = value.Find("condition");
     if (condition == nullptr || condition->text == "service_started") {
@@ -61,7 +63,7 @@ void ReadDependencies(const ServicePart& part) {
     } else if (condition->text == "service_completed_successfully") {
       dependency.until = Dependency::Until::kCompleted;
     } else {
-      part.remarks->Refuse(condition->place, Concat("there is no condition \"", EscapeForTerminal(condition->text),
+      part.remarks->Refuse(condition->place, Concat("unknown condition \"", EscapeForTerminal(condition->text),
                                                     "\": write service_started, service_healthy or "
                                                     "service_completed_successfully."));
     }
@@ -98,8 +100,8 @@ void ReadPostStart(const ServicePart& part) {
     if (hook.command.empty()) part.remarks->Refuse(item.place, "post_start takes a list of commands.");
     if (item.Find("environment") != nullptr || item.Find("working_dir") != nullptr) {
       part.remarks->Refuse(item.place,
-                           "post_start: a command has the environment and the directory of its service; for "
-                           "others write [sh, -c, \"cd /there && NAME=value program\"].");
+                           "post_start: environment and working_dir are not supported; instead, write [sh, -c, \"cd "
+                           "/there && NAME=value program\"].");
     }
     part.service->after_start.push_back(std::move(hook));
   }
@@ -118,7 +120,7 @@ void ReadRestart(const ServicePart& part) {
   if (text == "always" || text == "unless-stopped") {
     restart.when = Restart::When::kAlways;
   } else if (text != "no" && text != "false" && !text.empty()) {
-    part.Refuse(Concat("there is no restart \"", EscapeForTerminal(text),
+    part.Refuse(Concat("unknown restart policy \"", EscapeForTerminal(text),
                        "\": write no, always, unless-stopped, on-failure or on-failure:3."));
   }
 }

@@ -13,14 +13,14 @@
 namespace gyre::compose {
 namespace {
 
-// How two values of one key become one, where that is not decided by their kinds.
+// How to merge two values of a key, for keys that do not follow the default rule.
 enum class Way : uint8_t {
-  kReplace,       // the later one alone
-  kPairs,         // a list of name=value, whatever they were
-  kNames,         // a map, whatever they were
-  kDependencies,  // the same, and a name alone waits for the start of a required service
-  kSequence,      // a list, whatever they were
-  kBuild,         // a map; text alone is its context
+  kReplace,       // the later value wins
+  kPairs,         // both values become lists of name=value
+  kNames,         // both values become maps
+  kDependencies,  // like kNames, and a bare name means a required service_started dependency
+  kSequence,      // both values become lists
+  kBuild,         // both values become maps; a string is the context
   kSubnets,       // the later list, whose entries extend the earlier entries with the same subnet
 };
 
@@ -205,7 +205,7 @@ class Merger {
   void Replace(const Path& path, Yaml over, Yaml* whole) {
     std::vector<Yaml::Member> members = std::exchange(over.members, {});
     *whole = std::move(over);
-    JoinMembers(path, std::move(members), whole);  // for the tags in them
+    JoinMembers(path, std::move(members), whole);  // applies the tags of nested values
   }
 
   void JoinSubnets(Yaml over, Yaml* whole) {
@@ -229,8 +229,8 @@ class Merger {
     } else if (over.is_text() && whole->is_text()) {
       *whole = std::move(over);
     } else {
-      remarks_->Refuse(over.place, Concat("this is of another kind than at ", ToString(whole->place),
-                                          ", which it should extend; write both alike."));
+      remarks_->Refuse(over.place, Concat("this value cannot be merged with the value at ", ToString(whole->place),
+                                          ", which has a different type; use the same form in both places."));
     }
   }
 

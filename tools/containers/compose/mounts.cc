@@ -12,15 +12,16 @@
 namespace gyre::compose {
 namespace {
 
-// Something of this machine that is not there. Docker makes a folder of it; a run leaves this machine as it is.
+// Handles a bind mount whose source does not exist. Docker creates the directory, but a run must not change this
+// machine.
 void ReplaceMissing(const ServiceVolume& volume, const std::string& directory, Mount* mount, Remarks* remarks) {
   const std::string shown = EscapeForTerminal(mount->source);
-  if (std::filesystem::path(mount->source).extension().string().size() > 2) {  // no folder, but for names as init.d
-    remarks->Refuse(volume.place, Concat("there is no ", shown, "; create it first."));
+  if (std::filesystem::path(mount->source).extension().string().size() > 2) {  // a file, unless named like init.d
+    remarks->Refuse(volume.place, Concat("cannot find ", shown, "; create it first."));
     return;
   }
-  remarks->Note(volume.place, Concat("there is no ", shown, "; an empty volume stands in for it."));
-  // Whoever mounts the same folder gets the same volume. No volume of a compose file begins so.
+  remarks->Note(volume.place, Concat("cannot find ", shown, "; an empty volume is mounted instead."));
+  // Services that mount the same directory share the volume. No volume name in a compose file starts with "_".
   const std::string below = Concat(directory, "/");
   const std::string path = mount->source.substr(mount->source.starts_with(below) ? below.size() : 1);
   mount->source = Concat("_", absl::StrReplaceAll(path, {{"/", "_"}}));
@@ -35,8 +36,8 @@ std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& fil
   const auto found = known.find(wanted.name);
   const std::string shown = EscapeForTerminal(wanted.name);
   if (found == known.end()) {
-    remarks->Refuse(wanted.place, Concat("there is no ", kind, " \"", shown, "\": name its file below ", kind,
-                                         "s at the end of the file."));
+    remarks->Refuse(wanted.place,
+                    Concat("there is no ", kind, " \"", shown, "\": define it under the top-level key ", kind, "s."));
     return std::nullopt;
   }
   const auto& [path, written, variable] = found->second;
@@ -48,10 +49,11 @@ std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& fil
     remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" needs the environment variable ",
                                          EscapeForTerminal(variable), ", which is not set."));
   } else if (path.empty()) {
-    remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" is not a file: write it into one, and name ",
-                                         "that with file: ./", shown, "."));
+    remarks->Refuse(wanted.place,
+                    Concat("the ", kind, " \"", shown, "\" is not a file: save it to a file, and refer to ",
+                           "it with file: ./", shown, "."));
   } else if (!Exists(path)) {
-    remarks->Refuse(wanted.place, Concat("there is no ", EscapeForTerminal(path), "; create it first."));
+    remarks->Refuse(wanted.place, Concat("cannot find ", EscapeForTerminal(path), "; create it first."));
   } else {
     return Mount{.kind = Mount::Kind::kFiles, .source = path, .target = wanted.target, .read_only = true};
   }
@@ -66,7 +68,7 @@ std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile&
       const std::string shown = EscapeForTerminal(mount.source);
       remarks->Refuse(volume.place,
                       Concat("there is no volume \"", shown,
-                             "\": name it below volumes at the end of the file, or write ./", shown, " for a folder."));
+                             "\": define it under the top-level key volumes, or write ./", shown, " for a directory."));
       return std::nullopt;
     }
     mount = shared->second;
@@ -90,7 +92,7 @@ std::optional<Mount> VolumeMount(const ServiceVolume& volume, const ComposeFile&
 
 std::vector<Mount> MountsOf(const Service& service, const ImageConfig& image, const ComposeFile& file,
                             const Variables& variables, Remarks* remarks) {
-  std::map<std::string, Mount> mounts;  // by target: a later one covers an earlier one
+  std::map<std::string, Mount> mounts;  // by target; a later mount hides an earlier mount
   for (const std::string& target : image.volumes) {
     const std::string path = NormalPath(target);
     mounts[path] = {.kind = Mount::Kind::kVolume, .target = path};

@@ -1,4 +1,4 @@
-// Mounts of a container: volumes of its image, and those, secrets and configs of the file. Any thread.
+// The mounts of a container: its image's volumes, and the compose file's volumes, secrets and configs. Any thread.
 #pragma once
 
 #include <vector>

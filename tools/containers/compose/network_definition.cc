@@ -28,7 +28,8 @@ std::vector<Subnet> ReadSubnets(const Yaml& network, Remarks* remarks) {
     if (text == nullptr || text->text.find(':') != std::string::npos) continue;  // IPv6
     std::optional<Subnet> subnet = ParseSubnet(text->text);
     if (!subnet) {
-      remarks->Refuse(text->place, Concat("\"", EscapeForTerminal(text->text), "\" is no subnet such as 10.5.0.0/16."));
+      remarks->Refuse(text->place,
+                      Concat("\"", EscapeForTerminal(text->text), "\" is not a valid subnet such as 10.5.0.0/16."));
       return {};
     }
     const Yaml* gateway = item.Find("gateway");
@@ -44,7 +45,7 @@ std::string ReadName(const Yaml::Member& network, const std::string& project, Re
   if (name == nullptr && external != nullptr) name = external->Find("name");
   if (name != nullptr && !name->text.empty()) return name->text;
   const bool is_external =
-      external != nullptr && (external->is_map() || (external->is_text() && ReadTruth("external", *external, remarks)));
+      external != nullptr && (external->is_map() || (external->is_text() && ReadBool("external", *external, remarks)));
   return is_external ? network.name : Concat(project, "_", network.name);
 }
 
@@ -52,7 +53,7 @@ bool ReadHasIpv6(const Yaml& network, Remarks* remarks) {
   const Yaml* enable = network.Find("enable_ipv6");
   const Yaml* options = network.Find("driver_opts");
   if (enable == nullptr && options != nullptr) enable = options->Find("com.docker.network.enable_ipv6");
-  return enable != nullptr && !enable->is_null() && ReadTruth("enable_ipv6", *enable, remarks);
+  return enable != nullptr && !enable->is_null() && ReadBool("enable_ipv6", *enable, remarks);
 }
 
 }  // namespace

@@ -62,8 +62,8 @@ void ReadNetworks(const ServicePart& part) {
     if (const Yaml* address = value.Find("ipv4_address")) {
       const std::optional<uint32_t> parsed = ParseAddress(address->text);
       if (!parsed) {
-        part.remarks->Refuse(address->place,
-                             Concat("\"", EscapeForTerminal(address->text), "\" is no IPv4 address such as 10.5.0.2."));
+        part.remarks->Refuse(address->place, Concat("\"", EscapeForTerminal(address->text),
+                                                    "\" is not a valid IPv4 address such as 10.5.0.2."));
       }
       network.address = parsed.value_or(0);
       network.place = address->place;

@@ -14,7 +14,7 @@
 namespace gyre::compose {
 namespace {
 
-// Entrypoint and command. A service with an entrypoint of its own does not get the image's command.
+// Entrypoint and command. A service with its own entrypoint does not get the image's command.
 Texts WordsOf(const Service& service, const ImageConfig& image) {
   Texts words = service.entrypoint.value_or(image.entrypoint);
   const bool has_own = service.entrypoint && !service.entrypoint->empty();
@@ -36,31 +36,31 @@ HealthCheck HealthOf(const ServiceHealth& own, const ImageConfig& image) {
                                                                         {&own.start_period, &health.start_period},
                                                                         {&own.start_interval, &health.start_interval}};
   for (const auto& [given, time] : times) {
-    if (*given && **given > Duration()) *time = **given;  // Docker takes 0 for the usual
+    if (*given && **given > Duration()) *time = **given;  // in Docker, 0 means the default
   }
   if (own.retries.value_or(0) > 0) health.retries = *own.retries;
   return health;
 }
 
-// The init system that `program` starts, if it is one that runs only as process 1; else "".
-std::string_view InsistentInit(const ContainerFiles& files, const std::string& program) {
+// The name of the init system that `program` starts, if that system runs only as process 1. Otherwise "".
+std::string_view InitThatNeedsPid1(const ContainerFiles& files, const std::string& program) {
   if (program == "/init" && files.Find("/package/admin/s6-overlay").has_value()) return "s6-overlay";
   return files.Find(program).value_or(program).ends_with("/systemd/systemd") ? "systemd" : "";
 }
 
-bool SpeaksOfSetup(std::string_view text) {
+bool MentionsSetup(std::string_view text) {
   constexpr std::string_view kMarks[] = {"antithesis_setup", "setup_complete", "setup-complete", "setupComplete"};
   return std::any_of(std::begin(kMarks), std::end(kMarks),
                      [&](std::string_view mark) { return text.find(mark) != std::string_view::npos; });
 }
 
 bool ReportsSetup(const ContainerFiles& files, const std::string& directory, const Texts& words) {
-  constexpr uintmax_t kLongestScript = 1 << 20;
+  constexpr uintmax_t kMaxScriptBytes = 1 << 20;
   return std::any_of(words.begin(), words.end(), [&](const std::string& word) {
     const std::string path = word.starts_with('/') ? word : Concat(directory, "/", word);
     std::error_code error;
-    const bool is_script = std::filesystem::file_size(files.Find(path).value_or(""), error) <= kLongestScript;
-    return SpeaksOfSetup(word) || (is_script && SpeaksOfSetup(files.Read(path)));
+    const bool is_script = std::filesystem::file_size(files.Find(path).value_or(""), error) <= kMaxScriptBytes;
+    return MentionsSetup(word) || (is_script && MentionsSetup(files.Read(path)));
   });
 }
 
@@ -100,14 +100,15 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
   node.program.env = EnvironmentOf(service, image, host_name, container.user.home, variables, remarks);
   Texts words = WordsOf(service, image.config);
   if (words.empty()) {
-    remarks->Refuse(service.place, Concat("the image ", EscapeForTerminal(service.image), " names no program; give ",
-                                          EscapeForTerminal(service.name), " a command."));
+    remarks->Refuse(service.place,
+                    Concat("the image ", EscapeForTerminal(service.image), " has no default command; give ",
+                           EscapeForTerminal(service.name), " a command."));
     return node;
   }
-  if (const std::string_view init = InsistentInit(files, words[0]); !init.empty()) {
+  if (const std::string_view init = InitThatNeedsPid1(files, words[0]); !init.empty()) {
     remarks->Refuse(service.place, Concat(EscapeForTerminal(service.name), " starts ", init,
-                                          ", which must be process 1, and under gyre is not; give the service an "
-                                          "entrypoint that starts its program itself."));
+                                          ", which must run as process 1, and cannot under gyre; give the service an "
+                                          "entrypoint that starts its program directly."));
   }
   node.reports_setup = ReportsSetup(files, container.directory, words);
   node.program.bin = words[0];

@@ -1,4 +1,4 @@
-// From a service and its image to what a node runs. Any thread.
+// Builds a node from a service and its image. Any thread.
 #pragma once
 
 #include "tools/containers/compose/compose.h"
@@ -6,7 +6,7 @@
 
 namespace gyre::compose {
 
-// The node of a service, called `name`. What it shares with others is left open: names, address, dependencies.
+// Builds the node `name` of a service. Leaves DNS names, the address and dependencies for Connect to fill in.
 ContainerNode MakeNode(const std::string& name, const Service& service, const Image& image, const ComposeFile& file,
                        const Variables& variables, Remarks* remarks);
 

@@ -1,4 +1,5 @@
-// Place: where something stands in a file, and where paths lead from there. Remarks: what is to be said of it.
+// Place: a location in a file, with the base directory for relative paths. Remarks: the errors and warnings about a
+// file.
 #pragma once
 
 #include <memory>
@@ -16,7 +17,7 @@ struct Place {
   std::string file = {};
   int line = 0;  // from 1; 0: the file as a whole
   int column = 0;
-  // Where relative paths in that file begin: an absolute path. Shared by all its values.
+  // The absolute directory against which the file's relative paths are resolved. Shared by all values of the file.
   std::shared_ptr<const std::string> directory = {};
 };
 
@@ -24,15 +25,15 @@ inline std::string ToString(const Place& place) {
   return place.line == 0 ? place.file : Concat(place.file, ":", place.line, ":", place.column);
 }
 
-// An absolute path without "..", "//" and a slash at its end.
+// An absolute path without "..", "//" or a trailing slash.
 std::string NormalPath(const std::string& path);
 // The same for a path that may be relative to the working directory.
 std::string AbsolutePath(const std::string& path);
-// The path of this machine that one in a file means, at that place of it; ~ is the home directory. REQUIRES: the place
-// of a value.
+// Resolves a path that is written at `place` to a path on this machine. ~ is the home directory.
+// REQUIRES: `place` belongs to a value.
 std::string PathAt(const Place& place, const std::string& path);
 
-// Errors and notes of the readers of a file. Readers go on after an error with what is left, and the first one counts.
+// Collects errors and warnings while a file is read. Readers continue after an error, and only the first error is kept.
 // One thread.
 class Remarks {
  public:
@@ -40,9 +41,9 @@ class Remarks {
   void Refuse(const Place& place, std::string_view sentence) {
     if (error_.ok()) error_ = absl::InvalidArgumentError(Concat(ToString(place), ": ", sentence));
   }
-  // The status has its place already.
+  // For an error that already includes its location.
   void Refuse(const absl::Status& error) { error_.Update(error); }
-  // Each sentence once, at its first place.
+  // Keeps each sentence once, with its first location.
   void Note(const Place& place, const std::string& sentence) {
     if (noted_.insert(sentence).second) notes_.push_back(Concat(ToString(place), ": ", sentence));
   }

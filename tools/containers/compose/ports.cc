@@ -12,7 +12,7 @@
 namespace gyre::compose {
 namespace {
 
-// Ranges and replicas multiply, and a short file must not take long.
+// Ranges and replicas multiply, and a short file must not cause a long loop.
 constexpr size_t kMaxAttempts = 1'000'000;
 
 // An entry in either syntax, as text.
@@ -155,7 +155,7 @@ void HostPorts::ReportConflict(const PortRequest& request, const std::string& no
                                const Owner& owner) {
   constexpr PortRequest::Family kBoth = PortRequest::Family::kBoth;
   if (owner.family != kBoth && request.family != kBoth && owner.family != request.family) {
-    remarks_->Note(request.place, Concat("a port of localhost leads to the same container over IPv4 and IPv6, so ",
+    remarks_->Note(request.place, Concat("a localhost port maps to the same container for IPv4 and IPv6, so ",
                                          node, " does not get the ports that ", owner.node, " has."));
     return;
   }

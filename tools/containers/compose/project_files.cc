@@ -30,13 +30,13 @@ std::vector<std::string> ExpandDirectories(const std::vector<std::string>& files
       return name != std::end(names);
     };
     if (!add_first(kUsual))
-      remarks->Refuse({.file = file}, "there is no compose.yaml or docker-compose.yaml in this folder.");
+      remarks->Refuse({.file = file}, "there is no compose.yaml or docker-compose.yaml in this directory.");
     add_first(kOver);
   }
   return found;
 }
 
-// The paths in the variable `name`. Relative paths begin in `directory`.
+// The paths in the variable `name`. Relative paths are resolved against `directory`.
 Texts PathsIn(const Variables& variables, const std::string& name, const std::string& separator,
               const std::string& directory) {
   Texts paths = absl::StrSplit(variables.Find(name).value_or(""), separator, absl::SkipEmpty());

@@ -1,4 +1,4 @@
-// Refuses what a run cannot have, because each node has surroundings of its own and none of this machine's.
+// Rejects keys that a run cannot support, because each node has its own sandbox and no access to this machine.
 
 #include "tools/base/console.h"
 #include "tools/containers/compose/service_part.h"
@@ -7,12 +7,12 @@ namespace gyre::compose {
 namespace {
 
 #ifdef __x86_64__
-constexpr std::string_view kProcessor = "amd64";
+constexpr std::string_view kArchitecture = "amd64";
 #else
-constexpr std::string_view kProcessor = "arm64";
+constexpr std::string_view kArchitecture = "arm64";
 #endif
 
-// Whether a namespace is one that others have, too.
+// Whether the value shares a namespace with the host or another container.
 bool IsShared(const std::string& text) {
   return text == "host" || text.starts_with("service:") || text.starts_with("container:");
 }
@@ -24,32 +24,32 @@ void CheckPlatform(const ServicePart& part) {
   if (const size_t slash = processor.find('/'); slash != std::string::npos) processor.erase(0, slash + 1);
   if (processor == "x86_64") processor = "amd64";
   if (processor == "aarch64" || processor == "arm64/v8") processor = "arm64";
-  if (processor == kProcessor || processor.empty() || processor == "linux") return;
+  if (processor == kArchitecture || processor.empty() || processor == "linux") return;
   part.Refuse(Concat("this machine cannot run programs for ", EscapeForTerminal(part.value.text),
-                     ": leave platform out, and use an image for linux/", kProcessor, "."));
+                     ": remove platform, and use an image for linux/", kArchitecture, "."));
 }
 
 void CheckDevices(const ServicePart& part) {
   if (part.value.items.empty() && !part.value.is_text()) return;
-  part.Refuse(Concat(part.key, ": a run has no devices of this machine; remove it."));
+  part.Refuse(Concat(part.key, ": a run cannot access this machine's devices; remove it."));
 }
 
 void CheckNetworkMode(const ServicePart& part) {
   if (!IsShared(part.value.text)) return;
   part.Refuse(
-      "each node has an address of its own: remove network_mode, and call other services by their names instead of "
+      "each node has its own address: remove network_mode, and reach other services by name instead of through "
       "localhost.");
 }
 
 void CheckNamespace(const ServicePart& part) {
   if (!IsShared(part.value.text)) return;
-  part.Refuse(Concat(part.key, ": each node has namespaces of its own, so \"", EscapeForTerminal(part.value.text),
-                     "\" is not possible; remove it."));
+  part.Refuse(Concat(part.key, ": each node has its own namespaces, so \"", EscapeForTerminal(part.value.text),
+                     "\" is not supported; remove it."));
 }
 
-void CheckRights(const ServicePart& part) {
-  if (!ReadTruth(part.key, part.value, part.remarks)) return;
-  part.Refuse(Concat(part.key, ": nothing in a run has rights on this machine; remove it."));
+void CheckPrivileges(const ServicePart& part) {
+  if (!ReadBool(part.key, part.value, part.remarks)) return;
+  part.Refuse(Concat(part.key, ": a run has no privileges on this machine; remove it."));
 }
 
 void RefuseExtension(const ServicePart& part) {
@@ -58,12 +58,12 @@ void RefuseExtension(const ServicePart& part) {
 
 void RefusePreStart(const ServicePart& part) {
   part.Refuse(
-      "pre_start is not possible: make it a service, and let this one depend on it until "
+      "pre_start is not supported: make the command a service, and depend on it with the condition "
       "service_completed_successfully.");
 }
 
 void RefuseVolumesFrom(const ServicePart& part) {
-  part.Refuse("volumes_from is not followed: name the same volumes here, below volumes.");
+  part.Refuse("volumes_from is not supported: list the same volumes under this service's volumes.");
 }
 
 }  // namespace gyre::compose

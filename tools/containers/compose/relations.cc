@@ -19,33 +19,33 @@ const Service* FindService(const ComposeFile& file, const std::string& name) {
   return found == file.services.end() ? nullptr : &*found;
 }
 
-// Looks for a circle of dependencies, from one service on.
-class Circle {
+// Finds dependency cycles by depth-first search.
+class CycleFinder {
  public:
-  explicit Circle(const ComposeFile& file) : file_(file) {}
+  explicit CycleFinder(const ComposeFile& file) : file_(file) {}
 
-  // The services on the way, the first one again at the end; empty if there is no circle.
+  // The services of a cycle, with the first service repeated at the end. Empty if `service` leads to no cycle.
   Texts From(const Service& service) {
-    const auto begin = std::find(way_.begin(), way_.end(), service.name);
-    if (begin != way_.end()) {
-      Texts circle(begin, way_.end());
-      circle.push_back(service.name);
-      return circle;
+    const auto begin = std::find(path_.begin(), path_.end(), service.name);
+    if (begin != path_.end()) {
+      Texts cycle(begin, path_.end());
+      cycle.push_back(service.name);
+      return cycle;
     }
     if (!seen_.insert(service.name).second) return {};
-    way_.push_back(service.name);
+    path_.push_back(service.name);
     for (const ServiceDependency& dependency : service.after) {
       const Service* other = FindService(file_, dependency.service);
       if (other == nullptr) continue;
-      if (Texts circle = From(*other); !circle.empty()) return circle;
+      if (Texts cycle = From(*other); !cycle.empty()) return cycle;
     }
-    way_.pop_back();
+    path_.pop_back();
     return {};
   }
 
  private:
   const ComposeFile& file_;
-  Texts way_;
+  Texts path_;
   std::set<std::string> seen_;
 };
 
@@ -55,7 +55,7 @@ std::vector<ServiceNetwork> NetworksOf(const Service& service) {
   return service.networks.empty() ? std::vector<ServiceNetwork>{{.name = "default"}} : service.networks;
 }
 
-// Gives each node an address that the file names, or the next one in its subnet.
+// Gives each node its fixed address from the file, or the next free address in its subnet.
 class Addresses {
  public:
   Addresses(const ComposeFile& file, Remarks* remarks) : file_(file), remarks_(remarks) {}
@@ -64,20 +64,20 @@ class Addresses {
     for (const ServiceNetwork& network : service.networks) {
       if (network.address == 0) continue;
       if (container->address != 0) {
-        remarks_->Note(network.place, Concat(node, " has only the first of its addresses."));
+        remarks_->Note(network.place, Concat(node, " gets only the first of its addresses."));
         return;
       }
       const std::vector<Subnet>& subnets = file_.networks.at(network.name).subnets;
       const auto has_address = [&](const Subnet& subnet) { return network.address - subnet.first < subnet.size; };
       if (!subnets.empty() && std::none_of(subnets.begin(), subnets.end(), has_address)) {
         remarks_->Refuse(network.place, Concat(ShowAddress(network.address),
-                                               " is not in the subnet of its network, which begins with ",
+                                               " is not in the subnet of its network, which starts at ",
                                                ShowAddress(subnets[0].first), "."));
       }
       const auto [taken, is_free] = owners_.emplace(network.address, node);
       if (!is_free) {
-        remarks_->Refuse(network.place, Concat(taken->second, " has the address ", ShowAddress(network.address),
-                                               " already; give ", node, " another one."));
+        remarks_->Refuse(network.place, Concat(taken->second, " already has the address ", ShowAddress(network.address),
+                                               "; give ", node, " another address."));
       }
       container->address = network.address;
     }
@@ -180,7 +180,7 @@ void PublishPorts(const ComposeFile& file, std::vector<ContainerNode>* nodes, Re
   }
 }
 
-// Gives a node the names that services have for its address.
+// Adds each `extra_hosts` name to the node that has that address.
 void NameAddresses(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks* remarks) {
   for (const Service& service : file.services) {
     for (const ServiceHost& host : service.hosts) {
@@ -188,7 +188,7 @@ void NameAddresses(const ComposeFile& file, std::vector<ContainerNode>* nodes, R
       const auto node = std::find_if(nodes->begin(), nodes->end(), has_address);
       if (host.address == 0 || node == nodes->end()) {
         remarks->Note(host.place,
-                      Concat(EscapeForTerminal(host.name), " is outside of the cluster, where nothing answers."));
+                      Concat(EscapeForTerminal(host.name), " is outside the cluster, so it is unreachable."));
         continue;
       }
       Texts& names = node->container.names;
@@ -220,24 +220,25 @@ void CheckReferences(const ComposeFile& file, Remarks* remarks) {
     for (const ServiceDependency& dependency : service.after) {
       if (!dependency.is_required || FindService(file, dependency.service) != nullptr) continue;
       const Texts near = NearestNames(dependency.service, names);
-      remarks->Refuse(dependency.place, Concat("there is no service \"", EscapeForTerminal(dependency.service), "\"",
-                                               near.empty() ? "." : Concat("; the nearest is \"", near[0], "\".")));
+      remarks->Refuse(dependency.place,
+                      Concat("there is no service \"", EscapeForTerminal(dependency.service), "\"",
+                             near.empty() ? "." : Concat("; the closest match is \"", near[0], "\".")));
     }
   }
   for (const Service& service : file.services) {
     for (const ServiceNetwork& network : service.networks) {
       if (file.networks.contains(network.name)) continue;
       remarks->Refuse(network.place, Concat("there is no network \"", EscapeForTerminal(network.name),
-                                            "\": name it below networks at the end of the file."));
+                                            "\": define it under the top-level key networks."));
     }
   }
-  Circle circle(file);
+  CycleFinder cycles(file);
   for (const Service& service : file.services) {
-    const Texts found = circle.From(service);
+    const Texts found = cycles.From(service);
     if (found.empty()) continue;
-    remarks->Refuse(
-        FindService(file, found[0])->place,
-        Concat("these services wait for each other: ", absl::StrJoin(found, ", "), "; remove one of depends_on."));
+    remarks->Refuse(FindService(file, found[0])->place,
+                    Concat("these services form a dependency cycle: ", absl::StrJoin(found, ", "),
+                           "; remove one of the depends_on entries."));
     return;
   }
 }

@@ -1,5 +1,4 @@
-// Relations between the services of a cluster: who waits for whom, by which names and addresses they find one
-// another. Any thread.
+// Relations between the services of a cluster: dependencies, DNS names and addresses. Any thread.
 #pragma once
 
 #include <string>
@@ -13,13 +12,14 @@ namespace gyre::compose {
 // Whether `text` has only characters that a host name can have.
 bool IsHostName(const std::string& text);
 
-// The names of a service's nodes: its own, or "web-1", "web-2", ... where it has several or none.
+// The names of a service's nodes: the service's name for one replica, otherwise "web-1", "web-2", ...
 Texts NodesOf(const Service& service);
 
-// Refuses services and networks that do not exist, and services that wait for each other.
+// Rejects references to unknown services and networks, and dependency cycles.
 void CheckReferences(const ComposeFile& file, Remarks* remarks);
 
-// Completes the containers of all nodes. REQUIRES: `nodes` are those of the file's services, in their order.
+// Fills in names, addresses, ports and dependencies.
+// REQUIRES: `nodes` has the nodes of the file's services, in file order.
 void Connect(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks* remarks);
 
 }  // namespace gyre::compose

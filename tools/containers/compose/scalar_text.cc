@@ -1,5 +1,5 @@
-// How Docker shows a value without quotes that may have another type than text. Its parser makes numbers of them first,
-// with the notations of YAML 1.1 and 1.2 together, and prints these.
+// Formats an unquoted scalar as Docker does. Docker's parser converts such a scalar to a number, accepting the
+// notations of both YAML 1.1 and 1.2, and then prints the number.
 
 #include <charconv>
 #include <cmath>
@@ -11,8 +11,8 @@
 namespace gyre::compose {
 namespace {
 
-// 0x1f, 0o17, 017, 0b11, 1_000; empty if the text is no whole number of 64 bits.
-std::string WholeNumber(std::string_view text) {
+// Converts 0x1f, 0o17, 017, 0b11 or 1_000 to decimal. Empty if the text is not a 64-bit integer.
+std::string FormatInteger(std::string_view text) {
   const bool is_negative = text.starts_with('-');
   if (is_negative || text.starts_with('+')) text.remove_prefix(1);
   int base = 10;
@@ -30,9 +30,9 @@ std::string WholeNumber(std::string_view text) {
   return Concat(is_negative && number != 0 ? "-" : "", number);
 }
 
-// 1.5, .5, 1e3, with as few digits as tell it from other numbers, and an exponent from a million on and below 0.0001;
-// empty if the text is no number.
-std::string RealNumber(std::string_view text) {
+// Converts 1.5, .5 or 1e3 to the shortest form that round-trips. Uses an exponent for a million or more, and below
+// 0.0001. Empty if the text is not a number.
+std::string FormatFloat(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
   double number = 0;
   const std::from_chars_result read = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -53,8 +53,8 @@ std::string ScalarText(const Yaml& value) {
   if (text == "False" || text == "FALSE") return "false";
   if (text.find_first_not_of("+-.0123456789_abcdefoxABCDEFOX") != std::string::npos || text[0] == '_') return text;
   const std::string digits = absl::StrReplaceAll(text, {{"_", ""}});
-  if (std::string whole = WholeNumber(digits); !whole.empty()) return whole;
-  const std::string real = RealNumber(digits);
+  if (std::string whole = FormatInteger(digits); !whole.empty()) return whole;
+  const std::string real = FormatFloat(digits);
   return real.empty() ? text : real;
 }
 

@@ -33,10 +33,11 @@ void ReadEnvFiles(const ServicePart& part) {
       CheckKeys(part.key, item, {"format", "path", "required"}, part.remarks);
       if (const Yaml* path = item.Find("path")) file.path = ReadText("path", *path, part.remarks);
       if (const Yaml* required = item.Find("required"))
-        file.is_required = ReadTruth("required", *required, part.remarks);
+        file.is_required = ReadBool("required", *required, part.remarks);
       if (const Yaml* format = item.Find("format")) {
-        part.remarks->Refuse(format->place,
-                             "env_file takes no format: leave it out, and put values with $ into single quotes.");
+        part.remarks->Refuse(
+            format->place,
+            "env_file does not support format: remove it, and put values that contain $ in single quotes.");
       }
     }
     if (file.path.empty()) {
@@ -120,7 +121,7 @@ constexpr Key kKeys[] = {
     {"ports", ReadPorts},
     {"post_start", ReadPostStart},
     {"pre_start", RefusePreStart},
-    {"privileged", CheckRights},
+    {"privileged", CheckPrivileges},
     {"provider", RefuseExtension},
     {"read_only", ReadReadOnly},
     {"restart", ReadRestart},
@@ -130,7 +131,7 @@ constexpr Key kKeys[] = {
     {"sysctls", ReadSysctls},
     {"tmpfs", ReadTmpfs},
     {"ulimits", ReadUlimits},
-    {"use_api_socket", CheckRights},
+    {"use_api_socket", CheckPrivileges},
     {"user", ReadAs<&Service::user>},
     {"userns_mode", CheckNamespace},
     {"uts", CheckNamespace},
@@ -139,7 +140,7 @@ constexpr Key kKeys[] = {
     {"working_dir", ReadAs<&Service::directory>},
 };
 
-// Keys that change nothing in a run, and those that are followed before (extends, profiles). Computing takes no virtual
+// Keys that change nothing in a run, and keys that were handled earlier (extends, profiles). Computing takes no virtual
 // time, and gyre never stops a container gracefully.
 constexpr std::string_view kIgnored[] = {
     "annotations", "attach", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period", "cpu_rt_period",

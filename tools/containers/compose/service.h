@@ -1,4 +1,4 @@
-// Service: what a compose file says of one. Plain values; paths of this machine are absolute.
+// Service: one service of a compose file. Plain values. Paths on this machine are absolute.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ struct VariableFile {
   Place place = {};
 };
 
-// A check that lies over the image's: what the file leaves out is as there.
+// Overrides the image's health check. Unset fields keep the image's values.
 struct ServiceHealth {
   bool is_disabled = false;
   Texts command = {};
@@ -33,7 +33,7 @@ struct ServiceDependency {
   Place place = {};
 };
 
-// Another service, which gets a further name.
+// An additional name for another service (links).
 struct ServiceLink {
   std::string service = {};
   std::string name = {};
@@ -63,13 +63,13 @@ struct ServiceHost {
 
 struct ServiceVolume {
   Mount mount = {};
-  bool is_named = false;  // among the file's volumes
+  bool is_named = false;  // refers to the top-level `volumes`
   Place place = {};
 };
 
 // A file that several services may have (secrets, configs).
 struct ServiceFile {
-  std::string name = {};  // among the file's
+  std::string name = {};  // a key of the top-level `secrets` or `configs`
   bool is_secret = false;
   std::string target = {};
   Place place = {};
@@ -82,8 +82,8 @@ struct ServiceFile {
 struct Service {
   std::string name = {};
   Place place = {};
-  std::string image = {};  // empty: it is built, and has Docker's name for it
-  Place image_place = {};  // or that of `build`
+  std::string image = {};  // empty: the image is built, and has Docker's default name
+  Place image_place = {};  // the location of `image`, or of `build`
   bool is_built = false;
   std::optional<Texts> entrypoint = {};
   Texts command = {};
@@ -91,7 +91,7 @@ struct Service {
   std::vector<VariableFile> env_files = {};
   std::string host_name = {};
   std::string user = {};
-  Texts groups = {};  // further ones, by name or number
+  Texts groups = {};  // supplementary groups, by name or id
   std::string directory = {};
   Texts names = {};
   std::vector<ServiceNetwork> networks = {};

@@ -77,14 +77,14 @@ void ReadPidsLimit(const ServicePart& part) {
 }
 
 void ReadReadOnly(const ServicePart& part) {
-  part.service->limits.read_only = ReadTruth(part.key, part.value, part.remarks);
+  part.service->limits.read_only = ReadBool(part.key, part.value, part.remarks);
 }
 
 void ReadResources(const ServicePart& part) {
   CheckKeys("resources", part.value, {"limits", "reservations"}, part.remarks);
   const Yaml* reservations = part.value.Find("reservations");
   if (const Yaml* devices = reservations == nullptr ? nullptr : reservations->Find("devices")) {
-    part.remarks->Note(devices->place, "gyre ignores reserved devices: a run has no devices of this machine.");
+    part.remarks->Note(devices->place, "gyre ignores reserved devices: a run cannot access this machine's devices.");
   }
   const Yaml* limits = part.value.Find("limits");
   if (limits == nullptr) return;

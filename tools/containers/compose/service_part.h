@@ -22,7 +22,7 @@ struct ServicePart {
 void ReadHealth(const ServicePart& part);
 
 // lifetime.cc
-// The first one of a service counts.
+// Does nothing if `service` already depends on the same service.
 void AddDependency(ServiceDependency dependency, Service* service);
 void ReadDependencies(const ServicePart& part);
 void ReadDeploy(const ServicePart& part);
@@ -59,7 +59,7 @@ void CheckDevices(const ServicePart& part);
 void CheckNamespace(const ServicePart& part);
 void CheckNetworkMode(const ServicePart& part);
 void CheckPlatform(const ServicePart& part);
-void CheckRights(const ServicePart& part);
+void CheckPrivileges(const ServicePart& part);
 void RefuseExtension(const ServicePart& part);
 void RefusePreStart(const ServicePart& part);
 void RefuseVolumesFrom(const ServicePart& part);

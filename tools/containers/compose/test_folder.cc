@@ -19,10 +19,11 @@ bool IsCommandName(std::string_view name) {
                      [&](const auto& prefix) { return name.starts_with(prefix); });
 }
 
-// Files that editors and systems leave behind are hidden; commands call helpers.
+// Skips hidden files, which editors and operating systems leave behind, and the helpers that commands call.
 bool IsIgnored(std::string_view name) { return name.starts_with('.') || name.starts_with("helper_"); }
 
-// Says how the files become executable: those of this machine by one command.
+// Reports files that are not executable, with the fix. One chmod command covers all files that are mounted from this
+// machine.
 void RefuseModes(const ContainerFiles& files, const std::vector<std::string>& paths, const std::string& service,
                  const Place& place, Remarks* remarks) {
   std::vector<std::string> own;
@@ -54,14 +55,14 @@ std::vector<std::string> FindTestCommands(const ContainerFiles& files, const std
       struct stat status = {};
       if (IsIgnored(command)) continue;
       if (!found || stat(found->c_str(), &status) != 0) {
-        refuse(path, "is a symbolic link to nothing.");
+        refuse(path, "is a broken symbolic link.");
       } else if (S_ISDIR(status.st_mode)) {
         continue;
       } else if (!IsCommandName(command)) {
         refuse(
             path,
-            "is no test command: the name of one begins with first_, parallel_driver_, serial_driver_, "
-            "singleton_driver_, anytime_, eventually_ or finally_, and that of a file which these use with helper_.");
+            "is not a test command: the name must start with first_, parallel_driver_, serial_driver_, "
+            "singleton_driver_, anytime_, eventually_ or finally_. Start the names of helper files with helper_.");
       } else {
         ((status.st_mode & 0111) == 0 ? not_executable : commands).push_back(path);
       }

@@ -1,5 +1,4 @@
-// The test commands that a container brings along, in the folder and with the names that Antithesis documents. Any
-// thread.
+// Finds a container's test commands, in the directory and with the names that Antithesis documents. Any thread.
 #pragma once
 
 #include <string>

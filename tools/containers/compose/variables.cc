@@ -62,7 +62,7 @@ absl::StatusOr<std::string> ReadInput(const std::string& path, Inputs* inputs) {
   for (ssize_t size = 0; (size = read(file.get(), buffer.data(), buffer.size())) != 0;) {
     if (size < 0 && errno != EINTR) return FileError("read", path, errno);
     if (size > 0) text.append(buffer.data(), static_cast<size_t>(size));
-    if (text.size() > kMaxFileBytes) return absl::InvalidArgumentError("the file has more than 16 MiB");
+    if (text.size() > kMaxFileBytes) return absl::InvalidArgumentError("the file is larger than 16 MiB");
   }
   inputs->files.insert(AbsolutePath(path));
   return DecodeText(std::move(text));

@@ -1,4 +1,4 @@
-// Variables: what ${NAME} stands for in a compose file, and the files that define them. One thread.
+// Variables: the values of ${NAME} in a compose file, and the files that define them. One thread.
 #pragma once
 
 #include <map>
@@ -55,18 +55,18 @@ class Variables {
   std::optional<std::string> project_;
 };
 
-// `text` with all of $V ${V} ${V:-d} ${V-d} ${V:?e} ${V?e} ${V:+r} ${V+r} replaced, and $$ by one $. Any other $ stays.
-// `unset` gets the names of variables without a value. Errors are a sentence.
+// Substitutes $V ${V} ${V:-d} ${V-d} ${V:?e} ${V?e} ${V:+r} ${V+r} in `text`, and replaces $$ with $. Any other $
+// stays. Appends the names of unset variables to `unset`. Errors are a sentence.
 absl::StatusOr<std::string> Interpolate(std::string_view text, const Variables& variables,
                                         std::vector<std::string>* unset);
 
-// The same for all texts of a document, but its names.
+// The same for all string values of a document. Keys are not interpolated.
 void InterpolateAll(const Variables& variables, Yaml* document, std::vector<std::string>* unset, Remarks* remarks);
 
 using Definitions = std::vector<std::pair<std::string, std::string>>;
 
 // Parses the NAME=value lines of a .env or an env_file, and defines them in `scope`, with the source and the file of
-// `origin`. A name alone takes the value that `scope` has, if any. Errors begin with the line: "line 3: ...".
+// `origin`. A name alone takes the value that `scope` has, if any. Errors begin with the line number: "3: ...".
 absl::StatusOr<Definitions> ParseVariables(const std::string& text, const ComposeVariable& origin, Variables* scope);
 
 // The same for a file.

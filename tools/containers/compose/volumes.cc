@@ -40,7 +40,7 @@ void ReadSubpath(const Yaml& value, Mount* mount, Remarks* remarks) {
 void ReadVolumeOptions(const Yaml& value, Mount* mount, Remarks* remarks) {
   if (const Yaml* options = value.Find("volume"); options != nullptr && mount->kind == Mount::Kind::kVolume) {
     if (const Yaml* subpath = options->Find("subpath")) ReadSubpath(*subpath, mount, remarks);
-    if (const Yaml* nocopy = options->Find("nocopy"); nocopy != nullptr && ReadTruth("nocopy", *nocopy, remarks)) {
+    if (const Yaml* nocopy = options->Find("nocopy"); nocopy != nullptr && ReadBool("nocopy", *nocopy, remarks)) {
       remarks->Note(nocopy->place, kNocopyNote);
     }
   }
@@ -53,13 +53,13 @@ void ReadVolumeOptions(const Yaml& value, Mount* mount, Remarks* remarks) {
 void Add(const ServicePart& part, ServiceVolume volume) {
   const std::string& target = volume.mount.target;
   if (!target.starts_with('/')) {
-    part.remarks->Refuse(volume.place, Concat("a volume has an absolute path in the container, not \"",
+    part.remarks->Refuse(volume.place, Concat("a volume's path in the container must be absolute, not \"",
                                               EscapeForTerminal(target), "\"."));
     return;
   }
   if (volume.mount.source.ends_with("/docker.sock")) {
-    part.remarks->Refuse(volume.place,
-                         "a run cannot reach Docker through its socket: remove this volume, and what uses it.");
+    part.remarks->Refuse(
+        volume.place, "a run cannot reach Docker through its socket: remove this volume, and anything that uses it.");
   }
   volume.mount.target = NormalPath(target);
   part.service->volumes.push_back(std::move(volume));
@@ -70,8 +70,9 @@ void ReadShortVolume(const ServicePart& part, const Yaml& value) {
   const Texts words = absl::StrSplit(value.text, ':');
   ServiceVolume volume = {.place = value.place};
   if (words.size() > 3 || value.text.empty()) {
-    part.remarks->Refuse(value.place, Concat("\"", EscapeForTerminal(value.text),
-                                             "\" is no volume such as ./data:/var/lib/data or data:/var/lib/data:ro."));
+    part.remarks->Refuse(value.place,
+                         Concat("\"", EscapeForTerminal(value.text),
+                                "\" is not a valid volume such as ./data:/var/lib/data or data:/var/lib/data:ro."));
     return;
   }
   volume.mount.target = words.size() == 1 ? words[0] : words[1];
@@ -102,7 +103,7 @@ void ReadLongVolume(const ServicePart& part, const Yaml& value) {
   volume.mount.target = text("target");
   volume.mount.source = text("source");
   if (const Yaml* read_only = value.Find("read_only")) {
-    volume.mount.read_only = ReadTruth("read_only", *read_only, part.remarks);
+    volume.mount.read_only = ReadBool("read_only", *read_only, part.remarks);
   }
   const std::string type = text("type");
   if (type == "bind") {
@@ -114,8 +115,8 @@ void ReadLongVolume(const ServicePart& part, const Yaml& value) {
   } else if (type == "volume" || type.empty()) {
     volume.is_named = !volume.mount.source.empty();
   } else {
-    part.remarks->Refuse(value.place, Concat("a volume of the type \"", EscapeForTerminal(type),
-                                             "\" is not possible: use bind, volume or tmpfs."));
+    part.remarks->Refuse(value.place, Concat("the volume type \"", EscapeForTerminal(type),
+                                             "\" is not supported: use bind, volume or tmpfs."));
   }
   ReadVolumeOptions(value, &volume.mount, part.remarks);
   Add(part, std::move(volume));

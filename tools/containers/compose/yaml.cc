@@ -39,13 +39,13 @@ std::string Unmasked(std::string text) {
   return text;
 }
 
-// Builds one document from the parser's events. An error is thrown as the parser throws its own.
+// Builds one document from the parser's events. Throws YAML::ParserException on errors, as the parser does.
 class TreeBuilder : public YAML::EventHandler {
  public:
   explicit TreeBuilder(const Place& file) : file_(file) {}
 
   Yaml TakeDocument() { return std::move(document_); }
-  // Where the document begins, and where the last value is that was read.
+  // The start of the document, and the location of the last value that was read.
   const YAML::Mark& begin() const { return begin_; }
   const Place& last() const { return last_; }
 
@@ -60,7 +60,7 @@ class TreeBuilder : public YAML::EventHandler {
 
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     const auto found = anchors_.find(anchor);
-    if (found == anchors_.end()) throw YAML::ParserException(mark, "an alias inside of what it stands for");
+    if (found == anchors_.end()) throw YAML::ParserException(mark, "an alias refers to a value that contains it");
     const auto& [value, size] = found->second;
     Count(mark, size);
     Complete(mark, YAML::NullAnchor, value);
@@ -96,7 +96,7 @@ class TreeBuilder : public YAML::EventHandler {
     YAML::Mark mark;
     YAML::anchor_t anchor;
     bool has_name = false;          // of a map: the next value belongs to the last member
-    std::vector<Yaml> merged = {};  // what stood after <<
+    std::vector<Yaml> merged = {};  // the maps after <<
     absl::flat_hash_set<std::string> names = {};  // of its members
   };
 
@@ -128,8 +128,12 @@ class TreeBuilder : public YAML::EventHandler {
   void Count(const YAML::Mark& mark, const YamlSize& size) {
     values_ += size.values;
     bytes_ += size.bytes;
-    if (values_ > kMaxFileValues) throw YAML::ParserException(mark, "more than 200,000 values, with those of aliases");
-    if (bytes_ > kMaxFileBytes) throw YAML::ParserException(mark, "more than 16 MiB of text, with that of aliases");
+    if (values_ > kMaxFileValues) {
+      throw YAML::ParserException(mark, "more than 200,000 values after aliases are expanded");
+    }
+    if (bytes_ > kMaxFileBytes) {
+      throw YAML::ParserException(mark, "more than 16 MiB of text after aliases are expanded");
+    }
     if (levels_.size() + size.depth > kMaxNesting) {
       throw YAML::ParserException(mark, Concat("maps and lists are nested more than ", kMaxNesting, " deep"));
     }
@@ -170,15 +174,16 @@ class TreeBuilder : public YAML::EventHandler {
   }
 
   static void Name(const YAML::Mark& mark, Yaml name, Level* level) {
-    if (name.is_list() || name.is_map()) throw YAML::ParserException(mark, "a list or a map in place of a name");
+    if (name.is_list() || name.is_map()) throw YAML::ParserException(mark, "a key cannot be a list or a map");
     if (!level->names.insert(name.text).second) {
-      throw YAML::ParserException(mark, Concat("\"", EscapeForTerminal(name.text), "\" is there twice, first in line ",
-                                               level->value.Find(name.text)->place.line, "; leave one out"));
+      throw YAML::ParserException(
+          mark, Concat("\"", EscapeForTerminal(name.text), "\" is a duplicate key, first defined on line ",
+                       level->value.Find(name.text)->place.line, "; remove one"));
     }
     level->has_name = true;
     const Place place = name.place;
     std::string text = name.text;
-    // Until the value comes, the name stands in its place: it knows whether it had quotes.
+    // The key is the member's placeholder value until the real value arrives, because `<<` merges only if unquoted.
     level->value.members.push_back({std::move(text), place, std::move(name)});
   }
 
@@ -200,18 +205,18 @@ class TreeBuilder : public YAML::EventHandler {
   size_t bytes_ = 0;
 };
 
-// In words of the file instead of the parser's.
+// Translates yaml-cpp's messages into terms of the user's file.
 std::string InWords(const std::string& message) {
   namespace Said = YAML::ErrorMsg;
   static const std::pair<std::string_view, std::string_view> kWords[] = {
-      {Said::END_OF_MAP, "this line is indented differently from the others of its map"},
+      {Said::END_OF_MAP, "this line is indented differently from the rest of its map"},
       {Said::END_OF_MAP_FLOW, "a } is missing"},
-      {Said::END_OF_SEQ, "this line is indented differently from the others of its list"},
+      {Said::END_OF_SEQ, "this line is indented differently from the rest of its list"},
       {Said::END_OF_SEQ_FLOW, "a ] is missing"},
-      {Said::MAP_VALUE, "a colon that is not expected here; put text with \": \" in it into quotes"},
-      {Said::BLOCK_ENTRY, "a list that is not expected here; check the indentation"},
-      {Said::UNKNOWN_TOKEN, "a character that begins no text; put the text into quotes"},
-      {Said::UNKNOWN_ANCHOR, "there is no anchor of this name above"},
+      {Said::MAP_VALUE, "unexpected colon; put text that contains \": \" in quotes"},
+      {Said::BLOCK_ENTRY, "unexpected list item; check the indentation"},
+      {Said::UNKNOWN_TOKEN, "a value cannot start with this character; put the value in quotes"},
+      {Said::UNKNOWN_ANCHOR, "no anchor with this name is defined above"},
   };
   for (const auto& [said, words] : kWords) {
     if (message == said) return std::string(words);
@@ -219,21 +224,21 @@ std::string InWords(const std::string& message) {
   return message;
 }
 
-// Finds what editors and web pages put into files, and YAML does not take; the parser stumbles over it later. Refuses
-// the last such line up to `line`, if there is one.
-void RefuseForeign(const Place& file, const std::string& text, int line, Remarks* remarks) {
+// Detects characters from editors and web pages that YAML does not allow. The parser often fails only on a later line,
+// so this reports the last such line up to `line`, if any.
+void RefuseStrayCharacters(const Place& file, const std::string& text, int line, Remarks* remarks) {
   const std::vector<std::string> lines = absl::StrSplit(text, '\n');
   for (int number = std::min(line, static_cast<int>(lines.size())); number > 0; --number) {
     const std::string& each = lines[static_cast<size_t>(number - 1)];
     const size_t begin = each.find_first_not_of(" \t");
     const Place place = {file.file, number, 1};
     if (begin != std::string::npos && each.find('\t') < begin) {
-      remarks->Refuse(place, "a tab indents this line, and YAML takes only spaces there.");
+      remarks->Refuse(place, "this line is indented with a tab; YAML allows only spaces.");
     } else if (each.find("\u00a0") != std::string::npos) {
-      remarks->Refuse(place,
-                      "this line has a no-break space, as in text from a web page; replace it by an ordinary one.");
+      remarks->Refuse(
+          place, "this line contains a no-break space, probably from a web page; replace it with an ordinary space.");
     } else if (each.starts_with("```")) {
-      remarks->Refuse(place, "``` belongs to Markdown; remove this line.");
+      remarks->Refuse(place, "``` is Markdown, not YAML; remove this line.");
     }
   }
 }
@@ -265,21 +270,22 @@ absl::StatusOr<std::vector<Yaml>> ParseYaml(const Place& file, const std::string
   std::vector<Yaml> documents;
   TreeBuilder builder(file);
   try {
-    // A comment at the end shows the parser a quote that does not close; it overlooks one that ends with a line.
+    // The parser misses an unclosed quote if the file ends with a newline. A trailing comment makes it report the
+    // quote.
     std::istringstream stream(MaskQuestionMarks(text.ends_with('\n') ? Concat(text, "#") : text));
     YAML::Parser parser(stream);
     while (parser.HandleNextDocument(builder)) {
       documents.push_back(builder.TakeDocument());
       if (!documents.back().is_map() && !documents.back().is_null()) {
-        throw YAML::ParserException(builder.begin(), "a compose file is a map with services in it");
+        throw YAML::ParserException(builder.begin(), "a compose file must be a map with the key services");
       }
     }
     return documents;
   } catch (const YAML::Exception& error) {
     const Place place = PlaceAt(file, error.mark);
-    RefuseForeign(file, text, place.line, &remarks);
+    RefuseStrayCharacters(file, text, place.line, &remarks);
     if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR) {
-      remarks.Refuse(builder.last(), "a quote that opens after this does not close.");
+      remarks.Refuse(builder.last(), "a quote after this position is not closed.");
     }
     remarks.Refuse(place, Concat(InWords(Unmasked(error.msg)), "."));
   }

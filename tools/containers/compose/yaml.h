@@ -1,5 +1,5 @@
-// Yaml: a document as a tree, with the place of each value. Anchors, aliases and merge keys (<<) are gone from it.
-// Parsed by yaml-cpp once, at the door; nothing inside holds a parser's object. Plain values, any thread.
+// Yaml: a document as a tree, with the location of each value. Anchors, aliases and merge keys (<<) are already
+// resolved. The tree holds no yaml-cpp objects. Plain values, any thread.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Yaml {
   // Text without quotes, which may be a number or a boolean.
   bool is_plain = false;
   Place place = {};
-  std::string tag = {};  // "!reset"; empty for those that every value has
+  std::string tag = {};  // "!reset"; empty for the standard tags
   std::string text = {};
   std::vector<Yaml> items = {};  // of a list
   std::vector<Member> members;   // of a map, in the order of the file; all names differ
@@ -29,7 +29,7 @@ struct Yaml {
   bool is_text() const { return kind == Kind::kText; }
   bool is_list() const { return kind == Kind::kList; }
   bool is_map() const { return kind == Kind::kMap; }
-  // The member of that name; nullptr if there is none.
+  // The value of that key, or nullptr.
   const Yaml* Find(std::string_view name) const;
   Yaml* Find(std::string_view name);
 };
@@ -47,11 +47,11 @@ struct YamlSize {
 };
 YamlSize SizeOf(const Yaml& value);
 
-// The documents of a file, whose place as a whole is `file`: maps, or nothing. Errors begin with the place.
+// Parses the documents of `file`. Each document is a map or null. Errors begin with the location.
 absl::StatusOr<std::vector<Yaml>> ParseYaml(const Place& file, const std::string& text);
 
-// Text as Docker makes it of a value that may be a number or a boolean, such as that of a variable: 0755 is 493, 1.10
-// is 1.1, True is true, and what has quotes stays as it is.
+// The string that Docker makes of a scalar, such as a variable's value: 0755 becomes 493, 1.10 becomes 1.1, and True
+// becomes true. A quoted scalar is unchanged.
 std::string ScalarText(const Yaml& value);
 
 }  // namespace gyre::compose

@@ -1,6 +1,6 @@
-// Names in archives are bytes. libarchive converts them to the locale's characters, and may compose accents on the way,
-// so that a name becomes another one; in the locale "C", which gyre never leaves, it warns that it cannot, and gives
-// the bytes. Such warnings are ignored.
+// Names in archives are bytes. libarchive converts names to the locale's character set, and may change them by
+// composing accents. gyre always runs in the "C" locale, where libarchive warns that it cannot convert a name and
+// returns the raw bytes. These warnings are ignored.
 #include "tools/containers/images/archive_reader.h"
 
 #include <archive.h>
@@ -73,7 +73,7 @@ ArchiveReader::ArchiveReader(ByteStream& bytes, Form form) : source_(std::make_u
   const auto skip = [](struct archive*, void* data, la_int64_t size) -> la_int64_t {
     return static_cast<Source*>(data)->bytes->Skip(size);
   };
-  // What is wrong shows at the first entry, too.
+  // An error here is reported again when the first entry is read.
   archive_read_open2(archive, source_.get(), nullptr, read, skip, nullptr);
 }
 
@@ -81,9 +81,9 @@ ArchiveReader::~ArchiveReader() { archive_read_free(source_->archive); }
 
 absl::Status ArchiveReader::Error() const {
   if (!source_->failure.ok()) return source_->failure;
-  // It knows the format once it has read an entry.
-  if (archive_format(source_->archive) == 0) return absl::InvalidArgumentError("it is no archive");
-  return absl::DataLossError("it is cut off or damaged");
+  // libarchive knows the format once it has read an entry.
+  if (archive_format(source_->archive) == 0) return absl::InvalidArgumentError("it is not an archive");
+  return absl::DataLossError("it is truncated or corrupt");
 }
 
 absl::StatusOr<bool> ArchiveReader::ReadEntry(ArchiveEntry* entry) {

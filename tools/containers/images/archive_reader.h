@@ -1,5 +1,5 @@
-// ArchiveReader: the files of a tar archive, one after the other, however it is compressed (gzip, zstd, xz, bzip2 or
-// not at all). Errors are clauses without a subject: "it is cut off". One thread.
+// ArchiveReader: reads the files of a tar archive in order. Handles gzip, zstd, xz, bzip2 and uncompressed archives.
+// Errors are clauses without a subject: "it is truncated or corrupt". One thread.
 #pragma once
 
 #include <cstdint>
@@ -16,20 +16,20 @@ struct ArchiveEntry {
   enum class Kind : uint8_t { kFile, kDirectory, kSymbolicLink, kHardLink, kPipe, kOther };
   Kind kind = Kind::kFile;
   std::string name = {};  // as it is written: "./usr/bin/"
-  std::string link = {};  // of both kinds of links: where it leads
+  std::string link = {};  // the target of a symbolic or hard link
   uint32_t mode = 0;      // permissions with setuid, setgid and sticky bits
   uint32_t user = 0;
   uint32_t group = 0;
-  int64_t seconds = 0;  // since 1970: when it was changed
+  int64_t seconds = 0;  // modification time, since 1970
   uint32_t nanoseconds = 0;
 };
 
-// As a stream it is the content of the entry that was read last.
+// The ByteStream methods return the content of the current entry.
 class ArchiveReader final : public ByteStream {
  public:
   enum class Form : uint8_t {
     kTar,
-    kContent,  // no archive: one entry with all bytes, uncompressed
+    kContent,  // not an archive: a single entry with all bytes, decompressed
   };
   // `bytes` is borrowed.
   ArchiveReader(ByteStream& bytes, Form form);
@@ -37,7 +37,7 @@ class ArchiveReader final : public ByteStream {
   ArchiveReader(const ArchiveReader&) = delete;
   ArchiveReader& operator=(const ArchiveReader&) = delete;
 
-  // Reads the next entry into `*entry`. False: there is none. InvalidArgument: this is no such archive.
+  // Reads the next entry into `*entry`. Returns false at the end, and InvalidArgument if the format is wrong.
   absl::StatusOr<bool> ReadEntry(ArchiveEntry* entry);
   absl::StatusOr<std::string_view> Next() override;
 

@@ -28,7 +28,7 @@ absl::StatusOr<std::string_view> FileStream::Next() {
 }
 
 int64_t FileStream::Skip(int64_t size) {
-  // Beyond the end would hide that something is missing there.
+  // Seeking past the end would hide that the file is truncated.
   const int64_t skipped = std::min(size, size_ - static_cast<int64_t>(position_));
   if (size_ < 0 || skipped <= 0 || lseek(fd_, skipped, SEEK_CUR) < 0) return 0;
   position_ += static_cast<uint64_t>(skipped);
@@ -42,7 +42,7 @@ absl::StatusOr<std::string> ReadText(ByteStream& stream, size_t most) {
     if (!piece.ok()) return piece.status();
     if (piece->empty()) return text;
     if (text.size() + piece->size() > most) {
-      return absl::OutOfRangeError(Concat("it has a description of more than ", most >> 20, " MiB"));
+      return absl::OutOfRangeError(Concat("it has a metadata file larger than ", most >> 20, " MiB"));
     }
     text.append(*piece);
   }

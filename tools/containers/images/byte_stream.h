@@ -14,14 +14,14 @@ class ByteStream {
   virtual ~ByteStream() = default;
   // The next piece, which is valid until the next call; empty at the end.
   virtual absl::StatusOr<std::string_view> Next() = 0;
-  // Leaves out up to `size` bytes where that costs less than reading them. Returns how many were left out.
+  // Skips up to `size` bytes if that is cheaper than reading them. Returns the number of bytes skipped.
   virtual int64_t Skip(int64_t /*size*/) { return 0; }
 };
 
 // The bytes of a file, or of a pipe until all its writers have closed it.
 class FileStream final : public ByteStream {
  public:
-  // `fd` is borrowed; `name` is what errors call it.
+  // `fd` is borrowed; `name` is for error messages.
   FileStream(int fd, std::string name);
   absl::StatusOr<std::string_view> Next() override;
   int64_t Skip(int64_t size) override;
@@ -36,7 +36,7 @@ class FileStream final : public ByteStream {
   std::string buffer_;
 };
 
-// The next bytes of a stream that holds a text. More than `most` bytes are the error OutOfRange.
+// Reads the rest of the stream. Returns OutOfRange if the rest is longer than `most` bytes.
 absl::StatusOr<std::string> ReadText(ByteStream& stream, size_t most);
 
 }  // namespace gyre

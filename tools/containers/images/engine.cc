@@ -24,9 +24,9 @@ namespace {
 
 constexpr int kNoProgram = 127;
 
-// Podman takes who is root in a user namespace for the machine's root, whose images are others, unless it finds the
-// variables that it sets for its own children there.
-void TellPodmanWhoWeAre() {
+// Podman mistakes root in a user namespace for the machine's root, who has different images. These environment
+// variables, which Podman sets for its own children, prevent that.
+void SetPodmanRootlessVariables() {
   for (const auto& [map, variable] : {std::pair{"/proc/self/uid_map", "_CONTAINERS_ROOTLESS_UID"},
                                       std::pair{"/proc/self/gid_map", "_CONTAINERS_ROOTLESS_GID"}}) {
     std::string inside, outside;
@@ -37,9 +37,9 @@ void TellPodmanWhoWeAre() {
   setenv("_CONTAINERS_USERNS_CONFIGURED", "done", 1);
 }
 
-// The child.
+// Runs in the child process.
 [[noreturn]] void ExecEngine(std::vector<std::string> words, int output, int errors) {
-  TellPodmanWhoWeAre();
+  SetPodmanRootlessVariables();
   dup2(open("/dev/null", O_RDONLY), 0);
   dup2(output, 1);
   dup2(errors, 2);
@@ -64,15 +64,15 @@ absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<
   input.Reset();
   FileStream archive(output.get(), engine);
   absl::Status used = use(archive);
-  output.Reset();  // it ends if it has more to say
+  output.Reset();  // the engine gets SIGPIPE if it writes more
   int status = 0;
   while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == kNoProgram) return absl::NotFoundError(engine);
-  // What it says of a pipe that was closed too early is no reason.
+  // If the pipe was closed early, the engine's complaint about that is not the real error.
   if (status != 0 && (used.ok() || archive.position() == 0)) {
     const std::string said = ReadFile(Concat("/proc/self/fd/", errors.get())).value_or("");
-    return absl::UnavailableError(Concat(engine, " said: ", EscapeForTerminal(JoinedLines(said))));
+    return absl::UnavailableError(Concat(engine, " reported: ", EscapeForTerminal(JoinedLines(said))));
   }
   return used;
 }
@@ -80,11 +80,11 @@ absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<
 }  // namespace
 
 std::optional<EngineImage> InspectImage(const std::string& name) {
-  constexpr size_t kLongestOutput = 1000;
+  constexpr size_t kMaxOutputBytes = 1000;
   for (const char* engine : kEngines) {
     std::string digits;
     const auto read_id = [&](FileStream& output) {
-      const absl::StatusOr<std::string> text = ReadText(output, kLongestOutput);
+      const absl::StatusOr<std::string> text = ReadText(output, kMaxOutputBytes);
       if (text.ok()) digits = DigestDigits(JoinedLines(*text));  // Podman leaves out "sha256:"
       return text.status();
     };

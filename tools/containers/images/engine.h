@@ -1,5 +1,5 @@
-// Images from an engine on this machine, Docker or Podman. It is asked for what it has, and never to fetch anything.
-// One thread.
+// Gets images from a container engine on this machine, Docker or Podman. Never makes the engine pull an image. One
+// thread.
 #pragma once
 
 #include <optional>
@@ -24,8 +24,8 @@ struct EngineImage {
 // The image that `name` means now, in the first engine that has it. nullopt if no engine runs or has such an image.
 std::optional<EngineImage> InspectImage(const std::string& name);
 
-// Runs `ENGINE image save NAME` and gives its output to `use`. NotFound: there is no such engine. Another error is that
-// of `use`, or a clause with what the engine said.
+// Runs `ENGINE image save NAME` and gives its output to `use`. NotFound: there is no such engine. Any other error comes
+// from `use`, or is a clause with the engine's stderr.
 absl::Status SaveFrom(const std::string& engine, const std::string& name,
                       absl::FunctionRef<absl::Status(FileStream& archive)> use);
 

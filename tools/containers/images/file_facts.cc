@@ -18,7 +18,7 @@ absl::StatusOr<bool> ApplyFacts(const FileFacts& facts, int parent, const std::s
   const int flags = name.empty() ? AT_EMPTY_PATH : AT_SYMLINK_NOFOLLOW;
   const bool foreign = facts.user != 0 || facts.group != 0;
   const bool owned = !foreign || (geteuid() == 0 && fchownat(parent, path, facts.user, facts.group, flags) == 0);
-  // The mode comes after the owner, whose change takes setuid bits away.
+  // Set the mode after the owner, because chown clears the setuid bits.
   if (!is_link && (name.empty() ? fchmod(parent, facts.mode) : fchmodat(parent, path, facts.mode, 0)) != 0) {
     return FileError("set the mode of", name, errno);
   }

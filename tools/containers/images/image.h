@@ -14,7 +14,7 @@ namespace gyre {
 struct ImageConfig {
   std::vector<std::string> entrypoint = {};
   std::vector<std::string> command = {};  // arguments of the entrypoint or, without one, the program
-  std::vector<std::string> shell = {"/bin/sh", "-c"};  // runs commands that are one text
+  std::vector<std::string> shell = {"/bin/sh", "-c"};  // runs commands in shell form
   Environment env = {};                   // in the image's order
   std::string user = {};                  // as the image has it: "postgres", "999:999"; empty: root
   std::string directory = "/";

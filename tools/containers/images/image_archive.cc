@@ -1,5 +1,6 @@
-// `docker save` describes images in manifest.json. Today's adds an OCI layout, whose index.json says more; other tools
-// write only that. The index names manifests by digest, or further indexes with a manifest for each platform.
+// `docker save` describes images in manifest.json. Recent versions add an OCI layout, whose index.json has more detail.
+// Other tools write only the OCI layout. The index lists manifests by digest, or nested indexes with a manifest for
+// each platform.
 #include "tools/containers/images/image_archive.h"
 
 #include <fcntl.h>
@@ -20,15 +21,15 @@ namespace gyre {
 namespace {
 
 #if defined(__aarch64__)
-constexpr char kProcessor[] = "arm64";
+constexpr char kArchitecture[] = "arm64";
 #else
-constexpr char kProcessor[] = "amd64";
+constexpr char kArchitecture[] = "amd64";
 #endif
-constexpr size_t kLongestDescription = 16 << 20;
+constexpr size_t kMaxDescriptionBytes = 16 << 20;
 // Indexes that list each other many times would take exponential time.
 constexpr size_t kMaxDescriptors = 10000;
 
-// Gives the first piece of another stream without taking it.
+// Peeks at the first piece of another stream without consuming it.
 class PeekedStream final : public ByteStream {
  public:
   explicit PeekedStream(ByteStream& bytes) : bytes_(bytes), first_(bytes.Next()) {}
@@ -45,7 +46,7 @@ class PeekedStream final : public ByteStream {
   bool taken_ = false;
 };
 
-// Layers and descriptions are both called by their digests, so the first bytes tell them apart.
+// Layers and metadata files are both named by digest, so only their first bytes distinguish them.
 enum class Content : uint8_t { kDescription, kLayer, kOther };
 
 Content ContentOf(std::string_view begin) {
@@ -70,7 +71,7 @@ absl::Status UseOne(const std::string& name, ByteStream& file, Descriptions* des
   const Content content = ContentOf(*peeked.first());
   if (content == Content::kLayer) return use(name, peeked);
   if (content == Content::kOther) return absl::OkStatus();
-  absl::StatusOr<std::string> text = ReadText(peeked, kLongestDescription);
+  absl::StatusOr<std::string> text = ReadText(peeked, kMaxDescriptionBytes);
   if (absl::IsOutOfRange(text.status())) {
     descriptions->too_large.insert(name);
     return absl::OkStatus();
@@ -102,16 +103,17 @@ std::vector<std::string> TextsIn(const Json& json, std::string_view name) {
   return texts;
 }
 
-// The file with a digest, "sha256:4c1a...": blobs/sha256/4c1a... in an OCI layout, 4c1a... in a folder of podman's own.
+// Maps a digest such as "sha256:4c1a..." to its file: blobs/sha256/4c1a... in an OCI layout, or 4c1a... in Podman's
+// directory format.
 using FileOfDigest = std::string (*)(const std::string& digest);
 std::string BlobOf(const std::string& digest) { return Concat("blobs/", absl::StrReplaceAll(digest, {{":", "/"}})); }
 std::string DigitsOf(const std::string& digest) { return digest.substr(digest.find(':') + 1); }
 
 absl::Status NoArchiveOfImages() {
-  return absl::InvalidArgumentError("it is no archive of `docker save` or `podman save`, and no OCI layout");
+  return absl::InvalidArgumentError("it is not a `docker save` archive, a `podman save` archive or an OCI layout");
 }
 
-// 0 for the baseline of a processor, and more for variants that need more of it.
+// 0 for the baseline of a CPU architecture, and higher for variants that need more CPU features.
 int VariantRank(const Json& descriptor) {
   const Json* const platform = descriptor.Find("platform");
   const std::string variant = platform == nullptr ? "" : TextIn(*platform, "variant");
@@ -149,18 +151,18 @@ class Finder {
     if (!images_.empty()) return std::move(images_);
     if (others_.empty() && !left_out_.ok()) return left_out_;
     const std::vector<std::string>& others = others_.empty() ? listed_others_ : others_;
-    if (others.empty()) return absl::DataLossError("it has no image");
+    if (others.empty()) return absl::DataLossError("it contains no image");
     return absl::FailedPreconditionError(
-        Concat("it is for ", absl::StrJoin(others, " and "), ", and this machine is ", kProcessor));
+        Concat("it is for ", absl::StrJoin(others, " and "), ", and this machine is ", kArchitecture));
   }
 
  private:
   absl::StatusOr<Json> Read(const std::string& file) const {
     if (descriptions_.too_large.contains(file)) {
-      return absl::DataLossError(Concat("its file ", file, " has more than ", kLongestDescription >> 20, " MiB"));
+      return absl::DataLossError(Concat("its file ", file, " is larger than ", kMaxDescriptionBytes >> 20, " MiB"));
     }
     const auto text = descriptions_.texts.find(file);
-    if (text == descriptions_.texts.end()) return absl::DataLossError(Concat("it lacks its file ", file));
+    if (text == descriptions_.texts.end()) return absl::DataLossError(Concat("it is missing the file ", file));
     absl::StatusOr<Json> json = ParseJson(text->second);
     if (!json.ok()) return absl::DataLossError(Concat("its file ", file, " is ", json.status().message()));
     return json;
@@ -212,8 +214,8 @@ class Finder {
 
   absl::Status ReadManifest(const Json& descriptor, const std::vector<std::string>& names,
                             std::vector<std::string> pins) {
-    constexpr size_t kDeepest = 8;
-    if (pins.size() == kDeepest) return absl::DataLossError("its indexes lead to one another without end");
+    constexpr size_t kMaxIndexDepth = 8;
+    if (pins.size() == kMaxIndexDepth) return absl::DataLossError("its indexes are nested too deeply or form a cycle");
     // An image's own index lists all platforms of the registry, and the archive has only those that were pulled.
     const std::string missing = MissingFileOf(TextIn(descriptor, "digest"));
     const Json* const platform = descriptor.Find("platform");
@@ -240,7 +242,8 @@ class Finder {
     return Add(file_of(TextIn(*config, "digest")), names, pins, layers);
   }
 
-  // containerd writes the whole name; podman does so in the other place, where most write the tag alone.
+  // containerd writes the full name in its own annotation. Podman writes the full name in the OCI annotation, where
+  // most tools write only the tag.
   static std::vector<std::string> NamesOf(const Json& descriptor) {
     const Json* const annotations = descriptor.Find("annotations");
     if (annotations == nullptr) return {};
@@ -250,12 +253,12 @@ class Finder {
     return {name.find_first_of(":/") == std::string::npos ? Concat(":", name) : name};
   }
 
-  // Adds a foreign platform to `others`. A manifest without a known processor is a statement about another manifest.
+  // Adds a foreign platform to `others`. A manifest without a known architecture is a statement about another manifest.
   static bool IsOurs(const Json& platform, std::vector<std::string>* others) {
     const std::string& processor = TextIn(platform, "architecture");
     const std::string& system = TextIn(platform, "os");
     const bool is_linux = system == "linux" || system.empty();
-    if (processor == kProcessor && is_linux) return true;
+    if (processor == kArchitecture && is_linux) return true;
     if (processor == "unknown" || processor.empty()) return false;
     const std::string name = is_linux ? processor : Concat(system, " on ", processor);
     if (std::find(others->begin(), others->end(), name) == others->end()) others->push_back(name);
@@ -275,7 +278,7 @@ class Finder {
     }
     const std::string& text = descriptions_.texts.find(file)->second;
     const std::string digest = Sha256Of(text);
-    // An index has it once for each of its names.
+    // An index lists an image once for each of its names.
     const auto same =
         std::find_if(images_.begin(), images_.end(), [&](const auto& each) { return each.digest == digest; });
     if (same != images_.end()) {
@@ -289,7 +292,7 @@ class Finder {
 
   const Descriptions& descriptions_;
   std::vector<ArchivedImage> images_;
-  std::vector<std::string> others_;         // processors of images that are not for this machine
+  std::vector<std::string> others_;         // architectures of the images that are not for this machine
   std::vector<std::string> listed_others_;  // the same, for images that are listed but not in the archive
   absl::Status left_out_;                   // why the first image that is listed for this machine cannot be read
   size_t images_found_ = 0;                 // counts an image once for each entry that leads to it

@@ -1,5 +1,5 @@
-// What archives of images hold: those of `docker save` and `podman save`, and OCI layouts, as one file however it is
-// compressed, as a folder, or as they come through a pipe. Any thread.
+// Reads image archives: the output of `docker save` and `podman save`, and OCI layouts. An archive can be a file
+// (compressed or not), a directory or a pipe. Any thread.
 #pragma once
 
 #include <map>
@@ -25,18 +25,18 @@ struct ArchivedImage {
   std::string digest = {};               // of the configuration
   std::string config = {};               // its text, which is JSON
   std::vector<std::string> names = {};   // as the archive has them: "postgres:17"; a tag alone begins with ":"
-  std::vector<std::string> pins = {};    // digests by which registries call it: of its manifest, of indexes with that
+  std::vector<std::string> pins = {};    // registry digests: of its manifest, and of the indexes that list it
   std::vector<std::string> layers = {};  // files of the archive, the lowest first
 };
 
-// Calls `use` for each layer in an archive, which may take its content. What describes images goes into `descriptions`.
-// Errors are clauses without a subject, or name a file of this machine.
+// Calls `use` for each layer in an archive. `use` may consume the content. Metadata files go into `descriptions`.
+// Errors are clauses without a subject, or name a file on this machine.
 using UseLayer = absl::FunctionRef<absl::Status(const std::string& name, ByteStream& content)>;
 absl::Status ReadArchive(ByteStream& archive, Descriptions* descriptions, UseLayer use);
-// The same for an archive that lies in a folder.
+// The same for an archive that is unpacked in a directory.
 absl::Status ReadFolder(const std::string& path, Descriptions* descriptions, UseLayer use);
 
-// The images for this machine's processor. Errors are clauses without a subject.
+// The images for this machine's CPU architecture. Errors are clauses without a subject.
 absl::StatusOr<std::vector<ArchivedImage>> ImagesIn(const Descriptions& descriptions);
 
 }  // namespace gyre

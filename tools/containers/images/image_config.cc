@@ -18,7 +18,7 @@ absl::StatusOr<Json> Parsed(const std::string& text) {
   return json;
 }
 
-// Members that are missing, null or of another type leave what the image has without them.
+// A field that is missing, null or of the wrong type leaves the default unchanged.
 void Read(const Json& json, std::string_view name, std::string* text) {
   const Json* const value = json.Find(name);
   if (value != nullptr && value->is_string()) *text = value->AsString();

@@ -1,4 +1,4 @@
-// Reads an image's configuration, as Docker and the OCI specification have it. Pure function, any thread.
+// Parses an image's configuration, in the format of Docker and the OCI specification. Pure function, any thread.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The folder of an image in the store: files/ has its files, config.json its configuration as it was made, and
-// image.json what is known of the unpacking. Plain values, any thread.
+// An image's directory in the store: files/ has its files, config.json its original configuration, and image.json a
+// record of the unpacking. Plain values, any thread.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@ namespace gyre {
 struct ImageRecord {
   uint64_t bytes = 0;    // of the files of its layers
   int64_t unpacked = 0;  // seconds since 1970
-  // Zero if all files have the owners that the image gives them. Else how many users this machine had for them then:
-  // with more it is worth being unpacked again.
+  // Zero if all files have the owners that the image specifies. Otherwise, the number of user ids that were available
+  // at the time. The image is worth unpacking again once more ids are available.
   uint32_t ids = 0;
   std::string archive = {};  // absolute path of the file that it came from; empty: it came from an engine
 
@@ -22,7 +22,7 @@ struct ImageRecord {
 };
 
 inline std::string ImageFilesIn(const std::string& folder) { return folder + "/files"; }
-// `config` is the configuration's text, to the byte.
+// `config` is the configuration's text, byte for byte.
 absl::Status WriteImageRecord(const std::string& folder, const std::string& config, const ImageRecord& record);
 absl::StatusOr<ImageRecord> ReadImageRecord(const std::string& folder);
 absl::StatusOr<std::string> ReadImageConfigText(const std::string& folder);

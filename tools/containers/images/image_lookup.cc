@@ -21,7 +21,8 @@ std::string EngineName(const std::string& reference) {
   return has_digest ? reference : ShortName(WholeName(reference));
 }
 
-// The whole names that a reference can mean. Podman calls what it has built localhost/x, and finds it as x.
+// The fully qualified names that a reference can mean. Podman names an image that it builds localhost/x, and also
+// resolves x to it.
 std::vector<std::string> WholeNamesOf(const std::string& reference) {
   return {WholeName(reference), WholeName(Concat("localhost/", reference))};
 }
@@ -43,7 +44,7 @@ absl::StatusOr<std::string> ImageStore::Resolve(const std::string& reference) co
   }
   const std::string digits = DigestDigits(pin.empty() ? reference : pin);
   if (digits.empty() || !Exists(directory_)) return std::string();
-  // Some engines call an image by the digest of its configuration, others by one that a registry has for it.
+  // Some engines identify an image by the digest of its configuration, others by a registry digest.
   const auto longer = names->lower_bound(Concat("sha256:", digits));
   if (longer != names->end() && absl::StartsWith(longer->first, Concat("sha256:", digits))) return longer->second;
   const absl::StatusOr<std::vector<std::string>> folders = ListDirectory(directory_);
@@ -63,15 +64,15 @@ absl::StatusOr<std::string> ImageStore::Fetch(const std::string& reference) {
     if (absl::IsUnavailable(added.status())) {
       said += Concat(ToStd(added.status().message()), ". ");
     } else if (!absl::IsNotFound(added.status())) {
-      return Refusal(Concat("The image ", name, " of ", engine), added.status());
+      return Refusal(Concat("The image ", name, " from ", engine), added.status());
     }
   }
   std::string file = name.substr(0, name.find('@'));
   file = file.substr(file.rfind('/') + 1);
   file = ShellWord(Concat(file.substr(0, file.find(':')), ".tar"));
-  return absl::NotFoundError(Concat("There is no image ", EscapeForTerminal(name), " here. ", said,
-                                    "Save it where it is by `docker save ", ShellWord(name), " -o ", file,
-                                    "`, and pass it with --images ", file, "."));
+  return absl::NotFoundError(Concat("Cannot find the image ", EscapeForTerminal(name), ". ", said,
+                                    "On a machine that has it, run `docker save ", ShellWord(name), " -o ", file,
+                                    "`. Then pass --images ", file, "."));
 }
 
 absl::StatusOr<Image> ImageStore::Load(const std::string& digest) const {
@@ -111,7 +112,7 @@ absl::StatusOr<Image> ImageStore::FindInEngine(const std::string& reference, con
   ArchivedImage image = {.digest = *digest, .names = {name}};
   if (!Has(image.digest)) {
     digest = AddFrom(current.engine, name);
-    if (!digest.ok()) return Refusal(Concat("The image ", name, " of ", current.engine), digest.status());
+    if (!digest.ok()) return Refusal(Concat("The image ", name, " from ", current.engine), digest.status());
     image.digest = *digest;
     // The archive need not mention the engine's id. A build may also have ended since the engine reported that id.
     const bool is_unknown = Resolve(current.id).value_or("").empty();
@@ -143,8 +144,8 @@ absl::StatusOr<Image> ImageStore::FindByName(const std::string& reference) {
   return FindInEngine(reference, *current);
 }
 
-// Most archives do not say which digest a registry has for their images. Then the name decides, as long as the image
-// is used for one digest only.
+// Most archives do not record the registry digests of their images. In that case the image is matched by name, as long
+// as it is used for only one digest.
 absl::StatusOr<Image> ImageStore::FindByPin(const std::string& reference) {
   const std::string pin = PinOf(reference);
   absl::StatusOr<Image> image = FindStoredOrFetch(reference);

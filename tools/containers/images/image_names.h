@@ -1,5 +1,5 @@
 // The names of the images in a store, names.json: {"version": 1, "names": {"docker.io/library/postgres:17":
-// "sha256:4c1a..."}}. Digests by which registries call an image are among its names. Any thread.
+// "sha256:4c1a..."}}. An image's registry digests also count as names. Any thread.
 #pragma once
 
 #include <map>
@@ -11,12 +11,12 @@
 
 namespace gyre {
 
-using ImageNames = std::map<std::string, std::string>;  // whole name or pin, and digest of the configuration
+using ImageNames = std::map<std::string, std::string>;  // full name or pin -> digest of the configuration
 // Whether a name is a registry's digest.
 inline bool IsPin(const std::string& name) { return name.starts_with("sha256:"); }
 
 absl::StatusOr<ImageNames> ReadImageNames(const std::string& store);
-// Lets `change` change them, one process at a time.
+// Calls `change` to modify the names, under a lock that excludes other processes.
 absl::Status ChangeImageNames(const std::string& store, absl::FunctionRef<void(ImageNames*)> change);
 
 }  // namespace gyre

@@ -37,9 +37,9 @@ std::string Variable(const char* name) {
 }
 
 // Shows how much of an archive was read.
-class ShownStream final : public ByteStream {
+class ProgressStream final : public ByteStream {
  public:
-  ShownStream(FileStream& file, const std::string& name, const Console& console)
+  ProgressStream(FileStream& file, const std::string& name, const Console& console)
       : file_(file), name_(EscapeForTerminal(name)), line_(console) {}
   absl::StatusOr<std::string_view> Next() override {
     if (Interrupted()) return absl::CancelledError("it was interrupted");
@@ -62,13 +62,13 @@ class ShownStream final : public ByteStream {
   Clock::time_point drawn_ = Clock::now();
 };
 
-// Reads an archive, a file or a folder, from its beginning.
+// Reads an archive (a file or a directory) from the start.
 absl::Status ReadFrom(const std::string& path, const Console& console, Descriptions* descriptions, UseLayer use) {
   if (IsDirectory(path)) return ReadFolder(path, descriptions, use);
   const ScopedFd fd(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!fd.valid()) return FileError("open", path, errno);
   FileStream file(fd.get(), path);
-  ShownStream shown(file, path, console);
+  ProgressStream shown(file, path, console);
   return ReadArchive(shown, descriptions, use);
 }
 
@@ -77,7 +77,8 @@ bool IsPipe(const std::string& path) {
   return stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
 }
 
-// The names that an image gets. One without any is called as its file, and many layouts name the tag alone.
+// The names to give an image. An unnamed image is named after its file, as is an image with only a tag, which is common
+// in OCI layouts.
 std::vector<std::string> NamesOf(const ArchivedImage& image, const std::string& file) {
   std::vector<std::string> names = image.names;
   if (names.empty()) names.emplace_back(":latest");
@@ -113,10 +114,10 @@ bool ImageStore::Has(const std::string& digest) const {
 
 absl::Status ImageStore::Refusal(const std::string& archive, const absl::Status& why) const {
   const std::string subject = Concat(EscapeForTerminal(archive), " cannot be unpacked: ");
-  const std::string reason = EscapeForTerminal(ToStd(why.message()));  // it may have names from the archive
+  const std::string reason = EscapeForTerminal(ToStd(why.message()));  // may contain names from the archive
   if (!absl::IsResourceExhausted(why)) return absl::Status(why.code(), Concat(subject, reason, "."));
   return absl::ResourceExhaustedError(Concat(subject, "there is no space left in ", EscapeForTerminal(directory_),
-                                             ". Make some, or set GYRE_IMAGES to a folder elsewhere."));
+                                             ". Free some space, or set GYRE_IMAGES to a directory on another disk."));
 }
 
 absl::Status ImageStore::UnpackFrom(const std::string& archive, const std::vector<ArchivedImage>& images) {
@@ -183,8 +184,8 @@ absl::StatusOr<std::vector<ArchivedImage>> ImageStore::Unpack(const std::string&
   if (absl::Status status = MakeDirectories(directory_); !status.ok()) return status;
   if (absl::Status status = CheckOwner(); !status.ok()) return status;
   if (!Exists(archive)) {
-    return absl::NotFoundError(
-        Concat("There is no file ", EscapeForTerminal(archive), ". What Docker or Podman has here need not be added."));
+    return absl::NotFoundError(Concat("Cannot find the file ", EscapeForTerminal(archive),
+                                      ". Images that are in the local Docker or Podman do not need to be added."));
   }
   const ArchiveState state = StateOf(archive);
   std::vector<ArchivedImage> images = KnownImages(directory_, state);
@@ -234,7 +235,7 @@ absl::StatusOr<std::string> ImageStore::AddFrom(const std::string& engine, const
   if (absl::Status status = MakeDirectories(directory_); !status.ok()) return status;
   absl::StatusOr<ArchivedImage> image = UnpackOnce([&](Descriptions* descriptions, UseLayer use) {
     return SaveFrom(engine, reference, [&](FileStream& archive) {
-      ShownStream shown(archive, Concat(reference, " from ", engine), console_);
+      ProgressStream shown(archive, Concat(reference, " from ", engine), console_);
       return ReadArchive(shown, descriptions, use);
     });
   });
@@ -281,13 +282,13 @@ absl::Status ImageStore::CheckOwner() const {
   struct stat status;
   if (stat(directory_.c_str(), &status) != 0 || status.st_uid == geteuid()) return absl::OkStatus();
   return absl::PermissionDeniedError(Concat("The images in ", EscapeForTerminal(directory_),
-                                            " belong to another user: set GYRE_IMAGES to a folder of your own."));
+                                            " belong to another user: set GYRE_IMAGES to a directory that you own."));
 }
 
 absl::Status ImageStore::Remove(const std::string& reference) {
   const absl::StatusOr<std::string> digest = Resolve(reference);
   if (!digest.ok()) return digest.status();
-  if (digest->empty()) return absl::NotFoundError(Concat("There is no image ", EscapeForTerminal(reference), " here."));
+  if (digest->empty()) return absl::NotFoundError(Concat("Cannot find the image ", EscapeForTerminal(reference), "."));
   bool is_last = true;
   absl::Status status = ChangeImageNames(directory_, [&](ImageNames* names) {
     const auto is_its = [&](const auto& name) { return name.second == *digest; };
@@ -302,7 +303,7 @@ absl::Status ImageStore::Remove(const std::string& reference) {
   if (!status.ok() || !is_last) return status;
   ForgetArchives(directory_);
   WriteMark(directory_, PinMark(*digest), "");
-  // In a folder that is removed it is gone at once, whatever happens to this process.
+  // Moving the image into a temporary directory removes it atomically, even if this process dies.
   const absl::StatusOr<OwnedDirectory> old = OwnedDirectory::Create(directory_, kPartialImage);
   if (!old.ok()) return old.status();
   const std::string folder = FolderOf(*digest);

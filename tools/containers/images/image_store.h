@@ -20,19 +20,19 @@ namespace gyre {
 
 struct StoredImage {
   std::string digest = {};              // "sha256:4c1a..."
-  std::vector<std::string> names = {};  // as short as they can be, sorted
+  std::vector<std::string> names = {};  // in short form, sorted
   ImageRecord record = {};
 };
 
 class ImageStore {
  public:
-  // The user's: GYRE_IMAGES, or gyre/images in XDG_CACHE_HOME or ~/.cache.
+  // The default location: GYRE_IMAGES, or gyre/images in XDG_CACHE_HOME or ~/.cache.
   static std::string UsualDirectory();
   // Progress shows on `console`, which is borrowed.
   ImageStore(std::string directory, const Console& console) : directory_(std::move(directory)), console_(console) {}
 
-  // Unpacks the images of an archive that are not there yet, and gives them the names that they have in it, or else
-  // that of the file. Returns all that are in the archive.
+  // Unpacks the images of an archive that the store lacks. Gives each image its names from the archive, or the
+  // archive's file name if it has none. Returns all images of the archive.
   absl::StatusOr<std::vector<StoredImage>> Add(const std::string& archive);
   // Unpacks the images of an archive like Add, but changes no name in the store. The result's keys are whole names
   // (WholeName in reference.h). Podman's localhost/x is also listed as x.
@@ -43,19 +43,19 @@ class ImageStore {
   // For a name, an archive that this object has added comes first, then an engine's current image, then the store.
   // For a digest, an engine is asked only if the store lacks the image. Each reference is looked up once per object.
   absl::StatusOr<Image> Find(const std::string& reference);
-  // Takes a name from its image, and removes the image if that was the last one; by a digest, removes it at once.
+  // Removes a name, and also its image if that was the last name. Given a digest, removes the image directly.
   absl::Status Remove(const std::string& reference);
   // Sorted by name.
   absl::StatusOr<std::vector<StoredImage>> List() const;
 
  private:
-  // Files of another user have owners that are others to this one.
+  // Rejects another user's store, whose file owners would map to different ids for this user.
   absl::Status CheckOwner() const;
   std::string FolderOf(const std::string& digest) const;
   // Whether the image need not be unpacked (again).
   bool Has(const std::string& digest) const;
   absl::StatusOr<StoredImage> Read(const std::string& digest) const;
-  // The digest that a reference means here; "" if none.
+  // The digest that a reference resolves to in the store, or "".
   absl::StatusOr<std::string> Resolve(const std::string& reference) const;
 
   // Unpacks the image of an archive that can be read only once, as from a pipe.
@@ -81,7 +81,7 @@ class ImageStore {
   absl::StatusOr<Image> FindInEngine(const std::string& reference, const EngineImage& current);
 
   absl::Status SetNames(const std::vector<ArchivedImage>& images);
-  // `why` as a sentence about `archive`.
+  // Turns the clause `why` into an error sentence about `archive`.
   absl::Status Refusal(const std::string& archive, const absl::Status& why) const;
 
   const std::string directory_;

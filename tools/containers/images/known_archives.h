@@ -1,5 +1,5 @@
-// What is in archives that were read before. Who passes the same archive to each run would otherwise wait each time
-// until it is uncompressed, only to learn that its images are in the store. Any thread.
+// Caches the list of images in each archive. Without the cache, every run that passes the same archive would decompress
+// it, only to find that its images are already in the store. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace gyre {
 
-// An archive as it was at one time. Empty: it is no file.
+// Identifies one version of an archive file. Empty if the archive is not a regular file.
 struct ArchiveState {
   std::string path = {};  // absolute
   int64_t bytes = 0;
@@ -19,9 +19,9 @@ struct ArchiveState {
 };
 ArchiveState StateOf(const std::string& archive);
 
-// Its images, without their configurations and layers; none if it was not read in this state.
+// The archive's images, without configurations and layers. Empty if this version of the archive is not cached.
 std::vector<ArchivedImage> KnownImages(const std::string& store, const ArchiveState& state);
-// It only saves time, so errors are ignored.
+// The cache only saves time, so errors are ignored.
 void RememberImages(const std::string& store, const ArchiveState& state, const std::vector<ArchivedImage>& images);
 void ForgetArchives(const std::string& store);
 

@@ -1,6 +1,6 @@
-// How a layer takes files away from those below it, as the image specification has it: an empty file .wh.NAME hides
-// NAME, and .wh..wh..opq all that lower layers have in its directory. Other names that begin with .wh..wh. are notes of
-// an old file system.
+// Whiteout files, as in the OCI image specification: an empty file .wh.NAME hides NAME in lower layers, and
+// .wh..wh..opq hides everything that lower layers have in its directory. Other names that begin with .wh..wh. are
+// metadata of an old file system.
 #include "tools/containers/images/layer.h"
 
 #include <fcntl.h>
@@ -35,7 +35,7 @@ class DigestedStream final : public ByteStream {
     if (piece.ok()) sha256_.Add(*piece);
     return piece;
   }
-  // Of all bytes, also those after the end of the archive.
+  // The digest of all bytes, including any after the end of the archive.
   absl::StatusOr<std::string> Digest() {
     while (true) {
       const absl::StatusOr<std::string_view> piece = Next();
@@ -49,12 +49,12 @@ class DigestedStream final : public ByteStream {
   Sha256 sha256_;
 };
 
-// "./usr//bin/" is "usr/bin", and so is "/usr/bin": the root that it means is that of the image.
+// Normalizes "./usr//bin/" to "usr/bin". An absolute path such as "/usr/bin" is relative to the image's root.
 absl::StatusOr<std::string> Cleaned(const std::string& name) {
   std::string path;
   for (const absl::string_view part : absl::StrSplit(name, '/', absl::SkipEmpty())) {
     if (part == ".") continue;
-    if (part == "..") return absl::InvalidArgumentError(Concat("a file in it leads out of the image: ", name));
+    if (part == "..") return absl::InvalidArgumentError(Concat("a path in it points outside the image: ", name));
     absl::StrAppend(&path, path.empty() ? "" : "/", part);
   }
   return path;
@@ -80,7 +80,7 @@ class LayerWriter {
     if (place.name == ".wh..." || place.name == ".wh.." || place.name == kHidden) {
       return absl::InvalidArgumentError(Concat("its whiteout file ", entry.name, " does not name a file"));
     }
-    if (TakeAway(place)) return absl::OkStatus();
+    if (ApplyWhiteouts(place)) return absl::OkStatus();
     if (absl::Status status = Enter(place.directory); !status.ok()) return status;
     if (entry.kind == ArchiveEntry::Kind::kDirectory) return PutDirectory(place, facts);
     if (entry.kind == ArchiveEntry::Kind::kFile) return PutFile(place, facts, content);
@@ -88,8 +88,8 @@ class LayerWriter {
   }
 
  private:
-  // Notes what the layer hides. True: this is no file.
-  bool TakeAway(const Place& place) {
+  // Records a whiteout. Returns true if the entry is not a real file.
+  bool ApplyWhiteouts(const Place& place) {
     if (absl::StartsWith(place.directory, kNote) || absl::StrContains(place.directory, Concat("/", kNote))) return true;
     if (!absl::StartsWith(place.name, kHidden)) return false;
     if (place.name == kOpaque) {
@@ -100,7 +100,7 @@ class LayerWriter {
     return true;
   }
 
-  // Makes `directory` the one that files are put into. Directories that the archive does not name are made.
+  // Makes `directory` the parent of the following files. Creates directories that the archive does not list.
   absl::Status Enter(const std::string& directory) {
     if (parent_.valid() && directory == entered_) return absl::OkStatus();
     int fd = OpenBelow(root_.get(), directory, Links::kFollowed);
@@ -119,12 +119,12 @@ class LayerWriter {
 
   absl::Status Failure(const std::string& path) const {
     if (errno == EEXIST || errno == ENOTDIR || errno == ELOOP) {
-      return absl::InvalidArgumentError(Concat("a file in it leads out of the image, through the link ", path));
+      return absl::InvalidArgumentError(Concat("a path in it points outside the image, through the link ", path));
     }
     return FileError("write", Concat(layer_.root, "/", path), errno);
   }
 
-  // Makes room for an entry that comes a second time.
+  // Removes the earlier version of an entry that appears twice.
   void Replace(const Place& place) {
     RemoveTree(PathBelow(parent_.get(), place.name));
     ForgetDirectory(place.path(), &layer_.directories);

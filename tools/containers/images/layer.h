@@ -1,6 +1,5 @@
-// Layer: what one layer of an image adds to those below it and what it takes away, unpacked into a directory of its
-// own. So layers can be read in any order, as they lie in an archive, and be put one over the other when all are there
-// (layer_stack.h). Plain values; one thread.
+// Layer: the files that one image layer adds and removes, unpacked into its own directory. Layers can therefore be read
+// in archive order, and stacked once all have been read (layer_stack.h). Plain values; one thread.
 #pragma once
 
 #include <cstdint>
@@ -20,18 +19,17 @@ namespace gyre {
 struct Layer {
   std::string digest = {};  // of the uncompressed archive
   std::string root = {};    // absolute path of the directory with its files
-  // All directories. They get their facts at the end, since what happens in them changes their times, and who is not
-  // root must be able to write to them until then. Without facts: the layer has something in it and does not say what
-  // it is.
+  // All directories. Their metadata is applied last, because changes inside a directory update its times, and a
+  // non-root user needs write access until then. nullopt: the layer has files in the directory, but no entry for it.
   std::map<std::string, std::optional<FileFacts>> directories = {};
   std::vector<std::string> removed = {};                        // files and directories of lower layers
-  std::vector<std::string> emptied = {};                        // directories that show nothing of lower layers
+  std::vector<std::string> emptied = {};                        // opaque directories, which hide lower layers
   std::vector<std::pair<std::string, std::string>> links = {};  // hard links: name, and a file of a lower layer
   uint64_t bytes = 0;                                           // of its files
   bool owners_kept = true;
 };
 
-// Takes a directory and all below it from `directories`.
+// Removes a directory and its descendants from `directories`.
 template <typename Directories>
 void ForgetDirectory(const std::string& path, Directories* directories) {
   directories->erase(path);

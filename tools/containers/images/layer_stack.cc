@@ -15,9 +15,9 @@
 namespace gyre {
 namespace {
 
-constexpr FileFacts kNotDescribed = {};  // 1970 like any other time: the same on all machines
+constexpr FileFacts kDefaultFacts = {};  // dated 1970, which is the same on all machines
 
-// The type of a file as in st_mode; 0: there is none.
+// The type of a file as in st_mode, or 0 if the file does not exist.
 mode_t KindOf(int parent, const std::string& name) {
   struct stat status;
   return fstatat(parent, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0 ? status.st_mode & S_IFMT : 0;
@@ -26,7 +26,7 @@ mode_t KindOf(int parent, const std::string& name) {
 }  // namespace
 
 LayerStack::LayerStack(const std::string& root) : root_(open(root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {
-  directories_[""] = kNotDescribed;
+  directories_[""] = kDefaultFacts;
 }
 
 void LayerStack::Remove(int parent, const std::string& name, const std::string& path) {
@@ -34,8 +34,8 @@ void LayerStack::Remove(int parent, const std::string& name, const std::string& 
   ForgetDirectory(path, &directories_);
 }
 
-// Where a layer below has a link in place of a directory, the link is replaced later and there is nothing to take away.
-void LayerStack::TakeAway(const Layer& layer) {
+// If a lower layer has a link in place of a directory, there is nothing to remove: the link is replaced later.
+void LayerStack::ApplyWhiteouts(const Layer& layer) {
   for (const std::string& path : layer.removed) {
     const Place place = PlaceOf(path);
     const ScopedFd parent(OpenBelow(root_.get(), place.directory, Links::kRefused));
@@ -51,13 +51,13 @@ void LayerStack::TakeAway(const Layer& layer) {
 }
 
 absl::Status LayerStack::Put(const Layer& layer) {
-  TakeAway(layer);
+  ApplyWhiteouts(layer);
   if (absl::Status status = Merge(layer, ""); !status.ok()) return status;
   for (const auto& [path, facts] : layer.directories) {
     if (facts.has_value()) {
       directories_[path] = *facts;
     } else {
-      directories_.try_emplace(path, kNotDescribed);
+      directories_.try_emplace(path, kDefaultFacts);
     }
   }
   for (const auto& [path, target] : layer.links) {
@@ -73,7 +73,7 @@ absl::Status LayerStack::Put(const Layer& layer) {
   return absl::OkStatus();
 }
 
-// Moves what the layer has in `directory`, which is one in both.
+// Moves the layer's files in `directory`, which is a directory both in the layer and in the stack.
 absl::Status LayerStack::Merge(const Layer& layer, const std::string& directory) {
   const std::string source = Concat(layer.root, "/", directory);
   const ScopedFd from(open(source.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
@@ -98,7 +98,7 @@ absl::Status LayerStack::Move(const Layer& layer, int from, int to, const Place&
 }
 
 absl::Status LayerStack::Finish() {
-  // Those within come first: who is not root may not be able to enter a directory that has its mode.
+  // Children come first, because a non-root user may be unable to enter a directory once it has its final mode.
   for (auto each = directories_.rbegin(); each != directories_.rend(); ++each) {
     const ScopedFd directory(OpenBelow(root_.get(), each->first, Links::kFollowed));
     if (!directory.valid()) continue;  // it was behind a link that a later layer has replaced

@@ -1,4 +1,4 @@
-// LayerStack: the layers of an image one over the other, in one directory. One thread.
+// LayerStack: merges the layers of an image into one directory. One thread.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ class LayerStack {
   // `root` is the absolute path of an empty directory.
   explicit LayerStack(const std::string& root);
 
-  // Puts a layer over what is there. Moves the files out of the layer's directory.
+  // Applies a layer on top of the earlier layers. Moves the files out of the layer's directory.
   absl::Status Put(const Layer& layer);
   // Gives all directories their owners, modes and times. REQUIRES: it is called once, after the last layer.
   absl::Status Finish();
@@ -23,13 +23,13 @@ class LayerStack {
   bool owners_kept() const { return owners_kept_; }
 
  private:
-  void TakeAway(const Layer& layer);
+  void ApplyWhiteouts(const Layer& layer);
   void Remove(int parent, const std::string& name, const std::string& path);
   absl::Status Merge(const Layer& layer, const std::string& directory);
   absl::Status Move(const Layer& layer, int from, int to, const Place& place);
 
   const ScopedFd root_;
-  std::map<std::string, FileFacts> directories_;  // those that some layer describes
+  std::map<std::string, FileFacts> directories_;  // the directories that any layer lists
   bool owners_kept_ = true;
 };
 

@@ -18,7 +18,7 @@ std::string WholeName(const std::string& reference) {
   std::string name = reference.substr(0, reference.find('@'));
   const size_t slash = name.find('/');
   const std::string first = slash == std::string::npos ? "" : name.substr(0, slash);
-  // Only a host has a dot or a port, but for localhost.
+  // The first component is a registry if it has a dot or a port, or is localhost.
   if (first != "localhost" && first.find_first_of(".:") == std::string::npos) name = Concat(kRegistry, name);
   if (absl::StartsWith(name, kRegistry) && std::count(name.begin(), name.end(), '/') == 1) {
     name = Concat(kOfficial, absl::StripPrefix(name, kRegistry));

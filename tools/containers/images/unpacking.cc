@@ -48,21 +48,21 @@ absl::Status Unpacking::Stack(const ArchivedImage& image, ImageRecord* record) {
   if (!digests.ok()) return digests.status();
   if (digests->size() != image.layers.size()) {
     return absl::DataLossError(
-        Concat("its manifest names ", image.layers.size(), " layers, and its configuration ", digests->size()));
+        Concat("its manifest lists ", image.layers.size(), " layers, but its configuration lists ", digests->size()));
   }
   const std::string root = ImageFilesIn(directory_.path());
   if (absl::Status status = MakeDirectory(root); !status.ok()) return status;
   LayerStack stack(root);
   for (size_t i = 0; i < image.layers.size(); ++i) {
     const std::string& name = image.layers[i];
-    // What the first of two equal layers does, the last one does again.
+    // If a layer appears twice, its last occurrence repeats everything that the first does.
     if (std::find(image.layers.begin() + static_cast<ptrdiff_t>(i) + 1, image.layers.end(), name) != image.layers.end())
       continue;
     const auto layer = layers_.find(name);
-    if (layer == layers_.end()) return absl::DataLossError(Concat("it lacks its layer ", name));
+    if (layer == layers_.end()) return absl::DataLossError(Concat("it is missing the layer ", name));
     if (layer->second.digest != (*digests)[i]) {
       return absl::DataLossError(Concat("its layer ", name, " has the digest ", layer->second.digest,
-                                        ", and its configuration says ", (*digests)[i]));
+                                        ", but its configuration says ", (*digests)[i]));
     }
     record->bytes += layer->second.bytes;
     if (absl::Status status = stack.Put(layer->second); !status.ok()) return status;
@@ -82,7 +82,7 @@ absl::Status Unpacking::Finish(const ArchivedImage& image, const std::string& ar
   if (Exists(place)) {
     const absl::StatusOr<ImageRecord> before = ReadImageRecord(place);
     if (before.ok() && (before->ids == 0 || record.ids != 0)) return absl::OkStatus();
-    // It goes with a folder of its own.
+    // Move the old copy into a temporary directory, which is then removed.
     const absl::StatusOr<OwnedDirectory> old = OwnedDirectory::Create(parent, kPartialImage);
     if (!old.ok()) return old.status();
     rename(place.c_str(), Concat(old->path(), "/old").c_str());

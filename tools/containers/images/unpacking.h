@@ -1,5 +1,5 @@
-// Unpacking: an image on its way into a store. Its layers come in any order into a folder that nobody else looks at and
-// that goes if this does, also when the process is killed. One thread.
+// Unpacking: an image that is being unpacked into a store. Its layers arrive in any order in a private directory. That
+// directory is removed with this object, even if the process is killed. One thread.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@
 
 namespace gyre {
 
-// How the names of folders begin that are not images yet, or no longer.
+// The name prefix of directories that are being unpacked or removed.
 inline constexpr char kPartialImage[] = ".partial-";
 
 class Unpacking {
@@ -25,10 +25,9 @@ class Unpacking {
 
   // Unpacks a layer, the file `name` of the archive.
   absl::Status Take(const std::string& name, ByteStream& content);
-  // Puts the layers of `image` together, and makes it the folder `place`. One that another process has put there since
-  // stays, unless it lacks owners and this one has them.
-  // `archive` is noted as the file that it came from. Errors are clauses without a subject, or name a file of this
-  // machine.
+  // Stacks the layers of `image` and moves the result to the directory `place`. If another process has stored the image
+  // meanwhile, that copy stays, unless only the new copy has the right owners. `archive` is recorded as the source.
+  // Errors are clauses without a subject, or name a file on this machine.
   absl::Status Finish(const ArchivedImage& image, const std::string& archive, const std::string& place);
 
  private:

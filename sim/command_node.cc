@@ -13,7 +13,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kOutputInAnswer = 2000;  // bytes
-constexpr int kStatusOfSignals = 128;     // as a shell has it
+constexpr int kStatusOfSignals = 128;     // as in a shell
 constexpr int kCrashCode = 13;            // the protocol's code for an unknown outcome
 
 std::string ReplyTo(const Json& request, Json body) {
@@ -84,7 +84,7 @@ class CommandNode : public Node {
     if (tail_.size() > 2 * kMaxSearchedOutput) tail_.erase(0, tail_.size() - kMaxSearchedOutput);
   }
 
-  // With a digest of all the output, so that the run's digest covers it.
+  // Includes a digest of all output, so that the run's digest covers the output.
   Json AnswerFor(const NodeDeath& death) const {
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request) return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});

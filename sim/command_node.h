@@ -1,4 +1,4 @@
-// The node of `gyre run`: it speaks the protocol of the workload `commands` for a program that knows nothing of it.
+// The node of `gyre run`: it speaks the `commands` workload's protocol on behalf of an ordinary program.
 #pragma once
 
 #include <memory>
@@ -8,9 +8,9 @@
 
 namespace gyre {
 
-// `program` is started by the request `run`, and its end is the answer: its exit status and the end of its log. If
-// the host ends it, the answer is an error, and a finding says why.
-// `directory` is the command's working directory.
+// The `run` request starts `program`. The response is sent when the program exits, with its exit status and the end of
+// its log. If the host kills the program, the response is an error, and a finding says why. `directory` is the
+// command's working directory.
 std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory);
 
 }  // namespace gyre

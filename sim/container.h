@@ -1,5 +1,5 @@
-// Container: what a node is that runs in the files of an image instead of this machine's. Plain values; who reads a
-// compose file makes them (tools/containers/compose), and the host builds the node's surroundings from them.
+// Container: describes a node that runs in an image's file system instead of this machine's. Plain values. The compose
+// reader (tools/containers/compose) creates them, and the host builds the node's sandbox from them.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +13,12 @@
 
 namespace gyre {
 
-// Something that is shown at a path of the container.
+// A file system or file that is mounted in the container.
 struct Mount {
   enum class Kind : uint8_t {
-    kFiles,   // a file or directory of this machine; what a run writes there stays in the run
-    kVolume,  // a disk of its own, which begins with what the image has there
-    kMemory,  // the same, empty, and gone after each end
+    kFiles,   // a file or directory on this machine; writes stay in the run
+    kVolume,  // a private disk that starts with the image's files at that path
+    kMemory,  // a tmpfs, which is empty at each start
     kText,    // a file that holds `content`
   };
   Kind kind = Kind::kVolume;
@@ -40,7 +40,7 @@ struct Mount {
 struct User {
   uint32_t id = 0;
   uint32_t group = 0;
-  std::vector<uint32_t> groups = {};  // further ones
+  std::vector<uint32_t> groups = {};  // supplementary groups
   std::string home = "/";
 
   bool operator==(const User& other) const = default;
@@ -57,7 +57,7 @@ struct HealthCheck {
   bool operator==(const HealthCheck& other) const = default;
 };
 
-// A container that must be so far before this one starts.
+// A container that must reach the state `until` before this container starts.
 struct Dependency {
   enum class Until : uint8_t { kStarted, kHealthy, kCompleted };
   std::string node = {};
@@ -82,7 +82,7 @@ struct Ulimit {
 };
 
 inline constexpr char kKeepaliveTimeSysctl[] = "net.ipv4.tcp_keepalive_time";
-// The sysctls that a container may set. Each belongs to its network namespace, and none starts a timer of the kernel's.
+// The sysctls that a container may set. Each belongs to its network namespace, and none starts a kernel timer.
 inline bool IsSupportedSysctl(const std::string& name) {
   return name == "net.ipv4.ip_unprivileged_port_start" || name == "net.ipv4.tcp_keepalive_intvl" ||
          name == "net.ipv4.tcp_keepalive_probes" || name == kKeepaliveTimeSysctl;
@@ -102,22 +102,22 @@ struct ContainerLimits {
 };
 
 struct OwnTest {
-  std::vector<std::string> variables = {};  // "A=1", beside those of the container
+  std::vector<std::string> variables = {};  // "A=1", in addition to the container's
   std::vector<std::string> words = {};      // empty: there is none
 
   bool operator==(const OwnTest& other) const = default;
 };
 
-// NodeSpec::program has its command and its whole environment. A program without a slash is looked for on the PATH of
-// that environment, in the image.
+// NodeSpec::program has the container's command and its complete environment. A program name without a slash is looked
+// up in the image, on that environment's PATH.
 struct Container {
-  std::string image = {};          // as people call it: "postgres:17"
+  std::string image = {};          // as the user wrote it: "postgres:17"
   std::string digest = {};         // of its configuration, which names all its files: "sha256:4c1a..."
-  std::string root = {};           // where they are on this machine: an absolute path; not part of a run's record
-  std::string directory = "/";     // where its programs begin
+  std::string root = {};           // absolute path of the unpacked files; not part of a run's record
+  std::string directory = "/";     // the working directory of its programs
   User user = {};
   std::string host_name = {};      // empty: the node's name
-  std::vector<std::string> names = {};  // by which other nodes find it, beside its own
+  std::vector<std::string> names = {};  // DNS names, in addition to the node's name
   uint32_t address = 0;            // IPv4, in host order; 0: the next one that is free
   ContainerNetwork network = {};
   std::vector<Mount> mounts = {};  // sorted by target
@@ -127,8 +127,9 @@ struct Container {
   Restart restart = {};
   std::vector<std::vector<std::string>> after_start = {};  // commands that run in it once its program has started
   std::vector<std::string> test_commands = {};             // absolute paths, sorted (workloads/commands.cc)
-  OwnTest own_test = {};                                   // runs in their place; the run's record has it elsewhere
-  // Faults that never befall it, as in the label com.antithesis.exclude_from_faults ("network", "kill"), or "all".
+  OwnTest own_test = {};                                   // replaces test_commands; recorded elsewhere in the run
+  // Faults that never target this container, as in the label com.antithesis.exclude_from_faults ("network", "kill"), or
+  // "all".
   std::vector<std::string> spared_from = {};
 
   bool operator==(const Container& other) const = default;

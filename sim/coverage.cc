@@ -60,7 +60,7 @@ Json ToJson(const Coverage& coverage) {
 }
 
 absl::StatusOr<Coverage> CoverageFromJson(const Json& json) {
-  const absl::Status wrong = absl::InvalidArgumentError("its \"coverage\" is none");
+  const absl::Status wrong = absl::InvalidArgumentError("its \"coverage\" field is not valid");
   const auto is_array = [](const Json* member) { return member != nullptr && member->is_array(); };
   const auto is_text = [](const Json& element) { return element.is_string(); };
   const Json* types = json.Find("types");

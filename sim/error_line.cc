@@ -22,7 +22,7 @@ bool IsStackFrame(absl::string_view line) {
   return IsIndented(line) && (absl::StartsWith(text, "at ") || absl::StartsWith(text, "from "));
 }
 
-// Lines that are no error, though they are not indented.
+// Lines that are not errors, although they are not indented.
 bool IsRuntimeRemark(absl::string_view line) {
   return line == "}" || line == "stack backtrace:" || absl::StartsWith(line, "Node.js v") ||
          absl::StartsWith(line, "Emitted 'error' event") || absl::StartsWith(line, "(Use `node ") ||

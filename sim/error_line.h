@@ -8,8 +8,8 @@ namespace gyre {
 // The last line that is not blank, without the space around it.
 std::string_view LastLineOf(std::string_view log);
 
-// The same, but for what runtimes print after the error: a stack trace, their version. Python prints the error last;
-// Go, Java, Node.js, Ruby and Rust do not.
+// The same, but skips what runtimes print after the error, such as a stack trace or their version. Python prints the
+// error last. Go, Java, Node.js, Ruby and Rust do not.
 std::string_view ErrorLineOf(std::string_view log);
 
 }  // namespace gyre

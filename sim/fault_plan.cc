@@ -173,7 +173,7 @@ absl::StatusOr<Fault> FaultFromJson(const Json& json, const std::vector<std::str
     for (const Nemesis& nemesis : Nemeses()) {
       known += Concat(known.empty() ? "" : ", ", nemesis.begin.f, ", ", nemesis.end.f);
     }
-    return Wrong("has no \"f\" that gyre knows", Concat("one of ", known));
+    return Wrong("needs a known fault type in \"f\"", Concat("one of ", known));
   }
   Fault fault;
   fault.f = act->f;
@@ -184,7 +184,7 @@ absl::StatusOr<Fault> FaultFromJson(const Json& json, const std::vector<std::str
   }
   const Json* at = json.Find("at");
   if (at == nullptr || !at->is_int() || at->AsInt() < 0) {
-    return Wrong("has no \"at\" of nanoseconds from 0", act->example);
+    return Wrong("needs \"at\", its time in nanoseconds (0 or more)", act->example);
   }
   const auto begins = [&](const Nemesis& nemesis) { return &nemesis.begin == act; };
   // Only a beginning has a kind. Whoever writes one by hand need not name it, unless that says what the fault does.

@@ -1,5 +1,5 @@
-// What a simulation is given beside its nodes and its workload, for all of its parts: what decides the run, and what
-// the run borrows. Plain values.
+// The inputs of a simulation other than its nodes and its workload: the settings that determine the run, and the
+// objects that the run borrows. Plain values.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +22,9 @@ namespace gyre {
 struct SimulationConfig {
   uint64_t seed = 0;
   std::vector<std::string> nodes;              // names of the servers under test, in order
-  std::vector<std::string> asked;              // those that the workload's clients ask; empty: all
-  // Clients that are programs, then services. They get no init. Clients start with the main phase, and may end by
-  // themselves; no fault befalls a service.
+  std::vector<std::string> asked;              // the nodes that clients send requests to; empty: all
+  // Client programs, then services. They get no init. Clients start with the main phase, and may exit by themselves.
+  // Faults never target a service.
   std::vector<NodeSpec> others;
   uint32_t concurrency = 1;                    // client threads
   NetworkConfig network;
@@ -32,26 +32,26 @@ struct SimulationConfig {
   uint64_t max_events_at_one_instant = 1'000'000;
   size_t max_line_bytes = 16u << 20;
   Duration init_timeout = Seconds(10);
-  // Time after the setup in which a program may still say that it is setting something up: the main phase begins when
-  // one has reported that it is complete (sim/assertions.h), or after this time.
+  // How long to wait after the setup for a program to report that setup is complete (sim/assertions.h). The main phase
+  // begins at that report, or after this time.
   Duration setup_report;
-  Duration client_timeout = Seconds(600);      // after the workload's end, for clients that are programs to exit
+  Duration client_timeout = Seconds(600);      // for client programs to exit after the workload ends
   Duration recovery = Seconds(10);             // virtual pause before the final phase
-  // By time; applied while the main phase lasts. All is healed before the final phase.
+  // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
 };
 
-// A request of the workload's setup, sent by the harness to each named node after init; its reply must have
-// type `expect`. All that wait for no other are sent at once; the setup ends when all are answered. A node whose init
-// is among them gets none before.
+// A setup request of the workload, which the harness sends to `node` after init. The response must have the type
+// `expect`. Requests without dependencies are sent immediately, and the setup ends when all have responses. A node
+// whose init is one of these requests gets no earlier init.
 struct SetupRequest {
   std::string node;
   Json body;
   std::string expect;
-  std::vector<size_t> after = {};  // places in the setup of requests that must have been answered before
+  std::vector<size_t> after = {};  // indexes of the setup requests that must complete first
 };
 
-// Client operations' and messages' counts, as Maelstrom's net checker wants them.
+// Message counts, in the form that Maelstrom's net checker uses.
 struct NetCounts {
   uint64_t send = 0;
   uint64_t recv = 0;
@@ -61,14 +61,14 @@ struct NetStats {
   NetCounts all, clients, servers;
 };
 
-// Called now and then (by event count, never by time) while the run goes on, for progress lines.
+// Reported periodically during a run (by event count, never by time), for progress lines.
 struct Progress {
   Instant now;
   uint64_t operations = 0;
   uint64_t messages = 0;
 };
 
-// What the simulation borrows; all must outlive the call. nullptr where optional.
+// The objects that the simulation borrows. All must outlive the call. Optional ones may be nullptr.
 struct SimulationHooks {
   JournalWriter* journal = nullptr;                    // required
   Decisions* decisions = nullptr;                      // required
@@ -77,7 +77,7 @@ struct SimulationHooks {
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;
-  // Optional: a node's stderr and odd output, for node-logs.
+  // Optional: a node's stderr and non-protocol output, for node-logs.
   std::function<void(size_t node, Instant time, std::string_view bytes)> log;
   // Optional: each complete send and receive, for --log-net-send and --log-net-recv.
   std::function<void(bool send, Instant time, const Message& message, const Roster& roster)> net_log;

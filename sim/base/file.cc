@@ -79,7 +79,7 @@ absl::Status NotAProgram(const std::string& path) {
   struct stat status;
   if (stat(path.c_str(), &status) != 0) return FileError("run", path, errno);
   if (S_ISDIR(status.st_mode)) return FileError("run", path, EISDIR);
-  return absl::PermissionDeniedError(Concat("cannot run ", path, ": not executable (chmod +x makes it so)"));
+  return absl::PermissionDeniedError(Concat("cannot run ", path, ": not executable (run chmod +x on it)"));
 }
 
 }  // namespace
@@ -198,7 +198,7 @@ absl::StatusOr<Digest> DigestOfFile(const std::string& path) {
 
 absl::StatusOr<std::string> ResolveProgram(const std::string& name, std::string_view search_path,
                                            const std::string& directory) {
-  if (name.empty()) return absl::InvalidArgumentError("no program is named");
+  if (name.empty()) return absl::InvalidArgumentError("no program was given");
   // One name for one file: ./node is called what a node that opens itself calls it.
   const std::string plain = absl::StartsWith(name, "./") ? name.substr(2) : name;
   const std::string local = name[0] == '/' ? name : Concat(directory, "/", plain);
@@ -216,7 +216,7 @@ absl::StatusOr<std::string> ResolveProgram(const std::string& name, std::string_
   if (IsExecutableFile(local)) return local;
   if (Exists(local)) return NotAProgram(local);
   return absl::NotFoundError(
-      Concat("no program '", name, "' in PATH or in ", directory, " (a path such as ./", name, " names one)"));
+      Concat("no program '", name, "' in PATH or in ", directory, " (for a local file, write ./", name, ")"));
 }
 
 }  // namespace gyre

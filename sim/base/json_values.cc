@@ -6,11 +6,11 @@
 namespace gyre {
 namespace {
 
-// The bytes up to the bracket that closes the first. A record that was cut off ends with the line of its open string,
-// or where a line begins with an object that cannot be a part of it.
+// The number of bytes up to the bracket that closes the first bracket. A truncated record ends at the end of the line
+// with its open string, or before a line that begins with an object that cannot belong to the record.
 size_t RecordSize(std::string_view text) {
   size_t depth = 0;
-  char last = 0;  // but for white space
+  char last = 0;  // ignoring white space
   for (size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     if (c == '"') {

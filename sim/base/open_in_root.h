@@ -10,7 +10,8 @@
 
 namespace gyre {
 
-// A descriptor, or -1 and errno. `resolve` has further RESOLVE_ flags of openat2(2). REQUIRES: no O_NONBLOCK.
+// Returns a file descriptor, or -1 and errno. `resolve` has additional RESOLVE_ flags of openat2(2).
+// REQUIRES: no O_NONBLOCK.
 inline int OpenInRoot(int root, const char* path, uint64_t flags, uint64_t resolve = 0) {
   const open_how how{.flags = flags, .mode = 0, .resolve = RESOLVE_IN_ROOT | resolve};
   while (true) {

@@ -1,4 +1,4 @@
-// ScopedFd: a file descriptor that is closed at the end. Movable; one thread.
+// ScopedFd: owns a file descriptor, and closes it on destruction. Movable; one thread.
 #pragma once
 
 #include <unistd.h>

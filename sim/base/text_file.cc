@@ -13,7 +13,7 @@ constexpr std::string_view kUtf8Mark = "\xef\xbb\xbf";
 constexpr std::string_view kLittleMark = "\xff\xfe";
 constexpr std::string_view kBigMark = "\xfe\xff";
 
-// Files that are taken for text, by their first bytes.
+// Binary formats that users mistake for text, by their magic bytes.
 constexpr struct {
   std::string_view begin;
   const char* what;
@@ -25,7 +25,7 @@ constexpr struct {
     {"\3757zXZ", "it is compressed with xz; unpack it first"},
 };
 
-// A surrogate without its partner becomes three bytes that are not UTF-8, which the caller finds.
+// An unpaired surrogate becomes three bytes of invalid UTF-8, which the caller detects.
 std::string FromUtf16(std::string_view bytes, bool is_little) {
   const auto unit = [&](size_t at) {
     const auto low = static_cast<uint8_t>(bytes[at + (is_little ? 0 : 1)]);
@@ -44,7 +44,7 @@ std::string FromUtf16(std::string_view bytes, bool is_little) {
   return text;
 }
 
-// Our files begin with ASCII: of the first two bytes one is zero in UTF-16 and none in UTF-8.
+// Input files begin with ASCII, so one of the first two bytes is zero in UTF-16, and neither is in UTF-8.
 std::string ToUtf8(std::string bytes) {
   if (bytes.starts_with(kLittleMark)) return FromUtf16(std::string_view(bytes).substr(2), true);
   if (bytes.starts_with(kBigMark)) return FromUtf16(std::string_view(bytes).substr(2), false);
@@ -59,7 +59,7 @@ std::string NormalizeText(std::string bytes) {
   std::string text = ToUtf8(std::move(bytes));
   size_t size = std::min({text.find('\r'), text.find(kUtf8Mark), text.size()});
   for (size_t i = size; i < text.size(); ++i) {
-    // Files that were joined have a mark in front of each part.
+    // Concatenated files have a byte-order mark before each part.
     if ((size == 0 || text[size - 1] == '\n') && text.compare(i, kUtf8Mark.size(), kUtf8Mark) == 0) {
       i += kUtf8Mark.size() - 1;
     } else if (text[i] != '\r') {
@@ -80,7 +80,7 @@ absl::Status CheckText(std::string_view text) {
   }
   const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<ptrdiff_t>(wrong), '\n');
   return absl::InvalidArgumentError(
-      Concat("line ", line, " has a byte that is not text in UTF-8; save the file as UTF-8"));
+      Concat("line ", line, " has a byte that is not valid UTF-8 text; save the file as UTF-8"));
 }
 
 absl::StatusOr<std::string> DecodeText(std::string bytes) {

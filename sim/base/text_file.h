@@ -1,4 +1,4 @@
-// Text files as people save them: with a byte-order mark, in UTF-16, with the line ends of any system. Any thread.
+// Reads text files with a byte-order mark, in UTF-16, or with any system's line endings. Any thread.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace gyre {
 
-// The text in UTF-8, without byte-order marks, each line ended by "\n". Bytes that are not text stay, as in logs.
+// Converts to UTF-8 without byte-order marks, with "\n" line endings. Keeps invalid bytes, which logs can have.
 std::string NormalizeText(std::string bytes);
 
-// Errors name what the bytes are instead of text, and where: "line 3 has a byte that ...".
+// Errors name the file's binary format, or the location of the first invalid byte: "line 3 has a byte that ...".
 absl::Status CheckText(std::string_view text);
 
 // Normalizes and checks.

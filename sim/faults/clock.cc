@@ -67,13 +67,13 @@ bool IsClock(const Json& clock) {
 
 std::string ProblemWithClocks(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* clocks = fault.details.Find(kClocks);
-  if (clocks == nullptr || !clocks->is_object()) return "has no \"clocks\"";
+  if (clocks == nullptr || !clocks->is_object()) return "needs \"clocks\"";
   for (const auto& [name, clock] : clocks->AsObject()) {
     if (std::find(nodes.begin(), nodes.end(), name) == nodes.end()) {
-      return "has \"clocks\" that are not of the run's nodes";
+      return "has \"clocks\" for nodes that are not in the run";
     }
     if (!IsClock(clock)) {
-      return "has a clock without a \"jump\" (ns), a \"drift-ppm\" (to 100000), or a \"strobe\" and its \"every\" (ns)";
+      return "needs, for each clock, \"jump\" (ns), \"drift-ppm\" (up to 100000), or \"strobe\" with \"every\" (ns)";
     }
   }
   return "";

@@ -25,13 +25,13 @@ uint64_t CrashPointOf(const Fault& fault) {
 std::string ProblemWithCrashPoint(const Fault& fault) {
   const Json* changes = fault.details.Find(kChanges);
   const bool fine = changes == nullptr || (changes->is_int() && changes->AsInt() > 0);
-  return fine ? "" : "has \"changes\" that are no number from 1";
+  return fine ? "" : "needs an integer of 1 or more in \"changes\"";
 }
 
 std::string CrashInWords(const Fault& fault) {
   const uint64_t changes = CrashPointOf(fault);
   return changes == 0 ? NodesInWords(fault)
-                      : Concat(NodesInWords(fault), ", each before its change ", changes, " of files");
+                      : Concat(NodesInWords(fault), ", each before its file change ", changes);
 }
 
 DiskUse DiskUseOf(const std::vector<Fault>& faults) {

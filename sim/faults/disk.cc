@@ -42,9 +42,9 @@ void DrawDiskFault(const std::vector<std::string>& nodes, const NemesisOptions& 
 
 std::string ProblemWithDisks(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* chance = fault.details.Find(kChance);
-  if (FindDiskFaultKind(fault.kind) == nullptr) return "has a \"kind\" that is no fault of a disk";
+  if (FindDiskFaultKind(fault.kind) == nullptr) return "has a \"kind\" that is not a disk fault";
   if (chance != nullptr && (!chance->is_int() || chance->AsInt() < 0)) {
-    return "has a \"chance\" that is no number from 0";
+    return "needs an integer of 0 or more in \"chance\"";
   }
   return ProblemWithNodes(fault, nodes);
 }

@@ -57,7 +57,7 @@ bool AreWiped(const Fault& fault) { return *fault.details.Find(kFiles) == Json(k
 std::string ProblemWithStart(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* files = fault.details.Find(kFiles);
   if (files == nullptr || (*files != Json(kKept) && *files != Json(kWiped))) {
-    return "has no \"files\" that are kept or wiped";
+    return "needs \"files\", either kept or wiped";
   }
   const Json* after = fault.details.Find(kAfter);
   if (after == nullptr) return "";
@@ -66,7 +66,7 @@ std::string ProblemWithStart(const Fault& fault, const std::vector<std::string>&
            member.second.AsInt() >= 0 && member.second.AsInt() <= kYear.ns();
   };
   const bool fine = after->is_object() && std::all_of(after->AsObject().begin(), after->AsObject().end(), is_wait);
-  return fine ? "" : "has an \"after\" that does not give nanoseconds for the run's nodes";
+  return fine ? "" : "has an \"after\" that does not map the run's nodes to nanoseconds";
 }
 
 // "with empty files, n1 after 0.120s, n2 after 1.250s"

@@ -56,14 +56,14 @@ Duration Lasts(const Fault& fault) {
 std::string ProblemWithLag(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* way = fault.details.Find(kWay);
   const Json* by = fault.details.Find(kBy);
-  if (way == nullptr || (*way != Json(kInto) && *way != Json(kOutOf))) return "has no \"way\" that is into or out-of";
+  if (way == nullptr || (*way != Json(kInto) && *way != Json(kOutOf))) return "needs \"way\", either into or out-of";
   const auto is_time = [](const Json& json) {
     return json.is_int() && json.AsInt() >= 0 && json.AsInt() <= kYear.ns();
   };
-  if (by == nullptr || !is_time(*by)) return "has no \"by\" of nanoseconds from 0";
+  if (by == nullptr || !is_time(*by)) return "needs \"by\", the added delay in nanoseconds (0 or more)";
   for (const char* name : {kOver, kBreaksAfter}) {
     const Json* time = fault.details.Find(name);
-    if (time != nullptr && !is_time(*time)) return Concat("has \"", name, "\" that is no time in nanoseconds");
+    if (time != nullptr && !is_time(*time)) return Concat("needs a time in nanoseconds in \"", name, "\"");
   }
   return ProblemWithNodes(fault, nodes);
 }

@@ -51,10 +51,10 @@ void DrawGrudge(const std::vector<std::string>& nodes, const NemesisOptions& opt
 
 std::string ProblemWithGrudge(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* grudge = fault.details.Find(kGrudge);
-  if (grudge == nullptr || !grudge->is_object()) return "has no \"grudge\"";
+  if (grudge == nullptr || !grudge->is_object()) return "needs \"grudge\"";
   for (const auto& [node, dropped] : grudge->AsObject()) {
     if (std::find(nodes.begin(), nodes.end(), node) == nodes.end() || !AreNames(&dropped, nodes)) {
-      return "has a \"grudge\" that is not about the run's nodes";
+      return "has a \"grudge\" that is not a map of the run's nodes";
     }
   }
   return "";
@@ -96,7 +96,7 @@ std::string PartitionInWords(const Fault& fault) {
   std::string words;
   for (const auto& [dropped, nodes] : deaf) {
     words += Concat(words.empty() ? "" : "; ", absl::StrJoin(nodes, " "),
-                    nodes.size() == 1 ? " does not hear " : " do not hear ", absl::StrJoin(dropped, " "));
+                    nodes.size() == 1 ? " cannot receive from " : " cannot receive from ", absl::StrJoin(dropped, " "));
   }
   return words;
 }

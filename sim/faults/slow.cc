@@ -19,7 +19,7 @@ void DrawSlowness(const std::vector<std::string>& nodes, const NemesisOptions& o
 std::string ProblemWithSlowness(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* times = fault.details.Find(kTimes);
   if (times == nullptr || !times->is_int() || times->AsInt() < 1 || times->AsInt() > kMostInFile) {
-    return "has no \"times\" from 1 to 1000000";
+    return "needs \"times\", from 1 to 1000000";
   }
   return ProblemWithNodes(fault, nodes);
 }

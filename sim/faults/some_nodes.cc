@@ -75,7 +75,7 @@ bool AreNames(const Json* json, const std::vector<std::string>& nodes) {
 }
 
 std::string ProblemWithNodes(const Fault& fault, const std::vector<std::string>& nodes) {
-  return AreNames(fault.details.Find(kNodes), nodes) ? "" : "has no \"nodes\" that are the run's";
+  return AreNames(fault.details.Find(kNodes), nodes) ? "" : "needs \"nodes\", a list of the run's nodes";
 }
 
 std::vector<std::string> NamesIn(const Fault& fault) {

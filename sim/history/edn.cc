@@ -66,7 +66,7 @@ class Parser {
 
   bool Form(int depth, Edn* out) {
     if (!SkipBlank()) return false;
-    if (AtEnd()) return Fail(at_, "the text ends where a value is due");
+    if (AtEnd()) return Fail(at_, "the text ends where a value is expected");
     if (depth > kMaxDepth) return Fail(at_, "nested more than 512 deep");
     switch (text_[at_]) {
       case '"':
@@ -80,7 +80,7 @@ class Parser {
       case ')':
       case ']':
       case '}':
-        return Fail(at_, Concat("a '", text_.substr(at_, 1), "' that closes nothing"));
+        return Fail(at_, Concat("a '", text_.substr(at_, 1), "' that has no opening bracket"));
       case '#':
         return Dispatch(depth, out);
       case '\\':
@@ -152,7 +152,7 @@ class Parser {
     *out = Edn::Text(Edn::Kind::kString, "");
     for (;;) {
       const size_t end = text_.find_first_of("\"\\", at_);
-      if (end == std::string_view::npos) return Fail(begin, "a string that does not end");
+      if (end == std::string_view::npos) return Fail(begin, "a string that is not closed");
       out->text.append(text_.substr(at_, end - at_));
       at_ = end + 1;
       if (text_[end] == '"') break;
@@ -448,7 +448,7 @@ absl::StatusOr<Edn> ParseEdn(std::string_view text) {
   Edn edn;
   if (!parser.Form(1, &edn) || !parser.SkipBlank()) return parser.error();
   if (!parser.AtEnd()) {
-    return absl::InvalidArgumentError(Concat("not EDN at ", Place(text, parser.at()), ": more after the value"));
+    return absl::InvalidArgumentError(Concat("not EDN at ", Place(text, parser.at()), ": extra text after the value"));
   }
   return edn;
 }

@@ -53,7 +53,7 @@ void AppendJsonLine(const Op& op, std::string& out) {
 absl::Status CheckHeader(const absl::StatusOr<Json>& header) {
   const Json* version = header.ok() ? header->Find(kHeaderName) : nullptr;
   if (version == nullptr) {
-    return absl::InvalidArgumentError(Concat("line 1: not a history of gyre: it must be {\"", kHeaderName,
+    return absl::InvalidArgumentError(Concat("line 1: not a gyre history: the line must be {\"", kHeaderName,
                                              "\":", kHistoryVersion, "}"));
   }
   if (*version == Json(kHistoryVersion)) return absl::OkStatus();
@@ -65,7 +65,7 @@ absl::Status TakeIndex(const Json& json, Op* op) {
   const Json* index = json.Find("index");
   if (index == nullptr) return absl::OkStatus();
   if (!index->is_int() || index->AsInt() < 0 || index->AsInt() > UINT32_MAX) {
-    return absl::InvalidArgumentError("\"index\" must be a count");
+    return absl::InvalidArgumentError("\"index\" must be a non-negative integer");
   }
   op->index = OpIndex(static_cast<uint32_t>(index->AsInt()));
   return absl::OkStatus();

@@ -99,7 +99,7 @@ absl::Status FillFromLog(std::string_view text, Op* op) {
   map.items.reserve(10);
   for (const char* name : {"process", "type", "f"}) map.Add(name, ParseEdn(TakeLogWord(&text)).value_or(Edn()));
   while (!text.empty() && IsLogGap(text[0])) text.remove_prefix(1);
-  if (text.empty()) return absl::InvalidArgumentError("an entry has four words: process, :type, :f and value");
+  if (text.empty()) return absl::InvalidArgumentError("an entry needs four fields: process, :type, :f and value");
   const std::string rest = WithoutCellQuotes(text);
   EdnReader reader(rest);
   Edn value;
@@ -155,7 +155,7 @@ absl::StatusOr<std::vector<LoggedRun>> ParseJepsenLog(std::string_view text) {
     run.ops.push_back(std::move(op));
   }
   if (runs.back().ops.empty()) runs.pop_back();
-  if (runs.empty()) return absl::InvalidArgumentError("no line of the log is an entry of a history");
+  if (runs.empty()) return absl::InvalidArgumentError("the log contains no history entries");
   return runs;
 }
 

@@ -281,7 +281,7 @@ struct JournalReader::State {
 
   absl::Status Damaged(std::string_view what) const {
     return absl::DataLossError(
-        Concat("journal ", path, ": ", what, " at byte ", offset, "; the records before it are good"));
+        Concat("journal ", path, ": ", what, " at byte ", offset, "; the records before it are intact"));
   }
 };
 
@@ -303,7 +303,7 @@ absl::StatusOr<std::unique_ptr<JournalReader>> JournalReader::Open(const std::st
   if (!filled.ok()) return filled;
   const std::string_view header = state.available();
   if (header.size() < header_size || !header.starts_with(kMagic)) {
-    return absl::InvalidArgumentError(Concat(path, " is not a journal of gyre: it does not begin with ", kMagic));
+    return absl::InvalidArgumentError(Concat(path, " is not a gyre journal: it does not begin with ", kMagic));
   }
   const uint32_t version = Fixed32(header.substr(kMagic.size()));
   if (version != kJournalVersion) {

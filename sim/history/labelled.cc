@@ -106,8 +106,8 @@ absl::StatusOr<History> FromEdn(std::string_view text) {
     return absl::InvalidArgumentError("JSON has no single quotes; in Python, write each record with json.dumps");
   }
   return absl::InvalidArgumentError(
-      Concat("no history begins with '", Beginning(start),
-             "'; expected maps of EDN, objects of JSON, a table with a header, or a log of Jepsen with operations"));
+      Concat("a history cannot begin with '", Beginning(start),
+             "'; expected EDN maps, JSON objects, a table with a header, or a Jepsen log with operations"));
 }
 
 // REQUIRES: `values` is at the first record.
@@ -162,7 +162,7 @@ absl::StatusOr<Notation> ParseNotation(std::string_view name) {
   const auto found = std::find(std::begin(kFormatNames), std::end(kFormatNames), name);
   if (found != std::end(kFormatNames)) return static_cast<Notation>(found - std::begin(kFormatNames));
   return absl::InvalidArgumentError(
-      Concat("'", name, "' is none of auto, awdit, cases, csv, edn, gyre, json, log and plume"));
+      Concat("'", name, "' is not one of auto, awdit, cases, csv, edn, gyre, json, log and plume"));
 }
 
 Notation NotationOf(std::string_view text) {

@@ -25,11 +25,11 @@ absl::Status CheckEntry(const Op& op, size_t place, Instant previous) {
   }
   if (op.time < previous) {
     return absl::InvalidArgumentError(Concat("entry ", place, " of the history is at ", ToString(op.time),
-                                             ", before the entry in front of it, at ", ToString(previous)));
+                                             ", earlier than the previous entry, at ", ToString(previous)));
   }
   if (op.time < kLeastTime || kMostTime < op.time) {
     return absl::InvalidArgumentError(Concat("entry ", place, " of the history is at ", ToString(op.time),
-                                             ", more than 73 years from its zero"));
+                                             ", more than 73 years from time zero"));
   }
   if (op.process < kNemesis) {
     return absl::InvalidArgumentError(
@@ -69,8 +69,8 @@ absl::StatusOr<History> History::Make(std::vector<Op> ops, Overlap overlap) {
     if (Begins(op, found != open.end())) {
       if (found != open.end() && overlap == Overlap::kRefused) {
         return absl::InvalidArgumentError(Concat("entry ", i, " of the history: process ", op.process.value(),
-                                                 " invokes ", op.f.text(), " while its operation of entry ",
-                                                 found->second, " is open"));
+                                                 " invokes ", op.f.text(), " while its operation from entry ",
+                                                 found->second, " is still in flight"));
       }
       open[op.process] = i;
     } else if (found != open.end()) {

@@ -65,7 +65,7 @@ absl::Status FillFromJson(const Json& json, Op* op) {
   if (const Json* process = json.Find("process")) {
     const bool is_nemesis = *process == Json("nemesis");
     if (!is_nemesis && !(process->is_int() && IsProcess(process->AsInt()))) {
-      return absl::InvalidArgumentError("\"process\" must be a number from 0 or \"nemesis\"");
+      return absl::InvalidArgumentError("\"process\" must be a non-negative integer or \"nemesis\"");
     }
     op->process = is_nemesis ? kNemesis : ProcessId(static_cast<int32_t>(process->AsInt()));
   }
@@ -100,7 +100,7 @@ absl::Status FillFromEdn(const Edn& form, Op* op) {
   if (const Edn* process = map.Find("process")) {
     const bool is_nemesis = process->is(Kind::kKeyword);
     if (!is_nemesis && !(process->is(Kind::kInt) && IsProcess(process->integer))) {
-      return absl::InvalidArgumentError(":process must be a number from 0 or a keyword");
+      return absl::InvalidArgumentError(":process must be a non-negative integer or a keyword");
     }
     op->process = is_nemesis ? kNemesis : ProcessId(static_cast<int32_t>(process->integer));
   }

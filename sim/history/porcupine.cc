@@ -10,7 +10,7 @@
 namespace gyre {
 namespace {
 
-// Finds a member in any case, as Go does. Null where there is none.
+// Finds a field case-insensitively, as Go does. Returns null if it is missing.
 const Json& GoMember(const Json& object, const char* name) {
   static const Json kMissing{};
   if (!object.is_object()) return kMissing;
@@ -58,10 +58,10 @@ absl::Status FillKeyValueRecord(const Json& input, const Json& output, Json* rec
     }
   }
   if (!is_known) {
-    return absl::InvalidArgumentError(
-        Concat("the input ", Beginning(input.Dump()), " and output ", Beginning(output.Dump()), " are not of a model ",
-               R"(that gyre knows, such as {"Op": "put", "Key": "a", "Value": "1"} and {"Value": ""})",
-               IsGoZero(input) ? "; Go writes only fields whose names begin with a capital" : ""));
+    return absl::InvalidArgumentError(Concat(
+        "the input ", Beginning(input.Dump()), " and output ", Beginning(output.Dump()), " do not match a model ",
+        R"(that gyre knows, such as {"Op": "put", "Key": "a", "Value": "1"} and {"Value": ""})",
+        IsGoZero(input) ? "; Go writes only fields whose names begin with a capital" : ""));
   }
   const bool reads = absl::EqualsIgnoreCase(f.AsString(), "get") || absl::EqualsIgnoreCase(f.AsString(), "read");
   record->Set("f", std::move(f));
@@ -80,7 +80,7 @@ absl::StatusOr<Json> FromPorcupine(const Json& operation) {
   const Json& input = GoMember(operation, "Input");
   const Json& output = GoMember(operation, "Output");
   Json record = Json::ObjectOf({{"process", GoMember(operation, "ClientId")}, {"start", GoMember(operation, "Call")}});
-  // An operation that never returned has the greatest number, which jq rounds up, or -1.
+  // An operation that never returned has -1 or the maximum integer, which jq rounds up.
   const Json& end = GoMember(operation, "Return");
   const bool never = end == Json(-1) || (end.is_number() && Json::Compare(end, Json(INT64_MAX)) >= 0);
   if (!never) record.Set("end", end);

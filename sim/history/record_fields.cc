@@ -15,7 +15,7 @@
 namespace gyre {
 namespace {
 
-// Maps words to what they mean. Of two words of one row in a record, the earlier counts.
+// Maps words to their meanings. If a record has two words of the same row, the word that is listed first wins.
 template <typename Meaning>
 class Synonyms {
  public:
@@ -45,7 +45,7 @@ class Synonyms {
  private:
   static constexpr size_t kBuckets = 256;
 
-  // Length and first letter suffice. A real hash of each member's name takes a tenth of the time of a long history.
+  // Length and first letter suffice. A real hash of each field name takes a tenth of the time to read a long history.
   static size_t BucketOf(std::string_view text) {
     return text.empty() ? 0 : (text.size() * 32 + static_cast<unsigned char>(text[0])) % kBuckets;
   }
@@ -152,7 +152,7 @@ Json RecordFields::Take(RecordField field) {
   return member == nullptr ? Json() : Json(std::move(*member));
 }
 
-// A cas may have its two values in members of their own.
+// A cas may have its two values in separate fields.
 Json RecordFields::TakeArgument() {
   const Json* value = Find(RecordField::kValue);
   const Json* f = Find(RecordField::kF);

@@ -1,4 +1,4 @@
-// The members of a record in somebody's own history, under the names that people give them. Any thread.
+// Recognizes the fields of a record in a user's own history format, under their common names. Any thread.
 #pragma once
 
 #include <array>
@@ -16,7 +16,7 @@ enum class RecordField : uint8_t {
   kEnd, kError, kException, kF, kFinal, kFrom, kIndex, kKey, kOutput, kProcess, kStart, kTime, kTo, kType, kValue,
 };
 
-// Case, punctuation and a unit at the end do not count: "Start time (ms)" is kStart.
+// Ignores case, punctuation and a trailing unit: "Start time (ms)" is kStart.
 std::optional<RecordField> RecordFieldOf(std::string_view name);
 
 // Borrows a record, and moves values out of it.
@@ -25,14 +25,14 @@ class RecordFields {
   // REQUIRES: an object.
   explicit RecordFields(Json& record);
 
-  // nullptr where the member is missing or null.
+  // nullptr if the field is missing or null.
   Json* Find(RecordField field) const;
   // Whether the record is a whole operation rather than its invocation or its completion.
   bool IsOperation() const;
-  // Whether this member of the record has a meaning.
+  // Whether this field of the record was recognized.
   bool Reads(const Json& member) const;
 
-  // Fill in all but index, process and time. Errors say which member is wrong, and what it should be.
+  // Fill in all but index, process and time. Errors say which field is wrong, and what it should be.
   absl::Status FillEntry(Op* op);
   absl::Status FillOperation(Op* invocation, Op* completion);
 

@@ -18,7 +18,7 @@ namespace {
 
 using TableCells = std::vector<std::string>;
 
-// Takes a row off the text. Nothing if a quote is not closed.
+// Consumes one row of the text. Returns nullopt if a quote is not closed.
 std::optional<TableCells> TakeCells(std::string_view* text, char separator) {
   TableCells cells(1);
   bool quoted = false;
@@ -50,10 +50,10 @@ struct TableHeader {
 };
 
 std::optional<TableHeader> FindTableHeader(std::string_view text) {
-  constexpr size_t kMostTitleLines = 20, kMostHeaderBytes = 4096;
+  constexpr size_t kMaxTitleLines = 20, kMaxHeaderBytes = 4096;
   const auto is_field = [](const std::string& name) { return RecordFieldOf(name).has_value(); };
-  for (size_t number = 1; number <= kMostTitleLines; ++number) {
-    const std::string_view line = TakeLine(&text).substr(0, kMostHeaderBytes);
+  for (size_t number = 1; number <= kMaxTitleLines; ++number) {
+    const std::string_view line = TakeLine(&text).substr(0, kMaxHeaderBytes);
     for (const char separator : {',', ';', '\t', '|'}) {
       std::string_view rest = line;
       TableCells names = TakeCells(&rest, separator).value_or(TableCells());
@@ -82,12 +82,12 @@ absl::StatusOr<Json> CellValue(const std::string& cell) {
 }
 
 absl::Status AddTableRow(const TableCells& names, TableCells cells, Records* records) {
-  if (cells == names) return absl::OkStatus();  // files that were joined
+  if (cells == names) return absl::OkStatus();  // the header again, from concatenated files
   while (!cells.empty() && cells.back().empty()) cells.pop_back();
   if (cells.empty() || cells[0].starts_with("# ")) return absl::OkStatus();
   if (cells.size() > names.size()) {
-    return absl::InvalidArgumentError(Concat("the row has ", cells.size(), " cells and the header ", names.size(),
-                                             "; put a value that has a separator in double quotes"));
+    return absl::InvalidArgumentError(Concat("the row has ", cells.size(), " cells, but the header has ", names.size(),
+                                             "; put values that contain the separator in double quotes"));
   }
   cells.resize(names.size());
   Json::Object record;

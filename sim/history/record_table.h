@@ -1,5 +1,5 @@
-// A history as a spreadsheet saves it: a header with the names of record_fields.h, perhaps below a title, and a row for
-// each record, with commas, semicolons or tabs between cells (RFC 4180). Pure functions, any thread.
+// Reads a history that a spreadsheet has saved (RFC 4180). The header has the names of record_fields.h, and may follow
+// a title. Each row is a record, with commas, semicolons or tabs between cells. Pure functions, any thread.
 #pragma once
 
 #include <string_view>
@@ -11,7 +11,7 @@ namespace gyre {
 
 bool IsRecordTable(std::string_view text);
 
-// A cell is JSON or EDN if it reads as such, else text; an empty one is null. Errors name the line.
+// A cell is parsed as JSON or EDN if possible, and is otherwise a string. An empty cell is null. Errors name the line.
 absl::Status ReadRecordTable(std::string_view text, Records* records);
 
 }  // namespace gyre

@@ -17,7 +17,7 @@ constexpr struct {
   long double ns;
 } kTimeUnits[] = {{"ms", 1e6L}, {"ns", 1}, {"s", kSecondNs}, {"us", 1e3L}, {"µs", 1e3L}};
 
-// Takes the parts of a time off a text. After a part that is missing, ok() is false.
+// Consumes the parts of a time from a text. Once a part is missing, ok() is false.
 class TimeScanner {
  public:
   explicit TimeScanner(std::string_view text) : rest_(text) {}
@@ -40,11 +40,11 @@ class TimeScanner {
 
   // A number with a decimal point or comma.
   long double Decimal() {
-    constexpr size_t kMostDigits = 30;
-    const long double whole = Digits(kMostDigits);
+    constexpr size_t kMaxDigits = 30;
+    const long double whole = Digits(kMaxDigits);
     if (!Skip(".,")) return whole;
     const size_t before = rest_.size();
-    long double fraction = Digits(kMostDigits);
+    long double fraction = Digits(kMaxDigits);
     for (size_t i = rest_.size(); i < before; ++i) fraction /= 10;
     return whole + fraction;
   }
@@ -116,7 +116,7 @@ absl::StatusOr<RecordTime> ReadRecordTime(const Json& json) {
   if (!time.has_value()) return wrong(" is not a number, a duration like 250ms or a date like 2025-03-04T11:00:01.25Z");
   const size_t comma = text.find(',');
   if (!is_clock && comma <= 3 && text[0] != '0' && text.find_last_of("0123456789") == comma + 3) {
-    return wrong(" may have a decimal comma or one between thousands; write times without commas");
+    return wrong(" has a comma, which could be a decimal or a thousands separator; write times without commas");
   }
   return *time;
 }

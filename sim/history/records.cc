@@ -17,9 +17,9 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostNamesInNote = 8;
+constexpr size_t kMaxNamesInNote = 8;
 
-// Gives out the numbers that no process of a history has.
+// Allocates process numbers that the history does not use.
 class SpareProcesses {
  public:
   explicit SpareProcesses(const std::vector<Op>& ops) {
@@ -35,9 +35,10 @@ class SpareProcesses {
   int32_t next_ = 0;
 };
 
-// Puts the halves of operations in the order of time. Operations that touch at one instant are concurrent, as in
-// Porcupine, unless they are of one process. A sequence of entries can say that of only one process an instant; any
-// other goes on under a new number, as does one whose operations overlap. Returns how often that happened.
+// Sorts invocations and completions by time. Operations that touch at one instant are concurrent, as in Porcupine,
+// unless they belong to the same process. A sequence of entries can express that for only one process per instant. Any
+// other process continues under a new number, as does a process whose operations overlap. Returns the number of such
+// renumberings.
 size_t Interleave(std::vector<Op>* halves) {
   std::vector<Op>& ops = *halves;
   enum Rank : uint8_t { kBegins, kGoesOn, kEnds };  // within an instant
@@ -99,10 +100,10 @@ absl::Status Records::Add(Json record) {
 absl::Status Records::AddOperation(const Json& record, RecordFields& fields, Op invocation) {
   if (invocation.process == kNemesis) return absl::OkStatus();  // no checker reads it, and faults may overlap
   if (fields.Find(RecordField::kStart) == nullptr) {
-    return absl::InvalidArgumentError("the operation has no \"start\", as those before it have");
+    return absl::InvalidArgumentError("the operation has no \"start\", unlike the operations before it");
   }
   for (const auto& [name, value] : record.AsObject()) {
-    if (!fields.Reads(value) && unread_.size() < kMostNamesInNote) unread_.insert(Beginning(Json(name).Dump()));
+    if (!fields.Reads(value) && unread_.size() < kMaxNamesInNote) unread_.insert(Beginning(Json(name).Dump()));
   }
   // Without a process nothing but time orders operations.
   if (fields.Find(RecordField::kProcess) == nullptr) {
@@ -115,10 +116,10 @@ absl::Status Records::AddOperation(const Json& record, RecordFields& fields, Op 
   if (!status.ok()) return status;
   has_ends_ = has_ends_ || fields.Find(RecordField::kEnd) != nullptr;
   const long double start = times_[times_.size() - 2];
-  // The end of an operation that may still take effect means nothing, and is often 0, -1 or the greatest number.
+  // The end of an operation that may still take effect means nothing, and is often 0, -1 or the maximum integer.
   if (completion.type == OpType::kInfo) times_.back() = start;
   if (times_.back() < start) {
-    return absl::InvalidArgumentError("the operation ends before it starts; if it never ended, leave its end out");
+    return absl::InvalidArgumentError("the operation ends before it starts; if it never ended, omit its end");
   }
   ops_.push_back(std::move(invocation));
   ops_.push_back(std::move(completion));
@@ -156,11 +157,11 @@ absl::Status Records::AddTime(const Json* time) {
   times_.back() = read->value;
   if (read->value <= 0 || std::exchange(has_units_, read->has_unit) != !read->has_unit) return absl::OkStatus();
   return absl::InvalidArgumentError(Concat("the time ", Beginning(time->Dump()), read->has_unit ? " has a" : " has no",
-                                           " unit, unlike those before it; write all times alike"));
+                                           " unit, unlike the times before it; write all times in the same format"));
 }
 
-// Whole numbers count nanoseconds, as in Jepsen; others seconds, or the greatest unit in which a history can hold them.
-// Only the order decides a verdict.
+// Integers are nanoseconds, as in Jepsen. Other numbers are seconds, or the largest unit that does not overflow. Only
+// the order affects a verdict.
 void Records::SetTimes() {
   long double scale = 1, zero = 0, most = 0;
   for (const long double time : times_) {
@@ -183,7 +184,7 @@ void Records::NumberNames(std::vector<std::string>* notes) {
   std::vector<std::string> listed;
   for (const auto& [name, stand_in] : names_) {
     numbers[stand_in] = spare.Next();
-    if (listed.size() < kMostNamesInNote) listed.push_back(Concat(Beginning(name), " is ", numbers[stand_in].value()));
+    if (listed.size() < kMaxNamesInNote) listed.push_back(Concat(Beginning(name), " is ", numbers[stand_in].value()));
   }
   for (Op& op : ops_) {
     if (op.process < kNemesis) op.process = numbers[op.process.value()];
@@ -201,8 +202,8 @@ absl::StatusOr<History> Records::Finish(Overlap overlap, std::vector<std::string
     return History::Make(std::move(ops_), overlap);
   }
   if (!has_ends_) return absl::InvalidArgumentError(R"(the operations have a "start", but none has an "end")");
-  if (!unread_.empty()) notes->push_back(Concat("Not read: ", absl::StrJoin(unread_, ", "), "."));
-  if (Interleave(&ops_) > 0) notes->push_back("Where operations of a process overlap, it goes on under a new number.");
+  if (!unread_.empty()) notes->push_back(Concat("Ignored fields: ", absl::StrJoin(unread_, ", "), "."));
+  if (Interleave(&ops_) > 0) notes->push_back("A process whose operations overlap continues under a new number.");
   return History::Make(std::move(ops_), overlap);
 }
 

@@ -22,7 +22,7 @@ class Records {
 
   bool has_operations() const { return has_operations_.value_or(false); }
 
-  // The history in the order of its times. `notes` gets what a reader of the verdict must know to trust it.
+  // The history in time order. `notes` gets the caveats that a reader of the verdict needs.
   absl::StatusOr<History> Finish(Overlap overlap, std::vector<std::string>* notes) &&;
 
  private:
@@ -34,12 +34,12 @@ class Records {
 
   std::optional<bool> has_operations_;
   std::optional<bool> has_units_;
-  std::vector<Op> ops_;             // of operations: invocation, completion, invocation, ...
+  std::vector<Op> ops_;             // for whole operations: invocation, completion, invocation, ...
   std::vector<long double> times_;  // of each of ops_, as in RecordTime
   bool has_processes_ = false;
   bool has_ends_ = false;
-  std::map<std::string, int32_t> names_;  // of processes; until Finish their numbers are below the nemesis's
-  std::set<std::string> unread_;          // members of operations
+  std::map<std::string, int32_t> names_;  // named processes; numbered below the nemesis until Finish
+  std::set<std::string> unread_;          // the fields of operations that were ignored
 };
 
 }  // namespace gyre

@@ -32,7 +32,7 @@ absl::Status CheckProgram(const std::string& bin) {
   struct stat status;
   if (stat(bin.c_str(), &status) != 0) {
     return absl::NotFoundError(absl::StrCat("cannot run \"", bin, "\": ", std::strerror(errno),
-                                            "; give the path of the node program with --bin"));
+                                            "; pass the path of the node program with --bin"));
   }
   if (S_ISDIR(status.st_mode)) {
     return absl::InvalidArgumentError(
@@ -46,7 +46,7 @@ absl::Status CheckProgram(const std::string& bin) {
 }
 
 constexpr char kAllowInContainer[] =
-    "in a container allow it by `docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined`";
+    "in a container, allow it with `docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined`";
 
 // Without these looks into a node every call would pass, block, and run in an order of the kernel's: better no run
 // than one that seems exact. That tracing is forbidden is found when the first node starts.

@@ -136,9 +136,9 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   progress_ = NodeProgress();
   if (!node.in.Open() || !node.out.Open(spec_.limits.output_bytes + 1) ||
       !node.err.Open(spec_.limits.output_bytes)) {
-    return absl::ResourceExhaustedError(absl::StrCat("cannot make the pipes of node ", spec_.name, ": ",
+    return absl::ResourceExhaustedError(absl::StrCat("cannot create the pipes of node ", spec_.name, ": ",
                                                      std::strerror(errno),
-                                                     "; raise the limit of open files (ulimit -n) or run fewer nodes"));
+                                                     "; raise the open file limit (ulimit -n) or run fewer nodes"));
   }
   node.err.AwaitFirstWrite();
   SandboxConfig sandbox;

@@ -1,9 +1,9 @@
-// The handler as it lies in a program: the gate, and behind it the code of handler_code.cc.
+// The fast path's layout in a program: the gate, followed by the code of handler_code.cc.
 #include "sim/host/arch/call_handler.h"
 
 #include "sim/host/arch/call_desk.h"
 
-// The section of handler_code.cc, whose bounds the linker gives these names; and where it is entered.
+// The bounds of handler_code.cc's section, which the linker defines, and its entry point.
 extern "C" const char gyre_handler_begin[] __asm__("__start_gyre_handler");
 extern "C" const char gyre_handler_end[] __asm__("__stop_gyre_handler");
 extern "C" const char gyre_handler_entry[];

@@ -1,5 +1,5 @@
-// The code by which a program makes calls that need no stop (calls/handled_calls.cc), and how a place that makes such
-// calls is led there. Any thread.
+// The in-process fast path for system calls that need no ptrace stop (calls/handled_calls.cc), and the patches that
+// redirect a call site to it. Any thread.
 #pragma once
 
 #include <cstddef>
@@ -15,13 +15,13 @@ struct CodePatch {
   std::string bytes;
 };
 
-// The code for kHandlerAddress, the gate with which it begins, and the address that detours lead to.
+// The code for kHandlerAddress, the gate at its start, and the address that detours jump to.
 std::string HandlerCode();
 std::string GateCode();
 uint64_t HandlerEntry();
-// Where a call that is made at the gate says it comes from: seccomp(2), instruction_pointer.
+// The instruction_pointer that seccomp(2) reports for a system call through the gate.
 uint64_t GateAddress();
-// Whether the handler makes calls of this number at the gate.
+// Whether the fast path makes this system call through the gate.
 bool PassesGate(uint64_t nr);
 
 // The code around a system call's instruction, at which a thread has just made the call `nr`.
@@ -32,8 +32,8 @@ struct CallSite {
   uint64_t nr = 0;
   std::string_view code;  // from kBytesBefore before it
 };
-// Leads the site's calls through the handler, by way of free memory at `island`. The first patch is what goes there.
-// Empty if the code has no room for a jump, or the island is too far away.
+// Redirects the site's calls through the fast path, using free memory at `island`. The first patch is the island's
+// code. Empty if the site has no room for a jump, or the island is too far away.
 std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island);
 
 }  // namespace gyre

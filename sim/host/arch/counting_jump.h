@@ -1,4 +1,4 @@
-// Code that counts a jump through a table on its way: it stands in for the target of an entry. Any thread.
+// Code that replaces the target of a jump table entry, and counts the jumps through that entry. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -8,9 +8,9 @@ namespace gyre {
 
 inline constexpr uint64_t kCountingJumpBytes = 32;
 
-// The code for `address`. It takes 1 from the 64-bit integer at `counter`, which lies within 2 GiB, traps (SIGTRAP) if
-// that is no longer positive, and jumps to `target`. It changes the flags and no register. Empty on an architecture
-// for which it is not written.
+// The code to place at `address`. It decrements the 64-bit integer at `counter`, which must be within 2 GiB. It raises
+// SIGTRAP if the result is not positive, and then jumps to `target`. It changes the flags, but no register. Empty on
+// unsupported architectures.
 std::vector<uint8_t> CountingJump(uint64_t address, uint64_t counter, uint64_t target);
 
 }  // namespace gyre

@@ -35,8 +35,8 @@ struct DataFlow {
   bool operator==(const DataFlow&) const = default;
 };
 
-// Decodes the instruction that `code` begins with, for a thread that stands before it. Returns nothing unless it is a
-// plain one, on integers; and nothing on an architecture for which this is not written.
+// Decodes the first instruction of `code`, for a thread that is about to execute it. Returns nullopt unless it is a
+// plain integer instruction, and on unsupported architectures.
 std::optional<DataFlow> DataFlowOf(absl::Span<const uint8_t> code, const Registers& regs);
 
 // The bytes of `regs.machine()`, then one for each flag.

@@ -1,9 +1,9 @@
-// The handler: code that is copied into programs, and runs there. It asks the kernel what gyre would ask at a stop,
-// and does what gyre would do then (calls/io.cc, poll.cc, futex.cc, timer.cc, files.cc, stat.cc, memory.cc,
-// closing.cc). In doubt it declines, before it has changed anything, and the call goes its usual way.
+// The fast path: code that is copied into programs and runs there. It makes the same kernel queries and decisions that
+// gyre would make at a ptrace stop (calls/io.cc, poll.cc, futex.cc, timer.cc, files.cc, stat.cc, memory.cc,
+// closing.cc). When in doubt, it declines before it has changed anything, and the call takes the slow path.
 //
-// All of it is one section that refers to nothing outside itself, and uses no vector registers. It touches the
-// program's memory only where the kernel has just done so, none of its calls can wait, and none raises a signal.
+// The code is one section that refers to nothing outside itself, and uses no vector registers. It touches the program's
+// memory only where the kernel has just done so. None of its system calls can block or raise a signal.
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <linux/openat2.h>
@@ -24,9 +24,9 @@
 #include "sim/host/arch/call_handler.h"
 #include "sim/host/arch/call_numbers.h"
 
-// The calls that the entry hands to gyre_handle_call, besides older forms of them that an architecture has. Each stops
-// if it is declined. Calls of other numbers leave before they look at the desk: they may never stop, and a loop around
-// one must take the same steps whether the desk is open or not (threads/endless_loop.cc).
+// The system calls that the entry passes to gyre_handle_call, in addition to an architecture's older forms of them.
+// Each causes a ptrace stop if it is declined. Other calls return before they read CallDesk: they may never stop, and a
+// loop around such a call must take the same steps whether the fast path is enabled or not (threads/endless_loop.cc).
 #define HANDLED_CALLS                                                                                              \
   SYS_futex, SYS_read, SYS_write, SYS_epoll_pwait, SYS_close, SYS_fstat, SYS_getdents64, SYS_mmap, SYS_newfstatat, \
       SYS_openat, SYS_ppoll, SYS_readv, SYS_timerfd_settime
@@ -61,7 +61,7 @@ IN_HANDLER volatile CallDesk& Desk() { return At<CallDesk>(kClockPageAddress + k
 IN_HANDLER volatile struct stat& Status() { return Desk().status; }
 IN_HANDLER volatile int64_t& Now() { return At<int64_t>(kClockPageAddress); }
 
-IN_HANDLER int64_t AsItIs(const SavedCall& call) {
+IN_HANDLER int64_t PassThrough(const SavedCall& call) {
   return Gate(call.nr_or_result, call.args[0], call.args[1], call.args[2], call.args[3], call.args[4], call.args[5]);
 }
 
@@ -73,7 +73,7 @@ IN_HANDLER int64_t PollAtOnce(uint64_t entries, uint64_t count) {
   return Gate(SYS_ppoll, entries, count, AddressOf(&at_once));
 }
 
-// The events of the descriptor; POLLNVAL on errors.
+// The events of the file descriptor; POLLNVAL on errors.
 IN_HANDLER int EventsOf(uint64_t fd, short events) {
   volatile pollfd entry;
   entry.fd = static_cast<int>(fd);
@@ -87,10 +87,10 @@ IN_HANDLER bool IsNonBlocking(uint64_t fd) {
   return flags >= 0 && (flags & O_NONBLOCK) != 0;
 }
 
-// Leaves the descriptor's status in Status().
+// Leaves the file descriptor's status in Status().
 IN_HANDLER bool LookAt(uint64_t fd) { return Gate(SYS_fstat, fd, AddressOf(&Status())) == 0; }
 
-// Notes the call for gyre, and gives it its result.
+// Records the call for gyre, and sets its result.
 IN_HANDLER bool Done(SavedCall& call, int64_t result, Kind kind, bool may_ready = false) {
   const uint32_t count = Desk().call_count;
   volatile HandledCall& note = Desk().calls[count];
@@ -104,24 +104,24 @@ IN_HANDLER bool Done(SavedCall& call, int64_t result, Kind kind, bool may_ready 
   if (may_ready || (kind == Kind::kWake && result > 0)) Desk().others_wait = true;
   if (call.nr_or_result != SYS_read && call.nr_or_result != SYS_readv && call.nr_or_result != SYS_close) {
     if (Desk().digested_left > 0) Desk().digested_left = Desk().digested_left - 1;
-    // The next read of a clock stops, and gyre knows its price.
+    // Make the next clock read stop, so that gyre can charge its cost.
     if (Desk().starts) At<int64_t>(kClockPageAddress + kClockLimitOffset) = INT64_MIN;
   }
   call.nr_or_result = result;
   return true;
 }
 
-IN_HANDLER bool MayPollInVain() {
+IN_HANDLER bool HasEmptyPollBudget() {
   return Desk().empty_polls_left > 0 && Now() + Desk().empty_poll_cost < Desk().look_at;
 }
 
-IN_HANDLER bool DoneInVain(SavedCall& call, int64_t result, bool may_ready = false) {
+IN_HANDLER bool DoneEmptyPoll(SavedCall& call, int64_t result, bool may_ready = false) {
   Desk().empty_polls_left = Desk().empty_polls_left - 1;
   Now() = Now() + Desk().empty_poll_cost;
   return Done(call, result, Kind::kEmptyPoll, may_ready);
 }
 
-// Whether the call moves some bytes, and they are not those of the node's stdin, stdout or stderr. Fills Status().
+// Whether the call transfers at least one byte, and not on the node's stdin, stdout or stderr. Fills Status().
 IN_HANDLER bool IsPlainTransfer(const SavedCall& call) {
   if (call.args[2] - 1 >= INT32_MAX || !LookAt(call.args[0])) return false;
   const uint64_t inode = Status().st_ino;
@@ -129,9 +129,9 @@ IN_HANDLER bool IsPlainTransfer(const SavedCall& call) {
          (inode != Desk().streams[0] && inode != Desk().streams[1] && inode != Desk().streams[2]);
 }
 
-// The kernel's own regular files whose reads wait, such as /proc/kmsg, have no size.
+// Kernel files whose reads can block, such as /proc/kmsg, have size 0.
 IN_HANDLER bool ReadFile(SavedCall& call) {
-  return Status().st_size > 0 && Desk().may_read_files && Done(call, AsItIs(call), Kind::kMade);
+  return Status().st_size > 0 && Desk().may_read_files && Done(call, PassThrough(call), Kind::kMade);
 }
 
 IN_HANDLER bool Read(SavedCall& call) {
@@ -142,15 +142,15 @@ IN_HANDLER bool Read(SavedCall& call) {
   if (!is_pipe && !(S_ISSOCK(Status().st_mode) && Desk().may_use_sockets && IsNonBlocking(fd))) return false;
   const int events = EventsOf(fd, POLLIN);
   if ((events & POLLNVAL) != 0) return false;
-  if (events != 0) return Done(call, AsItIs(call), Kind::kMade, is_pipe);
-  return MayPollInVain() && (!is_pipe || IsNonBlocking(fd)) && DoneInVain(call, AsItIs(call), is_pipe);
+  if (events != 0) return Done(call, PassThrough(call), Kind::kMade, is_pipe);
+  return HasEmptyPollBudget() && (!is_pipe || IsNonBlocking(fd)) && DoneEmptyPoll(call, PassThrough(call), is_pipe);
 }
 
 IN_HANDLER bool ReadVector(SavedCall& call) {
   return static_cast<int>(call.args[0]) != 0 && LookAt(call.args[0]) && S_ISREG(Status().st_mode) && ReadFile(call);
 }
 
-// Such a socket has a name.
+// A socket with such a peer is already bound.
 IN_HANDLER bool HasInternetPeer(uint64_t fd) {
   volatile sa_family_t family = AF_UNSPEC;
   volatile socklen_t size = sizeof family;
@@ -161,14 +161,15 @@ IN_HANDLER bool HasInternetPeer(uint64_t fd) {
 IN_HANDLER bool Write(SavedCall& call) {
   const uint64_t fd = call.args[0];
   if (static_cast<int>(fd) <= 2 || !Desk().may_use_sockets || !IsPlainTransfer(call)) return false;
-  // A pipe with room takes so much at once. One without a reader shows an error.
+  // A writable pipe accepts PIPE_BUF bytes without blocking. A pipe without a reader reports an error.
   if (S_ISFIFO(Status().st_mode)) {
-    return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT && Done(call, AsItIs(call), Kind::kMade, true);
+    return call.args[2] <= PIPE_BUF && EventsOf(fd, POLLOUT) == POLLOUT &&
+           Done(call, PassThrough(call), Kind::kMade, true);
   }
   if (!S_ISSOCK(Status().st_mode) || !IsNonBlocking(fd)) return false;
   if ((Desk().may_name_sockets && !HasInternetPeer(fd)) || (EventsOf(fd, POLLOUT) & POLLNVAL) != 0) return false;
   const int64_t result = Gate(SYS_sendto, fd, call.args[1], call.args[2], MSG_DONTWAIT | MSG_NOSIGNAL);
-  // A broken connection stays so, and the usual way raises SIGPIPE.
+  // A broken connection stays broken, and the slow path raises SIGPIPE.
   return result != -EPIPE && Done(call, result, Kind::kMade, true);
 }
 
@@ -185,18 +186,18 @@ IN_HANDLER bool EpollWait(SavedCall& call) {
   if (!MayPoll() || static_cast<int>(call.args[2]) <= 0 || has_mask) return false;
   const bool would_wait = static_cast<int>(call.args[3]) != 0;
   const int events = EventsOf(call.args[0], POLLIN);
-  if ((events & POLLNVAL) != 0 || (events == 0 && (would_wait || !MayPollInVain()))) return false;
+  if ((events & POLLNVAL) != 0 || (events == 0 && (would_wait || !HasEmptyPollBudget()))) return false;
   const int64_t result = Gate(SYS_epoll_pwait, call.args[0], call.args[1], call.args[2]);
-  return events == 0 ? DoneInVain(call, result) : DoneReady(call, result, would_wait);
+  return events == 0 ? DoneEmptyPoll(call, result) : DoneReady(call, result, would_wait);
 }
 
-// A poll of a few descriptors, of which one is ready and none is the node's stdin. The usual way writes all results
-// again, so it does no harm to decline after the call.
+// Handles a poll of a few file descriptors, if one is ready and none is the node's stdin. The slow path rewrites all
+// results, so it is safe to decline after the call.
 IN_HANDLER bool Poll(SavedCall& call) {
-  constexpr uint64_t kMostEntries = 4;
+  constexpr uint64_t kMaxEntries = 4;
   const bool is_plain = call.nr_or_result == SYS_poll;
-  if (!MayPoll() || call.args[1] > kMostEntries) return false;
-  if (!is_plain && (call.args[2] != 0 || call.args[3] != 0)) return false;  // ppoll with a time-out or a mask
+  if (!MayPoll() || call.args[1] > kMaxEntries) return false;
+  if (!is_plain && (call.args[2] != 0 || call.args[3] != 0)) return false;  // ppoll with a timeout or a mask
   const int64_t ready = PollAtOnce(call.args[0], call.args[1]);
   if (ready <= 0) return false;
   for (uint64_t i = 0; i < call.args[1]; ++i) {
@@ -208,13 +209,13 @@ IN_HANDLER bool Poll(SavedCall& call) {
   return DoneReady(call, ready, !is_plain || static_cast<int>(call.args[2]) != 0);
 }
 
-// A timer that expires once. Gyre sets it at the next stop, before it looks at any deadline.
+// Handles a one-shot timer. gyre sets the timer at the next ptrace stop, before it checks any deadline.
 IN_HANDLER bool SetTimer(SavedCall& call) {
   const auto fd = static_cast<uint32_t>(call.args[0]);
   const uint64_t flags = call.args[1];
   if (fd >= 64 || (Desk().timers >> fd & 1) == 0 || (flags & ~uint64_t{TFD_TIMER_ABSTIME}) != 0) return false;
   if (call.args[3] != 0 || Now() >= Desk().turn_end) return false;
-  // The kernel looks for the descriptor only after it has found the times readable and valid.
+  // The kernel looks up the file descriptor only after it has checked that the times are readable and valid.
   if (Gate(SYS_timerfd_settime, UINT64_MAX, 0, call.args[2]) != -EBADF) return false;
   const volatile itimerspec& times = At<itimerspec>(call.args[2]);
   const bool repeats = times.it_interval.tv_sec != 0 || times.it_interval.tv_nsec != 0;
@@ -226,7 +227,7 @@ IN_HANDLER bool SetTimer(SavedCall& call) {
   return true;
 }
 
-// A wait always stops. Neither of the calls here can block: one only compares, and the other names a wrong value.
+// A futex wait always stops. Neither call here can block: the first only compares, and the second passes a wrong value.
 IN_HANDLER void LookAtWait(const SavedCall& call) {
   const int command = static_cast<int>(call.args[1]) & ~FUTEX_CLOCK_REALTIME;
   if (command != FUTEX_WAIT_PRIVATE && command != FUTEX_WAIT_BITSET_PRIVATE) return;
@@ -240,7 +241,7 @@ IN_HANDLER void LookAtWait(const SavedCall& call) {
   Desk().futex_wait.has_value = true;
 }
 
-// Only counts: who is woken is gyre's to say at the next stop, before any of them could have run.
+// Only counts the waiters. gyre chooses which threads to wake at the next ptrace stop, before any of them can run.
 IN_HANDLER bool Wake(SavedCall& call) {
   if (!Desk().may_wake || Now() >= Desk().turn_end) return false;
   int64_t woken = 0;
@@ -259,12 +260,12 @@ IN_HANDLER bool Wake(SavedCall& call) {
 
 IN_HANDLER bool Close(SavedCall& call) {
   const auto fd = static_cast<uint32_t>(call.args[0]);
-  return fd > 2 && fd < 64 && (Desk().kept >> fd & 1) == 0 && Done(call, AsItIs(call), Kind::kClosed);
+  return fd > 2 && fd < 64 && (Desk().kept >> fd & 1) == 0 && Done(call, PassThrough(call), Kind::kClosed);
 }
 
-// Answers the open of a file that is not there, as runtimes make one in each folder of a search path. What gyre makes
-// up lies below /dev, /etc, /proc and /sys; another path leads there only by a link to another file system.
-IN_HANDLER bool OpenInVain(SavedCall& call) {
+// Handles the open of a missing file, which runtimes try in each directory of a search path. gyre's virtual files are
+// below /dev, /etc, /proc and /sys. Any other path reaches them only through a link to another file system.
+IN_HANDLER bool OpenMissingFile(SavedCall& call) {
   constexpr int kHarmless = O_CLOEXEC | O_DIRECTORY | O_NOCTTY | O_NONBLOCK;
   if (!Desk().may_search || (static_cast<int>(call.args[2]) & ~kHarmless) != 0) return false;
   volatile open_how how;
@@ -293,12 +294,12 @@ IN_HANDLER bool IsOpened(const volatile struct stat& status) {
          status.st_ctim.tv_sec == opened.changed.tv_sec && status.st_ctim.tv_nsec == opened.changed.tv_nsec;
 }
 
-// The stat of a path below /usr, where interpreters look for their modules. An index there is replaced by a copy, and
-// all have names that end in ".cache" (files/mount_plan.cc). The usual way writes the whole result again, so it does no
-// harm to decline after the call.
+// Handles the stat of a path below /usr, where interpreters look for their modules. Index files there are replaced by
+// copies, and their names all end in ".cache" (files/mount_plan.cc). The slow path rewrites the whole result, so it is
+// safe to decline after the call.
 IN_HANDLER bool StatInUsr(SavedCall& call) {
   if (!Desk().has_machines_usr) return false;
-  const int64_t result = AsItIs(call);
+  const int64_t result = PassThrough(call);
   if (result != 0 && result != -ENOENT) return false;
   const volatile char* path = &At<char>(call.args[1]);
   if (path[0] != '/' || path[1] != 'u' || path[2] != 's' || path[3] != 'r' || path[4] != '/') return false;
@@ -307,13 +308,13 @@ IN_HANDLER bool StatInUsr(SavedCall& call) {
   return !may_be_index && Done(call, result, Kind::kMade);
 }
 
-// May decline after the call: the usual way writes the whole result again.
+// May decline after the call, because the slow path rewrites the whole result.
 IN_HANDLER bool Fstat(SavedCall& call) {
   const OpenedFile::Fstat way = Desk().opened.fstat;
   const bool has_path = call.nr_or_result == SYS_newfstatat;
   const uint64_t result = has_path ? call.args[2] : call.args[1];
   if (way == OpenedFile::Fstat::kStop || Now() >= Desk().turn_end) return false;
-  if ((has_path && call.args[3] != AT_EMPTY_PATH) || AsItIs(call) != 0) return false;
+  if ((has_path && call.args[3] != AT_EMPTY_PATH) || PassThrough(call) != 0) return false;
   if ((has_path && call.args[1] != 0 && At<char>(call.args[1]) != '\0') || !IsOpened(At<struct stat>(result))) {
     return false;
   }
@@ -324,7 +325,8 @@ IN_HANDLER bool Fstat(SavedCall& call) {
   return Done(call, 0, Kind::kAnswered);
 }
 
-// The call that finds a listing at its end. Without room for an entry it fails if there is one, and leaves it there.
+// Handles the last call of a directory listing. With an empty buffer, getdents64 fails if an entry remains, and does
+// not consume the entry.
 IN_HANDLER bool EndListing(SavedCall& call) {
   if (!Desk().may_list || Gate(SYS_getdents64, call.args[0], call.args[1], 0) != 0) return false;
   return Done(call, 0, Kind::kMadeToExit);
@@ -336,7 +338,7 @@ IN_HANDLER bool MapCode(SavedCall& call) {
     return false;
   }
   if (opened.code_length == 0 || call.args[1] != opened.code_length || call.args[5] != opened.code_offset) return false;
-  return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, AsItIs(call), Kind::kMade);
+  return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, PassThrough(call), Kind::kMade);
 }
 
 }  // namespace
@@ -356,7 +358,7 @@ extern "C" [[gnu::used, gnu::section("gyre_handler"), gnu::visibility("hidden")]
     LookAtWait(call);
     return false;
   }
-  if (Desk().call_count >= CallDesk::kMostCalls || Now() >= Desk().look_at) return false;
+  if (Desk().call_count >= CallDesk::kMaxCalls || Now() >= Desk().look_at) return false;
   if (nr == SYS_read) return Read(call);
   if (nr == SYS_readv) return ReadVector(call);
   if (nr == SYS_close) return Close(call);
@@ -367,7 +369,7 @@ extern "C" [[gnu::used, gnu::section("gyre_handler"), gnu::visibility("hidden")]
   if (nr == SYS_timerfd_settime) return SetTimer(call);
   if (nr == SYS_getdents64) return EndListing(call);
   if (nr == SYS_futex) return Wake(call);
-  if (nr == SYS_openat) return OpenInVain(call);
+  if (nr == SYS_openat) return OpenMissingFile(call);
   if (nr == SYS_mmap) return MapCode(call);
   return nr == SYS_newfstatat && (call.args[3] & AT_EMPTY_PATH) == 0 ? StatInUsr(call) : Fstat(call);
 }

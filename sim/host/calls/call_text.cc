@@ -348,7 +348,7 @@ std::string CallText(pid_t pid, const Registers& regs, std::optional<int64_t> re
 
 std::string ResultText(const Registers& regs, int64_t result) {
   constexpr int64_t kMostErrors = 4095, kRestart = 512, kRestartLast = 516;
-  if (result <= -kRestart && result >= -kRestartLast) return "? (interrupted, to be made again)";
+  if (result <= -kRestart && result >= -kRestartLast) return "? (interrupted, to be restarted)";
   if (result < 0 && result >= -kMostErrors) {
     const int error = static_cast<int>(-result);
     const char* name = strerrorname_np(error);
@@ -365,17 +365,17 @@ std::string DescribeCall(const LoggedCall& call) {
   const std::string name = CallName(call.call);
   switch (kind) {
     case Outcome::Kind::kHold:
-      return absl::StrCat(name, ", which waits");
+      return absl::StrCat(name, ", which blocks");
     case Outcome::Kind::kPass:
     case Outcome::Kind::kPassToExit:
     case Outcome::Kind::kYieldPass:
-      return absl::StrCat(name, ", made by the kernel");
+      return absl::StrCat(name, ", passed to the kernel");
     default:
       break;
   }
   // A value below zero has changed the byte of the kind.
   constexpr int kValueBits = 56;
-  return absl::StrCat(name, ", answered with ", static_cast<int64_t>(call.outcome << 8) >> (64 - kValueBits));
+  return absl::StrCat(name, ", which returned ", static_cast<int64_t>(call.outcome << 8) >> (64 - kValueBits));
 }
 
 }  // namespace gyre

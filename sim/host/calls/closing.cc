@@ -1,5 +1,5 @@
-// A descriptor is given up by close, close_range, dup2 and dup3, by an exec, and with the end of its process. The four
-// calls stop for this alone: such a stop is no call of the run, and ends neither a turn nor a step.
+// A file descriptor is closed by close, close_range, dup2, dup3, exec and process exit. The four system calls stop only
+// so that gyre can drop its copy. Such a stop does not count as a call of the run, and ends neither a turn nor a step.
 #include "sim/host/calls/closing.h"
 
 #include "sim/host/calls/call_row.h"
@@ -16,7 +16,7 @@ constexpr CallRow Closes(int nr, const char* name, uint8_t arg) {
 
 void DropCopiesBeforeRun(const Thread& thread, int signal) {
   DescriptorCopies& copies = thread.process->descriptors->copies;
-  // Whether a signal is fatal would take longer to find out than the copies take to fetch again.
+  // Finding out whether a signal is fatal would take longer than fetching the copies again.
   if (signal != 0 || thread.leaving != Leaving::kNot) return copies.DropAll();
   if (!thread.at_call) return;
   switch (thread.regs.call()) {

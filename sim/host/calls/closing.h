@@ -1,14 +1,15 @@
-// The moments at which a process gives up descriptors. Our copies of them (tracee/descriptor_copies.h) go just before,
-// so that the kernel closes each file when it would without us. One thread: the tracer.
+// Drops gyre's copies of file descriptors (tracee/descriptor_copies.h) just before a process closes the originals, so
+// that the kernel closes each file at the same moment as without gyre. One thread: the tracer.
 #pragma once
 
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {
 
-// Before the thread is let run, with that signal or 0: drops the copies of what it may close before its next stop.
+// Call before resuming the thread with `signal` (or 0). Drops the copies of the file descriptors that the thread may
+// close before its next ptrace stop.
 void DropCopiesBeforeRun(const Thread& thread, int signal);
-// For a process that may be killed at a moment that no stop of its own announces: none are kept from now on.
+// Stops keeping copies for a process that may be killed without a preceding ptrace stop.
 void KeepNoCopies(Process& process);
 
 }  // namespace gyre

@@ -1,11 +1,11 @@
-// Go's threads poll without waiting each time that they look for work, and read a socket until it is empty; then they
-// block by themselves. So a few such polls do not end a turn.
+// Go's threads make a non-blocking poll whenever they look for work, and read a socket until it is empty. Then they
+// block anyway, so a few such polls do not end a turn.
 //
-// Its monitor thread (sysmon) sleeps for 20 us between two looks at the others, up to 10 ms if it finds nothing. What
-// cannot wait that long is a thread that blocks in a call of the program's: it holds one of the runtime's processors
-// until the monitor takes that back. The runtime's own waits hold none.
+// The monitor thread (sysmon) sleeps for 20 us between checks, or up to 10 ms if it finds nothing. Only a thread that
+// blocks in one of the program's system calls cannot wait that long: it holds a runtime processor (P) until the monitor
+// takes the P back. The runtime's own waits hold no P.
 //
-// Neither holds where the order of threads is explored: each turn and each look is a chance for another order.
+// Both shortcuts are off when thread orders are explored, because each turn and each check can produce another order.
 #include "sim/host/calls/go_runtime.h"
 
 #include <linux/futex.h>
@@ -18,7 +18,7 @@ namespace gyre {
 namespace {
 
 constexpr uint32_t kFreePolls = 8;
-constexpr int64_t kMonitorSleep = 20'000;  // what it asks for; the runtime's other threads sleep for less or more
+constexpr int64_t kMonitorSleep = 20'000;  // ns; no other runtime thread sleeps for exactly this long
 constexpr int64_t kUntilLook = 70'000;  // the monitor's shortest sleep, with the kernel's slack
 
 bool HoldsProcessor(const Thread& thread) {

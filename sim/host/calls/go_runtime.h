@@ -1,4 +1,5 @@
-// Rules for programs with Go's runtime, whose habits would otherwise cost most of their stops. One thread: the tracer.
+// Special cases for the Go runtime, which would otherwise cause most of a Go program's ptrace stops. One thread: the
+// tracer.
 #pragma once
 
 #include <cstdint>
@@ -7,14 +8,14 @@
 
 namespace gyre {
 
-// How many polls without result the thread may make in a turn before one of them ends it.
+// The number of empty polls that the thread may make in a turn before an empty poll ends the turn.
 uint32_t FreePollsOf(const NodeState& node, const Thread& thread);
 
-// Whether the call, a nanosleep of so many ns, is one of the runtime's monitor thread that has nothing to look after.
-// Then it rests: it sleeps for kMonitorRest, unless it is alerted.
+// Whether this nanosleep of `asked` ns comes from the runtime's monitor thread while it has nothing to do. If so, the
+// monitor sleeps for kMonitorRest, unless AlertMonitor wakes it.
 bool MayMonitorRest(const Call& call, int64_t asked);
 inline constexpr int64_t kMonitorRest = 10'000'000;
-// The thread has just been held: a monitor that rests is woken soon, if that is a case for it.
+// Call when a thread has just blocked. Wakes a resting monitor soon, if the thread holds a runtime processor (P).
 void AlertMonitor(NodeState& node, const Thread& held);
 
 }  // namespace gyre

@@ -1,14 +1,15 @@
-// Most stops change nothing in who runs: a read, write or poll that does not block, a futex wake, the setting of a
-// timer, the loader's calls about a library. Such a stop costs ten times the call. So these calls are led through a
-// handler of ours inside the program (arch/handler_code.cc), whose own calls the filter lets pass.
+// Most ptrace stops do not change which thread runs: a read, write or poll that does not block, a futex wake, setting a
+// timer, or the loader's calls for a library. Such a stop costs ten times as much as the call. So these calls go
+// through a fast path inside the program (arch/handler_code.cc), whose own system calls the seccomp filter allows.
 //
-// The run must be the same with and without it. Before a thread runs, the desk (arch/call_desk.h) is told up to where
-// no decision of the scheduler's can fall: how many calls, how many empty polls, until which instant. The handler keeps
-// within that, and notes each call. At the next stop the notes are digested, and futex waiters are woken, in the order
-// in which it would have happened. No other thread has run meanwhile, so nobody can tell.
+// A run must be identical with and without the fast path. Before a thread runs, gyre writes limits to the shared state
+// (arch/call_desk.h): how many calls, how many empty polls, and until which instant. The scheduler has no decision to
+// make within these limits. The fast path stays within them, and records each call. At the next stop, gyre digests the
+// records and wakes futex waiters in the original order. No other thread has run meanwhile, so the delay is not
+// observable.
 //
-// The desk stays closed wherever a call would take more than the plain way, and in the second run of a double check,
-// which thereby tests all of this.
+// The fast path is disabled wherever a call needs special handling. It is also disabled in the second run of a double
+// check, which therefore tests all of this.
 #include "sim/host/calls/handled_calls.h"
 
 #include <fcntl.h>
@@ -47,7 +48,7 @@ bool NeedsStops(const NodeState& node, const Process& process) {
          node.kernel_signals || process.has_signalfd || process.has_own_filter;
 }
 
-// Whether the handler takes calls like this one, as far as their arguments show it.
+// Whether the fast path may handle this call, judging by its arguments.
 bool MayBeHandled(const Call& call) {
   const int fd = static_cast<int>(call.args[0]);
   switch (call.nr) {
@@ -80,7 +81,7 @@ void ShowOpened(NodeState& node, const Process& process, const std::optional<str
   opened->inode = status->st_ino;
   opened->read = status->st_atim;
   opened->changed = status->st_ctim;
-  // Where memory is limited, each mapping stops, at the gate too.
+  // With a memory limit, every mmap stops, even through the gate.
   if (node.spec->limits.memory_bytes != 0) return;
   const auto code = node.plain_code.find({status->st_dev, status->st_ino});
   if (code == node.plain_code.end() || code->second.changed != FromTimespec(status->st_ctim)) return;
@@ -88,14 +89,14 @@ void ShowOpened(NodeState& node, const Process& process, const std::optional<str
   opened->code_length = code->second.length;
 }
 
-// False if they are too many, or one waits at several futexes.
+// Returns false if there are too many waiters, or a thread waits on several futexes.
 bool ListWaiters(const NodeState& node, const Process& process, CallDesk* desk) {
   uint32_t count = 0;
   for (const FutexWait* wait : node.futex_queue) {
     const std::optional<FutexKey> key = OnlyKeyOf(*wait);
     if (!key.has_value()) return false;
     if (key->device != 0 || key->space != process.address_space) continue;
-    if (count == CallDesk::kMostWaiters) return false;
+    if (count == CallDesk::kMaxWaiters) return false;
     desk->waiters[count++] = key->address;
   }
   desk->waiter_count = count;
@@ -134,7 +135,7 @@ Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
 
 void ConsiderDetour(Call& call) {
   const Process& process = *call.thread.process;
-  // Where threads are preempted after so many instructions, those of a detour would count.
+  // If threads are preempted by instruction count, a detour's instructions would change the schedule.
   if (call.node.config->choose != nullptr || process.clock_page == nullptr) return;
   if (!process.has_own_filter && MayBeHandled(call)) CountNeedlessStop(call);
 }
@@ -143,19 +144,19 @@ void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
   const Process& process = *thread.process;
   const std::optional<struct stat> opened = std::exchange(thread.opened, std::nullopt);
   CallDesk* desk = DeskOf(process);
-  // A thread is left inside only if it had to give way by the wall clock, in a run that is leaky for it.
+  // A thread is left inside the fast path only if it was preempted by the wall clock, which makes the run leaky.
   if (desk == nullptr || desk->state != CallDesk::State::kClosed || NeedsStops(node, process)) return;
-  desk->digested_left = static_cast<uint32_t>(std::min<uint64_t>(digested_left, CallDesk::kMostCalls));
+  desk->digested_left = static_cast<uint32_t>(std::min<uint64_t>(digested_left, CallDesk::kMaxCalls));
   desk->empty_polls_left = static_cast<uint32_t>(std::min<uint64_t>(thread.free_polls, node.clock.PlainEmptyPolls()));
   desk->others_wait = !node.run_queue.empty() || node.probe_needed;
   desk->starts = node.clock.may_be_cheap();
   desk->may_use_sockets = node.network == nullptr || node.network->lost.empty();
   desk->may_name_sockets = node.names_at_send;
-  const bool may_get_busy = thread.busy_polls + CallDesk::kMostCalls >= VirtualClock::kPollsUntilBusy;
+  const bool may_get_busy = thread.busy_polls + CallDesk::kMaxCalls >= VirtualClock::kPollsUntilBusy;
   desk->may_poll = !process.polled_stdin && !HasTimerfdsToShow(node) && !may_get_busy;
   desk->may_wake = ListWaiters(node, process, desk);
   desk->may_read_files = node.disk == nullptr || node.disk->fault() != DiskFault::kReadError;
-  // Before Linux 6.10 a watcher would be told of the handler's look at a file.
+  // Before Linux 6.10, the fast path's probe of a file would trigger an inotify event.
   desk->may_search = thread.searches > 0 && !process.changed_root && !node.has_inotify;
   desk->may_list = node.private_files && !node.has_inotify && node.listings.empty();
   desk->has_machines_usr = HasMachinesUsr(node, process);
@@ -182,7 +183,7 @@ uint64_t CloseDesk(NodeState& node, Thread& thread) {
     node.seen_wait = {.stop = node.stops + 1, .turn = node.turns, .timeout = desk->futex_wait.timeout};
   }
   if (desk->state == CallDesk::State::kOpen) desk->state = CallDesk::State::kClosed;
-  const uint32_t count = std::min(std::exchange(desk->call_count, 0), CallDesk::kMostCalls);
+  const uint32_t count = std::min(std::exchange(desk->call_count, 0), CallDesk::kMaxCalls);
   uint64_t digested = 0;
   for (uint32_t i = 0; i < count; ++i) {
     const HandledCall call = desk->calls[i];

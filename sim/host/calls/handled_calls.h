@@ -1,4 +1,4 @@
-// Calls that a program's handler makes without a stop. One thread: the tracer.
+// System calls that a program's in-process fast path makes without a ptrace stop. One thread: the tracer.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +7,15 @@
 
 namespace gyre {
 
-// At the stop before a call: has later ones from that place go through the handler, once that pays.
+// Call at the ptrace stop before a system call. Redirects later calls from that site through the fast path, once that
+// is worthwhile.
 void ConsiderDetour(Call& call);
-// Just before the thread runs: tells the handler what it may do. `digested_left`: how many more digested calls the
-// thread's turn has. REQUIRES: it is neither stepped nor stopped at the exit of a call.
+// Enables the fast path and sets its limits, just before the thread runs. `digested_left` is the number of digested
+// calls left in the thread's turn.
+// REQUIRES: the thread is neither single-stepped nor stopped at the exit of a system call.
 void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left);
-// When its run has ended, before all else: gives effect to what the handler has done. Returns how many digested calls
-// that were.
+// Call first when the thread has stopped. Applies the calls that the fast path has handled, and returns how many of
+// them were digested.
 uint64_t CloseDesk(NodeState& node, Thread& thread);
 
 }  // namespace gyre

@@ -29,7 +29,7 @@ constexpr int kNone = -1;
 enum class Effect : uint8_t {
   kStatus,    // moves the ctime
   kContent,   // moves the mtime too
-  kUnlinks,   // moves the ctime, and needs no right to the file itself
+  kUnlinks,   // moves the ctime, and needs no permission on the file itself
   kAsksOnly,  // changes nothing, but its result depends on the owner
 };
 
@@ -108,7 +108,7 @@ void WatchOperands(Call& call) {
   }
 }
 
-// Disk faults and a user's command have rules for some of these calls. Their rows come later in the table.
+// Disk faults and user commands have rules for some of these calls. Their rows come later in the table.
 Outcome ApplyOtherRule(Call& call) {
   const NodeState& node = call.node;
   for (const CallRow* row = FindCall(call.nr); row != CallRows().end(); ++row) {
@@ -141,7 +141,7 @@ TimesArgument TimesOf(uint64_t nr) {
   return {2, TimeForm::kNanoseconds};
 }
 
-// The program names times of its own clock.
+// Times that the program passes are virtual times.
 void NoteGivenTimes(Call& call, TimeForm form, uint64_t address) {
   int64_t words[4] = {};
   const bool is_short = form == TimeForm::kSeconds;
@@ -149,12 +149,12 @@ void NoteGivenTimes(Call& call, TimeForm form, uint64_t address) {
   for (size_t i = 0; i < 2; ++i) {
     const int64_t fraction = is_short ? 0 : words[2 * i + 1] % kSecond * (form == TimeForm::kMicroseconds ? 1000 : 1);
     const int64_t seconds = words[is_short ? i : 2 * i];
-    constexpr int64_t kMostSeconds = kNever / kSecond - 1000;
-    if (seconds > -kMostSeconds && seconds < kMostSeconds) NoteVirtualTime(call.node, seconds * kSecond + fraction);
+    constexpr int64_t kMaxSeconds = kNever / kSecond - 1000;
+    if (seconds > -kMaxSeconds && seconds < kMaxSeconds) NoteVirtualTime(call.node, seconds * kSecond + fraction);
   }
 }
 
-// "Now" is spelled out as the virtual now, below the stack's red zone, for the duration of the call.
+// Replaces "now" with the virtual time, which is stored below the stack's red zone for the duration of the call.
 Outcome WithVirtualNow(Call& call) {
   const TimesArgument argument = TimesOf(call.nr);
   const uint64_t given = call.args[argument.slot];

@@ -1,4 +1,4 @@
-// Directory listings, with the node's own inode numbers and in an order that does not follow from the machine's file
+// Directory listings, with the node's own inode numbers and in an order that does not depend on the machine's file
 // system. getdents(2).
 #include <dirent.h>
 #include <linux/magic.h>
@@ -68,8 +68,8 @@ bool Rename(Entry* entry, const std::string& name) {
   return true;
 }
 
-// A piece of a listing of /proc, or of the threads of a process, where no namespace hides the machine's: the node's own
-// by their made ids, in the order of these, and no others.
+// Filters part of a listing of /proc, or of a process's threads, when there is no pid namespace. Keeps only the node's
+// own processes, renamed to their virtual ids and sorted by id.
 std::string OwnIdsOnly(const NodeState& node, const std::vector<Entry>& entries) {
   std::vector<Entry> others;
   std::map<int, Entry> own;
@@ -82,7 +82,7 @@ std::string OwnIdsOnly(const NodeState& node, const std::vector<Entry>& entries)
     }
   }
   for (auto& [made, entry] : own) others.push_back(std::move(entry));
-  // Nothing at all would be the end of the listing.
+  // An empty result would mean the end of the listing.
   if (others.empty() && Rename(&others.emplace_back(entries.front()), ".")) others.back().inode = 1;
   std::string sealed;
   for (const Entry& entry : others) AppendEntry(entry, entry.offset, &sealed);
@@ -103,8 +103,8 @@ std::string NameOfEntry(const std::string& directory, const std::string& entry) 
   return entry == ".." ? directory.substr(0, directory.rfind('/')) : absl::StrCat(directory, "/", entry);
 }
 
-// A directory of the node's volume lists its files in an order that follows from what was done to it; others, in one
-// of the machine's file system, so what one call returns is sorted by name there. Offsets keep their places.
+// On the node's volume, the order of a listing depends only on the node's actions. Elsewhere it depends on the
+// machine's file system, so the entries of each call are sorted by name. Offsets keep their positions.
 void SealListing(Call& call) {
   NodeState& node = call.node;
   const int fd = static_cast<int>(call.args[0]);
@@ -151,7 +151,8 @@ int64_t Cursor(uint32_t id, size_t index) {
 }
 bool IsCursor(int64_t position) { return position >= kFirstCursor && position < Cursor(kListingIds, 0); }
 
-// Leaves the descriptor at the directory's end. Returns nullopt on an error, and if cursors cannot count the entries.
+// Leaves the file descriptor at the directory's end. Returns nullopt on an error, and if cursors cannot count the
+// entries.
 std::optional<std::vector<Entry>> ReadSorted(int directory) {
   if (lseek(directory, 0, SEEK_SET) != 0) return std::nullopt;
   std::string bytes;
@@ -165,7 +166,7 @@ std::optional<std::vector<Entry>> ReadSorted(int directory) {
     lseek(directory, 0, SEEK_SET);
     return std::nullopt;
   }
-  // The kernel leaves the padding behind a name as it was.
+  // The kernel does not clear the padding after a name.
   for (Entry& entry : entries) Rename(&entry, std::string(NameOf(entry)));
   std::sort(entries.begin(), entries.end(), ByName);
   return entries;

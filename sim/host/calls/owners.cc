@@ -1,5 +1,5 @@
-// Calls that name a user or a group. A user's command has only the user's own ids in its namespace, and the kernel
-// takes all others for invalid: user_namespaces(7). Outside of it they are valid, and forbidden.
+// System calls that take a user or group id. A user command's namespace maps only the user's own ids, so the kernel
+// rejects all other ids with EINVAL: user_namespaces(7). Outside the namespace, the error would be EPERM.
 #include <unistd.h>
 
 #include <cerrno>

@@ -1,4 +1,4 @@
-// The answer to a stat, before it is made. One thread: the tracer.
+// Predicts the result of a stat before the call is made. One thread: the tracer.
 #pragma once
 
 #include <sys/stat.h>
@@ -9,12 +9,12 @@
 
 namespace gyre {
 
-// The way that an fstat would take, of the file that has this status for us; kStop if it would change the
-// node's state. With kAnswer, `answer` is what the node gets.
+// How gyre would handle an fstat of the file whose real status is `status`. Returns kStop if the fstat would change the
+// node's state. With kAnswer, `answer` is the result that the node gets.
 OpenedFile::Fstat ForeseeFstat(NodeState& node, const Process& process, const struct stat& status, struct stat* answer);
-// The file that a path of the node leads to; invalid if it cannot be one of its private files.
+// Opens the file at a path of the node. Invalid if the file cannot be one of the node's private files.
 ScopedFd FileAt(Call& call, int dirfd, const std::string& path, bool follow);
-// Whether a stat of a path below /usr passes untouched, but for that of an index.
+// Whether a stat below /usr returns the kernel's result unchanged, except for index files.
 bool HasMachinesUsr(const NodeState& node, const Process& process);
 
 }  // namespace gyre

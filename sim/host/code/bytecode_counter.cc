@@ -1,12 +1,12 @@
-// Virtual machines rarely offer a counter of instructions, and single steps are a thousand times too slow to be one.
-// But CPython goes from each bytecode to the next through a table of 256 addresses within its loop (computed gotos).
-// Its entries are redirected to code that counts and jumps on. No instruction of the interpreter is changed, and
-// nothing depends on the numbers of opcodes or the layout of a version.
+// Virtual machines rarely offer an instruction counter, and single-stepping is a thousand times too slow to replace
+// one. But CPython's interpreter loop dispatches each bytecode through a table of 256 addresses (computed gotos). gyre
+// redirects the table's entries to code that counts and then jumps to the original target. No instruction of the
+// interpreter changes, and nothing depends on opcode numbers or on a version's layout.
 //
-// The table has no symbol. It is the window of 256 addresses of code that has the most different ones within the loop.
-// Entries that lead elsewhere, to opcodes that the compiler took for rare and moved away, stay as they are.
+// The table has no symbol. It is found as the window of 256 code addresses with the most distinct targets inside the
+// loop. Entries that point outside the loop, to opcodes that the compiler moved away as cold, are left unchanged.
 //
-// Left out: interpreters that dispatch by tail calls (an option of 3.14), which have no such table.
+// Not supported: interpreters that dispatch by tail calls (an option in 3.14), which have no such table.
 #include "sim/host/code/bytecode_counter.h"
 
 #include <sys/mman.h>
@@ -25,8 +25,8 @@ namespace gyre {
 namespace {
 
 constexpr size_t kOpcodes = 256;
-constexpr size_t kFewestTargets = 32;  // different ones within the loop: more than any other of its tables has
-// Beside the clock's page (vdso_page.cc), far from where the kernel puts anything.
+constexpr size_t kMinTargets = 32;  // distinct targets in the loop; more than any other table has
+// Next to the clock page (vdso_page.cc), far from where the kernel puts anything.
 constexpr uint64_t kJumpsAddress = 0x600000100000;
 constexpr uint64_t kJumpsBytes = kOpcodes * kCountingJumpBytes;
 constexpr uint64_t kCounterAddress = 0x600000200000;
@@ -45,13 +45,13 @@ std::optional<DispatchTable> FindDispatchTable(pid_t pid, const PythonRuntime& r
     return runtime.loop >= mapping.start && runtime.loop < mapping.end;
   });
   std::optional<DispatchTable> table;
-  size_t most = kFewestTargets - 1;
+  size_t most = kMinTargets - 1;
   for (const Mapping& mapping : runtime.mappings) {
     if (mapping.writable || mapping.executable) continue;
     std::vector<uint64_t> words((mapping.end - mapping.start) / sizeof(uint64_t));
     if (!ReadMemory(pid, mapping.start, words.data(), mapping.end - mapping.start)) continue;
     size_t in_row = 0;
-    size_t in_loop = 0;  // of the last kOpcodes of these
+    size_t in_loop = 0;  // among the last kOpcodes words
     for (size_t i = 0; i < words.size(); ++i) {
       if (words[i] < code->start || words[i] >= code->end) {
         in_row = in_loop = 0;

@@ -1,6 +1,6 @@
-// A stop shows where a call is made, so no code is searched, and a program that makes few calls pays nothing. The pages
-// lie where the kernel puts nothing, and /proc does not list them (files/sealed_files.cc): no program can tell when
-// they come.
+// A ptrace stop reveals the call site, so no code is scanned, and a program that makes few calls pays nothing. The new
+// pages are at addresses that the kernel does not use, and /proc does not list them (files/sealed_files.cc). A program
+// therefore cannot observe when they are mapped.
 #include "sim/host/code/handler_planting.h"
 
 #include <sys/mman.h>
@@ -18,10 +18,10 @@
 namespace gyre {
 namespace {
 
-// The handler and its first detour cost about as much as ten stops, each further detour as much as two.
+// The fast path and its first detour cost about as much as ten stops, each further detour as much as two.
 constexpr uint32_t kStopsUntilHandler = 16;
 constexpr uint32_t kStopsUntilDetour = 2;
-// How far below the program its island lies: neither heap nor stack grows there.
+// The distance from the program down to its island. Neither the heap nor the stack grows there.
 constexpr uint64_t kBelowProgram = 0x10000;
 
 bool MapCode(Thread& thread, uint64_t address, size_t size) {
@@ -52,7 +52,7 @@ std::vector<Detours::Island> IslandsOf(pid_t pid) {
 }
 
 // Code that the program writes itself may be moved, or shared with others.
-bool IsOfFile(const Process& process, uint64_t address) {
+bool IsFileBacked(const Process& process, uint64_t address) {
   if (!process.code_changes_unseen) return true;
   const std::vector<Mapping> found = ReadMappings(process.pid, address, address + 1);
   return !found.empty() && found[0].inode != 0 && !found[0].shared && !found[0].writable;
@@ -71,12 +71,12 @@ void PlantDetour(Call& call, uint64_t address) {
   for (Detours::Island& island : detours.islands) {
     const std::vector<CodePatch> patches = DetourOf({address, call.nr, code}, island.address + island.used);
     if (patches.empty() || island.used + patches[0].bytes.size() > PageSize()) continue;
-    if (!IsOfFile(*call.thread.process, address)) return;
+    if (!IsFileBacked(*call.thread.process, address)) return;
     const ScopedFd memory = OpenMemory(call.pid());
     detours.has_handler = detours.has_handler || (memory.valid() && PlantHandler(call.thread, memory));
     if (!detours.has_handler || (island.used == 0 && !MapCode(call.thread, island.address, PageSize()))) return;
     island.used += patches[0].bytes.size();
-    // Each patch is reached only by those after it.
+    // A patch becomes reachable only through later patches, so a partial write is safe.
     for (const CodePatch& patch : patches) {
       if (!WriteCode(memory, patch.address, patch.bytes.data(), patch.bytes.size())) break;
     }

@@ -1,4 +1,4 @@
-// Puts the handler (arch/call_handler.h) into a program, and leads its calls there, place by place. One thread: the
+// Installs the fast path (arch/call_handler.h) in a program, and redirects call sites to it one by one. One thread: the
 // tracer.
 #pragma once
 
@@ -6,8 +6,9 @@
 
 namespace gyre {
 
-// Counts a stop that the handler might have spared. A place that makes several gets a detour, if its code is as
-// expected. REQUIRES: the thread is stopped before the call.
+// Counts a ptrace stop that the fast path might have avoided. A call site with several such stops gets a detour, if its
+// code has a known form.
+// REQUIRES: the thread is stopped before the call.
 void CountNeedlessStop(Call& call);
 
 }  // namespace gyre

@@ -20,7 +20,7 @@ inline constexpr uint64_t kCgroupInodes = 97;
 
 // Whether the container has a limit that Docker would set in a cgroup. Other containers have no cgroup files.
 bool HasCgroup(const std::optional<Container>& container);
-// The files of kCgroupDirectory, in the format of cgroup v2. `cpus`: the number of processors that the node sees.
+// The files of kCgroupDirectory, in the format of cgroup v2. `cpus`: the number of CPUs that the node sees.
 std::vector<ProcessorFile> CgroupFiles(const ContainerLimits& limits, uint32_t cpus);
 // The content of a file of /proc that shows the container's cgroup or one of its sysctls; nullopt for other files.
 // `name` has "/proc/#/" for the directory of a process.

@@ -9,7 +9,7 @@ namespace {
 
 constexpr off_t kBlockBytes = 4096;
 
-// In units of 512 bytes, of a file without holes. How many it really takes, the file system decides when it writes the
+// The number of 512-byte blocks in a file without holes. The real number depends on when the file system writes the
 // file back.
 blkcnt_t BlocksOf(off_t size) { return (size + kBlockBytes - 1) / kBlockBytes * (kBlockBytes / 512); }
 
@@ -51,7 +51,7 @@ void SealTimes(NodeState& node, const Process& process, const FileStatus& real, 
   sealed->birth = looks_untouched ? modified : shown(real.birth, known.born);
 }
 
-// A file of /proc is as old as the node. The root's links count the machine's processes.
+// A file in /proc is as old as the node. The link count of /proc itself would reveal the machine's process count.
 void SealProcFile(const NodeState& node, const std::string& name, FileStatus* sealed) {
   struct stat& status = sealed->fields;
   status.st_ino = NumberInProc(name);

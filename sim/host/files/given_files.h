@@ -1,4 +1,4 @@
-// Files that a node is given: copies in its working directory, made before its program begins. One thread.
+// Copies the files of --files into a node's working directory before its program starts. One thread.
 #pragma once
 
 #include <string>
@@ -8,9 +8,9 @@
 
 namespace gyre {
 
-// Copies the files and folders of the node's spec into `directory`, each under the last part of its path, and notes
-// them as used. Links are followed. Of their modes only remains whether they can be executed, so that the caller's
-// umask does not reach a run.
+// Copies the files and directories of the node's spec into `directory`, each under its base name, and records them as
+// inputs. Follows symbolic links. Keeps only the executable bit of each mode, so that the caller's umask cannot affect
+// a run.
 absl::Status CopyGivenFiles(NodeState& node, const std::string& directory);
 
 }  // namespace gyre

@@ -16,7 +16,7 @@ namespace gyre {
 namespace {
 
 constexpr int64_t kMinute = 60 * kSecond;
-// Maps 15 years into one minute, and keeps times apart that differ by 9 ms.
+// Maps 15 years into one minute, and keeps times distinct if they differ by 9 ms.
 constexpr int64_t kFutureCompression = int64_t{1} << 23;
 
 // As in /proc/PID/comm.
@@ -50,7 +50,8 @@ void FindRole(NodeState& node, int file, const struct stat& status) {
 int64_t TimeFromBefore(NodeState& node, const Process& process, const struct stat& status) {
   const int64_t real = FromTimespec(status.st_mtim);
   const int64_t sealed = node.file_clock->project_time;
-  // A replay has the date of its first run. A later checkout must not lie in its future, or make never finishes.
+  // A replay has the date of its first run. A later checkout must not appear to be in the future, or make never
+  // finishes.
   if (process.is_build_tool) return real <= sealed ? real : sealed + (real - sealed) / kFutureCompression;
   if (!node.project_devices.contains(status.st_dev)) return real;
   const FileRole role = FileOf(node, status).role;

@@ -24,7 +24,8 @@ namespace gyre {
 int64_t ProjectTime(int64_t date);
 // Whether the program that the process has just executed decides by modification times what to build.
 bool IsBuildTool(const Process& process);
-// Sets PrivateFile::role, if the file is a project's. `file`: a descriptor of ours. `status` is the kernel's.
+// Sets PrivateFile::role, if the file is a project's. `file`: a file descriptor in gyre's process. `status` is the
+// kernel's.
 void FindRole(NodeState& node, int file, const struct stat& status);
 // The modification time to report for a private file, whose time from before the run is in `status`.
 int64_t TimeFromBefore(NodeState& node, const Process& process, const struct stat& status);

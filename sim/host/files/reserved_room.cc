@@ -17,8 +17,8 @@
 namespace gyre {
 namespace {
 
-constexpr uint64_t kFewestBytes = 1 << 20;  // of a range: smaller ones are soon allocated
-constexpr size_t kMostRanges = 16;
+constexpr uint64_t kMinDeferredBytes = 1 << 20;  // smaller ranges are cheap to allocate immediately
+constexpr size_t kMaxRanges = 16;
 
 ScopedFd OpenAgain(int file, int flags) {
   return ScopedFd(open(absl::StrCat("/proc/self/fd/", file).c_str(), flags | O_CLOEXEC));
@@ -54,8 +54,8 @@ bool IsInUse(const NodeState& node, const struct stat& file) {
   return false;
 }
 
-// Forgets the ranges of files that are gone, or that were cut off before the range.
-void DropGone(NodeState& node) {
+// Forgets the ranges of files that were deleted, or truncated to before the range.
+void DropStaleRanges(NodeState& node) {
   std::erase_if(node.reserved, [&](const ReservedRange& range) {
     struct stat status {};
     if (fstat(range.file.get(), &status) != 0 || static_cast<uint64_t>(status.st_size) <= range.from) return true;
@@ -63,9 +63,9 @@ void DropGone(NodeState& node) {
   });
 }
 
-// Whether a quarter of the file's volume stays free after all ranges and so many bytes more. What was written into a
-// range counts twice, which errs on the safe side.
-bool HasPlenty(const NodeState& node, int file, uint64_t coming) {
+// Whether a quarter of the file's volume stays free after all ranges and `coming` more bytes. Data that was written
+// into a range counts twice, which errs on the safe side.
+bool HasSpareSpace(const NodeState& node, int file, uint64_t coming) {
   struct statfs volume {};
   if (fstatfs(file, &volume) != 0 || volume.f_type != TMPFS_MAGIC) return false;
   const auto block = static_cast<uint64_t>(volume.f_bsize);
@@ -75,7 +75,7 @@ bool HasPlenty(const NodeState& node, int file, uint64_t coming) {
   return needed <= free && coming <= free - needed;
 }
 
-// As far as the file still reaches. Its times stay.
+// Allocates the part of the range that is still inside the file. Preserves the file's times.
 void Allocate(const ReservedRange& range) {
   const ScopedFd file = OpenAgain(range.file.get(), O_WRONLY);
   struct stat status {};
@@ -94,14 +94,14 @@ void Allocate(const ReservedRange& range) {
 bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
   struct stat status {};
   const bool on_volume = fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_dev == node.volume_device;
-  const bool is_large = to > from && to - from >= kFewestBytes;
-  if (is_large) DropGone(node);
-  const bool may_wait = on_volume && is_large && node.reserved.size() < kMostRanges;
-  if (may_wait && HasPlenty(node, file, NewBytes(node, status, from, to))) return true;
+  const bool is_large = to > from && to - from >= kMinDeferredBytes;
+  if (is_large) DropStaleRanges(node);
+  const bool may_wait = on_volume && is_large && node.reserved.size() < kMaxRanges;
+  if (may_wait && HasSpareSpace(node, file, NewBytes(node, status, from, to))) return true;
   if (is_large) {
     AllocateReserved(node);
   } else {
-    AllocateIfShort(node, kFewestBytes);
+    AllocateIfShort(node, kMinDeferredBytes);
   }
   return false;
 }
@@ -120,11 +120,11 @@ void AllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
 }
 
 void AllocateIfShort(NodeState& node, uint64_t coming) {
-  if (!node.reserved.empty() && !HasPlenty(node, node.reserved.front().file.get(), coming)) AllocateReserved(node);
+  if (!node.reserved.empty() && !HasSpareSpace(node, node.reserved.front().file.get(), coming)) AllocateReserved(node);
 }
 
 void AllocateReserved(NodeState& node) {
-  DropGone(node);
+  DropStaleRanges(node);
   for (const ReservedRange& range : std::exchange(node.reserved, {})) Allocate(range);
 }
 

@@ -1,9 +1,9 @@
-// Room that a node reserves in its files. Its volume is in memory, where fallocate(2) takes each page at once: for the
-// empty logs of a database that would be a quarter of its start. So large ranges are only noted while the volume is far
-// from full, and get their pages before the node could tell. One thread: the tracer.
+// Defers a node's fallocate(2) calls. Its volume is in memory, where fallocate allocates every page immediately. For a
+// database's empty logs, that would take a quarter of its startup time. So while the volume is far from full, large
+// ranges are only recorded. They get their pages before the node could observe the difference. One thread: the tracer.
 //
-// Left out: writes that do not stop (pwrite, mappings) are seen at the next step. More than a quarter of the volume of
-// them within one step may take the room that was reserved.
+// Limitation: writes without a ptrace stop (pwrite, mappings) are seen only at the next step. If they fill more than a
+// quarter of the volume in one step, they may use the reserved space.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +12,12 @@
 
 namespace gyre {
 
-// Whether the range of the file, a descriptor of ours, may go without its pages for now. If not, the others get
-// theirs where that matters.
+// Whether allocating this range can be deferred. If not, allocates the other deferred ranges as needed. `file` is a
+// file descriptor in gyre's process.
 bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to);
-// The node believes that the range has its pages.
+// Records the range as deferred. To the node, the range appears allocated.
 void AllocateLater(NodeState& node, int file, uint64_t from, uint64_t to);
-// Gives all ranges their pages if the volume could be nearly full once so many bytes more are written.
+// Allocates all deferred ranges if the volume could be nearly full after `coming` more bytes are written.
 void AllocateIfShort(NodeState& node, uint64_t coming);
 void AllocateReserved(NodeState& node);
 

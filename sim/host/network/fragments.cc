@@ -15,7 +15,7 @@ namespace {
 
 struct Fragment {
   size_t header_size = 0;  // of the whole packet
-  size_t offset = 0;       // of `data` behind that header
+  size_t offset = 0;       // of `data`, after that header
   bool is_last = false;
   uint8_t protocol = 0;
   std::string_view data;
@@ -28,7 +28,7 @@ Header HeaderAt(std::string_view packet, size_t offset = 0) {
   return header;
 }
 
-// Nothing for a whole packet.
+// Returns nullopt for an unfragmented packet.
 std::optional<Fragment> ParseFragment(std::string_view packet) {
   constexpr size_t kUnit = 8;  // bytes, of the offset in IPv4
   const auto ip = HeaderAt<iphdr>(packet);

@@ -1,5 +1,5 @@
-// Fragments: puts a datagram together that the sender's kernel has split, so that it travels as one packet. The
-// receiver's kernel would keep the part of a datagram for 30 s of real time. One thread.
+// Fragments: reassembles a datagram that the sender's kernel has fragmented, so that it travels as one packet.
+// Otherwise the receiver's kernel would keep a partial datagram for 30 s of real time. One thread.
 #pragma once
 
 #include <string>

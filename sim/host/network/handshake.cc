@@ -18,7 +18,7 @@
 namespace gyre {
 namespace {
 
-// A further round needs a stall of a second within the round before it.
+// Another round is needed only if gyre stalled for a second during the previous round.
 constexpr int kMaxRounds = 100;
 
 Segment Syn() {
@@ -52,9 +52,9 @@ void NodeNetwork::NoteSyn(FarEnd& end, const Segment& syn) {
   end.window_scale = syn.window_scale;
 }
 
-// A program of the peer's connects to one of the node's.
+// A program on the peer connects to a program on this node.
 void NodeNetwork::TakeSyn(const Packet& packet) {
-  if (by_id_.contains(packet.connection)) return;  // it was sent again before it was answered
+  if (by_id_.contains(packet.connection)) return;  // a retransmitted SYN
   const Ends ends{AddressOfNode(packet.src), packet.src_port, packet.dest_port, packet.six};
   if (const auto old = far_ends_.find(ends); old != far_ends_.end()) {
     WriteReset(old->second);
@@ -77,7 +77,7 @@ void NodeNetwork::TakeSyn(const Packet& packet) {
   Send(end, Packet::Kind::kAccept);
 }
 
-// Gives the listener its connection. False if nobody listens any more.
+// Hands the connection to the listener. Returns false if the listener is gone.
 bool NodeNetwork::FinishAccept(FarEnd& end) {
   for (int round = 0; round < kMaxRounds; ++round) {
     const std::optional<Segment> answer = AskListener(end);
@@ -110,12 +110,12 @@ void NodeNetwork::FinishConnect(FarEnd& end) {
     if (syn + 1 != renewed.end()) MarkStale(end.ends);
   }
   Send(end, Packet::Kind::kAck);
-  Write(end, Segment());  // only now the window is as large as it is
+  Write(end, Segment());  // only this segment announces the full window
   // The ACK of the handshake, or a reset if the program has closed the socket.
   if (!sent.empty() && !sent.back().syn) OnSegment(sent.back());
 }
 
-// A program connects. The kernel repeats its segment, by its own clock, until it is answered.
+// A program connects. The kernel retransmits the SYN by its own clock until it gets a response.
 void NodeNetwork::OnSyn(const Ends& ends, const Segment& segment) {
   const uint32_t peer = NodeAt(ends.address);
   if (peer >= nodes_ || peer == node_) return;

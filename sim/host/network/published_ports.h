@@ -25,7 +25,7 @@ bool MayBePublished(const NodeState& node, const sockaddr_storage& address);
 // that of the container. For a published UDP port it opens the relay.
 bool ReachPublished(NodeState& node, int socket, sockaddr_storage* address);
 
-// The addresses that the program sees of a socket that is connected to a published port. Nothing for other sockets.
+// The addresses that the program sees for a socket that is connected to a published port.
 struct PublishedEnds {
   sockaddr_storage own;
   sockaddr_storage peer;

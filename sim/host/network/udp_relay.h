@@ -1,5 +1,5 @@
 // UdpRelay: carries datagrams between a published UDP port on a node's localhost and the container that has it, as
-// Docker's proxy does. The program's datagrams reach a socket of gyre's, and replies come from that socket, so the
+// Docker's proxy does. The program's datagrams reach a socket that gyre owns, and replies come from that socket, so the
 // program sees only localhost. Owned by the node's network. One thread: the tracer.
 #pragma once
 

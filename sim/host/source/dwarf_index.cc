@@ -22,7 +22,7 @@ std::string WholePath(Dwarf_Die* unit, const char* file) {
   return file[0] == '/' || directory == nullptr ? file : absl::StrCat(directory, "/", file);
 }
 
-// The function, and those that were inlined into it at the address, the outermost first.
+// The function, and the functions that were inlined into it at the address, the outermost first.
 std::vector<Dwarf_Die> FunctionsAt(const Dwarf_Die& function, uint64_t address) {
   std::vector<Dwarf_Die> functions = {function};
   Dwarf_Die entry{};

@@ -18,7 +18,7 @@ class DwarfIndex {
   // `dwarf` is borrowed; nullptr: the file has none.
   explicit DwarfIndex(Dwarf* dwarf);
 
-  // The line of the instruction, then those from which it was inlined. `address` is as linked.
+  // The line of the instruction, then the call sites that it was inlined into. `address` is as linked.
   std::vector<SourceLine> LinesAt(uint64_t address);
 
  private:
@@ -29,7 +29,7 @@ class DwarfIndex {
   using Ranges = std::map<uint64_t, Range>;  // by their first addresses
 
   static void AddRanges(Dwarf_Die* entry, Ranges* ranges);
-  // nullptr if none holds the address.
+  // nullptr if no range contains the address.
   static Dwarf_Die* EntryAt(Ranges& ranges, uint64_t address);
   void AddFunctionsBelow(Dwarf_Die* parent);
 

@@ -99,7 +99,7 @@ SourceLine GoLines::LineAt(uint64_t address) const {
 bool GoLines::IsOfGo(const SourceLine& line) const {
   if (line.file.ends_with("_testmain.go")) return true;
   if (!root_.empty()) return line.file.starts_with(root_);
-  // Paths of modules begin with the name of a host.
+  // Module paths begin with a host name.
   return line.file.find('.') > line.file.find('/');
 }
 

@@ -1,5 +1,5 @@
-// GoLines: the section .gopclntab of a program by Go 1.18 or later, which maps addresses to functions and lines.
-// A view of bytes that the caller keeps alive; they may be anything. Any thread.
+// GoLines: the .gopclntab section of a program built by Go 1.18 or later, which maps addresses to functions and lines.
+// A view of untrusted bytes that the caller keeps alive. Any thread.
 #pragma once
 
 #include <cstdint>
@@ -16,9 +16,9 @@ class GoLines {
   // `text`: the address of the section .text, as linked. Nothing if the table has another format.
   static std::optional<GoLines> Parse(std::string_view table, uint64_t text);
 
-  // `address` is as linked. Without a file if no function holds it.
+  // `address` is as linked. The result has no file if no function contains the address.
   SourceLine LineAt(uint64_t address) const;
-  // Whether the line is of Go's runtime or its standard library.
+  // Whether the line is in Go's runtime or its standard library.
   bool IsOfGo(const SourceLine& line) const;
 
  private:
@@ -27,7 +27,7 @@ class GoLines {
   template <typename T>
   T Load(uint64_t offset) const;
   std::string_view Name(uint64_t offset) const;
-  // The value that a table of steps has `distance` bytes into its function; -1 for none.
+  // The value of a pc-value table at `distance` bytes into its function, or -1.
   int64_t ValueAt(uint64_t steps, uint64_t distance) const;
 
   std::string_view table_;
@@ -39,7 +39,7 @@ class GoLines {
   uint64_t files_ = 0;
   uint64_t steps_ = 0;
   uint64_t functions_ = 0;
-  std::string root_;  // what the files of the standard library begin with; empty after -trimpath
+  std::string root_;  // path prefix of the standard library; empty with -trimpath
 };
 
 }  // namespace gyre

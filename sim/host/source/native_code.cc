@@ -13,7 +13,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostFrames = 200;
+constexpr size_t kMaxFrames = 200;
 
 // Debug information is taken from the mapped files alone: libdw's own search may ask servers for it.
 const Dwfl_Callbacks kOnlyMappedFiles = {
@@ -44,7 +44,7 @@ const Dwfl_Thread_Callbacks kStoppedThread = {
     .detach = nullptr,
     .thread_detach = nullptr};
 
-// nullptr if the file has none of that name.
+// nullptr if the file has no section of that name.
 Elf_Scn* SectionOf(Elf* elf, std::string_view name, GElf_Shdr* header) {
   size_t names = 0;
   if (elf == nullptr || elf_getshdrstrndx(elf, &names) != 0) return nullptr;
@@ -100,8 +100,8 @@ std::vector<uint64_t> NativeCode::Stack(const Registers& registers) {
     Dwarf_Addr address = 0;
     bool is_exact = false;
     if (!dwfl_frame_pc(frame, &address, &is_exact)) return DWARF_CB_ABORT;
-    addresses.push_back(is_exact ? address : address - 1);  // a return address may be of the next line
-    return addresses.size() < kMostFrames ? DWARF_CB_OK : DWARF_CB_ABORT;
+    addresses.push_back(is_exact ? address : address - 1);  // a return address may belong to the next line
+    return addresses.size() < kMaxFrames ? DWARF_CB_OK : DWARF_CB_ABORT;
   };
   if (is_attached_) dwfl_getthread_frames(dwfl_, unwinding_.pid, add, &stack);
   return stack;

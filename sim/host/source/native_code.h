@@ -31,10 +31,10 @@ class NativeCode {
 
   // An address in each frame of the stopped thread that has these registers, the innermost first.
   std::vector<uint64_t> Stack(const Registers& registers);
-  // The line of the instruction, then those from which it was inlined. Empty without debug information, and within
-  // Go's own library.
+  // The line of the instruction, then the call sites that it was inlined into. Empty without debug information, and
+  // within Go's own library.
   std::vector<SourceLine> LinesAt(uint64_t address);
-  // Whether any mapped file says which lines its code has.
+  // Whether any mapped file has line information.
   bool has_lines() const { return has_lines_; }
 
   // The state of libdw's callbacks.
@@ -51,7 +51,7 @@ class NativeCode {
   Dwfl* dwfl_;
   std::set<uint64_t> modules_;  // by their first addresses
   std::map<Dwfl_Module*, GoLines> go_;
-  std::map<Dwfl_Module*, std::unique_ptr<DwarfIndex>> indexes_;  // made when they are first asked
+  std::map<Dwfl_Module*, std::unique_ptr<DwarfIndex>> indexes_;  // built on first use
   bool is_attached_ = false;
   bool has_lines_ = false;
 };

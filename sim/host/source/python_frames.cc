@@ -41,9 +41,9 @@ constexpr uint64_t kObjectLength = 16;
 constexpr uint64_t kBytesContent = 32;
 constexpr uint64_t kTextState = 32;
 
-// Bounds for memory that is not what it seems.
-constexpr int kLongestChain = 2000;
-constexpr uint64_t kLongestObject = 1 << 20;
+// Limits in case the memory is corrupt.
+constexpr int kMaxChainLength = 2000;
+constexpr uint64_t kMaxObjectLength = 1 << 20;
 
 class Interpreter {
  public:
@@ -52,7 +52,7 @@ class Interpreter {
   // The innermost frame of the thread with this id; 0 if it has none.
   uint64_t FrameOf(uint64_t runtime, int thread_id) const {
     uint64_t state = Word(Word(runtime + layout_.interpreters) + layout_.threads);
-    for (int i = 0; state != 0 && i < kLongestChain; ++i, state = Word(state + kNextThread)) {
+    for (int i = 0; state != 0 && i < kMaxChainLength; ++i, state = Word(state + kNextThread)) {
       if (Word(state + layout_.thread_id) != static_cast<uint64_t>(thread_id)) continue;
       const uint64_t frame = Word(state + layout_.frame);
       return layout_.in_cframe.has_value() ? Word(frame + *layout_.in_cframe) : frame;
@@ -61,7 +61,7 @@ class Interpreter {
   }
   uint64_t CallerOf(uint64_t frame) const { return Word(frame + layout_.caller); }
 
-  // Without a file for the frames that the interpreter puts between C and Python.
+  // The result has no file for the shim frames that the interpreter puts between C and Python.
   SourceLine LineOf(uint64_t frame) const {
     const uint64_t code = Word(frame + layout_.code) & ~uint64_t{3};  // 3.14 tags its references
     const auto offset = static_cast<int64_t>(Word(frame + kFrameInstruction) - code - layout_.bytecodes);
@@ -79,7 +79,7 @@ class Interpreter {
     return ReadValue(pid_, address, &word) ? word : 0;
   }
   std::string Bytes(uint64_t object, uint64_t content, uint64_t width = 1) const {
-    std::string bytes(std::min(Word(object + kObjectLength), kLongestObject) * width, '\0');
+    std::string bytes(std::min(Word(object + kObjectLength), kMaxObjectLength) * width, '\0');
     return ReadMemory(pid_, object + content, bytes.data(), bytes.size()) ? bytes : "";
   }
 
@@ -99,10 +99,11 @@ class Interpreter {
     return text;
   }
 
-  // How many lines after the first one the bytecode at `index` stands. An entry of the table begins with a byte whose
-  // highest bit is set: its form in the next four, and how many bytecodes it covers, less one, in the lowest three.
+  // The line of the bytecode at `index`, relative to the first line. A table entry begins with a byte whose highest bit
+  // is set. The next four bits are the entry's form. The lowest three are the number of bytecodes that it covers, minus
+  // one.
   static int64_t LinesUpTo(const std::string& table, int64_t index) {
-    constexpr int kOneLine = 10;  // and the next two: so many lines on
+    constexpr int kOneLine = 10;  // this form and the next two advance by 0, 1 and 2 lines
     constexpr int kNoColumns = 13;
     constexpr int kLong = 14;
     int64_t lines = 0;
@@ -140,7 +141,7 @@ std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread&
   const Interpreter interpreter(pid, *layout);
   std::vector<SourceLine> lines;
   uint64_t frame = interpreter.FrameOf(runtime.state, thread.ns_tid);
-  for (int i = 0; frame != 0 && i < kLongestChain; ++i, frame = interpreter.CallerOf(frame)) {
+  for (int i = 0; frame != 0 && i < kMaxChainLength; ++i, frame = interpreter.CallerOf(frame)) {
     if (SourceLine line = interpreter.LineOf(frame); !line.file.empty()) lines.push_back(std::move(line));
   }
   return lines;

@@ -1,5 +1,5 @@
-// SourceFinder: the line of a program's own code at which a stopped thread is. It keeps what it has read of the
-// programs of one node. One thread: the tracer.
+// SourceFinder: finds a stopped thread's current line in the program's own code. Caches the debug information of one
+// node's programs. One thread: the tracer.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace gyre {
 
-// Lines have no file where none is known.
+// An unknown line has an empty file.
 class SourceFinder {
  public:
   SourceFinder();
@@ -19,13 +19,13 @@ class SourceFinder {
   SourceFinder(const SourceFinder&) = delete;
   SourceFinder& operator=(const SourceFinder&) = delete;
 
-  // The innermost one on the thread's stack.
+  // The innermost line of the program's own code on the thread's stack.
   SourceLine LineOf(const Thread& thread);
-  // The same; but of a Python thread that is in no code of its own, the innermost line of a library.
+  // The same, but falls back to the innermost library line for a Python thread that is not in the program's own code.
   SourceLine AnyLineOf(const Thread& thread);
   // The line of its next instruction: cheap enough to ask after each single step.
   SourceLine LineOfInstruction(const Thread& thread);
-  // Whether that can be known for any instruction of the process.
+  // Whether LineOfInstruction can succeed for any instruction of the process.
   bool HasCompiledLines(const Process& process);
 
  private:

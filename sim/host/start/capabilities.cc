@@ -181,47 +181,47 @@ constexpr char kNamespaces[] =
     "run as root, or allow user namespaces: sysctl kernel.unprivileged_userns_clone=1 (Debian), sysctl "
     "kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu); in a container: docker run --security-opt "
     "seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_ADMIN";
-constexpr char kNotOffered[] = "nothing is to be done: the processor or the hypervisor does not offer it";
+constexpr char kNotOffered[] = "none: the CPU or the hypervisor does not support it";
 
 constexpr Row kRows[] = {
     {"calls without a stop", ProbeHandler, "lets nodes use sockets, pipes and files at full speed",
-     "nothing but speed: servers take up to half as long again", "needs x86-64 and Linux 6.5"},
-    {"cpuid faulting", TrapProcessorModel, "hides the processor's model from programs",
-     "programs see the real processor: a run may differ on another model", kNotOffered},
+     "only speed: servers take up to 50% longer", "needs x86-64 and Linux 6.5"},
+    {"cpuid faulting", TrapProcessorModel, "hides the CPU model from programs",
+     "programs see the real CPU: a run may differ on another model", kNotOffered},
     {"mount namespace", EnterMounts, "private /tmp and a read-only file system",
-     "nodes share /tmp but for their directories, and may change real files: runs are leaky", kNamespaces},
+     "nodes share /tmp except for their own directories, and can change real files: runs are leaky", kNamespaces},
     {"mount_setattr", ProbeMountSetattr, "makes the file system read-only for nodes",
-     "nodes may write wherever the caller may", "needs Linux 5.12 and a mount namespace (see there)"},
+     "nodes can write wherever the current user can", "needs Linux 5.12 and a mount namespace (see its entry)"},
     {"network namespace", ProbeNetworkNamespace, "keeps nodes off the network",
      "nodes reach the machine's network: a run that uses it is leaky", kNamespaces},
-    {"overlayfs", ProbeOverlay, "lets nodes write beside their program without changing it",
-     "the program's directory is read-only, or without a mount namespace open to writes",
-     "needs Linux 5.11 with CONFIG_OVERLAY_FS (modprobe overlay) and a mount namespace (see there)"},
+    {"overlayfs", ProbeOverlay, "lets nodes write next to their program without changing real files",
+     "the program's directory is read-only, or writable if there is no mount namespace",
+     "needs Linux 5.11 with CONFIG_OVERLAY_FS (modprobe overlay) and a mount namespace (see its entry)"},
     {"personality", ProbePersonality, "turns address randomization off",
-     "what depends on addresses differs from run to run: runs are leaky", kContainer},
+     "behavior that depends on addresses differs between runs: runs are leaky", kContainer},
     {"pid namespace", ProbePidNamespace, "gives the processes of a node the same ids in each run",
-     "process ids are made up, and nodes see the machine's processes in /proc: runs are leaky", kNamespaces},
-    {"pidfd_getfd", ProbePidfdGetfd, "looks whether a node's descriptor is ready",
-     "nothing but speed: the node is made to ask, by calls that it does not see", kContainer},
+     "process ids are emulated, and nodes see the machine's processes in /proc: runs are leaky", kNamespaces},
+    {"pidfd_getfd", ProbePidfdGetfd, "checks whether a node's file descriptor is ready",
+     "only speed: gyre injects hidden system calls into the node instead", kContainer},
     {"pipe capacity", ProbePipeCapacity, "pipes of 1 MiB to and from nodes",
      "pipes of 64 KiB: large outputs take more steps", "sysctl fs.pipe-max-size=1048576 fs.pipe-user-pages-soft=0"},
-    {"process_vm_readv", ProbeReadMemory, "reads and writes a node's memory in one call",
+    {"process_vm_readv", ProbeReadMemory, "reads and writes a node's memory in one system call",
      "no node can be run", kContainer},
-    {"PR_SET_TSC", ProbeTimestampFaulting, "traps reads of the processor's counter in code that a program "
-     "writes to executable memory", "such a run is leaky, if such code is in that memory in the end",
-     "nothing is to be done on x86-64: the processor or the hypervisor does not offer it; arm64 needs Linux 6.12"},
+    {"PR_SET_TSC", ProbeTimestampFaulting, "traps reads of the CPU's timestamp counter in code that a program "
+     "generates at run time", "a run is leaky if such code is still in memory at its end",
+     "none on x86-64: the CPU or the hypervisor does not support it; arm64 needs Linux 6.12"},
     {"ptrace", ProbePtrace, "stops nodes at their system calls", "no node can be run", kContainer},
     {"seccomp", ProbeSeccomp, "chooses which system calls stop", "no node can be run", kContainer},
-    {"subordinate ids", ProbeSubordinateIds, "gives files and programs of container images their users",
-     "all files of images belong to root, and their programs cannot become another user",
+    {"subordinate ids", ProbeSubordinateIds, "lets container images have several users and file owners",
+     "all files in images belong to root, and their programs cannot switch to another user",
      "apt-get install uidmap, a range of ids for this user in /etc/subuid and /etc/subgid (usermod --add-subuids), and "
-     "a user namespace (see there)"},
-    {"tap device", ProbeTap, "carries TCP and UDP between nodes", "nodes reach each other by messages alone",
+     "a user namespace (see its entry)"},
+    {"tap device", ProbeTap, "carries TCP and UDP between nodes", "nodes can only exchange protocol messages",
      "chmod 666 /dev/net/tun, or modprobe tun; in a container: docker run --device /dev/net/tun, and a network "
-     "namespace (see there)"},
-    {"user namespace", ProbeUserNamespace, "namespaces without being root",
-     "namespaces only for root", kNamespaces},
-    {"Yama ptrace_scope", ProbeYama, "allows to trace one's own children", "no node can be run",
+     "namespace (see its entry)"},
+    {"user namespace", ProbeUserNamespace, "allows namespaces without root",
+     "only root can use namespaces", kNamespaces},
+    {"Yama ptrace_scope", ProbeYama, "allows tracing child processes", "no node can be run",
      "sysctl kernel.yama.ptrace_scope=1"},
 };
 

@@ -1,4 +1,4 @@
-// The first program of a container (sim/init), and how it is told what the container runs.
+// The init process of a container (sim/init), and the arguments that describe what the container runs.
 #pragma once
 
 #include <string_view>
@@ -7,16 +7,17 @@
 
 namespace gyre {
 
-// Where each container finds it.
+// Its path in every container.
 inline constexpr char kContainerInit[] = "/dev/gyre-init";
 
-// A program in each container that holds faults back: `gyre-stop-faults SECONDS`.
+// A program in each container that suspends fault injection: `gyre-stop-faults SECONDS`.
 inline constexpr char kStopFaults[] = "/dev/gyre-stop-faults";
 
-// The file itself: static, for this machine's processor.
+// The init binary: statically linked, for this machine's CPU architecture.
 std::string_view ContainerInitFile();
-// With the arguments that make it run the program of the spec, and the variables by which programs of a container learn
-// that they are tested: those of Antithesis. REQUIRES: the spec has a container.
+// The init command that runs the spec's program. Adds Antithesis's environment variables, from which a container's
+// programs can detect that they are under test.
+// REQUIRES: the spec has a container.
 Program ContainerInit(const NodeSpec& spec);
 
 }  // namespace gyre

@@ -24,7 +24,7 @@ int OpenBelow(int root, const char* path, uint64_t flags) {
   return OpenInRoot(root, path, flags | O_PATH | O_CLOEXEC);
 }
 
-// Makes `length` characters of the path a directory, with all that lead to it, and enters it.
+// Creates the directory named by the first `length` characters of the path, with its parents, and changes into it.
 void EnterPrefix(int root, const char* path, size_t length) {
   char part[kMaxPathBytes];
   if (length >= sizeof part) {
@@ -104,17 +104,17 @@ void MountContent(const ImagePlan::Content& content, int root, const char* targe
   close(mounted);
 }
 
-// Makes the file or directory, unless it exists, and returns a descriptor of it.
+// Makes the file or directory, unless it exists, and returns a file descriptor for it.
 int OpenOrMake(int root, const char* path, bool is_directory) {
   is_directory ? Enter(root, path) : MakeFile(root, path);
   return OpenBelow(root, path, 0);
 }
 
-// Shows `path`, from the mount at `place`, at the part's target.
+// Bind-mounts `path`, from the mount at `place`, on the part's target.
 void Bind(const char* place, const char* path, int root, const ImagePlan::Part& part) {
   const int top = open(place, O_PATH | O_DIRECTORY | O_CLOEXEC);
   const int source = OpenOrMake(top, path, part.is_directory);
-  // A link there, such as /etc/localtime, may lead nowhere.
+  // A symbolic link there, such as /etc/localtime, may be dangling.
   if (struct stat status; !part.is_directory) {
     const char* const name = EnterDirectoryOf(root, part.target.c_str());
     if (lstat(name, &status) == 0 && S_ISLNK(status.st_mode)) unlink(name);

@@ -1,7 +1,7 @@
-// The volumes, bind mounts, secrets and configs of a container: the stub's part. Only async-signal-safe calls.
+// The stub's part of a container's volumes, bind mounts, secrets and configs. Only async-signal-safe calls.
 //
-// Links in an image lead from its own root on, as they will for its programs. So nothing here follows a path of the
-// image from ours: each is opened below `root`, a descriptor of the image's root, and mounts go onto descriptors.
+// Symbolic links in an image must resolve against the image's root, as they will for its programs. So every path is
+// opened below `root`, a file descriptor of the image's root, and mounts are attached to file descriptors.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace gyre {
 
-// Makes the directory with all that lead to it, and enters it.
+// Creates the directory and its parents, and changes into it.
 void Enter(int root, const char* path);
 // Makes an empty file, unless there is one.
 void MakeFile(int root, const char* path);
@@ -21,13 +21,13 @@ void MountAt(int root, const char* path, const char* type, unsigned long flags, 
 // Makes the files and directories of the parts that are stored in the root file system. REQUIRES: nothing is mounted in
 // it yet.
 void StoreParts(const ImagePlan& image, int root);
-// Mounts each shared volume at its place, and sends it to the caller: what the caller had is used up by that.
+// Mounts each shared volume, and sends the mount back to the caller, because attaching it consumes the caller's copy.
 void MountSharedVolumes(const ImagePlan& image);
 enum class Lifetime : uint8_t { kKept, kFresh };
 // Mounts the parts that outlive the container's programs, or the others. REQUIRES: kImageBase and the shared volumes
 // are mounted.
 void MountParts(const ImagePlan& image, int root, Lifetime lifetime);
-// Makes read-only what is to be so. This comes last, because a mount point may have to be made in any mount.
+// Makes the read-only parts read-only. This comes last, because a mount point may have to be created in any mount.
 void ProtectParts(const ImagePlan& image, int root);
 
 }  // namespace gyre

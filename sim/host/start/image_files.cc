@@ -85,7 +85,7 @@ void MountFresh(const StubPlan& plan, int root) {
 
 void MountImage(const StubPlan& plan) {
   if (mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) Refuse(SetupStep::kPrivateMounts);
-  // One file system more shifts the device numbers of those that follow.
+  // An extra file system shifts the device numbers of later mounts.
   if (plan.shifted && mount("shift", kHiddenDirectory, "tmpfs", 0, "size=4k") != 0) Refuse(SetupStep::kPrivateFiles);
   MountHidden(plan);
   const ImagePlan& image = *plan.image;

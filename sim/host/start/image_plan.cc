@@ -18,7 +18,7 @@ namespace {
 
 using Form = ImagePlan::Content::Form;
 
-// A path as an option of an overlay, where commas and colons part others.
+// Escapes a path for an overlay mount option, where commas and colons are separators.
 std::string Escaped(const std::string& path) {
   std::string escaped;
   for (const char c : path) {
@@ -33,7 +33,7 @@ std::string OverlayOptions(const std::string& lower, const std::string& upper, c
   return absl::StrCat("xino=on,lowerdir=", Escaped(lower), ",upperdir=", upper, ",workdir=", work);
 }
 
-// Whether gyre itself has been started in a user namespace: not all ids are there.
+// Whether gyre itself runs in a user namespace, where not all ids are mapped.
 bool IsInUserNamespace() {
   std::ifstream map("/proc/self/uid_map");
   uint64_t inside = 0, outside = 0, count = 0;
@@ -48,7 +48,7 @@ std::string MemoryOptions(const Mount& mount, uint64_t usual_bytes) {
 
 class Planner {
  public:
-  // In a user namespace overlays keep their notes in attributes of another name.
+  // In a user namespace, overlayfs must keep its metadata in user.* extended attributes.
   Planner(const SandboxConfig& config, bool user_namespace)
       : config_(config), suffix_(user_namespace || IsInUserNamespace() ? ",userxattr" : "") {}
 
@@ -97,7 +97,7 @@ class Planner {
   int overlays_ = 0;
 };
 
-// Decides when and how the part is mounted, by the parts that it lies in.
+// Decides when and how the part is mounted, based on the parts that contain it.
 void Place(const ImagePlan& image, const Mount& mount, ImagePlan::Part* part) {
   bool is_nested = mount.target.starts_with("/dev/");
   part->is_fresh = is_nested || mount.kind == Mount::Kind::kMemory;

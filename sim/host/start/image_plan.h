@@ -6,7 +6,8 @@
 
 namespace gyre {
 
-// `user_namespace`: the stub will be in one of its own. REQUIRES: the config has a container.
+// `user_namespace`: the stub will be in its own user namespace.
+// REQUIRES: the config has a container.
 ImagePlan PlanImage(const SandboxConfig& config, bool user_namespace);
 
 }  // namespace gyre

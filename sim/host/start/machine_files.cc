@@ -54,11 +54,11 @@ void ShowEntry(const StubPlan& plan, size_t entry, int original) {
   if (through.in_private_directory && !BindReadOnly(original, path)) Lose(SetupStep::kMountThrough, entry);
 }
 
-// One hidden file system holds all that the node may write, so one size limits it all. It is mounted on /proc for
-// as long as its parts are being put in place, because that is where a directory is sure to exist.
+// One hidden file system holds everything that the node may write, so one size limit covers it all. It is mounted on
+// /proc while its parts are put in place, because that directory is sure to exist.
 void MountPrivateFiles(const StubPlan& plan) {
-  constexpr mode_t kByMkdir = 01777;  // the bits that it sets
-  // One file system more shifts the device numbers of those that follow; the real /proc covers it.
+  constexpr mode_t kByMkdir = 01777;  // the mode bits that mkdir sets
+  // An extra file system shifts the device numbers of later mounts; the real /proc covers it.
   if (plan.shifted && mount("shift", kHiddenDirectory, "tmpfs", 0, "size=4k") != 0) Refuse(SetupStep::kPrivateFiles);
   bool kept = plan.has_volume;
   if (kept && move_mount(kVolume, "", AT_FDCWD, kHiddenDirectory, MOVE_MOUNT_F_EMPTY_PATH) != 0) {
@@ -80,13 +80,13 @@ void MountPrivateFiles(const StubPlan& plan) {
     const char* path = directory.path.c_str();
     if (mkdir(path, directory.mode) != 0) continue;  // the node's own, from an earlier start
     if ((directory.user != 0 || directory.group != 0) && chown(path, directory.user, directory.group) != 0) {
-      // An id that the user namespace does not have: the directory is root's, as the program is.
+      // The user namespace lacks the id. The directory stays owned by root, which the program runs as.
     }
     if ((directory.mode & ~kByMkdir) != 0) chmod(path, directory.mode);
   }
 }
 
-// Copies an index: the same content, then zeros up to a size that does not follow from it.
+// Copies an index file and pads it with zeros, so that the size does not depend on the content.
 void CopyIndex(const StubPlan& plan, size_t entry) {
   constexpr off_t kStep = 1 << 20;
   const int from = open(plan.mounts.indexes[entry].c_str(), O_RDONLY | O_CLOEXEC);
@@ -97,7 +97,7 @@ void CopyIndex(const StubPlan& plan, size_t entry) {
   while (done && copied < status.st_size) {
     done = sendfile(copy, from, &copied, static_cast<size_t>(status.st_size - copied)) > 0;
   }
-  // Neither the time of this start can be seen, nor that of the last installation, which may be later than the run's.
+  // Hide both the real time of this start and the time of the last installation, which may be after the run's date.
   const timespec times[2] = {};
   done = done && ftruncate(copy, (copied + kStep - 1) / kStep * kStep) == 0 && futimens(copy, times) == 0;
   if (!done) Lose(SetupStep::kIndex, entry);
@@ -105,7 +105,7 @@ void CopyIndex(const StubPlan& plan, size_t entry) {
   close(copy);
 }
 
-// On a file system of their own, as what they take is not for the node to pay.
+// The copies live on a separate tmpfs, so they do not count against --max-files.
 void CopyIndexes(const StubPlan& plan) {
   const size_t count = plan.mounts.indexes.size();
   const bool mounted = mount("gyre", kIndexCopies, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOATIME, "mode=755") == 0;
@@ -126,7 +126,7 @@ void CopyIndexes(const StubPlan& plan) {
 void MountMachineFiles(const StubPlan& plan) {
   if (mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) Refuse(SetupStep::kPrivateMounts);
   const size_t count = plan.mounts.through.size();
-  // The originals get consecutive descriptors from kFirstFree on; a gap where one could not be opened.
+  // The originals get consecutive file descriptors from kFirstFree on. A failed open leaves a gap.
   for (size_t i = 0; i < count; ++i) {
     const int target = kFirstFree + static_cast<int>(i);
     int original = open(plan.mounts.through[i].path.c_str(), O_PATH | O_CLOEXEC);

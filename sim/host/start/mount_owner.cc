@@ -11,7 +11,7 @@
 namespace gyre {
 namespace {
 
-// Each level takes a descriptor and 2 KiB of stack.
+// Each level takes a file descriptor and 2 KiB of stack.
 constexpr int kMaxDepth = 200;
 
 bool NeedsOwner(mode_t mode, bool is_writable) {

@@ -40,7 +40,7 @@ void CopyAttributes(int original, const char* upper) {
   struct stat status;
   if (fstat(original, &status) != 0) return;
   if (chown(upper, status.st_uid, status.st_gid) != 0) {
-    // Ids that the user namespace does not have: the directory is then root's, as the program is.
+    // The user namespace lacks the ids. The directory stays owned by root, which the program runs as.
   }
   chmod(upper, status.st_mode & 07777);
   constexpr timespec kYear2000{946'684'800, 0};
@@ -56,7 +56,7 @@ void MountHidden(const StubPlan& plan) {
 }
 
 void ShiftInodes() {
-  // Directories that come and go use inode numbers up.
+  // Creating and removing directories uses up inode numbers.
   for (int i = 0; i < 7; ++i) {
     if (mkdir("/proc/shift", 0700) != 0 || rmdir("/proc/shift") != 0) Refuse(SetupStep::kPrivateFiles);
   }
@@ -89,7 +89,7 @@ bool ShowFiles(const char* directory, const char* options, const std::vector<Pro
     const char* path = file.path.c_str();
     made = made && (file.is_directory ? mkdir(path, 0755) == 0 : WriteFile(path, file.content));
   }
-  // No longer can their times be made virtual when the node looks at them.
+  // Fix the times now, because they cannot be virtualized when the node reads them.
   const timespec times[2] = {};
   for (const ProcessorFile& file : files) utimensat(AT_FDCWD, file.path.c_str(), times, 0);
   utimensat(AT_FDCWD, directory, times, 0);

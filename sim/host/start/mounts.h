@@ -1,4 +1,4 @@
-// Mounts that every node has, whose files it may find: the stub's part of them. Only async-signal-safe calls.
+// The stub's part of the mounts that every node has, with or without an image. Only async-signal-safe calls.
 #pragma once
 
 #include <string>
@@ -8,24 +8,25 @@
 
 namespace gyre {
 
-// False, with errno, if it could not be made or written whole.
+// Returns false, with errno, if the file could not be created or fully written.
 bool WriteFile(const char* path, const std::string& text);
-// Binds the original over `path`, read-only. It is a descriptor, as its own place may be covered by now.
+// Bind-mounts `original` on `path`, read-only. `original` is a file descriptor, because its path may be hidden by now.
 bool BindReadOnly(int original, const char* path);
-// Gives the upper directory of an overlay what stat shows of the original, but for its time: that changes when others
-// make files there, as gyre does with a store beside the program, and some languages look at it to import a module.
+// Copies the original's owner and mode to an overlay's upper directory, but sets a fixed time. The real time changes
+// whenever a file is created there, such as gyre's store next to the program. Some languages check that time when they
+// import a module.
 void CopyAttributes(int original, const char* upper);
-// Mounts a file system for all that the node may write, of the size that it may have, at kHiddenDirectory.
+// Mounts the size-limited file system for all of the node's writes at kHiddenDirectory.
 void MountHidden(const StubPlan& plan);
-// Makes the inode numbers of what follows others than in a run that is not shifted.
+// Makes later files get different inode numbers than in an unshifted run.
 void ShiftInodes();
-// Hands the mounts at `path` to the caller, so that they do not end with the node. Without that it is none the worse.
+// Sends the mounts at `path` to the caller, so that they outlive the node. A failure does not affect the running node.
 void SendVolume(const char* path);
-// Covers a directory of /sys by a read-only tmpfs with these files. False, with errno, if that fails.
+// Covers a directory of /sys with a read-only tmpfs with these files. False, with errno, if that fails.
 bool ShowFiles(const char* directory, const char* options, const std::vector<ProcessorFile>& files);
-// Covers the machine's processors in /sys by those that the node sees.
+// Replaces the machine's CPUs in /sys with the node's virtual CPUs.
 void ShowProcessors(const StubPlan& plan);
-// Makes the files of /proc that reach the whole machine read-only. The others stay: programs name their threads there.
+// Makes the machine-wide files in /proc read-only. The rest stays writable, because programs name their threads there.
 void ProtectMachine();
 
 }  // namespace gyre

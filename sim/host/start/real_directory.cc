@@ -32,8 +32,8 @@ void RemoveContents(const std::string& directory) {
 }
 
 absl::Status CannotMake(const std::string& directory, int error) {
-  return absl::PermissionDeniedError(absl::StrCat("cannot start a node: no directory can be made in ", directory, ": ",
-                                                  std::strerror(error), "; remove what is there"));
+  return absl::PermissionDeniedError(absl::StrCat("cannot start a node: cannot create a directory in ", directory, ": ",
+                                                  std::strerror(error), "; remove its contents"));
 }
 
 }  // namespace

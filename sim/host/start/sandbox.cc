@@ -95,12 +95,12 @@ struct Channels {
 
 absl::StatusOr<Channels> MakeChannels() {
   int report[2], go[2];
-  if (pipe2(report, O_CLOEXEC) != 0) return MachineFault("no pipe; raise the limit of open files (ulimit -n)", errno);
+  if (pipe2(report, O_CLOEXEC) != 0) return MachineFault("pipe failed; raise the open file limit (ulimit -n)", errno);
   Channels channels;
   channels.report_read = ScopedFd(report[0]);
   channels.report_write = ScopedFd(report[1]);
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, go) != 0) {
-    return MachineFault("no socket pair; raise the limit of open files (ulimit -n)", errno);
+    return MachineFault("socketpair failed; raise the open file limit (ulimit -n)", errno);
   }
   channels.go_read = ScopedFd(go[0]);
   channels.go_write = ScopedFd(go[1]);
@@ -149,15 +149,15 @@ std::string WhyNotRun(const std::string& bin, int error) {
       if (!exists) return "there is no such file; check the path";
       if (script && first_line.find('\r') != std::string::npos) {
         return "its first line ends in a carriage return, which becomes part of the interpreter's name; save it with "
-               "Unix line ends";
+               "Unix line endings";
       }
       if (script) {
         return absl::StrCat("its first line names the interpreter \"", InterpreterOf(first_line),
                             "\", which does not exist; install it or correct the line");
       }
-      return "the dynamic loader that it names does not exist here; build it for this system";
+      return "its dynamic loader does not exist on this machine; build it for this system";
     case EACCES:
-      if (exists && S_ISDIR(status.st_mode)) return "it is a directory; name the program in it";
+      if (exists && S_ISDIR(status.st_mode)) return "it is a directory; give the path of the program in it";
       if (exists && S_ISREG(status.st_mode) && (status.st_mode & 0111) == 0) return "it is not executable; chmod +x it";
       if (script) {
         return absl::StrCat("it or its interpreter \"", InterpreterOf(first_line),
@@ -191,8 +191,8 @@ absl::Status CannotRun(const std::string& bin, int error) {
 absl::Status CannotTrace(int error) {
   return absl::PermissionDeniedError(absl::StrCat(
       "cannot trace node processes (PTRACE_SEIZE: ", strerror(error),
-      "); in a container allow it by `docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined`, elsewhere "
-      "by `sysctl kernel.yama.ptrace_scope=1`"));
+      "); in a container, allow it with `docker run --cap-add SYS_PTRACE --security-opt seccomp=unconfined`, elsewhere "
+      "with `sysctl kernel.yama.ptrace_scope=1`"));
 }
 
 // --- Reports of the stub, in words.
@@ -259,18 +259,18 @@ absl::Status ErrorStatus(const SandboxConfig& config, const SetupReport& report)
       if (config.command.has_value()) {
         return MachineFault(absl::StrCat(config.command->directory, " cannot be entered").c_str(), report.error);
       }
-      return MachineFault("its directory in /tmp/gyre-node cannot be made or entered; remove what is there",
+      return MachineFault("its directory in /tmp/gyre-node cannot be created or entered; remove the old one",
                           report.error);
     case SetupStep::kFork:
-      return MachineFault("fork failed; raise the limit of processes (ulimit -u)", report.error);
+      return MachineFault("fork failed; raise the process limit (ulimit -u)", report.error);
     case SetupStep::kNoNewPrivileges:
-      return MachineFault("PR_SET_NO_NEW_PRIVS was refused", report.error);
+      return MachineFault("PR_SET_NO_NEW_PRIVS was rejected", report.error);
     case SetupStep::kSeccomp:
       return MachineFault(
-          "the seccomp filter was refused; in a container use `docker run --security-opt seccomp=unconfined`",
+          "the seccomp filter was rejected; in a container use `docker run --security-opt seccomp=unconfined`",
           report.error);
     default:
-      return MachineFault("its surroundings could not be set up", report.error);
+      return MachineFault("its sandbox could not be set up", report.error);
   }
 }
 
@@ -327,7 +327,7 @@ absl::Status Birth::Fork(unsigned long namespaces, bool& refused) {
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (stub < 0) {
     refused = namespaces != 0;
-    return MachineFault("fork failed; raise the limit of processes (ulimit -u)", error);
+    return MachineFault("fork failed; raise the process limit (ulimit -u)", error);
   }
   node_.stub = stub;
   node_.pid_namespace = (namespaces & CLONE_NEWPID) != 0;
@@ -375,7 +375,7 @@ absl::Status Birth::AwaitReady(bool& refused) {
       return absl::OkStatus();
     }
   }
-  return MachineFault("the stub died while it laid out the file system", ECHILD);
+  return MachineFault("the stub died while it set up the file system", ECHILD);
 }
 
 // The descriptor of the node's volume, which the stub has sent if it could.
@@ -417,7 +417,7 @@ absl::Status Birth::AwaitExec() {
   if (absl::Status reported = TakeReports(); !reported.ok()) return reported;
   if (WIFSIGNALED(status)) {
     return absl::InvalidArgumentError(absl::StrCat("cannot run \"", config_.program.bin,
-                                                   "\": the kernel killed it by signal ", WTERMSIG(status),
+                                                   "\": the kernel killed it with signal ", WTERMSIG(status),
                                                    " while loading it: its file is damaged"));
   }
   return MachineFault("the process died before the exec", ECHILD);
@@ -546,8 +546,8 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
   CHECK(config.program.bin.starts_with('/'));
   CHECK(config.stdin_read >= 0 && config.stdout_write >= 0 && config.stderr_write >= 0);
   if (std::ssize(VolumesOf(config.mount_sources)) > kMostSharedVolumes) {
-    return absl::InvalidArgumentError(absl::StrCat("a container can share up to ", kMostSharedVolumes,
-                                                   " volumes and folders with others; mount fewer"));
+    return absl::InvalidArgumentError(absl::StrCat("a container can share at most ", kMostSharedVolumes,
+                                                   " volumes and directories with other containers; mount fewer"));
   }
   std::vector<std::string> strings;
   StubPlan plan = PlanStub(config);

@@ -1,5 +1,6 @@
-// Reports by which the stub tells the caller how it gets on with a node's surroundings. It runs in a fork where only
-// async-signal-safe calls are allowed, so a report is a few numbers in a pipe; the caller makes sentences of them.
+// The stub's progress reports to the caller while it sets up a node's sandbox. The stub runs after a fork, where only
+// async-signal-safe calls are allowed. So a report is a few numbers in a pipe, and the caller turns them into
+// sentences.
 #pragma once
 
 #include <cstddef>
@@ -12,20 +13,20 @@ enum class SetupStep : uint8_t {
   kUserMap,          // the ids of a new user namespace
   kPrivateMounts,    // mounts that do not propagate back
   kReadOnlyTree,     // the whole tree read-only
-  kKeptFiles,        // those of an earlier incarnation
-  kPrivateFiles,     // the file system for /tmp and the like
-  kMountThrough,     // an entry of the plan: could not be shown at all
-  kCopyOnWrite,      // an entry of the plan: is shown, but read-only
+  kKeptFiles,        // the files of an earlier incarnation
+  kPrivateFiles,     // the file system for /tmp and similar directories
+  kMountThrough,     // an entry of the plan could not be mounted at all
+  kCopyOnWrite,      // an entry of the plan is mounted, but read-only
   kImage,            // the root directory of a container
-  kImageMount,       // something that is mounted in it
+  kImageMount,       // a mount inside a container
   kDevice,           // a file of its /dev
   kIndex,            // one of the indexes: a copy of constant size
-  kProcessors,       // those that the node sees in /sys
+  kProcessors,       // the CPUs that the node sees in /sys
   kCgroup,           // the files of a container's cgroup
   kSysctl,           // one of a container's sysctls
   kProc,             // a /proc of the new pid namespace
   kLoopback,         // the interface lo
-  kLoopbackTimers,   // what happens on it as the kernel's clock has it
+  kLoopbackTimers,   // disabling the real-time timers of TCP on lo
   kHostName,
   kNodeDirectory,
   kFork,
@@ -40,9 +41,9 @@ enum class SetupStep : uint8_t {
 
 struct SetupReport {
   enum class Kind : uint8_t {
-    kLoss,     // goes on without it
-    kRefused,  // these namespaces are of no use here; try with fewer
-    kError,    // cannot go on
+    kLoss,     // the stub continues without this step
+    kRefused,  // these namespaces do not work here; try with fewer
+    kError,    // the stub cannot continue
     kReady,    // the stub waits to be seized and asked to fork
   };
   Kind kind = Kind::kReady;
@@ -51,7 +52,7 @@ struct SetupReport {
   int32_t error = 0;   // errno
 };
 
-// The stub's descriptors, once it has put them in order.
+// The stub's file descriptors, after it has renumbered them.
 inline constexpr int kReportWrite = 3;
 inline constexpr int kGoRead = 4;
 inline constexpr int kVolume = 5;  // if there is one

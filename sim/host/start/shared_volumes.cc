@@ -69,7 +69,8 @@ std::pair<SharedVolumes::Key, std::string> SharedVolumes::Locate(const Mount& mo
 
 void SharedVolumes::Group() {
   is_grouped_ = true;
-  // Root can use any file, so the files belong to the first other user who may write to them, or else read them.
+  // Root can use any file, so the owner is the first non-root user with a writable mount, or otherwise a read-only
+  // mount.
   for (const bool read_only : {false, true}) {
     for (const Container& container : containers_) {
       for (const Mount& mount : container.mounts) {

@@ -1,7 +1,7 @@
-// SharedVolumes: the files that several mounts of a run show. Services pass files to each other this way, such as
-// certificates. Mounts share a named volume, or a path of this machine if one of them can write to it. A mount of a
-// path below another mounted path shows a part of that one. The first container that starts makes the volume, and the
-// others mount it. One for a host; one thread.
+// SharedVolumes: files that several mounts of a run share. Services pass files such as certificates to each other this
+// way. Mounts share a named volume, or a path on this machine if one of them can write to it. A mount of a path below
+// another mounted path shows a part of the outer mount. The first container that starts creates the volume, and the
+// others mount it. One per host; one thread.
 #pragma once
 
 #include <map>

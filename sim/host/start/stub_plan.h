@@ -31,7 +31,7 @@ struct ImagePlan {
     };
     Form form = Form::kDirectory;
     std::string lower = {};
-    std::string upper = {};    // the overlay's place for changes, and
+    std::string upper = {};    // the overlay's directory for changes
     std::string work = {};
     std::string options = {};  // of the overlay or the tmpfs
     std::string text = {};
@@ -39,7 +39,7 @@ struct ImagePlan {
     std::optional<FileOwner> owner = {};  // none: files keep their owners
     bool is_writable = false;
   };
-  // A volume that other mounts show too. Its descriptor is kFirstFree plus its index, if it has been made.
+  // A volume that other mounts show too. Its file descriptor is kFirstFree plus its index, if it has been made.
   struct Volume {
     Content content;
     std::string place;  // where the stub mounts it, in the hidden file system
@@ -52,7 +52,7 @@ struct ImagePlan {
     Content content = {};    // unless it is shared
     int volume = -1;         // the index of its shared volume,
     std::string path = {};   // and its absolute path in there
-    bool is_fresh = false;   // it is a tmpfs or lies in one, so each start mounts it again
+    bool is_fresh = false;   // it is a tmpfs or is inside a tmpfs, so each start mounts it again
     bool is_bound = false;   // it is stored in the root file system, and still needs a mount
   };
   std::string root;       // the image's files
@@ -83,10 +83,10 @@ struct StubPlan {
   uint64_t memory_bytes = 0;
   ResourceLimits limits;
   rlimit stack = {};
-  bool has_volume = false;  // the node's files are there already
+  bool has_volume = false;  // the node's files already exist
   std::string node_directory;     // the node's own,
-  std::string working_directory;  // in which the program begins, unless it is a user's command
-  std::string first_open_port;    // below it only root may listen; empty: all may, everywhere
+  std::string working_directory;  // where the program starts, unless it is a user command
+  std::string first_open_port;    // only root may listen below it; empty: no restriction
   std::string tmpfs_options;
   std::vector<ProcessorFile> processor_files;
   std::string uid_map;
@@ -104,10 +104,10 @@ struct StubPlan {
   size_t filter_length = 0;
 };
 
-// Where a container's root directory lies until the stub moves into it, and the layers that take its changes.
+// The location of a container's root directory until pivot_root, and of the layers that store its changes.
 inline constexpr char kImageRoot[] = "/proc/root";
 inline constexpr char kImageUpper[] = "/proc/upper";
-// Shared volumes follow the stub's other descriptors.
+// Shared volumes follow the stub's other file descriptors.
 inline constexpr int kMostSharedVolumes = 64;
 inline constexpr char kImageWork[] = "/proc/work";
 inline constexpr char kImageBase[] = "/proc/base";  // the root file system without the mounts in it

@@ -27,11 +27,11 @@
 namespace gyre {
 namespace {
 
-constexpr uint32_t kFurtherIds = 65536;  // what Debian gives each user, and all that images use
+constexpr uint32_t kSubordinateIdCount = 65536;  // what Debian gives each user, and all that images use
 constexpr uint32_t kFirstSubordinateId = 100000;
-constexpr int kNoSuchProgram = 127;  // as shells have it
+constexpr int kNoSuchProgram = 127;  // as in a shell
 constexpr char kConsequence[] =
-    "All files of images belong to root, and their programs cannot become another user, since ";
+    "All files in images belong to root, and their programs cannot switch to another user, because ";
 
 struct Line {
   std::string user;
@@ -55,7 +55,7 @@ std::vector<std::string> MapOf(uint32_t own, const std::vector<IdRange>& ranges)
   std::vector<std::string> map = {"0", absl::StrCat(own), "1"};
   uint32_t next = 1;
   for (const auto& [first, count] : ranges) {
-    const uint32_t taken = std::min(count, kFurtherIds + 1 - next);
+    const uint32_t taken = std::min(count, kSubordinateIdCount + 1 - next);
     if (taken == 0) break;
     for (const uint32_t number : {next, first, taken}) map.push_back(absl::StrCat(number));
     next += taken;
@@ -63,7 +63,7 @@ std::vector<std::string> MapOf(uint32_t own, const std::vector<IdRange>& ranges)
   return map;
 }
 
-// Runs a program with its output thrown away. Its exit status.
+// Runs a program, discards its output, and returns its exit status.
 int RunQuietly(const char* program, const std::string& process, const std::vector<std::string>& map) {
   const pid_t pid = fork();
   if (pid == 0) {
@@ -82,7 +82,7 @@ int RunQuietly(const char* program, const std::string& process, const std::vecto
 }
 
 struct Ids {
-  std::string user;  // as he is called
+  std::string user;  // the login name
   std::vector<IdRange> users, groups;
 
   bool complete() const { return !users.empty() && !groups.empty(); }
@@ -96,7 +96,7 @@ Ids IdsOfCaller() {
   return ids;
 }
 
-// A range that nobody has yet.
+// A range that is not assigned to any user yet.
 std::string FreeRange() {
   uint32_t first = kFirstSubordinateId;
   for (const char* file : {"/etc/subuid", "/etc/subgid"}) {
@@ -104,7 +104,7 @@ std::string FreeRange() {
       first = std::max(first, line.range.first + line.range.second);
     }
   }
-  return absl::StrCat(first, "-", first + kFurtherIds - 1);
+  return absl::StrCat(first, "-", first + kSubordinateIdCount - 1);
 }
 
 void MapOneId(uint32_t user, uint32_t group) {
@@ -114,7 +114,8 @@ void MapOneId(uint32_t user, uint32_t group) {
   write("/proc/self/gid_map", absl::StrCat("0 ", group, " 1\n"));
 }
 
-// The child: maps the ids of its parent when that says so. Exits with the status of the program that failed.
+// Runs in the child. Maps the parent's ids when the parent signals `go`. Exits with the status of the program that
+// failed.
 [[noreturn]] void MapIdsOf(const std::string& parent, const Ids& ids, int go) {
   char byte;
   if (read(go, &byte, 1) != 1 || !ids.complete()) _exit(1);
@@ -123,20 +124,20 @@ void MapOneId(uint32_t user, uint32_t group) {
   _exit(status);
 }
 
-// `refused` is why there is no namespace, or 0; `status` that of the program that failed.
+// `refused` is the errno of unshare, or 0. `status` is the exit status of the program that failed.
 std::string WhyOneId(const Ids& ids, int refused, int status) {
   if (refused != 0) {
-    return absl::StrCat("this machine refuses a user namespace (", strerror(refused),
-                        "); `gyre doctor` says what helps.");
+    return absl::StrCat("this machine does not allow a user namespace (", strerror(refused),
+                        "); run `gyre doctor` for the fix.");
   }
   if (!ids.complete()) {
     const std::string range = FreeRange();
-    return absl::StrCat("user ", ids.user, " has no further ids. Root gives them by: usermod --add-subuids ", range,
-                        " --add-subgids ", range, " ", ids.user);
+    return absl::StrCat("user ", ids.user, " has no subordinate ids. To add them, run as root: usermod --add-subuids ",
+                        range, " --add-subgids ", range, " ", ids.user);
   }
-  if (status == kNoSuchProgram) return "there is no newuidmap here. Root installs it by: apt-get install uidmap";
-  return absl::StrCat("newuidmap refused to map the further ids of user ", ids.user,
-                      ". It says why in: unshare --map-root-user --map-auto true");
+  if (status == kNoSuchProgram) return "newuidmap is not installed. To install it, run as root: apt-get install uidmap";
+  return absl::StrCat("newuidmap could not map the subordinate ids of user ", ids.user,
+                      ". To see why, run: unshare --map-root-user --map-auto true");
 }
 
 }  // namespace
@@ -170,7 +171,7 @@ UserNamespace EnterUserNamespace() {
   const uint32_t group = getegid();
   const std::string self = absl::StrCat(getpid());
   int go[2];
-  if (pipe2(go, O_CLOEXEC) != 0) return {1, absl::StrCat(kConsequence, "no pipe can be made: ", strerror(errno))};
+  if (pipe2(go, O_CLOEXEC) != 0) return {1, absl::StrCat(kConsequence, "gyre cannot create a pipe: ", strerror(errno))};
   ScopedFd go_read(go[0]), go_write(go[1]);
   const pid_t child = fork();
   if (child == 0) {

@@ -12,8 +12,8 @@
 namespace gyre {
 namespace {
 
-// The kernel gives out the lowest free number, so that of a new descriptor says how many we have.
-bool AreWeShort(int newest) {
+// The kernel allocates the lowest free number, so a new file descriptor shows how many gyre has open.
+bool IsLowOnDescriptors(int newest) {
   static const rlim_t most = [] {
     rlimit files{};
     getrlimit(RLIMIT_NOFILE, &files);
@@ -49,7 +49,7 @@ std::shared_ptr<DescriptorCopy> DescriptorCopies::Find(int fd) const {
 }
 
 void DescriptorCopies::Keep(int fd, std::shared_ptr<DescriptorCopy> copy) {
-  if (fd < 0 || fd >= kKeptDescriptors || AreWeShort(copy->get())) return;
+  if (fd < 0 || fd >= kKeptDescriptors || IsLowOnDescriptors(copy->get())) return;
   const auto at = static_cast<size_t>(fd);
   if (at >= copies_.size()) copies_.resize(at + 1);
   copies_[at] = std::move(copy);

@@ -1,6 +1,6 @@
-// DescriptorCopies: the descriptors of one table that we have fetched (descriptors.h), each kept until the node gives
-// its number up. A copy keeps the open file alive, so it must go before the node's own does (calls/closing.h): then
-// no program can tell that there was one. One thread: the tracer.
+// DescriptorCopies: gyre's copies of the file descriptors of one table (descriptors.h). Each copy is kept until the
+// node closes that number. A copy keeps the open file alive, so it must be dropped before the node's original
+// (calls/closing.h). A program then cannot observe the copy. One thread: the tracer.
 #pragma once
 
 #include <sys/types.h>
@@ -15,10 +15,11 @@
 
 namespace gyre {
 
-// Descriptors below it are kept, and closing them stops. Some programs close all 65,536 numbers in a loop.
+// Only file descriptors below this number are kept, so only their close causes a ptrace stop. Some programs close all
+// 65,536 numbers in a loop.
 inline constexpr int kKeptDescriptors = 1024;
 
-// An open file of the node in our hands, with what never changes of it. Each fact is asked for once.
+// gyre's copy of a node's open file. Caches the file's immutable properties.
 class DescriptorCopy {
  public:
   explicit DescriptorCopy(ScopedFd file) : file_(std::move(file)) {}
@@ -28,10 +29,10 @@ class DescriptorCopy {
   mode_t kind() { return Identity().kind; }
   dev_t device() { return Identity().device; }
   uint64_t inode() { return Identity().inode; }
-  // The name in /proc of an object without a path, such as "anon_inode:inotify"; "" of all else.
+  // The name in /proc of an object without a path, such as "anon_inode:inotify"; "" for any other file.
   const std::string& anonymous_name();
 
-  std::optional<int64_t> timer_number;  // that it carries, once it was read (calls/timer.cc)
+  std::optional<int64_t> timer_number;  // cached once it has been read (calls/timer.cc)
 
  private:
   struct KindAndInode {
@@ -49,13 +50,13 @@ class DescriptorCopy {
 class DescriptorCopies {
  public:
   DescriptorCopies() = default;
-  // The copy of a table, as by fork, begins without any.
+  // A copied table, as after fork, starts without copies.
   DescriptorCopies(const DescriptorCopies&) {}
   DescriptorCopies& operator=(const DescriptorCopies&) = delete;
 
   // nullptr if it is not kept.
   std::shared_ptr<DescriptorCopy> Find(int fd) const;
-  // Does nothing where the number is too high, or we are short of descriptors ourselves.
+  // Does nothing if `fd` is too high, or gyre is running out of file descriptors.
   void Keep(int fd, std::shared_ptr<DescriptorCopy> copy);
   void Drop(int fd);
   void DropAll();

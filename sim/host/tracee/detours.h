@@ -1,4 +1,4 @@
-// Detours: how far the handler (calls/handled_calls.cc) has been put into one address space.
+// Detours: the state of the fast path's installation (calls/handled_calls.cc) in one address space.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +9,15 @@
 namespace gyre {
 
 struct Detours {
-  // A page for detours that jumps can reach: there is one beside the libraries, and one beside the program.
+  // A page for detours, within jump range. One island is next to the libraries, and another next to the program.
   struct Island {
     uint64_t address = 0;
-    uint64_t used = 0;  // bytes; it is mapped once there are any
+    uint64_t used = 0;  // bytes; the page is mapped on first use
   };
 
   bool has_handler = false;
-  uint32_t stops = 0;                               // that the handler might have spared
-  absl::flat_hash_map<uint64_t, uint32_t> stops_at;  // of them, by the address of the call; looked up only
+  uint32_t stops = 0;                               // that the fast path might have avoided
+  absl::flat_hash_map<uint64_t, uint32_t> stops_at;  // the same, by call address; looked up only
   std::vector<Island> islands;
 };
 

@@ -66,7 +66,7 @@ struct DirectoryEntry {
 // A directory as it was when a program began to read it (calls/listing.cc).
 struct Listing {
   std::vector<DirectoryEntry> entries;  // sorted by name
-  int64_t end = 0;                      // the kernel's file position behind the last entry
+  int64_t end = 0;                      // the kernel's file position after the last entry
 };
 
 }  // namespace gyre

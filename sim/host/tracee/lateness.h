@@ -1,5 +1,5 @@
-// The state behind threads that are late (threads/late_threads.h) and behind the counter of Python's bytecodes
-// (code/bytecode_counter.h). Plain data; times are nanoseconds of L.
+// The state for paused threads (threads/late_threads.h) and for the Python bytecode counter (code/bytecode_counter.h).
+// Plain data; times are nanoseconds of L.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace gyre {
 
-// A pause that lies ahead of a thread.
+// An upcoming pause of a thread.
 struct PlannedPause {
   int64_t span = 0;
   bool of_process = false;
@@ -18,25 +18,25 @@ struct PlannedPause {
   int64_t steps = 0;    // instructions from its point
 };
 
-// A late thread is runnable, and in no queue until its pause ends.
+// A paused thread is runnable, but is in no queue until its pause ends.
 struct ThreadLateness {
   int64_t until = kNever;             // the end of the pause that it is in
   Arming armed;
-  std::vector<PlannedPause> planned;  // of its last point; the next one is the last
+  std::vector<PlannedPause> planned;  // for its last pause point, in reverse order
   int64_t steps_made = 0;             // since that point
-  int64_t steps_spent = 0;            // in its life
+  int64_t steps_spent = 0;            // over the thread's lifetime
   bool has_paused = false;            // since its last turn: the next one does not begin with another pause
-  bool gives_lock = false;            // of Python's interpreter, after a pause between bytecodes
-  bool resumes = false;               // at the call before which it stood still: that point has been decided on
-  int64_t last_point = 0;             // when it passed one
+  bool gives_lock = false;            // releases Python's GIL after a pause between bytecodes
+  bool resumes = false;               // at the call where it paused; that point is already decided
+  int64_t last_point = 0;             // when it last passed a pause point
   absl::flat_hash_map<uint32_t, uint32_t> visits;  // by site; looked up only
 };
 
 // The cost of a process's pauses so far.
 struct ProcessLateness {
-  int64_t until = 0;   // all its threads stand still
-  int64_t paused = 0;  // for so long, less what time has forgiven
-  int64_t at = 0;      // when that was worked out
+  int64_t until = 0;   // all its threads are paused until then
+  int64_t paused = 0;  // total pause time, which decays as time passes
+  int64_t at = 0;      // when `paused` was computed
   int64_t steps = 0;   // single steps made
 };
 
@@ -45,10 +45,10 @@ struct BytecodeCounter {
   bool is_sought = false;   // its program has been searched for an interpreter
   bool is_installed = false;
   int64_t next_stop = 0;    // the count in the process's memory runs down to this
-  int64_t last_point = 0;   // when it passed one
-  int64_t next_tick = 0;    // at which L moves on
+  int64_t last_point = 0;   // when it last passed a pause point
+  int64_t next_tick = 0;    // the count at which L next advances
   int64_t next_pause = kNever;
-  int64_t pause = 0;        // the length of that one
+  int64_t pause = 0;        // the length of the next pause
 };
 
 }  // namespace gyre

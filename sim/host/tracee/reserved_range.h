@@ -1,4 +1,4 @@
-// A range of a file for which the node has asked room (fallocate(2)), and which has none yet: files/reserved_room.h.
+// A range of a file that the node has passed to fallocate(2), and whose allocation is deferred: files/reserved_room.h.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 namespace gyre {
 
 struct ReservedRange {
-  ScopedFd file;      // O_PATH: no program can tell that it is open
+  ScopedFd file;      // O_PATH, so that no program can observe that it is open
   uint64_t from = 0;  // bytes
   uint64_t to = 0;
 };

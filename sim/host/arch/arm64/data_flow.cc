@@ -2,7 +2,7 @@
 
 namespace gyre {
 
-// gyre has no decoder of whole instructions for arm64.
+// gyre has no full instruction decoder for arm64.
 std::optional<DataFlow> DataFlowOf(absl::Span<const uint8_t> /*code*/, const Registers& /*regs*/) {
   return std::nullopt;
 }

@@ -1,5 +1,5 @@
-// A detour replaces only the instruction before an SVC, and ends at that SVC or behind it. So a call that stops does so
-// where it always did, and no signal handler or traceback of the program ever sees our code.
+// A detour replaces only the instruction before an SVC, and returns to that SVC or just after it. So a ptrace stop
+// happens at the original address, and no signal handler or traceback of the program ever sees gyre's code.
 #include "sim/host/arch/call_handler.h"
 
 #include <algorithm>
@@ -28,7 +28,7 @@ uint32_t BranchFrom(uint64_t address, uint64_t target) {
   return 0x14000000 | (static_cast<uint32_t>((target - address) >> 2) & 0x3ffffff);
 }
 
-// Whether the instruction works at any address and does not branch. The classes are those of the architecture's
+// Whether the instruction is position-independent and does not branch. The classes are those of the architecture's
 // manual, "A64 instruction set encoding".
 bool MayBeMoved(uint32_t instruction) {
   constexpr struct {
@@ -60,8 +60,8 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
   const uint32_t moved = InstructionAt(site.code, kCallAt - kWordBytes);
   if (!MayBeMoved(moved)) return {};
 
-  // SVC leaves no register free, nor the flags. But a small number in x8 leaves room for the clock page's address, and
-  // the sum points to a place there in which x30 can be kept.
+  // SVC preserves all registers and the flags, so there is no scratch register. But x8 holds only a small number, so
+  // the clock page's address can be added to it. The sum points to a slot in that page where x30 can be saved.
   constexpr uint32_t kSpill = kSpillOffset / 8 << 10;
   constexpr uint32_t kSave = 0xf900011e | kSpill, kRestore = 0xf940011e | kSpill;  // str, ldr x30, [x8, #kSpillOffset]
   constexpr uint32_t kNumberOnly = 0x92401d08;                                     // and x8, x8, #0xff

@@ -1,9 +1,9 @@
-// The way into the handler and its way to the kernel: the part of ../handler_code.cc that is written for arm64.
+// The fast path's entry point and its system call stub: the arm64 part of ../handler_code.cc.
 #pragma once
 
-// The entry, as a detour calls it (detour.cc): with a call in the registers, but for x8, which has the clock page's
-// address added to the call's number. It returns to x30 if the call is declined, else three instructions further with
-// the result in x0. Only x30 changes besides.
+// The entry point, as a detour calls it (detour.cc). The registers hold a system call, except that the clock page's
+// address has been added to the number in x8. Returns to x30 if the fast path declines the call. Otherwise returns
+// three instructions later, with the result in x0. The only other register that changes is x30.
 __asm__(R"(
     .pushsection gyre_handler, "ax", @progbits
     .balign 64
@@ -75,7 +75,7 @@ static_assert(kClockPageAddress == uint64_t{0x6000} << 32 && kDeskOffset == 0x80
 static_assert(static_cast<int>(CallDesk::State::kOpen) == 1 && static_cast<int>(CallDesk::State::kInside) == 2);
 static_assert(std::max({HANDLED_CALLS}) <= 0xff);
 
-// A call at the gate.
+// Makes a system call through the gate.
 IN_HANDLER int64_t Gate(int64_t nr, uint64_t first, uint64_t second = 0, uint64_t third = 0, uint64_t fourth = 0,
                         uint64_t fifth = 0, uint64_t sixth = 0) {
   register uint64_t x0 __asm__("x0") = first;

@@ -15,7 +15,7 @@ using Machine = user_regs_struct;
 constexpr uint64_t kFlagCount = 12;  // up to the overflow flag
 constexpr uint64_t kFlagsAt = kRegistersAt + sizeof(Machine);
 
-// Where a general register lies in `Machine`.
+// The offset of a general register in `Machine`.
 std::optional<size_t> RegisterOffset(ZydisRegister reg) {
   static constexpr std::array<size_t, 16> kOffsets = {
       offsetof(Machine, rax), offsetof(Machine, rcx), offsetof(Machine, rdx), offsetof(Machine, rbx),

@@ -1,5 +1,6 @@
-// A detour replaces only what stands before a SYSCALL instruction, and ends at that instruction or behind it. So a call
-// that stops does so where it always did, and no signal handler or traceback of the program ever sees our code.
+// A detour replaces only the instructions before a SYSCALL instruction, and returns to that instruction or just after
+// it. So a ptrace stop happens at the original address, and no signal handler or traceback of the program ever sees
+// gyre's code.
 #include "sim/host/arch/call_handler.h"
 
 #include <Zydis/Zydis.h>
@@ -19,8 +20,8 @@ constexpr std::string_view kCall = "\x0f\x05"sv;           // syscall
 constexpr size_t kJumpBytes = 5;
 constexpr size_t kCallAt = CallSite::kBytesBefore;         // in a site's code
 
-// Instructions that libraries have before a SYSCALL, besides `mov $nr, %eax`. `moved` works at any address, and nothing
-// jumps into it.
+// Instructions that libraries have before a SYSCALL, in addition to `mov $nr, %eax`. `moved` is position-independent,
+// and nothing jumps into it.
 constexpr struct {
   std::string_view before, moved;
 } kLeadIns[] = {
@@ -55,8 +56,8 @@ std::optional<ZydisDecodedInstruction> InstructionAt(std::string_view code, size
   return is_valid ? std::optional(instruction) : std::nullopt;
 }
 
-// Whether an instruction begins there, and the bytes are not the end of a longer one. Decodings that begin anywhere
-// fall into step after a few instructions: all that arrive at the call must pass that place.
+// Whether an instruction begins at `place`, rather than the tail of a longer instruction. Decoding from any offset
+// synchronizes after a few instructions, so every decoding that reaches the call must pass through `place`.
 bool BeginsInstruction(std::string_view code, size_t place) {
   constexpr size_t kStarts = 4;
   bool any = false;
@@ -86,7 +87,7 @@ std::string_view MovedAt(const CallSite& site) {
   return length != 0 && BeginsInstruction(site.code, kCallAt - length) ? code.substr(kCallAt - length) : ""sv;
 }
 
-// The first padding behind the call that has room for a jump, and that nothing runs into.
+// The first padding after the call that has room for a jump, and that execution cannot fall into.
 std::optional<size_t> PaddingIn(std::string_view code) {
   bool has_left = false;
   for (size_t at = kCallAt;;) {
@@ -124,7 +125,7 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
     jump.bytes.resize(moved.size(), '\xcc');
     return {{island, detour}, jump};
   }
-  // Two bytes hold only a short jump, which goes to a long one.
+  // Two bytes hold only a short jump, which leads to a long jump in the padding.
   const std::optional<size_t> padding = PaddingIn(site.code);
   if (!padding.has_value()) return {};
   static_assert(CallSite::kBytesFrom - kJumpBytes <= INT8_MAX);

@@ -1,8 +1,9 @@
-// The way into the handler and its way to the kernel: the part of ../handler_code.cc that is written for x86-64.
+// The fast path's entry point and its system call stub: the x86-64 part of ../handler_code.cc.
 #pragma once
 
-// The entry, with a call in the registers and the address of its SYSCALL in rcx. It goes on there if the call is
-// declined, else behind it with the result in rax. Only rcx and r11 change.
+// The entry point. The registers hold a system call, and rcx has the address of its SYSCALL instruction. Jumps to that
+// instruction if the fast path declines the call. Otherwise continues after it, with the result in rax. Only rcx and
+// r11 change.
 __asm__(R"(
     .pushsection gyre_handler, "ax", @progbits
     .globl gyre_handler_entry
@@ -64,7 +65,7 @@ static_assert(kClockPageAddress + kDeskOffset == 0x600000000080 && kDeskOffset +
 static_assert(offsetof(CallDesk, saved_flags) == 8);
 static_assert(static_cast<int>(CallDesk::State::kOpen) == 1 && static_cast<int>(CallDesk::State::kInside) == 2);
 
-// A call at the gate.
+// Makes a system call through the gate.
 IN_HANDLER int64_t Gate(int64_t nr, uint64_t first, uint64_t second = 0, uint64_t third = 0, uint64_t fourth = 0,
                         uint64_t fifth = 0, uint64_t sixth = 0) {
   register uint64_t r10 __asm__("r10") = fourth;

@@ -42,7 +42,7 @@ def reset(connection: socket.socket) -> None:
     connection.close()
 
 
-@row("A connect to a port where nobody listens fails with ECONNREFUSED at once.", "ECONNREFUSED after 0 s", n2=accept_all)
+@row("A connect to a closed port fails with ECONNREFUSED at once.", "ECONNREFUSED after 0 s", n2=accept_all)
 def connect_to_closed_port() -> None:
     at(0.5)
     tell(timed(connect, "n2", 9))
@@ -55,7 +55,7 @@ def connect_to_machine_without_power() -> None:
     tell(timed(connect))
 
 
-@row("A connect returns after one round trip, when the other end's accept has not yet returned.", "connected after 1 s", "n2: accepted at 2.5 s",
+@row("A connect returns after one round trip, before the peer's accept returns.", "connected after 1 s", "n2: accepted at 2.5 s",
      latency=0.5, n2=serving(lambda _: tell(f"accepted at {now():.1f} s")))
 def accept_returns_after_connect() -> None:
     at(1)
@@ -65,7 +65,7 @@ def accept_returns_after_connect() -> None:
     at(4)
 
 
-@row("A connect to a killed program is refused, and works when it has started again.", "ECONNREFUSED after 0 s", "True",
+@row("A connect to a killed program is refused, and succeeds after the restart.", "ECONNREFUSED after 0 s", "True",
      n2=serving(echo), faults=(killed(1, "n2"), started(3)))
 def connect_to_killed_program() -> None:
     at(2)
@@ -74,7 +74,7 @@ def connect_to_killed_program() -> None:
     tell(bool(connect()))
 
 
-@row("A connect to a paused program succeeds at once, and the answer comes when the program goes on.", "connected after 0 s", "b'x' after 2 s",
+@row("A connect to a paused program succeeds at once, and the response arrives when the program resumes.", "connected after 0 s", "b'x' after 2 s",
      n2=serving(echo), faults=(paused(1, "n2"), resumed(4)))
 def connect_to_paused_program() -> None:
     at(2)
@@ -85,8 +85,8 @@ def connect_to_paused_program() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("With a full backlog a connect is not answered.", "TimeoutError after 2 s", n2=lambda: listen_without_accepting(0),
-     differs="A listener takes as many connections as there are: when one that was not answered is tried again, the kernel would decide by its own clock.")
+@row("With a full backlog, a connect gets no response.", "TimeoutError after 2 s", n2=lambda: listen_without_accepting(0),
+     differs="The listener accepts every connection. Otherwise the kernel would time the retries by the wall clock.")
 def connect_to_full_backlog() -> None:
     at(0.5)
     kept = [connect()]
@@ -103,7 +103,7 @@ def listen_without_accepting(backlog: int) -> None:
     time.sleep(100)
 
 
-@row("A connect without blocking says EINPROGRESS, and its error is in SO_ERROR when poll reports the socket.",
+@row("A nonblocking connect returns EINPROGRESS, and its error is in SO_ERROR when poll reports the socket.",
      "EINPROGRESS", "POLLOUT True, POLLERR True, POLLHUP True", "ECONNREFUSED", n2=accept_all)
 def connect_without_blocking() -> None:
     at(0.5)
@@ -117,7 +117,7 @@ def connect_without_blocking() -> None:
     tell(os.strerror(client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)) == "Connection refused" and "ECONNREFUSED")
 
 
-@row("When the other end has closed, reads return the end, the first write succeeds, and the second one fails with EPIPE.",
+@row("After the peer closes, reads return EOF, the first write succeeds, and the second fails with EPIPE.",
      "b''", "1", "EPIPE", n2=serving(lambda connection: connection.close()))
 def write_after_peer_closed() -> None:
     at(0.5)
@@ -128,7 +128,7 @@ def write_after_peer_closed() -> None:
     tell(result(connection.send, b"x"))
 
 
-@row("A connection that its other end resets fails with ECONNRESET once, and then reads return the end.", "ECONNRESET", "b''",
+@row("A connection that the peer resets fails with ECONNRESET once, and then reads return EOF.", "ECONNRESET", "b''",
      n2=serving(reset))
 def read_after_reset() -> None:
     at(0.5)
@@ -137,7 +137,7 @@ def read_after_reset() -> None:
     tell(result(connection.recv, 1))
 
 
-@row("A program that is killed with all read ends its connections as if it had closed them.", "b'' after 2 s", n2=serving(echo),
+@row("Killing a program with no unread data closes its connections normally.", "b'' after 2 s", n2=serving(echo),
      faults=(killed(3, "n2"),))
 def peer_is_killed() -> None:
     at(1)
@@ -145,7 +145,7 @@ def peer_is_killed() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("A program that is killed with data unread resets its connections.", "ECONNRESET after 2 s", n2=accept_all,
+@row("Killing a program with unread data resets its connections.", "ECONNRESET after 2 s", n2=accept_all,
      faults=(killed(3, "n2"),))
 def peer_is_killed_with_data_unread() -> None:
     at(1)
@@ -154,7 +154,7 @@ def peer_is_killed_with_data_unread() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Who waits for data from a machine that loses its power hears nothing.", "TimeoutError after 10 s", n2=accept_all,
+@row("A read keeps waiting when the peer's machine loses power.", "TimeoutError after 10 s", n2=accept_all,
      faults=(power_off(2, "n2"),))
 def peer_loses_power() -> None:
     at(1)
@@ -163,7 +163,7 @@ def peer_loses_power() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("A machine that has its power back answers data on an old connection with a reset.", "ECONNRESET after 0 s", n2=accept_all,
+@row("After power returns, a machine responds to data on an old connection with a reset.", "ECONNRESET after 0 s", n2=accept_all,
      faults=(power_off(2, "n2"), power_on(3)))
 def peer_had_no_power() -> None:
     at(1)
@@ -173,7 +173,7 @@ def peer_had_no_power() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Signs of life (keepalive) after 2 s of silence, three at intervals of 1 s, end a dead connection after 5 s with ETIMEDOUT.",
+@row("Three keepalive probes, 1 s apart after 2 s of silence, end a dead connection after 5 s with ETIMEDOUT.",
      "ETIMEDOUT after 5 s", n2=accept_all, faults=(power_off(1.5, "n2"),))
 def keepalive() -> None:
     at(1)
@@ -193,7 +193,7 @@ def user_timeout() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("With keepalive, TCP_USER_TIMEOUT takes the place of the number of signs of life.", "ETIMEDOUT after 4 s", n2=accept_all,
+@row("With keepalive, TCP_USER_TIMEOUT overrides the number of probes.", "ETIMEDOUT after 4 s", n2=accept_all,
      faults=(power_off(1.5, "n2"),))
 def user_timeout_with_keepalive() -> None:
     at(1)
@@ -202,7 +202,7 @@ def user_timeout_with_keepalive() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Half a connection can be closed: the other half still carries the answer.", "b'all 3 bytes'", "b''",
+@row("A half-closed connection still carries the response.", "b'all 3 bytes'", "b''",
      n2=serving(lambda connection: answer_at_end(connection)))
 def half_close() -> None:
     at(0.5)
@@ -235,7 +235,7 @@ def listen_for(seconds: float) -> None:
     server.close()
 
 
-@row("A datagram to a port where nobody listens is refused, and the next call on the connected socket says so.", "1", "ECONNREFUSED after 0 s",
+@row("A datagram to a closed port is refused, and the next system call on the connected socket reports it.", "1", "ECONNREFUSED after 0 s",
      n2=accept_all)
 def datagram_to_closed_port() -> None:
     at(0.5)
@@ -255,7 +255,7 @@ def datagram_to_killed_program() -> None:
     tell(timed(client.recv, 1))
 
 
-@row("A datagram to a machine without power is lost without a word.", "1", "TimeoutError after 5 s", n2=take_datagrams,
+@row("A datagram to a machine without power is lost without an error.", "1", "TimeoutError after 5 s", n2=take_datagrams,
      faults=(power_off(1, "n2"),))
 def datagram_to_machine_without_power() -> None:
     at(2)
@@ -265,7 +265,7 @@ def datagram_to_machine_without_power() -> None:
     tell(timed(client.recv, 1))
 
 
-@row("Who closed a connection first cannot bind its port again for a minute, unless both sockets have SO_REUSEADDR.", "EADDRINUSE", "ok",
+@row("The side that closed first cannot bind its port again for a minute, unless both sockets have SO_REUSEADDR.", "EADDRINUSE", "ok",
      n2=accept_all)
 def port_in_time_wait() -> None:
     at(0.5)
@@ -281,7 +281,7 @@ def port_in_time_wait() -> None:
 
 
 @row("A connect to an address that no machine has fails with EHOSTUNREACH after 3 s.", "EHOSTUNREACH after 3 s", n2=accept_all,
-     differs="EACCES at once, and the run says so: it is a mistake in the test more often than in the program.")
+     differs="It fails with EACCES at once and is reported, because it is usually a mistake in the test.")
 def connect_to_absent_machine() -> None:
     at(0.5)
     tell(timed(connect, "10.0.0.9"))

@@ -31,7 +31,7 @@ def in_child(work: Callable[[], object]) -> int:
     return child
 
 
-@row("A failed fsync is told to each descriptor that has the file open, once.", "EIO", "EIO", "ok", "ok", faults=SYNCS_FAIL)
+@row("A failed fsync is reported once to each file descriptor that has the file open.", "EIO", "EIO", "ok", "ok", faults=SYNCS_FAIL)
 def failed_fsync_and_two_descriptors() -> None:
     files = [synced("log"), os.open("log", os.O_RDWR)]
     at(2)
@@ -42,7 +42,7 @@ def failed_fsync_and_two_descriptors() -> None:
         tell(result(os.fsync, file))
 
 
-@row("A failed fsync is not told to a descriptor that is opened after it.", "EIO", "ok", faults=SYNCS_FAIL)
+@row("A failed fsync is not reported to a file descriptor that is opened later.", "EIO", "ok", faults=SYNCS_FAIL)
 def failed_fsync_and_later_descriptor() -> None:
     file = synced("log")
     at(2)
@@ -51,7 +51,7 @@ def failed_fsync_and_later_descriptor() -> None:
     tell(result(os.fsync, os.open("log", os.O_RDWR)))
 
 
-@row("What a failed fsync has not written can still be read.", "EIO", "b'first\\nsecond\\n'", faults=SYNCS_FAIL)
+@row("Data that a failed fsync did not write can still be read.", "EIO", "b'first\\nsecond\\n'", faults=SYNCS_FAIL)
 def failed_fsync_and_read() -> None:
     file = synced("log")
     at(2)
@@ -92,7 +92,7 @@ def failed_msync() -> None:
     tell(result(memory.flush))
 
 
-@row("A close says nothing of data that the disk did not take.", "ok", faults=SYNCS_FAIL)
+@row("A close does not report data that the disk failed to write.", "ok", faults=SYNCS_FAIL)
 def close_on_bad_disk() -> None:
     file = synced("log")
     at(2)
@@ -100,7 +100,7 @@ def close_on_bad_disk() -> None:
     tell(result(os.close, file))
 
 
-@row("A full disk refuses new blocks with ENOSPC at the write, not at the fsync; what is there can be written over.",
+@row("A full disk rejects new blocks with ENOSPC at the write, not at the fsync. Existing blocks can be overwritten.",
      "ENOSPC", "5", "ok", "10000", faults=FULL)
 def full_disk() -> None:
     file = synced("data")
@@ -139,8 +139,8 @@ def bad_block() -> None:
     tell(result(os.pread, file, 5, 0))
 
 
-@row("What is in memory can be read when its block is bad.", "b'first'", faults=READS_FAIL,
-     differs="EIO: gyre does not model what is in the page cache, and a bad block is to be met.")
+@row("Cached data can be read even if its block is bad.", "b'first'", faults=READS_FAIL,
+     differs="The read fails with EIO. gyre does not model the page cache, so that the fault always reaches the program.")
 def bad_block_in_memory() -> None:
     file = synced("data")
     at(2)
@@ -157,7 +157,7 @@ def slow_disk() -> None:
         tell(f"{name}: {'at once' if time.monotonic() - begun < 0.15 else 'later'}")
 
 
-@row("What several processes append arrives whole and once.", "300 lines, 3 different")
+@row("Appends from several processes arrive intact and once.", "300 lines, 3 different")
 def appends_of_several_processes() -> None:
     def append(line: bytes) -> None:
         file = os.open("log", os.O_WRONLY | os.O_APPEND | os.O_CREAT)
@@ -182,7 +182,7 @@ def removed_file() -> None:
     tell(result(os.stat, "log"))
 
 
-@row("After a rename over a file, who has it open reads the old one.", "b'old'", "b'new'")
+@row("After a rename over a file, open file descriptors still read the old file.", "b'old'", "b'new'")
 def rename_over_open_file() -> None:
     file = synced("conf", b"old")
     synced("conf.new", b"new")
@@ -206,7 +206,7 @@ def lock_of_killed_process() -> None:
     tell(result(fcntl.flock, file, fcntl.LOCK_EX | fcntl.LOCK_NB))
 
 
-@row("A record lock is gone when its process closes any descriptor of the file.", "another process: EAGAIN", "another process: ok")
+@row("A record lock is released when its process closes any file descriptor of the file.", "another process: EAGAIN", "another process: ok")
 def record_lock_and_close() -> None:
     file = synced("data")
 
@@ -220,8 +220,8 @@ def record_lock_and_close() -> None:
     os.waitpid(in_child(try_lock), 0)
 
 
-@row("What lies between the old end and a write far behind it is zeros, and takes no room.", "1000003 bytes", "0", "less than 100 blocks",
-     differs="All blocks are counted: which ones a file really takes, a file system decides when it writes the file back.")
+@row("A write far past the end of a file leaves a hole that reads as zeros and takes no space.", "1000003 bytes", "0", "less than 100 blocks",
+     differs="The hole's blocks are counted too, because the real count depends on writeback.")
 def hole() -> None:
     file = synced("data", b"abc")
     os.pwrite(file, b"end", 1_000_000)
@@ -231,8 +231,8 @@ def hole() -> None:
     tell("less than 100 blocks" if os.fstat(file).st_blocks < 100 else "all blocks")
 
 
-@row("O_DIRECT takes whole blocks from aligned memory, and refuses others with EINVAL.", "4096", "EINVAL",
-     differs="Both succeed: the files of a node lie in a tmpfs, which has no such rule.")
+@row("O_DIRECT accepts whole blocks from aligned memory, and rejects other writes with EINVAL.", "4096", "EINVAL",
+     differs="Both writes succeed, because a node's files are on a tmpfs.")
 def direct_writes() -> None:
     file = os.open("data", os.O_RDWR | os.O_CREAT | os.O_DIRECT)
     memory = mmap.mmap(-1, 4096)
@@ -308,6 +308,6 @@ def ctime_after_setxattr() -> None:
     ctimes_after(lambda name: os.setxattr(name, "system.posix_acl_access", struct.pack("<I", 2) + entries))
 
 
-@row("A call that fails or only reads leaves the ctime as it is.", *["ctime stays"] * 3)
+@row("A system call that fails or only reads does not change the ctime.", *["ctime stays"] * 3)
 def ctime_after_failure() -> None:
     ctimes_after(lambda name: os.link(name, name + ".link"), lambda name: os.read(opened(name), 1), lambda name: os.access(name, os.W_OK))

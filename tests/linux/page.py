@@ -1,4 +1,4 @@
-"""The tables of README.md, made from the rows."""
+"""The tables of docs/internals/linux-comparison.md, made from the rows."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import re
 
 import table
 
-PATH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "README.md")
+PATH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs", "internals", "linux-comparison.md")
 _TABLES = re.compile(r"(?<=<!-- rows -->\n).*?(?=<!-- end of rows -->)", re.S)
 
 

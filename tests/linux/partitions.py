@@ -35,14 +35,14 @@ def tell_gap(connection: socket.socket) -> None:
     tell(f"the last line was sent at {float(last):.1f} s")
 
 
-@row("A connect to a machine that does not hear fails with ETIMEDOUT after 2 min and more.", "ETIMEDOUT after 133 s", n2=accept_all,
+@row("A connect across a partition fails with ETIMEDOUT after more than 2 minutes.", "ETIMEDOUT after 133 s", n2=accept_all,
      faults=(apart(1),))
 def connect_into_partition() -> None:
     at(2)
     tell(timed(connect))
 
 
-@row("A connect is tried again after 1, 2, 3, 4, 5 and 7 s: it succeeds with the first try after the partition.", "connected after 2 s", "connected after 5 s",
+@row("A connect is retried after 1, 2, 3, 4, 5 and 7 s, and succeeds with the first retry after the partition.", "connected after 2 s", "connected after 5 s",
      n2=accept_all, faults=(apart(1), joined(3.5), apart(6), joined(11.5)))
 def connect_is_tried_again() -> None:
     for begin in (2, 7):
@@ -51,7 +51,7 @@ def connect_is_tried_again() -> None:
         tell(f"connected after {now() - begin:.1f} s")
 
 
-@row("Where questions arrive and answers do not, a connect waits, and the other end's accept does, too.", "connected after 3 s", "n2: accepted at 5 s",
+@row("If the SYN arrives but the SYN-ACK does not, both connect and accept wait.", "connected after 3 s", "n2: accepted at 5 s",
      n2=serving(lambda _: tell(f"accepted at {now():.1f} s")), faults=(deaf(1, n1="n2"), joined(4.5)))
 def connect_without_answers() -> None:
     at(2)
@@ -69,7 +69,7 @@ def idle_connection() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Data sent into a partition arrives after it, when the kernel tries again: 0.2, 0.4, 0.8, 1.6 and 3.2 s after the first time.",
+@row("Data sent during a partition arrives with the first retransmission after it: 0.2, 0.4, 0.8, 1.6 and 3.2 s after the send.",
      "b'x' after 3 s", n2=serving(echo), faults=(apart(2), joined(5)), within=0.6)
 def data_sent_into_partition() -> None:
     at(1)
@@ -79,7 +79,7 @@ def data_sent_into_partition() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Where acknowledgements do not return, a stream stands still.", "n2: nothing from 3.4 s on for 3 s", "n2: the last line was sent at 12 s",
+@row("If acknowledgements do not return, a stream stalls.", "n2: nothing from 3.4 s on for 3 s", "n2: the last line was sent at 12 s",
      n2=serving(tell_gap), faults=(deaf(3, n1="n2"), joined(6)), within=1)
 def stream_without_acknowledgements() -> None:
     at(1)
@@ -89,7 +89,7 @@ def stream_without_acknowledgements() -> None:
     time.sleep(0.5)
 
 
-@row("Where acknowledgements do not return, TCP_USER_TIMEOUT ends the connection with ETIMEDOUT.", "ETIMEDOUT", "after 3 s", n2=accept_all,
+@row("If acknowledgements do not return, TCP_USER_TIMEOUT ends the connection with ETIMEDOUT.", "ETIMEDOUT", "after 3 s", n2=accept_all,
      faults=(deaf(3, n1="n2"),), within=1)
 def user_timeout_without_acknowledgements() -> None:
     at(1)
@@ -99,7 +99,7 @@ def user_timeout_without_acknowledgements() -> None:
     tell(f"after {now() - 3:.1f} s")
 
 
-@row("Data from a machine that hears no acknowledgements is sent again and again, and arrives once.", "b'x' after 2 s", "TimeoutError after 4 s",
+@row("If acknowledgements do not return, data is retransmitted repeatedly but delivered once.", "b'x' after 2 s", "TimeoutError after 4 s",
      n2=serving(lambda connection: send_at(3, connection)), faults=(deaf(2, n2="n1"), joined(6)))
 def copies_are_dropped() -> None:
     at(1)
@@ -114,7 +114,7 @@ def send_at(second: float, connection: socket.socket) -> None:
     connection.send(b"x")
 
 
-@row("A close during a partition reaches the other end after it.", "0.0 s", "n2: the end at 6 s", n2=serving(say_when), faults=(apart(2), joined(5)),
+@row("A close during a partition reaches the peer after the partition heals.", "0.0 s", "n2: the end at 6 s", n2=serving(say_when), faults=(apart(2), joined(5)),
      within=1)
 def close_in_partition() -> None:
     at(1)
@@ -125,7 +125,7 @@ def close_in_partition() -> None:
     at(9)
 
 
-@row("A program that is killed behind a partition ends its connections after it.", "b'' after 6 s", n2=serving(echo),
+@row("If a program is killed during a partition, its peers see EOF after the partition heals.", "b'' after 6 s", n2=serving(echo),
      faults=(apart(2), killed(3, "n2"), joined(5)), within=1)
 def killed_behind_partition() -> None:
     at(1)
@@ -133,7 +133,7 @@ def killed_behind_partition() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("A reset is sent once: if it is lost, the next data finds out.", "TimeoutError after 6 s", "ECONNRESET after 0 s", n2=accept_all,
+@row("A reset is sent once. If it is lost, the next data triggers another.", "TimeoutError after 6 s", "ECONNRESET after 0 s", n2=accept_all,
      faults=(apart(2), killed(3, "n2"), joined(4)))
 def reset_is_lost() -> None:
     at(1)
@@ -173,7 +173,7 @@ def count(connection: socket.socket) -> None:
     connection.sendall(f"all {size} bytes".encode())
 
 
-@row("Datagrams sent into a partition are lost for ever, without an error.", "1", "TimeoutError after 4 s", "b'y' after 0 s", n2=take_datagrams,
+@row("Datagrams sent during a partition are lost without an error.", "1", "TimeoutError after 4 s", "b'y' after 0 s", n2=take_datagrams,
      faults=(apart(1), joined(3)))
 def datagrams_into_partition() -> None:
     at(2)
@@ -185,7 +185,7 @@ def datagrams_into_partition() -> None:
     tell(timed(client.recv, 1))
 
 
-@row("A datagram is heard where its answer is not.", "TimeoutError after 1 s", "n2: x", n2=lambda: hear_datagram(), faults=(deaf(1, n1="n2"),))
+@row("In a one-way partition, a datagram arrives but its response does not.", "TimeoutError after 1 s", "n2: x", n2=lambda: hear_datagram(), faults=(deaf(1, n1="n2"),))
 def datagram_without_answer() -> None:
     at(2)
     client = datagrams()
@@ -202,7 +202,7 @@ def hear_datagram() -> None:
     server.sendto(data, sender)
 
 
-@row("Two machines that do not hear each other both hear a third one.", "TimeoutError", "b'x' after 0 s", n2=serving(echo), n3=serving(echo),
+@row("Two machines that are partitioned from each other both reach a third.", "TimeoutError", "b'x' after 0 s", n2=serving(echo), n3=serving(echo),
      faults=(apart(1),))
 def third_machine() -> None:
     at(2)
@@ -214,7 +214,7 @@ def third_machine() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("A poll sees nothing of a partition until the connection has timed out.", "nothing", "POLLIN True, POLLERR True, POLLHUP True", "after 3 s",
+@row("A poll reports nothing during a partition until the connection times out.", "nothing", "POLLIN True, POLLERR True, POLLHUP True", "after 3 s",
      n2=accept_all, faults=(apart(2),), within=1)
 def poll_in_partition() -> None:
     at(1)
@@ -230,7 +230,7 @@ def poll_in_partition() -> None:
     tell(f"after {now() - 3:.1f} s")
 
 
-@row("Keepalive keeps a connection whose partition is shorter than its patience.", "b'x' after 0 s", n2=serving(echo), faults=(apart(2), joined(5)))
+@row("A connection survives a partition that is shorter than its keepalive timeout.", "b'x' after 0 s", n2=serving(echo), faults=(apart(2), joined(5)))
 def keepalive_survives() -> None:
     at(1)
     connection = connect()
@@ -240,7 +240,7 @@ def keepalive_survives() -> None:
     tell(timed(connection.recv, 1))
 
 
-@row("Where one packet in ten is lost, a stream still arrives whole and in order.", "the same", n2=serving(echo), loss=0.1)
+@row("With 10% packet loss, a stream still arrives complete and in order.", "the same", n2=serving(echo), loss=0.1)
 def stream_with_losses() -> None:
     at(1)
     connection, sent, came = connect(), b"".join(b"%6d" % i for i in range(5000)), b""
@@ -250,7 +250,7 @@ def stream_with_losses() -> None:
     tell("the same" if came == sent else "not the same")
 
 
-@row("Where one packet in five is lost, some datagrams never arrive.", "some of 200, in order", n2=take_datagrams, loss=0.2)
+@row("With 20% packet loss, some datagrams never arrive.", "some of 200, in order", n2=take_datagrams, loss=0.2)
 def datagrams_with_losses() -> None:
     at(1)
     client, came = datagrams(), []
@@ -263,7 +263,7 @@ def datagrams_with_losses() -> None:
     tell(("some" if 0 < len(came) < 200 else str(len(came))) + " of 200, " + ("in order" if came == sorted(came) else "in disorder"))
 
 
-@row("Who asks again after a lost answer is heard twice.", "b'once' after 1 s", "n2: 2 requests", n2=serving(lambda c: answer_late(c)),
+@row("A request that is retried after a lost response arrives twice.", "b'once' after 1 s", "n2: 2 requests", n2=serving(lambda c: answer_late(c)),
      faults=(deaf(1.5, n1="n2"), joined(2.5)))
 def asks_again() -> None:
     at(1)
@@ -288,7 +288,7 @@ def answer_late(connection: socket.socket) -> None:
         tell(f"{len(REQUESTS)} requests")
 
 
-@row("Without acknowledgements a machine sends ten packets or a few more, and the others when one comes.", "n2: some of 40", "n2: 40 of 40",
+@row("Without acknowledgements, a machine sends ten packets or a few more. The rest follow the next acknowledgement.", "n2: some of 40", "n2: 40 of 40",
      n2=serving(lambda c: count_lines(c)), faults=(deaf(2, n1="n2"), joined(5.5)))
 def window_without_acknowledgements() -> None:
     at(1)
@@ -308,7 +308,7 @@ def count_lines(connection: socket.socket) -> None:
         tell(f"{'some' if 10 <= count <= 20 else count} of 40")
 
 
-@row("Where the last part of the handshake is lost, connect returns and accept waits until it is asked for again, after 1, 3 and 7 s.",
+@row("If the last ACK of the handshake is lost, connect returns and accept waits. The SYN-ACK is resent after 1, 3 and 7 s.",
      "connected after 0.6 s", "n2: accepted at 5.6 s", latency=0.3, n2=serving(lambda _: tell(f"accepted at {now():.1f} s")),
      faults=(deaf(2.45, n2="n1"), joined(4)))
 def handshake_without_its_end() -> None:
@@ -328,7 +328,7 @@ def connect_with_time_out() -> None:
         tell(timed(client.connect, ("n2", PORT)))
 
 
-@row("A connect without blocking that nobody answers ends with ETIMEDOUT in SO_ERROR.", "POLLOUT True, POLLERR True, POLLHUP True", "ETIMEDOUT",
+@row("A nonblocking connect that gets no response ends with ETIMEDOUT in SO_ERROR.", "POLLOUT True, POLLERR True, POLLHUP True", "ETIMEDOUT",
      n2=accept_all, faults=(apart(1),))
 def connect_without_blocking_or_answer() -> None:
     at(2)
@@ -343,7 +343,7 @@ def connect_without_blocking_or_answer() -> None:
     tell(errno.errorcode[client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)])
 
 
-@row("A connect to a machine without power that was heard of before fails with EHOSTUNREACH after 14 s: its old address is tried out first.",
+@row("A connect to a machine without power fails with EHOSTUNREACH after 14 s if its hardware address is still cached.",
      "EHOSTUNREACH after 14 s", "EHOSTUNREACH after 3 s", n2=accept_all, faults=(power_off(3, "n2"),))
 def connect_to_neighbour_without_power() -> None:
     at(2)
@@ -353,7 +353,7 @@ def connect_to_neighbour_without_power() -> None:
     tell(timed(connect))
 
 
-@row("An accepted connection takes keepalive over from its listener.", "n2: ETIMEDOUT after 5 s", n2=lambda: listen_with_keepalive(),
+@row("An accepted connection inherits keepalive from its listener.", "n2: ETIMEDOUT after 5 s", n2=lambda: listen_with_keepalive(),
      faults=(apart(1.5),))
 def keepalive_of_listener() -> None:
     at(1)
@@ -368,7 +368,7 @@ def listen_with_keepalive() -> None:
     tell(timed(server.accept()[0].recv, 1))
 
 
-@row("Where each way takes 1.2 s, a connect and an answer take 4.8 s, whatever was sent again meanwhile.", "b'x' after 4.8 s", n2=serving(echo),
+@row("With 1.2 s of latency each way, a connect and a response take 4.8 s, despite retransmissions.", "b'x' after 4.8 s", n2=serving(echo),
      latency=1.2)
 def long_latency() -> None:
     at(1)
@@ -378,7 +378,7 @@ def long_latency() -> None:
     tell(f"{connection.recv(1)!r} after {now() - begun:.1f} s")
 
 
-@row("Who gives a connection up for want of signs of life resets it: the other end may hear that.", "ETIMEDOUT after 5 s", "n2: ECONNRESET at 6 s",
+@row("A keepalive timeout sends a reset, which may reach the peer.", "ETIMEDOUT after 5 s", "n2: ECONNRESET at 6 s",
      n2=serving(lambda connection: tell(f"{result(connection.recv, 1)} at {now():.1f} s")), faults=(deaf(2, n1="n2"),))
 def keepalive_resets() -> None:
     at(1)
@@ -388,7 +388,7 @@ def keepalive_resets() -> None:
     time.sleep(0.5)
 
 
-@row("Who gives a connection up because nobody acknowledges its data does so without a word.", "ETIMEDOUT after 2.4 s", "n2: TimeoutError at 8 s",
+@row("A retransmission timeout ends the connection without sending a reset.", "ETIMEDOUT after 2.4 s", "n2: TimeoutError at 8 s",
      n2=serving(lambda connection: wait_twice(connection)), faults=(deaf(2, n1="n2"),))
 def user_timeout_is_silent() -> None:
     at(1)

@@ -82,14 +82,14 @@ def old_blocks(count: int) -> None:
 # Data
 
 
-@power_row("What was appended without fsync is there, or gone, or NULs are in its place.", content("log"), "old", "old + NULs", "old + new",
+@power_row("An append without fsync survives, is lost, or is replaced by NULs.", content("log"), "old", "old + NULs", "old + new",
            often=("old + NULs",))
 def append_without_fsync() -> None:
     write("log", OLD, sync=True)
     append("log")
 
 
-@power_row("What was appended before an fsync is there.", content("log"), "old + new")
+@power_row("An append survives after an fsync.", content("log"), "old + new")
 def append_with_fsync() -> None:
     write("log", OLD, sync=True)
     append("log", sync=True)
@@ -103,7 +103,7 @@ def append_with_fdatasync() -> None:
     os.fdatasync(file)
 
 
-@power_row("What was written with O_DSYNC is there.", content("log"), "old + new")
+@power_row("A write with O_DSYNC survives.", content("log"), "old + new")
 def append_with_dsync() -> None:
     write("log", OLD, sync=True)
     write("log", flags=os.O_WRONLY | os.O_APPEND | os.O_DSYNC)
@@ -130,13 +130,13 @@ def torn_write() -> None:
     write("data", b"new".ljust(BLOCK, b".") * 2, os.O_WRONLY, offset=0)
 
 
-@power_row("What was written to a mapped file without msync is there or not.", blocks(0), "old", "new")
+@power_row("A write to a mapped file without msync may be lost.", blocks(0), "old", "new")
 def mapped_without_msync() -> None:
     old_blocks(1)
     mmap.mmap(os.open("data", os.O_RDWR), BLOCK)[:3] = b"new"
 
 
-@power_row("What was written to a mapped file before msync is there.", blocks(0), "new")
+@power_row("A write to a mapped file survives after an msync.", blocks(0), "new")
 def mapped_with_msync() -> None:
     old_blocks(1)
     memory = mmap.mmap(os.open("data", os.O_RDWR), BLOCK)
@@ -152,7 +152,7 @@ def new_file_without_fsync() -> None:
     write("file")
 
 
-@power_row("An fsync of a new file keeps its name, too: that of its directory is not needed.", content("file"), "new")
+@power_row("An fsync of a new file also makes its name durable, without an fsync of the directory.", content("file"), "new")
 def new_file_with_fsync() -> None:
     write("file", sync=True)
 
@@ -171,7 +171,7 @@ def rename_without_fsync() -> None:
     os.rename("conf.new", "conf")
 
 
-@power_row("A rename is lost with the power unless its directory is synced.", content("conf"), "old", "new")
+@power_row("A rename can be lost unless its directory is synced.", content("conf"), "old", "new")
 def rename_of_synced_file() -> None:
     write("conf", OLD, sync=True)
     write("conf.new", sync=True)
@@ -203,7 +203,7 @@ def rewritten_file() -> None:
     write("conf", flags=os.O_WRONLY | os.O_TRUNC)
 
 
-@power_row("A removed file can be back.", names("file"), "file", "none")
+@power_row("A removed file can reappear.", names("file"), "file", "none")
 def removed_file_without_fsync() -> None:
     write("file", sync=True)
     os.remove("file")
@@ -219,7 +219,7 @@ def removed_file_with_fsync() -> None:
 # Blocks that have their place on the disk, and new ones
 
 
-@power_row("But what was appended to the renamed file since its fsync, within its last block, may be NULs.", content("conf"), "old", "new + NULs",
+@power_row("Data appended to a renamed file's last block since its fsync may be NULs.", content("conf"), "old", "new + NULs",
            "new + new", often=("new + NULs",))
 def rename_after_append() -> None:
     write("conf", OLD, sync=True)
@@ -235,7 +235,7 @@ def append_over_border() -> None:
     append("log", b"n" * 10)
 
 
-@power_row("What is written to space that was allocated before is there, or NULs are in its place.", blocks(0, 1), "000 000", "new new",
+@power_row("A write to preallocated space survives, or is replaced by NULs.", blocks(0, 1), "000 000", "new new",
            rarely=("new 000",))
 def write_to_allocated_space() -> None:
     file = os.open("data", os.O_WRONLY | os.O_CREAT)
@@ -253,7 +253,7 @@ def fdatasync_keeps_no_names() -> None:
     os.fdatasync(file)
 
 
-@power_row("A file that is cut within a block has what was written to that block before.", blocks(0, 1), "old old", "old new", "new new",
+@power_row("A file that is truncated within a block keeps the earlier writes to that block.", blocks(0, 1), "old old", "old new", "new new",
            often=("old new",), rarely=("new old",))
 def cut_file() -> None:
     for _ in range(2):  # the kernel keeps them apart
@@ -264,7 +264,7 @@ def cut_file() -> None:
     os.ftruncate(file, BLOCK + 100)
 
 
-@power_row("When a removed file is back, what was written to it since may be in it.", content("log"), "absent", "old", rarely=("new",))
+@power_row("A removed file that reappears may contain data written after its removal.", content("log"), "absent", "old", rarely=("new",))
 def write_to_removed_file() -> None:
     write("log", OLD, sync=True)
     file = os.open("log", os.O_WRONLY)
@@ -326,7 +326,7 @@ def growing_log() -> None:
 # After a failed fsync
 
 
-@power_row("What a failed fsync has not written is written with the next change of its block.", content("log"), "old + failed + new",
+@power_row("Data that a failed fsync did not write reaches the disk with the next change of its block.", content("log"), "old + failed + new",
            faults=(bad_disk(1, "fsync-error"), good_disk(3)))
 def failed_fsync_and_next_append() -> None:
     write("log", OLD, sync=True)
@@ -336,7 +336,7 @@ def failed_fsync_and_next_append() -> None:
     append("log", sync=True)
 
 
-@power_row("What a failed fsync has not written in blocks of its own is lost, though the next fsync succeeds.", blocks(0, 1), "old new",
+@power_row("Data that a failed fsync did not write is lost if its blocks do not change again, although the next fsync succeeds.", blocks(0, 1), "old new",
            faults=(bad_disk(1, "fsync-error"), good_disk(3)))
 def failed_fsync_and_other_block() -> None:
     old_blocks(2)
@@ -350,7 +350,7 @@ def failed_fsync_and_other_block() -> None:
 _LEAVES_NULS = (6, 15) <= tuple(int(part) for part in re.findall(r"\d+", os.uname().release)[:2]) <= (6, 18)
 
 
-@power_row("Where a failed fsync should have given blocks their place, what is written and synced there later may be NULs.", content("log"),
+@power_row("Blocks that a failed fsync should have allocated may be NULs, even if they are written and synced later.", content("log"),
            *["NULs"] * _LEAVES_NULS, often=("NULs",), rarely=("NULs", "failed + new"), faults=(bad_disk(1, "fsync-error"), good_disk(3)))
 def failed_fsync_of_new_block() -> None:
     write("log", b"", sync=True)

@@ -9,7 +9,7 @@ from row import at, result, row, tell
 BEFORE = bytes(3000)  # leaves 1096 bytes in the block
 
 
-@row("A full disk takes the part of a write that fits into the last block, and refuses the next write.",
+@row("A full disk accepts the part of a write that fits into the last block, and rejects the next write.",
      "1096", "ENOSPC", "4096", "3000", "True", faults=FULL)
 def short_write() -> None:
     file = synced("log", BEFORE, os.O_APPEND)
@@ -23,7 +23,7 @@ def short_write() -> None:
     tell(str(resource.getrlimit(resource.RLIMIT_FSIZE) == limit))
 
 
-@row("So it does with pwrite, writev and pwritev, also if the write begins within the file.",
+@row("The same holds for pwrite, writev and pwritev, even if the write begins within the file.",
      "3096", "1096", "b'aab'", "596", faults=FULL)
 def short_write_at_offset_or_of_buffers() -> None:
     files = [synced(name, BEFORE) for name in "abc"]
@@ -34,7 +34,7 @@ def short_write_at_offset_or_of_buffers() -> None:
     tell(result(os.pwritev, files[2], [BEFORE, BEFORE], 3500, os.RWF_DSYNC))
 
 
-@row("So it does with sendfile, splice and copy_file_range. A source that ends within the block is copied whole.",
+@row("The same holds for sendfile, splice and copy_file_range. A source that ends within the block is copied whole.",
      "1096", "1096", "1096", "10", faults=FULL)
 def short_copy() -> None:
     source = synced("source", BEFORE)

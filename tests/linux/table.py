@@ -6,7 +6,7 @@ import importlib
 
 from row import ROWS, Row
 
-GROUPS = {"connections": "Connections and their time-outs", "partitions": "Partitions and lost packets",
+GROUPS = {"connections": "Connections and timeouts", "partitions": "Partitions and lost packets",
           "files": "Files and fsync", "short_writes": "Short writes", "power": "Power failures"}
 
 

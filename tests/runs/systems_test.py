@@ -193,7 +193,7 @@ class Systems(runs.RunsTestCase):
     @runs.wide
     def test_the_readme_s_example_with_redis(self):
         system("redis", "redis-server")
-        with open(os.path.join(SYSTEMS, "README.md"), encoding="utf-8") as file:
+        with open(os.path.join(runs.HERE, "../../docs/reference/adapters.md"), encoding="utf-8") as file:
             code = re.search(r"```python\n(.*?)```", file.read(), re.S).group(1)
         shutil.copy(os.path.join(SYSTEMS, "adapter.py"), self.scratch)
         for name, text, status in (("copies.py", code, 1), ("durable.py", code.replace('"no",', '"no", "--appendonly", "yes",'), 0)):

@@ -75,11 +75,12 @@ class Anomalies(unittest.TestCase):
 
     def test_each_chapter_is_of_a_kind(self):
         kinds = {re.sub(r"(-item)?(-process|-realtime)?$|^.*(?=cycle-exists$)", "", kind) for kind in reported_kinds()}
-        chapters = set(re.findall(r"^## (.*)", read("checkers/anomalies.md"), re.M))
+        chapters = set(re.findall(r"^## (.*)", read("docs/reference/anomalies.md"), re.M))
         self.assertEqual(chapters - kinds, set())
 
     def test_findings_are_explained(self):
-        kinds = set(re.findall(r"`([a-z0-9]+-[a-z-]+)`(?=,| \|)", read("workloads/README.md").split("\n## ")[1]))
+        malformed = read("docs/reference/protocol.md").split("\n## Malformed replies\n")[1].split("\n## ")[0]
+        kinds = set(re.findall(r"`([a-z0-9]+-[a-z-]+)`(?=,| \|)", malformed))
         self.assertIn("null-list", kinds)
         for path in glob.glob("sim/host/**/*.cc", root_dir=SOURCE, recursive=True):
             kinds.update(re.findall(r'node_?\.Find(?:Leak)?\("([\w-]+)", ', read(path)))

@@ -1,4 +1,4 @@
-// The parts of the READMEs that are made from the code. `ninja -C build texts` writes them anew, with all golden texts.
+// The parts of the manual that are made from the code. `ninja -C build texts` writes them anew, with all golden texts.
 #include <doctest/doctest.h>
 
 #include <cstdlib>
@@ -55,17 +55,17 @@ std::string OptionTable() {
   return table;
 }
 
-TEST_CASE("the commands in tools/README.md") { CheckPart("tools/README.md", "commands", CommandTable()); }
-TEST_CASE("the options in tools/README.md") { CheckPart("tools/README.md", "options", OptionTable()); }
+TEST_CASE("the commands in the manual") { CheckPart("docs/reference/commands.md", "commands", CommandTable()); }
+TEST_CASE("the options in the manual") { CheckPart("docs/reference/options.md", "options", OptionTable()); }
 std::string WorkloadTable() {
   std::string table = "| workload | operations |\n|---|---|\n";
   for (const WorkloadRow& row : Workloads()) table += Concat("| `", row.name(), "` | ", row.operations, " |\n");
   return table;
 }
 
-TEST_CASE("the workloads in workloads/README.md") { CheckPart("workloads/README.md", "workloads", WorkloadTable()); }
-TEST_CASE("the protocol in workloads/README.md") {
-  CheckPart("workloads/README.md", "protocol", MakeProtocolDoc(Protocols()));
+TEST_CASE("the workloads in the manual") { CheckPart("docs/reference/workloads.md", "workloads", WorkloadTable()); }
+TEST_CASE("the protocol in the manual") {
+  CheckPart("docs/reference/protocol.md", "protocol", MakeProtocolDoc(Protocols()));
 }
 
 }  // namespace

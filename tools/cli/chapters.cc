@@ -8,8 +8,8 @@
 namespace gyre {
 namespace {
 
-constexpr char kAnomalies[] = "checkers/anomalies.md";
-constexpr char kFindings[] = "words/findings.md";
+constexpr char kAnomalies[] = "reference/anomalies.md";
+constexpr char kFindings[] = "reference/findings.md";
 constexpr char kHeading[] = "## ";
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What the names in verdicts mean: the chapters of checkers/anomalies.md and tools/explain/words/findings.md.
+// What the names in verdicts mean: the chapters of docs/reference/anomalies.md and docs/reference/findings.md.
 // Pure functions, any thread.
 #pragma once
 

@@ -1,5 +1,5 @@
 text_source = custom_target('text_files', output: 'text_files.cc',
-  input: [files('../../checkers/anomalies.md', '../explain/words/findings.md'), sdk_files],
+  input: [files('../../docs/reference/anomalies.md', '../../docs/reference/findings.md'), sdk_files],
   command: [find_program('python3'), files('embed.py'), '@OUTPUT@', '@INPUT@'])
 cli_lib = static_library('cli',
   'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc', 'command.cc',

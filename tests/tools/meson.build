@@ -23,3 +23,4 @@ else
   message('tests/tools: no whole runs: nlohmann_json not found (Debian: nlohmann-json3-dev)')
 endif
 test('anomalies', as_user, args: ['python3', files('anomalies_test.py'), gyre, meson.project_source_root()])
+test('quotes', find_program('python3'), args: [files('quotes_test.py'), meson.project_source_root()])

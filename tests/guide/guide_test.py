@@ -1,19 +1,33 @@
 #!/usr/bin/env python3
-"""Follows the guide: runs each command of each chapter, in order, and compares what it prints.
+"""Runs the commands of the README, the guides and the tutorial, and compares their output with the page.
 
-A chapter is a folder with a README.md and its programs. The test copies it, and works there with gyre on PATH.
+usage: guide_test.py [--as-user] [TEST...]   run the tests; --as-user drops root first
+       guide_test.py --write [PAGE...]       regenerate outputs and pictures, as GYRE_UPDATE_GOLDEN=1 does
+       guide_test.py --list                  print the names of the pages
 
-- A block marked `console` has commands, after `$ `, and below each what it prints. `...` at the end of a line stands for
-  its rest, and a line with `...` alone for any number of lines. Wall-clock times, digests and the names of stored runs
-  differ from run to run. A run that an earlier command stored may be named in a later one.
-- A block marked `python`, `go` and so on quotes a program of the chapter; how far it is indented does not matter.
-- A picture (`.svg`) must be what the commands leave under its name.
+Each page runs in a copy of its directory, with gyre on PATH.
 
-`guide_test.py --write [CHAPTER]...` brings the printed outputs up to date; what `...` left out stays out.
-`guide_test.py --list` names the chapters.
+- A `console` block has commands after `$ `, each followed by its output.
+- `sh` and `text` blocks are not checked. A block in any other language must quote a file of the directory.
+- An `.svg` file must match the file of that name that the commands create.
+- `<!-- setup: COMMAND -->` runs a command that the page does not show.
+- `<!-- needs: PROGRAM PACKAGE -->` skips the rest of the page if PROGRAM is not installed.
+- `<!-- test: RULES; RULES -->` directly above a `console` block has the rules of each command:
+
+    exit=1    the expected exit status, 0 by default; --write never changes it
+    varies    the output depends on the machine or the date, so only the status and the anchors are checked
+    all, none show the whole output, or no output
+    ANCHOR    show that line: top, end, verdict, or /REGEX/ for the first match
+    ANCHOR+2  also show the next 2 lines, not counting blank and wrapped lines
+    ANCHOR+2p also show the rest of 2 paragraphs, counting the anchor's own
+    summary   show the paragraph that has the digest
+
+A command without an anchor shows its whole output. Anchor on position, or on a token such as an anomaly name. Never
+anchor on one of gyre's sentences: --write must still work after they are reworded.
 """
 import difflib
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -22,188 +36,265 @@ import tempfile
 import textwrap
 import unittest
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-GYRE = os.path.abspath(os.environ.get("GYRE", os.path.join(HERE, "../../build/gyre")))
-BUILT = os.path.join(os.path.abspath(os.environ.get("GYRE_BUILD", os.path.dirname(GYRE))), "tests/nodes")
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+GYRE = pathlib.Path(os.path.abspath(os.environ.get("GYRE", ROOT / "build/gyre")))
+WRITE = bool(os.environ.get("GYRE_UPDATE_GOLDEN"))
+COLUMNS = 80
 
-BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.S | re.M)
-STORED = r"store/[\w-]+/\d{8}T\d{6}-\d+-\w{6}"
-# What two runs of a command print differently.
-VARIES = re.compile("|".join([STORED, r"in [\d.]+ m?s, [\d.]+x real time", r"\b[0-9a-f]{32}\b"]))
+PAGES = {"readme": ROOT / "README.md",
+         **{path.parent.name: path for part in ("guides", "tutorial")
+            for path in sorted((ROOT / "docs" / part).glob("*/README.md"))}}
 
-
-def pattern(line):
-    """A regular expression for what an expected line stands for."""
-    whole = line.endswith("...")
-    text = line[:-3] if whole else line
-    parts, end = [], 0
-    for varying in VARIES.finditer(text):
-        parts += [re.escape(text[end:varying.start()]), f"(?:{VARIES.pattern})"]
-        end = varying.end()
-    return re.compile("".join(parts) + re.escape(text[end:]) + (".*" if whole else ""))
+PART = re.compile(r"^<!-- (?P<directive>setup|needs): (?P<argument>.*?) -->$"
+                  r"|^(?P<head>(?:<!-- test: (?P<rules>[^\n]*) -->\n)?```(?P<language>\w+)\n)(?P<body>.*?)^```$",
+                  re.S | re.M)
+STORED = re.compile(r"store/([\w-]+)/\d{8}T\d{6}-(\d+)-\w{6}")
+DIGEST = r"\b[0-9a-f]{32}\b"
+# Parts of the output that differ between two runs of one command. Digests depend on the version of Python.
+VARIES = re.compile("|".join([STORED.pattern, DIGEST, r"\bin [\d.]+ m?s\b", r"[\d.]+x\b"]))
+ANCHORS = {"top": r"\S", "verdict": r"^(VALID|INVALID|UNKNOWN)\b"}
 
 
-def first_difference(expected, printed):
-    """The first expected line that was not printed where it must be; None if there is none."""
-    at, skips = 0, False
-    for line in expected:
-        if line.strip() == "...":
-            skips = True
-            continue
-        matches = pattern(line)
-        while skips and at < len(printed) and not matches.fullmatch(printed[at]):
-            at += 1
-        if at == len(printed) or not matches.fullmatch(printed[at]):
-            return line
-        at, skips = at + 1, False
-    return None if skips or at == len(printed) else f"(nothing more, but then: {printed[at]})"
+def is_wrapped(lines, at):
+    """Whether line `at` continues in the next one, because the next word of its sentence did not fit."""
+    following = lines[at + 1].split() if at + 1 < len(lines) else []
+    line = lines[at].rstrip()
+    return bool(following) and not line.endswith((".", "}")) and (
+        len(line) <= COLUMNS <= len(line) + 1 + len(following[0]))
 
 
-def brought_up_to_date(expected, printed):
-    """The lines that were printed, with as much left out as in the expected ones."""
-    if not any(line.strip() == "..." for line in expected):
-        return printed
-    lines, at = [], 0
-    for line in expected:
-        if line.strip() != "...":
-            near = difflib.get_close_matches(line, printed[at:], n=1, cutoff=0.3)
-            if not near:
-                continue
-            at = printed.index(near[0], at) + 1
-            line = near[0][:len(line) - 3] + "..." if line.endswith("...") else near[0]
-        lines.append(line)
-    return lines
+def paragraph_end(lines, at):
+    while at + 1 < len(lines) and lines[at + 1].strip():
+        at += 1
+    return at
 
 
-def pictures(folder):
-    """The content of each picture in a folder."""
-    found = {}
-    for name in os.listdir(folder):
-        if name.endswith(".svg"):
-            with open(os.path.join(folder, name), encoding="utf-8") as file:
-                found[name] = file.read()
-    return found
+def select(rule, lines):
+    """The indexes of the lines that a rule shows. Raises LookupError if its anchor is missing."""
+    anchor, count, paragraphs = re.fullmatch(r"(/.*/|\w+)(?:\+(\d+)(p)?)?", rule).groups()
+    pattern = anchor[1:-1] if anchor[0] == "/" else {**ANCHORS, "end": r"\S", "summary": DIGEST}[anchor]
+    matches = [at for at, line in enumerate(lines) if re.search(pattern, line)]
+    if not matches:
+        raise LookupError(rule)
+    first = last = matches[-1 if anchor == "end" else 0]
+    while first > 0 and lines[first - 1].strip() and (anchor == "summary" or is_wrapped(lines, first - 1)):
+        first -= 1
+    by_paragraph = paragraphs or anchor == "summary"
+    for step in range(int(count or 1) if by_paragraph else int(count or 0) + 1):
+        if step > 0:
+            last = next((at for at in range(last + 1, len(lines)) if lines[at].strip()), last)
+        if by_paragraph:
+            last = paragraph_end(lines, last)
+        while is_wrapped(lines, last):
+            last += 1
+    return range(first, last + 1)
 
 
-class Chapter:
-    def __init__(self, name):
-        self.name = name
-        self.path = os.path.join(HERE, name, "README.md")
-        with open(self.path, encoding="utf-8") as file:
-            self.text = file.read()
-        self.scratch = tempfile.mkdtemp(prefix="guide-")
-        self.folder = os.path.join(self.scratch, name)
-        shutil.copytree(os.path.join(HERE, name), self.folder)
-        self.pictures = pictures(self.folder)
-        for picture in self.pictures:
-            os.remove(os.path.join(self.folder, picture))
-        self.stored = {}  # As the chapter names a run -> as it is named here.
-        self.faults = []
+def excerpt(rules, lines):
+    """The lines that the rules show, with `...` for gaps and for the rest of a paragraph that is cut short."""
+    if "none" in rules:
+        return []
+    if not rules or "all" in rules:
+        return lines
+    indexes = sorted({at for rule in rules for at in select(rule, lines)})
+    shown = []
+    for previous, at in zip([indexes[0], *indexes], indexes):
+        gap = lines[previous + 1:at]
+        shown += ["..."] if any(gap) else gap
+        shown.append(lines[at])
+    return shown + ["..."] * (paragraph_end(lines, indexes[-1]) > indexes[-1])
 
-    def programs(self):
-        for folder, _, names in os.walk(self.folder):
-            for name in names:
-                if name != "README.md":
-                    with open(os.path.join(folder, name), encoding="utf-8") as file:
-                        yield file.read()
+
+def comparable(lines):
+    """The text without what may differ between two runs, which includes the line breaks around such parts."""
+    return VARIES.sub("*", " ".join(" ".join(lines).split()))
+
+
+def unindented(text):
+    return re.sub(r"^ +", "", text, flags=re.M)
+
+
+class Page:
+    def __init__(self, name, scratch):
+        self.path = PAGES[name]
+        self.text = self.path.read_text(encoding="utf-8")
+        self.scratch = pathlib.Path(scratch)
+        self.directory = self.scratch / name
+        if name == "readme":
+            self.directory.mkdir()
+        else:
+            shutil.copytree(self.path.parent, self.directory, ignore=shutil.ignore_patterns("store", "__pycache__"))
+            (self.directory / "README.md").unlink()
+        self.programs = [unindented(path.read_text(encoding="utf-8", errors="replace"))
+                         for path in self.directory.rglob("*") if path.is_file()]
+        self.old_pictures = self.pictures()
+        for picture in self.old_pictures:
+            (self.directory / picture).unlink()
+        # The stored runs that commands name, by workload and seed.
+        self.named_runs = {run.groups(): run.group() for command in re.findall(r"^\$ .*", self.text, re.M)
+                           for run in STORED.finditer(command)}
+        self.errors = []  # Problems that need an edit of the page.
+        self.outdated = []  # Differences that --write fixes.
+        self.missing = None  # The reason why the rest of the page is skipped.
+
+    def pictures(self):
+        return {path.name: path.read_text(encoding="utf-8") for path in self.directory.glob("*.svg")}
+
+    def stored_runs(self):
+        """Maps the page's name of each stored run to its name in this test."""
+        return {name: str(path.relative_to(self.directory)) for (workload, seed), name in self.named_runs.items()
+                for path in sorted(self.directory.glob(f"store/{workload}/*T*-{seed}-*"))[:1]}
 
     def run(self, command):
-        for named, real in self.stored.items():
-            command = command.replace(named, real)
-        path = ":".join([os.path.dirname(GYRE), BUILT, "/usr/bin", os.environ["PATH"]])  # Debian's interpreters
-        environment = {**os.environ, "PATH": path, "COLUMNS": "120",
-                       "GYRE_IMAGES": os.path.join(self.scratch, "images")}
-        done = subprocess.run(["bash", "-c", command], cwd=self.folder, env=environment, stdin=subprocess.DEVNULL,
+        """Returns the exit status, and the output as the page would show it."""
+        for name, real in self.stored_runs().items():
+            command = command.replace(name, real)
+        # Only Debian's programs, since another Python would give other runs.
+        environment = {**os.environ, "PATH": f"{GYRE.parent}:/usr/bin:/bin", "COLUMNS": str(COLUMNS),
+                       "DOCS": str(ROOT / "docs"), "GYRE_IMAGES": str(self.scratch / "images")}
+        environment.pop("GYRE_UPDATE_GOLDEN", None)
+        done = subprocess.run(["bash", "-c", command], cwd=self.directory, env=environment, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace",
                               timeout=600, check=False)
-        return done.stdout.replace(self.folder, f"/home/me/{self.name}").splitlines()
+        output = done.stdout.replace(str(self.scratch), "/home/me")
+        for name, real in self.stored_runs().items():
+            output = output.replace(real, name)
+        return done.returncode, [line.rstrip() for line in output.rstrip().splitlines()]
 
-    def follow_console(self, text):
-        """Runs the commands of a block, and returns the block as it would be now."""
-        now = []
-        for part in re.split(r"^(?=\$ )", text, flags=re.M)[1:]:
+    def check_command(self, command, rules, expected):
+        """Runs a command, and returns the lines that the page should show below it."""
+        words = re.findall(r"/.*?/(?:\+\w+)?(?=\s|$)|\S+", rules)
+        wanted = next((int(word[5:]) for word in words if word.startswith("exit=")), 0)
+        status, printed = self.run(command)
+        whole = textwrap.indent("\n".join(printed), "  ")
+        if status != wanted:
+            self.errors.append(f"$ {command}\nexits with {status} instead of {wanted}:\n{whole}")
+            return expected
+        try:
+            shown = excerpt([word for word in words if word != "varies" and not word.startswith("exit=")], printed)
+        except LookupError as rule:
+            self.errors.append(f"$ {command}\nprints no line for {rule}:\n{whole}")
+            return expected
+        if "varies" in words:
+            # A different seed or time alone is not worth a change of the page.
+            return expected if len({re.sub(r"[\d.]+", "", comparable(x)) for x in (expected, shown)}) == 1 else shown
+        if comparable(shown) != comparable(expected):
+            difference = "\n".join(difflib.unified_diff(expected, shown, "page", "output", lineterm=""))
+            self.outdated.append(f"$ {command}\n{difference}")
+        elif len(shown) == len(expected):
+            return expected
+        return shown
+
+    def check_console(self, body, rules):
+        parts = re.split(r"^(?=\$ )", body, flags=re.M)[1:]
+        rules = rules.split(";") if rules else [""] * len(parts)
+        if len(rules) != len(parts):
+            self.errors.append(f"This block has {len(parts)} commands, but rules for {len(rules)}:\n{body}")
+            return body
+        lines = []
+        for part, rules_of_command in zip(parts, rules):
             command, *expected = part.splitlines()
             while command.endswith("\\"):
                 command += "\n" + expected.pop(0)
-            printed = self.run(command[2:])
-            for named, real in zip(re.findall(STORED, "\n".join(expected)), re.findall(STORED, "\n".join(printed))):
-                self.stored[named] = real
-            for named, real in self.stored.items():  # The chapter's names stay.
-                printed = [line.replace(real, named) for line in printed]
-            different = first_difference(expected, printed)
-            if different is not None:
-                self.faults.append(f"{command}\nis said to print\n  {different}\nIt prints\n" +
-                                   textwrap.indent("\n".join(printed), "  "))
-                expected = brought_up_to_date(expected, printed)
-            now += [command, *expected]
-        return "\n".join(now) + "\n"
+            lines += [command, *self.check_command(command[2:], rules_of_command, expected)]
+        return "\n".join(lines) + "\n"
 
-    def follow(self):
-        """Returns the chapter's text as it should be."""
-        programs = [re.sub(r"^ +", "", program, flags=re.M) for program in self.programs()]
+    def check_part(self, part):
+        if self.missing:
+            pass
+        elif part["directive"] == "needs":
+            program, package = part["argument"].split()
+            if not shutil.which(program, path="/usr/bin:/bin"):
+                self.missing = f"SKIPPED: {program} is not installed: tools/install-packages {package}"
+        elif part["directive"] == "setup":
+            self.check_command(part["argument"], "none", [])
+        elif part["language"] == "console":
+            return f"{part['head']}{self.check_console(part['body'], part['rules'])}```"
+        elif part["language"] not in ("sh", "text"):
+            if not any(unindented(part["body"]) in program for program in self.programs):
+                self.errors.append("No file of the page's directory has these lines:\n" + part["body"])
+        return part.group()
 
-        def follow_block(block):
-            kind, text = block.groups()
-            if kind == "console":
-                return f"```console\n{self.follow_console(text)}```"
-            if not any(re.sub(r"^ +", "", text, flags=re.M) in program for program in programs):
-                self.faults.append("No program of the chapter has these lines:\n" + text)
-            return block.group()
+    def check(self, write):
+        """Runs the page, and returns its problems. With `write`, it first fixes those that it can."""
+        text = PART.sub(self.check_part, self.text)
+        pictures = self.pictures()
+        for name in sorted(self.old_pictures.keys() | pictures.keys()):
+            if name not in pictures:
+                self.errors.append(f"No command creates the picture {name}.")
+            elif self.old_pictures.get(name) != pictures[name]:
+                self.outdated.append(f"The commands draw a different {name}.")
+        if not write:
+            return self.errors + self.outdated + ["Update: tests/guide/guide_test.py --write"] * bool(self.outdated)
+        self.path.write_text(text, encoding="utf-8")
+        for name, content in pictures.items():
+            (self.path.parent / name).write_text(content, encoding="utf-8")
+        return self.errors
 
-        text = BLOCK.sub(follow_block, self.text)
-        before, self.pictures = self.pictures, pictures(self.folder)
-        for picture in sorted(before.keys() | self.pictures.keys()):
-            if before.get(picture) != self.pictures.get(picture):
-                self.faults.append(f"The picture {picture} is not what the commands make.")
-        return text
 
+class ExcerptTest(unittest.TestCase):
+    LONG = "  lost: " + "word " * 13 + "word"
+    OUTPUT = ["Seed 1", "", "INVALID  echo", "", "First:", LONG, "    continues.", "  other", "", "  count 5",
+              "  digest " + "0" * 32, "", "Next"]
 
-def chapters():
-    return sorted(name for name in os.listdir(HERE) if re.match(r"\d\d-", name))
+    def test_rules(self):
+        for rules, shown in [
+            ("", self.OUTPUT),
+            ("none", []),
+            ("verdict", ["INVALID  echo"]),
+            ("top end", ["Seed 1", "...", "Next"]),
+            ("verdict+2", [*self.OUTPUT[2:7], "..."]),
+            ("verdict+2p", self.OUTPUT[2:8]),
+            ("/continues/", [self.LONG, "    continues.", "..."]),
+            ("summary end", self.OUTPUT[9:]),
+        ]:
+            with self.subTest(rules):
+                self.assertEqual(excerpt(rules.split(), self.OUTPUT), shown)
+
+    def test_write_does_not_hide_a_changed_result(self):
+        with tempfile.TemporaryDirectory() as scratch:
+            page = Page("readme", scratch)
+            self.assertEqual(page.check_command("echo VALID", "verdict", ["old"]), ["VALID"])
+            self.assertEqual((len(page.outdated), len(page.errors)), (1, 0))
+            self.assertEqual(page.check_command("echo VALID", "exit=1 verdict", ["old"]), ["old"])
+            self.assertEqual(page.check_command("echo VALID", "/lost/", ["old"]), ["old"])
+            self.assertEqual((len(page.outdated), len(page.errors)), (1, 2))
 
 
 class GuideTest(unittest.TestCase):
-    """Has one test for each chapter."""
+    """Has one test for each page."""
+
+
+def name_of_test(page):
+    return "test_" + page.replace("-", "_")
 
 
 def test_of(name):
     def test(self):
-        chapter = Chapter(name)
-        self.addCleanup(shutil.rmtree, chapter.scratch)
-        for server in re.findall(r"workloads/adapters/install (\w+)", chapter.text):
-            if not shutil.which(server):
-                self.skipTest(f"SKIPPED: {server} is not installed: workloads/adapters/install {server}")
-        if "busybox-static" in chapter.text and not os.path.exists("/bin/busybox"):
-            self.skipTest("SKIPPED: busybox is not installed: tools/install-packages busybox-static")
-        if "golang-go" in chapter.text and not shutil.which("go"):
-            self.skipTest("SKIPPED: go is not installed: tools/install-packages golang-go")
-        chapter.follow()
-        if chapter.faults:
-            self.fail("\n\n".join(["", *chapter.faults]))
+        with tempfile.TemporaryDirectory(prefix="guide-") as scratch:
+            page = Page(name, scratch)
+            problems = page.check(WRITE)
+        if problems:
+            self.fail("\n\n".join(["", *problems]))
+        if page.missing:
+            self.skipTest(page.missing)
     return test
 
 
-for chapter_name in chapters():
-    setattr(GuideTest, "test_" + chapter_name.replace("-", "_"), test_of(chapter_name))
-
-
-def write(names):
-    for name in names or chapters():
-        chapter = Chapter(name)
-        text = chapter.follow()
-        with open(chapter.path, "w", encoding="utf-8") as file:
-            file.write(text)
-        for picture, content in chapter.pictures.items():
-            with open(os.path.join(HERE, name, picture), "w", encoding="utf-8") as file:
-                file.write(content)
-        shutil.rmtree(chapter.scratch)
-        print(f"{name}: {len(chapter.faults)} corrected" if chapter.faults else f"{name}: nothing to correct")
+for page_name in PAGES:
+    setattr(GuideTest, name_of_test(page_name), test_of(page_name))
 
 
 if __name__ == "__main__":
-    if sys.argv[1:2] == ["--write"]:
-        write(sys.argv[2:])
-    elif sys.argv[1:2] == ["--list"]:
-        print(*chapters())
-    else:
-        unittest.main()
+    arguments = sys.argv[1:]
+    if arguments[:1] == ["--list"]:
+        print(*PAGES)
+        sys.exit()
+    if arguments[:1] == ["--as-user"]:
+        del arguments[0]
+        if not WRITE:  # The other user could not write the pages.
+            os.execv(ROOT / "tests/as-user", ["as-user", "python3", __file__, *arguments])
+    if arguments[:1] == ["--write"]:
+        WRITE = True
+        arguments = [f"GuideTest.{name_of_test(name)}" for name in arguments[1:] or PAGES]
+    unittest.main(argv=[sys.argv[0], *arguments], verbosity=2)

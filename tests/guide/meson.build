@@ -1,7 +1,10 @@
-# A test for each chapter, so that they run in parallel. A new chapter has one after `meson setup --reconfigure`.
+# One test for each page, so that they run in parallel. A new page gets its test after `meson setup --reconfigure`.
 guide_test = files('guide_test.py')
-foreach chapter : run_command(find_program('python3'), guide_test, '--list', check: true).stdout().split()
-  test('guide_' + chapter, as_user, args: ['python3', guide_test, 'GuideTest.test_' + chapter.underscorify()],
+guide_python = find_program('python3')
+quick_pages = ['readme', 'getting-started', 'checking-histories', 'writing-a-node', '01-echo', '02-ids', '03-broadcast']
+foreach page : run_command(guide_python, guide_test, '--list', check: true).stdout().split()
+  test('guide_' + page, guide_python, args: [guide_test, '--as-user', 'GuideTest.test_' + page.underscorify()],
     env: {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}, depends: gyre,
-    suite: chapter.split('-')[0].to_int() > 3 ? ['runs', 'long'] : 'runs', timeout: 900)
+    suite: page in quick_pages ? 'runs' : ['runs', 'long'], timeout: 900)
 endforeach
+test('guide_excerpts', guide_python, args: [guide_test, 'ExcerptTest'], suite: 'runs')

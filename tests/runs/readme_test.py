@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The first run and the program of the README, and the steps of the workflow in tools/ci, as they are written there."""
+"""Tests the parts of the manual that tests/guide does not run: the options that it mentions, and the CI workflow."""
 
 import os
 import pathlib
@@ -12,24 +12,28 @@ import unittest
 import runs
 
 ROOT = pathlib.Path(runs.HERE).parents[1]
-README = (ROOT / "README.md").read_text(encoding="utf-8")
+EXAMPLE = ROOT / "docs/guides/sweeps-and-ci"
 WORKFLOW = (ROOT / "tools/ci/gyre.yml").read_text(encoding="utf-8")
 
 
 class Readme(runs.RunsTestCase):
     def setUp(self) -> None:
         super().setUp()
-        program, correction, tests = re.findall(r"^```(?:python|toml)\n(.*?)^```", README, re.S | re.M)
-        self.write("ids.py", program, 0o755)
-        self.write("fixed.py", re.sub(r".*generate_ok.*\n", correction, program), 0o755)
-        self.write("gyre.toml", tests)
+        for name in "ids.py", "fixed.py", "gyre.toml":
+            shutil.copy(EXAMPLE / name, self.path(name))
 
-    def test_first_run(self) -> None:
-        self.gyre("new", "python", "lin-kv", status=0)
-        commands = re.findall(r"^    gyre (test .*?) +# (\w+)$", README, re.M)
-        self.assertEqual(len(commands), 2)
-        for command, verdict in commands:
-            self.assertIn(f"\n{verdict}  lin-kv", self.gyre(*command.split(), "--seed", 1).out)
+    def test_mentioned_commands_and_options_exist(self) -> None:
+        pages = [ROOT / "README.md", *ROOT.glob("docs/guides/*/README.md"), *ROOT.glob("docs/tutorial/**/README.md")]
+        text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
+        manual = self.gyre("help", "man", status=0).out.replace("\\-", "-")
+        commands = re.findall(r"(?:^|`)gyre ([a-z]+ [^`\n]*--[^`\n]*)", text, re.M)
+        self.assertGreater(len(commands), 30)
+        for command in commands:
+            name, *words = command.split(" -- ")[0].split()
+            with self.subTest(command):
+                self.assertIn(f"gyre {name}", manual)
+                for option in (word for word in words if word.startswith("--")):
+                    self.assertRegex(manual, rf"{option}(?![a-z-])")
 
     def test_correction_holds_at_any_rate(self) -> None:
         for rate, seconds in (1000, 1), (100_000, 0.1):
@@ -49,7 +53,7 @@ class Readme(runs.RunsTestCase):
         self.assertEqual(self.step("Sweep", "push", f"git init; mv ids.py wrong.py; cp fixed.py ids.py; {commit}"), 0)
         self.assertEqual(self.step("Sweep", "pull_request", f"cp wrong.py ids.py; {commit}"), 1)
         self.assertEqual(self.step("Explain the first failure", "pull_request"), 0)
-        self.assertIn("was given twice", self.read("summary"))
+        self.assertIn("duplicated", self.read("summary"))
         self.assertEqual(self.step("Sweep", "pull_request", f"git worktree remove temp/base; {commit}"), 0)
 
 

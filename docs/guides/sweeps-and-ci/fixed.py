@@ -1,0 +1,1 @@
+../writing-a-node/fixed.py

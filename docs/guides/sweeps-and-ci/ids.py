@@ -1,0 +1,1 @@
+../writing-a-node/ids.py

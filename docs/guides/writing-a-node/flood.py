@@ -1,0 +1,1 @@
+../../tutorial/03-broadcast/flood.py

@@ -26,6 +26,8 @@ jobs:
           [ "$GITHUB_REF_TYPE" != tag ] || [ "$(bin/gyre version)" = "gyre ${GITHUB_REF_NAME#v}" ]
           bin/gyre new python lin-kv --server
           bin/gyre test -w lin-kv --bin lin-kv/lin-kv-adapter.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
+          bin/gyre check share/doc/gyre/docs/guides/checking-histories/history.edn --consistency-models snapshot-isolation
+          bin/gyre test -w echo --bin share/gyre/guide/01-echo/echo.py --time-limit 10 --seed 1
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}

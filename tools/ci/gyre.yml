@@ -1,4 +1,4 @@
-# Sweeps a test of gyre.toml. A pull request fails only on seeds that it broke.
+# Sweeps a test from gyre.toml. A pull request fails only for failures that it introduces.
 name: gyre
 on:
   pull_request:
@@ -7,8 +7,8 @@ on:
 permissions:
   contents: read
 env:
-  TEST: ci          # a test of gyre.toml
-  PROGRAM: ids.py   # its bin, or its compose file
+  TEST: ci          # the name of a test in gyre.toml
+  PROGRAM: ids.py   # the test's program or compose file
   BUILD: 'true'     # the command that builds it, such as `go build -o server .` or `docker compose build`
   SEEDS: 1-100
 jobs:

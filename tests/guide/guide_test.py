@@ -51,7 +51,8 @@ PART = re.compile(r"^<!-- (?P<directive>setup|needs): (?P<argument>.*?) -->$"
 STORED = re.compile(r"store/([\w-]+)/\d{8}T\d{6}-(\d+)-\w{6}")
 DIGEST = r"\b[0-9a-f]{32}\b"
 # Parts of the output that differ between two runs of one command. Digests depend on the version of Python.
-VARIES = re.compile("|".join([STORED.pattern, DIGEST, r"\bin [\d.]+ m?s\b", r"[\d.]+x\b"]))
+# The line with the speedup, such as "16.5x", also has the wall-clock time.
+VARIES = re.compile("|".join([r"^.*\b\d[\d.,]*x\b.*$", STORED.pattern, DIGEST]), re.M)
 ANCHORS = {"top": r"\S", "verdict": r"^(VALID|INVALID|UNKNOWN)\b"}
 
 
@@ -106,8 +107,8 @@ def excerpt(rules, lines):
 
 
 def comparable(lines):
-    """The text without what may differ between two runs, which includes the line breaks around such parts."""
-    return VARIES.sub("*", " ".join(" ".join(lines).split()))
+    """The text without what may differ between two runs, and without line breaks."""
+    return " ".join(VARIES.sub("*", "\n".join(lines)).split())
 
 
 def unindented(text):

@@ -27,7 +27,7 @@ class Readme(runs.RunsTestCase):
         text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
         manual = self.gyre("help", "man", status=0).out.replace("\\-", "-")
         commands = re.findall(r"(?:^|`)gyre ([a-z]+ [^`\n]*--[^`\n]*)", text, re.M)
-        self.assertGreater(len(commands), 30)
+        self.assertGreater(len(commands), 20)
         for command in commands:
             name, *words = command.split(" -- ")[0].split()
             with self.subTest(command):

@@ -25,7 +25,7 @@ NODES = 3
 CONNECT = "exec 3<>/dev/tcp/localhost/5672"
 SERVICE = {"image": "rabbitmq:3", "environment": {"RABBITMQ_DEFAULT_USER": "app", "RABBITMQ_DEFAULT_PASS": "secret"},
            "healthcheck": {"test": ["CMD", "bash", "-c", CONNECT], "interval": "1s", "retries": 120}}
-# Prints the status of each process of its namespace when the node is up.
+# Once the node is up, prints the status of every process in its namespace.
 NATIVE = f"""/bin/busybox ip link set lo up; /bin/busybox hostname localhost
 echo 127.0.0.1 localhost >"$0/etc/hosts"
 mkdir -p "$0/dev" "$0/proc" "$0/tmp"; mount --rbind /dev "$0/dev"; mount --rbind /proc "$0/proc"

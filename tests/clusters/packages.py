@@ -7,7 +7,7 @@ from typing import Iterable, Union
 
 from make_image import File, Layer
 
-# As Debian has them since /usr was merged.
+# The top-level symlinks of Debian's merged /usr.
 LINKS = {"/" + name: "usr/" + name for name in ("bin", "lib", "lib32", "lib64", "libx32", "sbin")}
 NOT_USED = re.compile(r"/usr/share/(doc|doc-base|info|lintian|locale|man|bash-completion)/|/usr/lib/debug/|/(boot|dev|proc|sys)/")
 

@@ -1,5 +1,5 @@
-// The test expects a profile's time stamp to be the present second, which may have ended since it was taken.
-// Report: DataDog/ddprof#33. With "fixed" the stamp must lie between two readings of the clock.
+// The test expects a profile's timestamp to equal the current second, but the clock may tick in between.
+// Report: DataDog/ddprof#33. With "fixed" the timestamp must be between two readings of the clock.
 #include <cstdio>
 #include <ctime>
 #include <sstream>

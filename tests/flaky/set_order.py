@@ -5,7 +5,7 @@ Report: itkach/slob#50, where one run in five to seven failed. With "fixed" they
 
 import sys
 
-# Each alias leads to the same entry; one of them to a part of it.
+# All aliases point to the same entry, but one alias also has a fragment.
 FRAGMENTS = {"a": "", "b": "", "c": "", "d": "", "e": "", "f": "part"}
 
 

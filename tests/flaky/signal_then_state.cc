@@ -1,5 +1,5 @@
 // A child reports a signal and then suspends itself; the test reads the report and at once expects it to be stopped.
-// Report: Yelp/dumb-init#67, mended by #71. With "fixed" the test waits for the stop.
+// Report: Yelp/dumb-init#67, fixed by #71. With "fixed" the test waits for the stop.
 #include <sys/wait.h>
 #include <unistd.h>
 

@@ -1,5 +1,5 @@
-// A pool sets its stop flag without the mutex, so a worker that has just checked it misses the wake-up and is
-// joined for ever. Report: cppalliance/capy#199. With "fixed" the flag is set under the mutex.
+// A pool sets its stop flag without the mutex, so a worker that has just checked it misses the wake-up, and the
+// join hangs. Report: cppalliance/capy#199. With "fixed" the flag is set under the mutex.
 #include <atomic>
 #include <condition_variable>
 #include <future>

@@ -1,5 +1,5 @@
-// The program's directory is copy-on-write. Its files, old and new, have one device and numbers that repeat, and new
-// ones have virtual times.
+// The program's directory is copy-on-write. Existing and new files in it share one device number and have
+// deterministic inode numbers. New files get virtual timestamps.
 #include <fcntl.h>
 #include <sys/stat.h>
 

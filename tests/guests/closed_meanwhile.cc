@@ -1,5 +1,5 @@
-// A descriptor that was read, written or waited for is closed as any other, by whatever way: its peer sees the end at
-// once, and its number stands for the next file. So it is while another thread polls it.
+// Closing a file descriptor works normally after it was read, written or polled, however it is closed. The peer sees
+// EOF at once, and the number can be reused. This also holds while another thread polls the file descriptor.
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -18,7 +18,7 @@ struct Pair {
   int far;
 };
 
-// Both ways, for the host to have met the descriptor.
+// Both writes and polls, so that the host has seen the file descriptor.
 void Use(const Pair& pair) {
   char byte = 'x';
   CHECK_EQ(write(pair.near, &byte, 1), 1);
@@ -86,7 +86,7 @@ void ByEndOfProgram() {
   }
 }
 
-// The result of poll is unspecified then, select(2); Linux says POLLNVAL when it looks next.
+// Closing a polled file descriptor is unspecified, see select(2). Linux reports POLLNVAL at its next check.
 void WhilePolled() {
   const Pair pair = NewPair();
   Use(pair);

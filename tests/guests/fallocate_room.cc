@@ -1,5 +1,5 @@
-// fallocate(2) reserves room: other files cannot take it, writes into it succeed on a full volume, statfs counts it,
-// and it is free again when the file is cut or removed.
+// fallocate(2) reserves space. Other files cannot use that space, writes into it succeed on a full volume, and statfs
+// counts it as used. Truncating or removing the file frees the space.
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
@@ -25,7 +25,7 @@ int Reserve(const char* name) {
 
 enum class By : uint8_t { kWrite, kPwrite };
 
-// Writes to a new file until the volume is full. How many whole MiB that took.
+// Writes to a new file until the volume is full. Returns the bytes written, rounded down to whole MiB.
 off_t Fill(By by) {
   const std::vector<char> piece(kMiB, 'x');
   const int fd = MUST(open("other", O_CREAT | O_RDWR, 0600));

@@ -1,4 +1,4 @@
-// The note that Go's linker leaves in each program: a guest that includes this is taken for one with Go's runtime.
+// The ELF note that Go's linker adds to every program. gyre treats a guest that includes this header as a Go program.
 #pragma once
 
 struct GoNote {

@@ -1,6 +1,6 @@
-// Calls that are made as Go's runtime makes them mostly do not stop, and do what they would otherwise: on any kind of
-// descriptor, beside other threads and timers. The runner's second run has them all stop, so what is printed here, with
-// the instant of each call, compares the two ways.
+// Go-style system calls mostly take the in-process fast path, and must behave as with a ptrace stop. This covers
+// several kinds of file descriptor, with concurrent threads and timers. The runner's second run disables the fast path.
+// The output hashes each call's result and time, so it compares the two paths.
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <signal.h>
@@ -59,7 +59,7 @@ void KindsOfDescriptors() {
   CHECK_EQ(Seen(GoCall(SYS_read, pair.ends[0], nullptr, 1, 0)), -EFAULT);
   CHECK_EQ(Read(pair.ends[0], 9), 3);
   CHECK_EQ(Poll(pair.ends[0]), -EINVAL);
-  // It blocks from now on.
+  // Switch the socket to blocking mode.
   MUST(fcntl(pair.ends[0], F_SETFL, 0));
   std::thread writer([&] {
     SleepFor(Span(kSecond));
@@ -67,7 +67,7 @@ void KindsOfDescriptors() {
   });
   CHECK_EQ(Read(pair.ends[0]), 1);
   writer.join();
-  // The number becomes a pipe's, and nobody's.
+  // Reuse the file descriptor number for a pipe, then close it.
   int pipe_ends[2];
   MUST(pipe2(pipe_ends, O_NONBLOCK));
   MUST(dup2(pipe_ends[0], pair.ends[0]));
@@ -100,7 +100,7 @@ void Wakes() {
   for (std::thread& waiter : waiters) waiter.join();
 }
 
-// Calls in an order of chance, in spells of several kinds, so that each limit of a turn and of a step is met.
+// Makes random calls in bursts with different mixes, so that every limit on a time slice or a step is reached.
 void Mingle(const Pair& own, const Pair& peer, uint32_t chance) {
   static int word = 0;
   const auto below = [&](uint32_t limit) { return ((chance = chance * 1664525 + 1013904223) >> 8) % limit; };

@@ -1,6 +1,6 @@
-// Calls about files and pipes that are made through the C library mostly do not stop, and do what they would otherwise.
-// The runner's second run has them all stop, so what is printed here, with the instant of each call, compares the two
-// ways.
+// File and pipe calls made through the C library mostly take the in-process fast path, and must behave as with a ptrace
+// stop. The runner's second run disables the fast path. The output hashes each call's result and time, so it compares
+// the two paths.
 #include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -42,7 +42,7 @@ struct stat SeenStatus(int fd) {
   return status;
 }
 
-// As the loader does.
+// Makes the same calls as the dynamic loader.
 void Load(const char* path) {
   const int fd = MUST(open(path, O_RDONLY | O_CLOEXEC));
   CHECK_EQ(Seen(read(fd, buffer, 4)), 4);
@@ -53,7 +53,7 @@ void Load(const char* path) {
   CHECK_EQ(Seen(close(fd)), -EBADF);
 }
 
-// An answer that was foreseen at an open holds only for that file, and only until it changes.
+// An fstat result that was precomputed at open is valid only for that file, and only until the file changes.
 void Change(const char* program) {
   const int own = MUST(open("data", O_RDWR | O_CREAT, 0600));
   const int fd = MUST(open(program, O_RDONLY));
@@ -79,7 +79,7 @@ void Search() {
   MUST(close(uptime));
 }
 
-// As an interpreter looks for its modules. Paths that lead elsewhere, and indexes, have the node's own numbers.
+// Mimics an interpreter's module search. The node's own files and index files (ld.so.cache) have per-node metadata.
 void Stat() {
   for (const char* path : {"/usr/bin", "/usr/none", "/usr/bin/env/none", "data", "/etc/ld.so.cache",
                            "/usr/lib/x86_64-linux-gnu/gconv/gconv-modules.cache"}) {
@@ -91,7 +91,7 @@ void Stat() {
   CHECK_EQ(Seen(syscall(SYS_newfstatat, AT_FDCWD, nullptr, buffer, 0)), -EFAULT);
 }
 
-// The reader waits, and must be found ready after writes that did not stop.
+// A blocked reader must become runnable after writes that took the fast path.
 void Pipe() {
   int ends[2];
   MUST(pipe(ends));
@@ -110,7 +110,7 @@ void Pipe() {
   CHECK_EQ(Seen(write(ends[1], "x", 1)), -EPIPE);
 }
 
-// The handler would ask what kind of file it reads.
+// The fast path would call fstat to find the file's type, and the child's seccomp filter kills it on fstat.
 void WithOwnFilter(const char* program) {
   const pid_t child = MUST(fork());
   if (child == 0) {
@@ -145,7 +145,7 @@ int main(int, char** argv) {
     MUST(symlink("/none", "dangling"));
     MUST(symlink("/proc/uptime", "uptime"));
   }
-  // The first rounds are within the start-up, where each call changes what the next reads of a clock cost.
+  // The first rounds run during start-up, when each system call changes the cost of the following clock reads.
   for (int round = 0; round < kRounds; ++round) {
     Load(argv[0]);
     Load("/bin/sh");

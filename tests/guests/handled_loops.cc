@@ -1,5 +1,5 @@
-// Calls of event loops like Erlang's mostly do not stop, and do what they would otherwise. The runner's second run has
-// them all stop, so what is printed here, with the instant of each call, compares the two ways.
+// The calls of an Erlang-style event loop mostly take the in-process fast path, and must behave as with a ptrace stop.
+// The runner's second run disables the fast path. The output hashes each call's result and time to compare the paths.
 #include <dirent.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -33,7 +33,7 @@ struct Loop {
       MUST(epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event));
     }
   }
-  // The first descriptor that is ready.
+  // Returns the first ready file descriptor, or -1.
   int Wait(int timeout = -1) const {
     epoll_event event{};
     return Seen(epoll_wait(epoll, &event, 1, timeout)) == 1 ? event.data.fd : -1;
@@ -49,7 +49,7 @@ struct Loop {
   int epoll = MUST(epoll_create1(0));
 };
 
-// A timer counts from its call, also if the clock has moved on by the next stop; the last setting holds.
+// A timer starts when it is armed, even if the clock advances before the next ptrace stop. The last setting wins.
 void Timers(const Loop& loop) {
   const Ns start = now_ns();
   Arm(loop.timer, kHour);
@@ -57,7 +57,7 @@ void Timers(const Loop& loop) {
   for (int i = 0; i < 50; ++i) now_ns();
   CHECK_EQ(loop.Wait(), loop.timer);
   CHECK_ELAPSED(start, Span(kSecond));
-  // Setting it takes an expiry back that nobody has read.
+  // Rearming the timer discards an unread expiration.
   Arm(loop.timer, now_ns() + Span(kSecond), 0, TFD_TIMER_ABSTIME);
   CHECK_EQ(loop.Wait(0), -1);
   Arm(loop.timer, 0);
@@ -99,7 +99,7 @@ void Futexes() {
   CHECK_ELAPSED(start, Span(kSecond));
 }
 
-// A thread that has made its calls of a turn gives way at a wait, and the futex changes before that is decided.
+// A thread that has used up its time slice is preempted at a futex wait. The futex changes before the wait is handled.
 void ChangedMeanwhile(int calls) {
   int word = 0;
   std::thread other([&] {
@@ -128,7 +128,7 @@ void Files(const char* program) {
   MUST(close(fd));
 }
 
-// Loops that wake each other, with timers that come due at any point of that.
+// Loops that wake each other, with timers that expire at random points.
 void Mingle(const Loop& own, const Loop& peer, uint32_t chance) {
   const auto below = [&](uint32_t limit) { return ((chance = chance * 1664525 + 1013904223) >> 8) % limit; };
   for (int round = 0; round < 20 * kRounds; ++round) {

@@ -1,5 +1,5 @@
-// A process that SIGKILL has hit is gone before anybody runs on, however it was sent. The kernel takes it apart in real
-// time, beside the thread that runs.
+// A process that gets SIGKILL must be gone before any other thread continues, however the signal was sent. Otherwise
+// the kernel's teardown of the process, which takes real time, would race with the running thread.
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -12,7 +12,7 @@ namespace {
 
 struct Victim {
   pid_t pid;
-  int pipe;  // it alone has the other end
+  int pipe;  // only the victim holds the write end
 };
 
 // Runs `prepare` in a child that is slow to die: the kernel frees its memory before it closes its files.
@@ -63,7 +63,7 @@ void ByTimer() {
   ExpectGone(victim);
 }
 
-// As `kill -9 0` in a script: the sender dies too.
+// Like `kill -9 0` in a script: the sender dies too.
 void ByOwnGroup() {
   const Victim victim = NewVictim([] { MUST(setpgid(0, 0)); });
   const pid_t sender = MUST(fork());

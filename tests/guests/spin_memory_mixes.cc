@@ -1,5 +1,5 @@
-// A thread looks at memory until a peer that sleeps has changed it, and computes something on the side: the peer gets
-// its turn, and the run is leaky with the loop's place, for what was computed follows from real time.
+// A thread spins on memory until a sleeping peer changes it, and computes a value in the loop. The peer must get to
+// run. The value depends on real time, so gyre must report the run as leaky and name the loop's location.
 #include <atomic>
 #include <thread>
 

@@ -1,5 +1,5 @@
-// Threads that look at memory without a call, beside each other: two wait for a sleeper; one holds a lock for a part
-// of each round, as MongoDB does when it shuts down; two take turns. All of them get on, the same way in each run.
+// Threads that spin on memory without system calls must make progress, deterministically. Cases: two threads wait for a
+// sleeper; a spinner holds a lock for part of each iteration, as MongoDB does at shutdown; two threads take turns.
 #include <atomic>
 #include <mutex>
 #include <thread>
@@ -22,7 +22,7 @@ void TwoWaitForSleeper() {
   second.join();
 }
 
-// The lowest instruction of the loop, where it is held first, lies within the lock.
+// gyre first parks the spinner at the loop's lowest address, which is inside the critical section.
 void WaitWithinLock() {
   std::mutex mutex;
   volatile bool is_set = false;

@@ -1,4 +1,4 @@
-// A thread of Go's keeps its turn for 8 polls without result, and gives way at the ninth.
+// A thread of a Go program keeps its time slice for 8 empty polls, and is preempted at the ninth.
 #include <poll.h>
 
 #include <thread>

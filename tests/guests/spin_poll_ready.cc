@@ -1,5 +1,5 @@
-// A loop polls a descriptor that is always ready, until 50 ms are over, and never blocks: its rounds get dearer, so
-// that these do not take 50,000 stops. After a sleep they are cheap again.
+// A loop polls an always-ready file descriptor for 50 ms and never blocks. Its iterations cost more and more virtual
+// time, so that the loop does not need 50,000 ptrace stops. A sleep resets the cost.
 #include <poll.h>
 
 #include "guest.h"

@@ -1,4 +1,4 @@
-// A process may be another user in a user namespace of its own, as servers need that refuse to be root.
+// A process can become another user in its own user namespace. Servers that refuse to run as root need this.
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/stat.h>

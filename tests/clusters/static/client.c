@@ -1,5 +1,5 @@
-// Test commands in one program: by the name parallel_driver_add it adds a member to the set and notes what was confirmed,
-// as eventually_all_there it looks for each of these.
+// Two test commands in one program. As parallel_driver_add, it adds a member to the set and records the acknowledgement.
+// As eventually_all_there, it checks that every acknowledged member is in the set.
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,7 +41,7 @@ static int Add(void) {
   return confirmed == NULL || fputs(question + 4, confirmed) < 0 || fclose(confirmed) != 0;
 }
 
-// 0: each is there, 1: one is not, 2: no answer.
+// Returns 0 if every acknowledged member is present, 1 if a member is missing, and 2 if the server does not respond.
 static int Compare(void) {
   static char all[1 << 20];
   FILE *server = Ask("all\n");

@@ -1,7 +1,7 @@
-// System calls made as runtimes make them, at places that gyre can lead through its handler.
+// System call sites like those of language runtimes, which gyre can redirect to its in-process fast path.
 #pragma once
 
-// The end of it is that of Go's Syscall6. The result is a negative errno on errors.
+// Ends with the same instructions as Go's Syscall6. Returns a negative errno on failure.
 extern "C" long GoCall(long nr, long first, const void* second, long third, long fourth);
 __asm__(R"(
     .text
@@ -19,8 +19,8 @@ GoCall:
     ret
 )");
 
-// Wakes a futex with the carry and overflow flags set, and returns how many of them still are; 0 if a register that
-// the kernel leaves alone has changed.
+// Wakes a futex with the carry and overflow flags set, and returns how many of the two flags are still set. Returns 0
+// if a register that the kernel preserves has changed.
 extern "C" int FlagsAcrossWake(int* word);
 __asm__(R"(
     .text

@@ -1,7 +1,7 @@
-// System calls made as runtimes make them, at places that gyre can lead through its handler.
+// System call sites like those of language runtimes, which gyre can redirect to its in-process fast path.
 #pragma once
 
-// The middle of it is that of Go's Syscall6. The result is a negative errno on errors.
+// The instructions around the syscall match Go's Syscall6. Returns a negative errno on failure.
 extern "C" long GoCall(long nr, long first, const void* second, long third, long fourth);
 __asm__(R"(
     .text
@@ -24,7 +24,7 @@ GoCall:
     ret
 )");
 
-// Wakes a futex with the carry and overflow flags set, and returns how many of them still are.
+// Wakes a futex with the carry and overflow flags set, and returns how many of the two flags are still set.
 extern "C" int FlagsAcrossWake(int* word);
 __asm__(R"(
     .text

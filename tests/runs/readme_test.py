@@ -25,15 +25,16 @@ class Readme(runs.RunsTestCase):
     def test_mentioned_commands_and_options_exist(self) -> None:
         pages = [ROOT / "README.md", *ROOT.glob("docs/guides/*/README.md"), *ROOT.glob("docs/tutorial/**/README.md")]
         text = "\n".join(page.read_text(encoding="utf-8") for page in pages)
-        manual = self.gyre("help", "man", status=0).out.replace("\\-", "-")
-        commands = re.findall(r"(?:^|`)gyre ([a-z]+ [^`\n]*--[^`\n]*)", text, re.M)
-        self.assertGreater(len(commands), 20)
-        for command in commands:
-            name, *words = command.split(" -- ")[0].split()
-            with self.subTest(command):
-                self.assertIn(f"gyre {name}", manual)
-                for option in (word for word in words if word.startswith("--")):
-                    self.assertRegex(manual, rf"{option}(?![a-z-])")
+        manual = self.gyre("help", "man", status=0).out.replace("\\&", "").replace("\\-", "-")
+        known = set(re.findall(r"^\.SS gyre ([a-z]+)", manual, re.M) + re.findall(r"^\\fB(--[a-z-]+)", manual, re.M))
+        mentioned = set(re.findall(r"`(--[a-z-]+)", text))
+        for name, arguments in re.findall(r"`gyre ([a-z]+)([ `][^`\n]*)", text):
+            mentioned |= {name, *re.findall(r" (--[a-z-]+)", arguments.split(" -- ")[0])}
+        for block in re.findall(r"^```sh\n(.*?)^```", text, re.S | re.M):
+            for name, arguments in re.findall(r"^gyre ([a-z]+)(.*)", block, re.M):
+                mentioned |= {name, *re.findall(r" (--[a-z-]+)", arguments.split(" -- ")[0])}
+        # These belong to the example programs and to Docker.
+        self.assertEqual(mentioned - known, {"--flush", "--hasty", "--privileged", "--stale"})
 
     def test_correction_holds_at_any_rate(self) -> None:
         for rate, seconds in (1000, 1), (100_000, 0.1):

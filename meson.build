@@ -69,7 +69,7 @@ if has_precompiled_headers
     compile_args: ['-include', 'precompiled.h', '-fpch-preprocess'], dependencies: threads)
 endif
 
-# One target a folder; the arrows of sim/README.md and nothing else (tests/tidy checks the includes).
+# One target a folder; the layers of docs/internals/architecture.md and nothing else (tests/tidy checks the includes).
 subdir('sim/base')
 subdir('sim/history')
 subdir('sim/net')

@@ -7,7 +7,7 @@
 
 namespace gyre {
 
-// Whose verdict is wanted where ours differs from the reference implementations (workloads/README.md lists where).
+// Whose verdict is wanted where ours differs from the reference implementations (docs/reference/compatibility.md).
 // Maelstrom has Jepsen's checkers with Elle 0.2.2; kJepsen has Elle 0.2.7, and is otherwise the same.
 enum class Parity : uint8_t { kOurs, kMaelstrom, kJepsen };
 

@@ -64,7 +64,7 @@ struct ClientSpec {
   bool reusable = false;
 };
 
-// The protocol's error codes (workloads/README.md): name, and whether the operation definitely did not happen.
+// The protocol's error codes (docs/reference/protocol.md): name, and whether the operation definitely did not happen.
 struct ErrorCode {
   int code;
   const char* name;

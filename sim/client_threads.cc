@@ -43,7 +43,7 @@ void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
 }
 
 GeneratorContext& ClientThreads::Refresh(Instant now) {
-  // Of the run, before any reseed: what clients do is not left to chance (sim/net/README.md).
+  // Of the run, before any reseed: what clients do is not left to chance (docs/reference/file-formats.md).
   context_.seed = decisions_->seed();
   context_.now = now;
   context_.free_threads.clear();

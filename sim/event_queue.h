@@ -1,5 +1,5 @@
-// EventQueue: what is to happen, in the one total order of sim/semantics.md: (time, class, hash of the event's key,
-// key). No sequence number decides, as it would shift when an operation is removed.
+// EventQueue: what is to happen, in the one total order of docs/internals/simulation.md: (time, class, hash of the
+// event's key, key). No sequence number decides, as it would shift when an operation is removed.
 //
 // Two kinds of entries: deliveries, which are pushed once and popped once, and alarms (a node's wake, a request's
 // time-out, the clients' next step), of which each owner has at most one, set and moved at will. So nothing stale

@@ -58,7 +58,7 @@ struct StepResult {
   std::vector<std::string> lines;
   // What its sockets sent to other nodes, in order. They leave with the lines.
   std::vector<Packet> packets;
-  LocalInstant output_at;             // E of sim/semantics.md: also the earliest instant of the next input
+  LocalInstant output_at;             // when the step ends: also the earliest instant of the next input
   // When the node wants to run again if nothing comes: its earliest deadline, or, if it was cut off by
   // `until`, the instant it had reached. Max() for never.
   LocalInstant wake_at = LocalInstant::Max();

@@ -1,4 +1,5 @@
-// The number of the rules by which a seed becomes a run (semantics.md). Runs with the same number can be compared.
+// The number of the rules by which a seed becomes a run (docs/internals/simulation.md). Runs with the same number can
+// be compared.
 #pragma once
 
 namespace gyre {

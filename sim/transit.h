@@ -21,7 +21,7 @@ class Transit {
   Transit(const NetworkConfig& config, const SimulationHooks* hooks, EventQueue* queue);
 
   // A new endpoint, in roster and journal. `sender_index` goes into the ids of what it sends and must not depend on
-  // who came first (sim/semantics.md): servers count from 0, client c<k> is the number of servers + k.
+  // who came first (docs/internals/simulation.md): servers count from 0, client c<k> is the number of servers + k.
   NodeId AddEndpoint(std::string name, NodeRole role, uint32_t sender_index, Instant now);
   const Roster& roster() const { return roster_; }
 

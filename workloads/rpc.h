@@ -80,7 +80,7 @@ std::optional<ReplyFault> FindRounding(const RpcShape& rpc, const Json& request,
 // null, and Maelstrom takes it. Kind: null-list. It does not make the run invalid.
 std::optional<ReplyFault> FillNullLists(const RpcShape& rpc, Json* reply);
 
-// The chapter of README.md that describes all shapes, as Markdown.
+// The part of docs/reference/protocol.md that describes all shapes, as Markdown.
 std::string MakeProtocolDoc(const std::vector<const Protocol*>& protocols);
 
 }  // namespace gyre

@@ -1,6 +1,7 @@
 // Kafka: clients send messages to keyed logs and poll them back by offset. Nothing acknowledged may be lost, repeated,
-// reordered or skipped. The definitions are those of Jepsen's kafka test; README.md tells them, and how each error is
-// found in near-linear time and memory by the number of messages, however sparse and huge their offsets are.
+// reordered or skipped. The definitions are those of Jepsen's kafka test; docs/internals/checkers.md has them, and how
+// each error is found in near-linear time and memory by the number of messages, however sparse and huge their offsets
+// are.
 #pragma once
 
 #include "checkers/check_options.h"

@@ -30,7 +30,7 @@ using NodeId = StrongId<struct NodeTag, uint32_t>;
 // A logical process of the history: thread = process mod concurrency. kNemesis is the nemesis.
 using ProcessId = StrongId<struct ProcessTag, int32_t>;
 inline constexpr ProcessId kNemesis{-1};
-// A message's envelope id: (sender's index << 32) + the sender's own count (sim/semantics.md).
+// A message's envelope id: (sender's index << 32) + the sender's own count (docs/internals/simulation.md).
 using MessageId = StrongId<struct MessageTag, uint64_t>;
 // The place of an operation's entry in its history, dense from 0.
 using OpIndex = StrongId<struct OpTag, uint32_t>;

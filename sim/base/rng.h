@@ -1,5 +1,5 @@
 // Keyed randomness: every decision is hash(seed, stream, key), never the next number of a shared sequence,
-// so that taking one decision away leaves all others as they were (sim/semantics.md, Randomness).
+// so that taking one decision away leaves all others as they were (docs/internals/simulation.md, Randomness).
 //
 // XXH3-64 is the generator; the same seed gives the same numbers with any compiler and standard library:
 // integers only, no <random> distribution, no floating point. Plain values, any thread.

@@ -1,5 +1,6 @@
 // Virtual time, in integer nanoseconds. Instant is the true virtual time of the simulation, 0 at its start;
-// LocalInstant is a node's own (sim/semantics.md: one ClockMap per node converts). Plain values, any thread.
+// LocalInstant is a node's own (docs/internals/simulation.md: one ClockMap per node converts). Plain values, any
+// thread.
 #pragma once
 
 #include <compare>

@@ -1,5 +1,5 @@
 // Power failures: the machines of some nodes stop at once, and each comes back after a time of its own. What was not
-// synced may be gone from their disks (sim/host/disk/README.md), and nobody closes their connections.
+// synced may be gone from their disks (docs/internals/disk-and-files.md), and nobody closes their connections.
 #include <algorithm>
 
 #include "sim/base/concat.h"

@@ -1,5 +1,5 @@
 // Json to Edn and back. Json has no keywords, sets and keys that are no strings; Jepsen's files do. These are the
-// conventions that say where (README.md lists them). Pure functions, any thread.
+// conventions that say where (docs/internals/simulation.md lists them). Pure functions, any thread.
 #pragma once
 
 #include "absl/status/statusor.h"

@@ -1,5 +1,5 @@
-// A history as a file: history.jsonl, which is ours (grammar in README.md), and Jepsen's history.edn and
-// history.txt. Pure functions but for ReadHistory and WriteHistory; any thread.
+// A history as a file: history.jsonl, which is ours (grammar in docs/reference/file-formats.md), and Jepsen's
+// history.edn and history.txt. Pure functions but for ReadHistory and WriteHistory; any thread.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// The file's grammar and a worked example are in README.md. Writer and reader share one table of which fields a
-// record of each kind has, so that they cannot disagree.
+// The file's grammar and a worked example are in docs/reference/file-formats.md. Writer and reader share one table of
+// which fields a record of each kind has, so that they cannot disagree.
 #include "sim/history/journal.h"
 
 #include <fcntl.h>

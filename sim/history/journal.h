@@ -1,5 +1,5 @@
 // The journal: every network event, fault and node event of a run, in order. Streamed to disk while the run
-// goes on, digested on the way, readable in pieces. README.md of this folder has the file's grammar.
+// goes on, digested on the way, readable in pieces. docs/reference/file-formats.md has the file's grammar.
 #pragma once
 
 #include <cstdint>

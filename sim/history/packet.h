@@ -18,10 +18,10 @@
 //   unreachable  the same with EHOSTUNREACH: the peer's machine is not in the network.
 //   datagram  either: a whole IP packet that is not TCP (UDP, ICMP). It belongs to no connection.
 //
-// What the network does with them (sim/net/README.md): packets of one direction of a connection arrive once, and in the
-// order in which they were sent, so that they need no numbers. Acknowledgements of data are no packets: the simulation
-// sends data again until it has arrived and the way back is open, or until the time-out. Only resets, refusals and
-// datagrams are sent once and may be lost for good.
+// What the network does with them (docs/internals/network.md): packets of one direction of a connection arrive once,
+// and in the order in which they were sent, so that they need no numbers. Acknowledgements of data are no packets: the
+// simulation sends data again until it has arrived and the way back is open, or until the time-out. Only resets,
+// refusals and datagrams are sent once and may be lost for good.
 #pragma once
 
 #include <compare>

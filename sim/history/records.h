@@ -1,5 +1,5 @@
 // Records: makes a history of the JSON objects or table rows that other programs write. All are entries as Jepsen has
-// them, or all are whole operations with a start and an end (tools/run/histories/README.md). One thread.
+// them, or all are whole operations with a start and an end (docs/reference/file-formats.md). One thread.
 #pragma once
 
 #include <map>

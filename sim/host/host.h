@@ -1,4 +1,4 @@
-// Host: runs unmodified Linux programs as nodes, deterministically (README.md of this folder). One Host for a run;
+// Host: runs unmodified Linux programs as nodes, deterministically (docs/internals/host.md). One Host for a run;
 // it owns the watchdog and what the nodes share. The thread that makes it is the ptracer of all its nodes and
 // must make all calls.
 #pragma once

@@ -1,4 +1,4 @@
-# Each architecture has files of its own, for what arch/README.md lists.
+# Each architecture has files of its own, for what docs/internals/host.md lists.
 host_arch = host_machine.cpu_family() == 'aarch64' ? 'arm64' : host_machine.cpu_family()
 subdir('arch' / host_arch)
 # It runs in other programs, so it gets nothing that a compiler may add, whatever the build asks for.

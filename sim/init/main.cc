@@ -1,4 +1,4 @@
-// The event loop of a container's first program (README.md).
+// The event loop of a container's first program (docs/internals/containers.md).
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>

@@ -1,4 +1,4 @@
-// Decisions: the one door through which randomness enters a run (sim/semantics.md, Decisions). Choose looks in the
+// Decisions: the one door through which randomness enters a run (docs/internals/simulation.md). Choose looks in the
 // override map, else draws by key, and records what is not a default. One thread.
 #pragma once
 

@@ -44,7 +44,7 @@ struct Lag {
 
 struct Delivery {
   Instant at;        // the earliest instant of arrival
-  uint64_t key = 0;  // of its fate: what orders it among arrivals at one instant (sim/semantics.md)
+  uint64_t key = 0;  // of its fate: what orders it among arrivals at one instant
 };
 using Deliveries = absl::InlinedVector<Delivery, 1>;
 

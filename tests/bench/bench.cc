@@ -1,5 +1,5 @@
 // What gyre costs, beside what a pipe costs on the same machine at the same time: only ratios mean anything from one
-// machine to another. Prints a table, or with --json one array. README.md of this folder explains the rows.
+// machine to another. Prints a table, or with --json one array. docs/internals/benchmarks.md explains the rows.
 #include <sched.h>
 #include <signal.h>
 #include <unistd.h>

@@ -1,5 +1,5 @@
-// Sections of the bench that judge histories: what the checkers cost by the number of operations. README.md of this
-// folder explains the rows.
+// Sections of the bench that judge histories: what the checkers cost by the number of operations.
+// docs/internals/benchmarks.md explains the rows.
 #pragma once
 
 #include "tests/bench/figures.h"

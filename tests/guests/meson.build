@@ -1,4 +1,4 @@
-# One executable a rule: a guest's name is its file's. README.md says which rule each one covers.
+# One executable a rule: a guest's name is its file's. Its first comment states the rule.
 #
 # For the runner:
 #   guest_targets   the executables

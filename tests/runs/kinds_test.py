@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every kind of run (kinds.py) with every command. README.md has the table; a new kind of run must join it."""
+"""Every kind of run (kinds.py) with every command. A new kind must join the table in docs/internals/testing.md."""
 
 import json
 import os

@@ -150,7 +150,7 @@ std::map<std::string, LabelledHistory> ReadAll(const std::string& path) {
 
 // Histories of which Elle names other kinds of anomalies than are there. It gives up on a kind if the first cycle
 // that its search meets is of another one once its steps are explained, and ends a search by the clock; the cycles
-// that are told instead prove themselves (checkers/transactions/README.md shows one). `not` is as strong or stronger.
+// that are told instead prove themselves (docs/internals/checkers.md shows one). `not` is as strong or stronger.
 constexpr const char* kKindsThatEllesSearchMissed[] = {
     "list-append-001-G-nonadjacent-test", "list-append-048-unfindable-g-single", "list-append-si-lost-0107",
     "list-append-rc-reorder-0205",        "list-append-rc-reorder-0206",         "list-append-stale-dirty-0256",

@@ -1,4 +1,5 @@
-// Reads the words after `gyre COMMAND` into the command's options, and describes these options in --help and README.md.
+// Reads the words after `gyre COMMAND` into the command's options, and describes these options in --help and the
+// manual.
 #pragma once
 
 #include <string>

@@ -5,7 +5,7 @@
 //   };
 //
 // The members are plain values, and such a struct may contain others. Described<PlotOptions> is one together with the
-// list of its options, from which the parser, --help, the table in README.md and run.json are made. Any thread.
+// list of its options, from which the parser, --help, the table in the manual and run.json are made. Any thread.
 #pragma once
 
 #include <concepts>

@@ -1,6 +1,6 @@
-// Calls that change, sync or read files of the node's disk, where faults strike them (sim/host/disk/README.md). Calls
-// with a rule of their own ask here first: what is returned is what becomes of the call; nothing: it goes on by its
-// rule. They cost nothing where no fault needs them. One thread: the tracer.
+// Calls that change, sync or read files of the node's disk, where faults strike them
+// (docs/internals/disk-and-files.md). Calls with a rule of their own ask here first: what is returned is what becomes
+// of the call; nothing: it goes on by its rule. They cost nothing where no fault needs them. One thread: the tracer.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// A node's time. L is its own time in nanoseconds (sim/semantics.md, Time); its clocks are L and an offset. Here is
+// A node's time. L is its own time in nanoseconds (docs/internals/host.md); its clocks are L and an offset. Here is
 // what a clock read, a yield and an empty poll cost, and how far L may run within a step. One thread: the tracer.
 #pragma once
 

@@ -1,5 +1,5 @@
 // ChangeLog: what a node has changed on its volume and not yet made durable, so that a power failure can take it back.
-// README.md of this folder has the models. One thread.
+// docs/internals/disk-and-files.md has the models. One thread.
 //
 // An undo log: before the kernel makes a change, what the change will replace is kept; a sync forgets what it makes
 // durable. So the live volume is the only copy, a sync costs the length of the log and not of the file, and inode

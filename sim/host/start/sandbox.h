@@ -1,4 +1,4 @@
-// Sandbox: starts a node's program in its surroundings (sim/semantics.md, Surroundings), ready to be traced.
+// Sandbox: starts a node's program in its surroundings (docs/internals/host.md), ready to be traced.
 //
 // The program runs under a stub, a fork of the caller that is process 1 of new pid, mount, network, IPC and host name
 // namespaces. The stub lays out the file system, forks the program (always process 2) and from then on only reaps

@@ -55,7 +55,7 @@ struct PassedPoint {
   int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
 };
 
-// What a power failure may take from a node's disk (sim/host/disk/README.md).
+// What a power failure may take from a node's disk (docs/reference/faults.md).
 enum class DiskModel : uint8_t { kExt4, kOrdered, kPosix };
 
 struct PortOfNode {

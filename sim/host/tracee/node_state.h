@@ -1,7 +1,7 @@
 // The state of one node: its processes and threads under ptrace, its clock, its queues. Plain data; the rules are
 // in calls_*.cc (what a system call does) and scheduler.cc (who runs). One thread owns it all: the tracer.
 //
-// Times here are nanoseconds of the node's own time L (sim/semantics.md, Time), kNever for none.
+// Times here are nanoseconds of the node's own time L (docs/internals/host.md), kNever for none.
 #pragma once
 
 #include <poll.h>

@@ -16,7 +16,7 @@
 namespace gyre {
 
 // The writing side of a node's stdin. Lines wait here until the node reads; the pipe itself holds only what the
-// next read may take (sim/semantics.md, stdin).
+// next read may take (docs/internals/host.md, stdin).
 class StdinPipe {
  public:
   // Makes the pipe. False with errno set.

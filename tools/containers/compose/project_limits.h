@@ -1,4 +1,5 @@
-// The limits on the size of a compose project. Each is far above what real projects need. README.md lists them.
+// The limits on the size of a compose project. Each is far above what real projects need. docs/reference/compose.md
+// lists them.
 #pragma once
 
 #include <cstddef>

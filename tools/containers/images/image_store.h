@@ -1,6 +1,6 @@
 // ImageStore: the images that were unpacked on this machine, each once, in a folder under the digest of its
 // configuration. Several processes may use a store at once: an image appears there when it is whole, and nobody changes
-// it afterwards. README.md describes the files. One thread.
+// it afterwards. docs/reference/images.md describes the files. One thread.
 #pragma once
 
 #include <cstdint>

@@ -22,7 +22,7 @@ namespace gyre {
 struct RunSurroundings {
   std::string directory;  // journal, node-logs and decisions go here as they come; empty: nowhere
   int core = -1;          // pin to this core; -1: the current one
-  // Differ on purpose, for --doublecheck (sim/semantics.md): reversed wait order, shifted descriptors, ...
+  // Differ on purpose, for --doublecheck (docs/internals/simulation.md): reversed wait order, shifted descriptors, ...
   bool differ = false;
   bool keep_files = false;
   size_t keep_calls = 0;  // so many of each node's system calls, in the result

@@ -95,8 +95,8 @@ struct RunOptions {
 // Adds notes on options that have no effect. `store`: where runs are kept. Errors are one sentence.
 absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store = "store");
 
-// The absolute path of the program that `bin` means, looked for as sim/semantics.md says: PATH, then here. An error
-// begins with the `option` that names it.
+// The absolute path of the program that `bin` means, looked for as docs/concepts/how-it-works.md says: PATH, then here.
+// An error begins with the `option` that names it.
 absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view option = "--bin");
 
 // What `gyre COMMAND -w WORKLOAD --help` prints of a workload that has options of its own; empty when it has none.

@@ -1,10 +1,9 @@
 // A journal does not say what a message followed from, so the linker infers it:
 //
 // 1. A message with in_reply_to is the response to the request with that msg_id.
-// 2. Any other message follows from the last one that its sender received, if that was at most kReaction earlier. A
-// node
-//    that speaks JSON lines reacts in one step, so a message from a later step is caused by a timer. A real server
-//    needs several steps for one packet.
+// 2. Any other message follows from the last one that its sender received, if that was at most kReaction earlier.
+//    A node that speaks JSON lines reacts in one step, so a message from a later step is caused by a timer. A real
+//    server needs several steps for one packet.
 // 3. If that message came from the destination and is not a response itself, the two are a request and its response.
 // 4. A client's request follows from nothing.
 //

@@ -1,5 +1,6 @@
 // The file of a run's system calls: of each node the first ones that its call digest is made of, so that a replay can
-// name the first that differs. A binary format of its own, a few bytes a call; README.md has the grammar.
+// name the first that differs. A binary format of its own, a few bytes a call; docs/reference/file-formats.md has the
+// grammar.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// Cause: why a run failed, and the evidence for it. Facts without words, as cause.json keeps them (README.md). Plain
-// values.
+// Cause: why a run failed, and the evidence for it. Facts without words, as cause.json keeps them
+// (docs/reference/file-formats.md). Plain values.
 #pragma once
 
 #include <cstdint>

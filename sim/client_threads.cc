@@ -155,7 +155,7 @@ void ClientThreads::OnMessage(uint32_t slot, Instant now) {
   if (dest >= thread_of_.size() || thread_of_[dest] < 0) return;
   Thread& thread = threads_[static_cast<size_t>(thread_of_[dest])];
   absl::StatusOr<Json> reply = ParseJson(message.body);
-  CHECK_THAT(reply.ok(), "a body passed the door and is no JSON: " + message.body);
+  CHECK_THAT(reply.ok(), "a validated body is not JSON: " + message.body);
   const Json* in_reply_to = reply->Find("in_reply_to");
   if (!thread.busy || in_reply_to == nullptr || !(*in_reply_to == Json(thread.awaited))) {
     return Unasked(thread, message, *reply, now);

@@ -209,7 +209,7 @@ void Harness::OnMessage(uint32_t slot, Instant now) {
   const std::string text = transit_->at(slot).body;  // the slot may move
   const NodeId src = transit_->at(slot).src;
   const absl::StatusOr<Json> body = ParseJson(text);
-  CHECK_THAT(body.ok(), "a body passed the door and is no JSON: " + text);
+  CHECK_THAT(body.ok(), "a validated body is not JSON: " + text);
   const Json* in_reply_to = body->Find("in_reply_to");
   if (in_reply_to == nullptr) {
     OnStray(src, *body, text);

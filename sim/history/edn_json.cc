@@ -217,7 +217,7 @@ absl::StatusOr<Json> ToJson(const Edn& edn) {
     case Edn::Kind::kBigInteger:
       return Json::BigInteger(edn.text);
     case Edn::Kind::kDouble:
-      if (!std::isfinite(edn.real)) return absl::InvalidArgumentError(Concat(Print(edn), " is no JSON number"));
+      if (!std::isfinite(edn.real)) return absl::InvalidArgumentError(Concat(Print(edn), " is not a JSON number"));
       return Json(edn.real);
     case Edn::Kind::kString:
     case Edn::Kind::kKeyword:

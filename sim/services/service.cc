@@ -34,7 +34,7 @@ Json ErrorBody(int code, std::string text) {
 
 std::string Service::Reply(const std::string& line) {
   const absl::StatusOr<Json> message = ParseJson(line);
-  CHECK_THAT(message.ok(), "a line passed the door and is no JSON: " + line);
+  CHECK_THAT(message.ok(), "a validated line is not JSON: " + line);
   const std::string& client = message->Find("src")->AsString();
   const Json& body = *message->Find("body");
   const Json* type = body.Find("type");

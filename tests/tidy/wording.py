@@ -39,6 +39,8 @@ PATTERNS = [(re.compile(r"(?<![\w/-])(?:" + pattern.replace(" ", r"\s+") + r")\b
 
 # Scripts read these strings, or digests cover them. Each is allowed only as an entire string literal.
 STABLE_LITERALS = {
+    r"gyre: the program ended with status %d\n",  # printed inside a node, by sim/init
+    r"gyre: the program ended with status %d, and starts again\n",  # likewise
     "mended",  # the change of a seed in the JSON of `gyre sweep --against`
     "no reply within the time-out",  # the error text of an operation in a history
     "overtaken",  # the name of a cause pattern
@@ -66,6 +68,8 @@ def text_for_users(path: str, text: str) -> str:
     if path.startswith(VERBATIM):
         return ""
     if path.endswith(".md"):
+        # The reference has a heading for each name that scripts read.
+        text = re.sub(r"(?m)^#+ (.+)$", lambda found: "" if found[1] in STABLE_LITERALS else found[0], text)
         return markdown_prose(text)
     if is_product_cpp(path):
         return only_literals(text, cpp_literals(text))

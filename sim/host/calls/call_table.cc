@@ -47,7 +47,7 @@ Outcome OnUnshare(Call& call) {
 #define FORBID(name) Trap(SYS_##name, #name, OnForbidden, kPrivilege)
 #define REFUSE(name, error, reason) Refuse(SYS_##name, #name, error, reason)
 
-constexpr char kPrivilege[] = "would leave the node's surroundings: refused, and reported";
+constexpr char kPrivilege[] = "would escape the node's sandbox: denied and reported";
 constexpr char kFiles[] = "does not block; sees only private or read-only files";
 constexpr char kOwn[] = "concerns only the node itself";
 constexpr char kNoSuch[] = "as a kernel without it: programs fall back";

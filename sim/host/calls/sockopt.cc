@@ -206,7 +206,7 @@ Outcome TellTimer(OptionCall& option) {
 
 // To ask for.
 constexpr OptionRow kToTell[] = {
-    {SOL_SOCKET, SO_ERROR, TellError, "the kernel knows of a time-out by its own clock alone"},
+    {SOL_SOCKET, SO_ERROR, TellError, "the kernel detects a timeout only by its own clock"},
     {SOL_SOCKET, SO_INCOMING_CPU, TellProcessor, "the machine's processor"},
     {SOL_SOCKET, SO_NETNS_COOKIE, TellNetwork, "a count of the machine's"},
     {SOL_SOCKET, SO_COOKIE, TellCookie, "a count of the machine's"},

@@ -119,7 +119,8 @@ TEST_CASE("every end but the good one says why") {
   rows.push_back({"dies at init", EndReason::kSetupFailed, "@ended-exit-before-answering",
                   OddRun(2, [] { return std::make_unique<DyingNode>(0, NodeDeath{false, 3, false}); })});
   rows.push_back({"odd setup reply", EndReason::kSetupFailed,
-                  R"(n1 answered echo with {"type":"echo_ok","echo":1,"in_reply_to":3}; it must answer topology_ok.)",
+                  R"(n1 replied to echo with {"type":"echo_ok","echo":1,"in_reply_to":3}. )"
+                  "It must reply with topology_ok.",
                   TinyRun(2, Echo)});
   rows.back().run.load.setup.push_back({"n1", Json::ObjectOf({{"type", "echo"}, {"echo", 1}}), "topology_ok"});
   rows.push_back({"message limit", EndReason::kMessageLimit, "@run-sent-messages-limit",

@@ -147,8 +147,8 @@ TEST_CASE("the summary names what to look at first") {
   result.anomalies = {
       {"G0", Json::ObjectOf({{"cycle", Json::Array{Json::Array{0, 1}}}, {"steps", Json::Array{step}}})}};
   CHECK(LineOfResult(result) ==
-        "a cycle of 1 transactions. Let: T1 = process 0 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
-        "However, T1 < T1, because process 0 executed T1 before T1: a contradiction!");
+        "a cycle of 1 transactions. Let: T1 = c1 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
+        "However, T1 < T1, because c1 executed T1 before T1: a contradiction!");
   result.anomalies = {Saying("Element 5")};
   summary = Summarize(Config(), result);
   CHECK(summary.anomaly == "not-of-the-model");

@@ -184,7 +184,7 @@ TEST_CASE("replies that are not the answer to their request") {
     const char* op;  // as the completion has it
     const char* reply;
     const char* kind;
-    const char* what;  // after "something other than ..._ok: "
+    const char* what;  // after "with a valid ..._ok: "
   };
   const char* kSend = "send [['send','a',7]]";
   const std::vector<const char*> kPoll = {"final assign ['a']", "poll [['poll']]"};

@@ -96,7 +96,7 @@ TEST_CASE("operations, their requests and how they end") {
        R"(ok [7,"x"])"},
       {MakeUniqueIds, "generate", "null", "{'type':'generate'}", "{'type':'generate_ok','id':null}", "ok null"},
       {MakeUniqueIds, "generate", "null", "{'type':'generate'}", "{'type':'generate_ok'}",
-       "info null error \"indeterminate: n1 answered generate with something other than "
+       "info null error \"indeterminate: n1 did not reply to generate with a valid "
        "generate_ok: it has no \\\"id\\\".\" exception malformed-reply"},
       {MakeBroadcast, "broadcast", "3", "{'type':'broadcast','message':3}", "{'type':'broadcast_ok'}", "ok 3"},
       {MakeBroadcast, "broadcast", "3", "{'type':'broadcast','message':3}",
@@ -115,7 +115,7 @@ TEST_CASE("operations, their requests and how they end") {
       {MakePnCounter, "add", "-3", "{'type':'add','delta':-3}", "{'type':'add_ok'}", "ok -3"},
       {MakeGCounter, "read", "null", "{'type':'read'}", "{'type':'read_ok','value':12}", "ok 12"},
       {MakeGCounter, "read", "null", "{'type':'read'}", "{'type':'read_ok','value':1.5}",
-       "info null error \"indeterminate: n1 answered read with something other than read_ok: its \\\"value\\\" should "
+       "info null error \"indeterminate: n1 did not reply to read with a valid read_ok: its \\\"value\\\" should "
        "be an integer, but is 1.5.\" exception malformed-reply"},
       {MakeLinKv, "read", "[7,null]", "{'type':'read','key':7}", "{'type':'read_ok','value':4}", "ok [7,4]"},
       {MakeLinKv, "read", "[7,null]", "{'type':'read','key':7}", "{'type':'error','code':20,'text':'none'}",

@@ -15,15 +15,16 @@ struct KnownLine {
 
 constexpr KnownLine kKnownLines[] = {
     // etcd, and other users of its Raft library
-    {" became candidate at term ", "stands for election in term #"},
-    {" became follower at term ", "follows in term #", LoggedRole::kFollower},
+    {" became candidate at term ", "starts an election in term #"},
+    {" became follower at term ", "becomes a follower in term #", LoggedRole::kFollower},
     {" became leader at term ", "becomes leader of term #", LoggedRole::kLeader},
-    {" stepped down to follower since quorum is not active", "steps down, as it hears no majority"},
+    {" stepped down to follower since quorum is not active", "steps down because it lost its quorum"},
     // Redis and its Sentinels
-    {" +odown master ", "has a quorum that the master is down"},
+    {" +odown master ", "has a quorum that agrees the master is down"},
     {" +sdown master ", "suspects that the master is down"},
     {" +switch-master ", "learns of a new master"},
-    {" MASTER <-> REPLICA sync: Flushing old data", "drops its data for those of the master", LoggedRole::kFollower},
+    {" MASTER <-> REPLICA sync: Flushing old data", "discards its data to resync from the master",
+     LoggedRole::kFollower},
     {" MASTER MODE enabled", "becomes master", LoggedRole::kLeader},
 };
 

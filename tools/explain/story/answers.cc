@@ -19,7 +19,7 @@ bool TellId(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
     operations.push_back(OperationIn(evidence, holder, "op"));
   }
   if (operations[1].to < operations[0].to) std::swap(operations[0], operations[1]);
-  story->headline = Marked("The id ", Brief(*id), " was ", MarkWrong("given twice"), ": by ", operations[0].node,
+  story->headline = Marked("The id ", Brief(*id), " was ", MarkWrong("returned twice"), ": by ", operations[0].node,
                            ", and ", LengthInWords(operations[1].to - operations[0].to), " later by ",
                            operations[1].node == operations[0].node ? "the same node" : operations[1].node, ".");
   story->subject = Concat("id ", Brief(*id));
@@ -91,7 +91,7 @@ bool TellLogged(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
                              " in the log.");
   } else if (anomaly.kind.ends_with("poll-skip") && skipped != nullptr && next != nullptr) {
     story->headline = Marked(first.client, " at ", first.node, " polled ", Brief(*value), " of key ", Brief(*key),
-                             " and next ", Brief(*next), ". That ", MarkWrong("left out ", Brief(*skipped)),
+                             " and then ", Brief(*next), ". It ", MarkWrong("skipped ", Brief(*skipped)),
                              ", which is between them in the log.");
   } else if ((is_lost || anomaly.kind == "duplicate") && value != nullptr && sent != story->operations.end()) {
     story->headline = Marked(Brief(*value), " was sent to key ", Brief(*key), " at ", evidence.OperationAt(*sent).node,

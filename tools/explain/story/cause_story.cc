@@ -11,14 +11,14 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostForerunners = 3;  // messages that led to a blamed one
-constexpr size_t kMostFollowers = 4;
+constexpr size_t kMaxAncestors = 3;  // messages that led to a blamed one
+constexpr size_t kMaxFollowers = 4;
 constexpr size_t kLinesAtCause = 6;  // before it, and as many after it
-constexpr size_t kMostOfOperation = 16;
-constexpr size_t kMostAtTurningPoint = 10;
+constexpr size_t kMaxOperationMessages = 16;
+constexpr size_t kMaxTurningPointMessages = 10;
 constexpr Duration kAroundCause = Seconds(1);
 
-// Ids count each sender's messages, so two runs agree on them until they part.
+// Ids count each sender's messages, so two runs have the same ids until they diverge.
 uint32_t MessageWithId(const Trace& trace, uint64_t id, int64_t sent) {
   const std::vector<TraceMessage>& messages = trace.messages;
   for (size_t i = trace.FirstSent(sent); i < messages.size() && messages[i].sent == sent; ++i) {
@@ -27,19 +27,19 @@ uint32_t MessageWithId(const Trace& trace, uint64_t id, int64_t sent) {
   return kNoMessageNumber;
 }
 
-// The message, what it followed from, and what its receiver sent on reading it.
+// Adds the message, the messages that caused it, and the messages that its receiver sent in response.
 void AddWithNeighbours(const Trace& trace, uint32_t number, std::vector<uint32_t>* numbers) {
   const std::vector<TraceMessage>& messages = trace.messages;
   numbers->push_back(number);
   if (messages[number].is_packet) return;
   uint32_t before = messages[number].cause;
-  for (size_t i = 0; i < kMostForerunners && before != kNoMessageNumber; ++i, before = messages[before].cause) {
+  for (size_t i = 0; i < kMaxAncestors && before != kNoMessageNumber; ++i, before = messages[before].cause) {
     numbers->push_back(before);
   }
   const size_t end = trace.FirstSent(messages[number].ended + kReaction.ns());
   size_t followers = 0;
   for (size_t i = trace.FirstSent(messages[number].ended); i < end; ++i) {
-    if (messages[i].read == number && ++followers <= kMostFollowers) numbers->push_back(static_cast<uint32_t>(i));
+    if (messages[i].read == number && ++followers <= kMaxFollowers) numbers->push_back(static_cast<uint32_t>(i));
   }
 }
 
@@ -64,7 +64,7 @@ void AddBlamedMessages(const Blame& blame, const Trace& trace, Story* story) {
 
 void AddLinesAround(const EventSummary& seen, const Evidence& evidence, Instant end, Story* story) {
   const std::vector<LogLine>& log = evidence.log();
-  // Real servers log too much for nearness to mean anything.
+  // Real servers log so much that nearby lines are rarely related.
   if (evidence.trace() != nullptr && evidence.trace()->has_packets && seen.kind != TraceEvent::Kind::kLog) return;
   const auto later = [](Instant time, const LogLine& line) { return time < line.time; };
   const auto at = static_cast<size_t>(std::upper_bound(log.begin(), log.end(), seen.time, later) - log.begin());
@@ -75,12 +75,12 @@ void AddLinesAround(const EventSummary& seen, const Evidence& evidence, Instant 
   SortUnique(&story->lines);
 }
 
-// A moment for the stretch, and the messages between nodes that were sent in it: of many those of the rarest types.
+// Adds a moment for the deciding window, and the messages between nodes in that window. Prefers rare message types.
 void AddTurningPoint(const TurningPoint& turn, const Evidence& evidence, Story* story) {
   const auto later = std::find_if(story->moments.begin(), story->moments.end(),
                                   [&](const Moment& moment) { return moment.time > turn.from; });
   if (later == story->moments.end()) return;
-  const std::string words = Concat("Chance decides within the next ", LengthInWords(turn.to - turn.from), ".");
+  const std::string words = Concat("The failure is decided within the next ", LengthInWords(turn.to - turn.from), ".");
   story->moments.insert(later, {turn.from, Moment::Kind::kCause, words});
   if (evidence.trace() == nullptr || evidence.trace()->has_packets) return;
   const Trace& trace = *evidence.trace();
@@ -94,12 +94,12 @@ void AddTurningPoint(const TurningPoint& turn, const Evidence& evidence, Story* 
   }
   std::stable_sort(sent.begin(), sent.end(),
                    [&](uint32_t a, uint32_t b) { return of_type[messages[a].type] < of_type[messages[b].type]; });
-  sent.resize(std::min(sent.size(), kMostAtTurningPoint));
+  sent.resize(std::min(sent.size(), kMaxTurningPointMessages));
   story->messages.insert(story->messages.end(), sent.begin(), sent.end());
   SortUnique(&story->messages);
 }
 
-// An operation of the other run with the same request, begun nearest in time.
+// Finds the operation in the other run that has the same request and the closest start time.
 std::optional<uint32_t> SameOperation(const Op& op, const History& other) {
   std::optional<uint32_t> best;
   const auto distance = [&](uint32_t i) {
@@ -159,10 +159,10 @@ Story PassingStory(const Story& story, const Evidence& failing, const Evidence& 
     other.operations.push_back(*same);
     end = std::max(end, operation.to);
     std::vector<uint32_t> messages = passing.MessagesOf(operation);
-    messages.resize(std::min(messages.size(), kMostOfOperation));
+    messages.resize(std::min(messages.size(), kMaxOperationMessages));
     other.messages.insert(other.messages.end(), messages.begin(), messages.end());
   }
-  // Two moments without words: they say for which stretch of time faults are wanted.
+  // These two empty moments only set the time range in which faults are shown.
   if (!story.moments.empty()) other.moments = {{story.moments.front().time, {}, ""}, {end, {}, ""}};
   if (failing.trace() == nullptr || passing.trace() == nullptr) return other;
   for (const uint32_t number : story.messages) {

@@ -9,10 +9,10 @@
 
 namespace gyre {
 
-// Has the story begin at its cause: with a moment for it, and with the messages and log lines around it.
+// Adds a moment for the cause, and the messages and log lines around it.
 void AddCause(const Cause& cause, const Evidence& evidence, Story* story);
 
-// The same operations and messages in the run that passes, as far as it has them. REQUIRES: the story has a blame.
+// The same operations and messages in the passing run, where they exist. REQUIRES: the story has a blame.
 Story PassingStory(const Story& story, const Evidence& failing, const Evidence& passing);
 
 }  // namespace gyre

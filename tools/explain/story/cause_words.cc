@@ -24,84 +24,99 @@ constexpr size_t kQuotedLine = 110;  // columns
 using CauseSentence = std::pair<std::string_view, std::string_view>;
 
 // Templates (tools/explain/words/template.h).
-// Blanks name a sighting of the blame by a letter (event, b: earlier, c: third, trigger, restart, x: changed) and one
-// of its aspects (AspectOf).
+// A blank selects an event of the blame by a letter (e: event, b: earlier, c: third, t: trigger, r: restart,
+// x: changed), optionally followed by a property of that event (AspectOf).
 constexpr CauseSentence kCauseSentences[] = {
-    {"all-restarted", "{nodes} ended together at {e.time} and started again, first {c.node}, {c.gap} later.< It "
-                      "{c.did}.>"},
-    {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}: that {e.fate}."},
-    {"asked-again", "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}: {e.peer} sent it again, "
-                    "as the answer {c.fate}."},
-    {"asked-another", "{b} at {b.time} and got no answer<: {c.whose} {c.fate}>. {b.gap} later it sent the same to "
-                      "{e.peer}."},
-    {"asked-twice", "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}: {e.peer} had no answer "
-                    "yet, and sent it again."},
-    {"bad-disk", "At {e.time} {e}.< It started again at {r.first}.>< It {b.did} at {b.time}.>< It started again at "
-                 "{r.last}.>< In a power failure at {c.time}, {c}.>"},
-    {"below-own", "{e} at {e.time}<, after its restart at {r.time}><, upon {t.news}>, though at {b.time} it {b.did}."},
+    {"all-restarted", "{nodes} all went down at {e.time}. {c.node} restarted first, {c.gap} later.< It {c.did}.>"},
+    {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}. That message {e.fate}."},
+    {"asked-again",
+     "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}. {e.peer} retried because the response "
+     "{c.fate}."},
+    {"asked-another",
+     "{b} at {b.time} and got no response<: {c.whose} {c.fate}>. {b.gap} later, it sent the same request to {e.peer}."},
+    {"asked-twice",
+     "{e} twice, at {b.time} and<, after its restart at {r.time},> at {e.time}. {e.peer} retried because it had no "
+     "response yet."},
+    {"bad-disk",
+     "At {e.time}, {e}.< It restarted at {r.first}.>< It {b.did} at {b.time}.>< It restarted at {r.last}.>< In a "
+     "power failure at {c.time}, {c}.>"},
+    {"below-own",
+     "{e} at {e.time}<, after its restart at {r.time}><, in response to {t.news}>. But at {b.time}, it {b.did}."},
     {"clock-ahead", "The clock of {nodes} jumped ahead by {length} at {e.time}."},
-    {"clock-back", "The clock of {nodes} went back by {length} at {e.time}."},
-    {"clock-drifts", "The clock of {nodes} drifted by {amount} ppm from {e.time} on."},
-    {"clock-strobes", "The clock of {nodes} jumped back and forth by {length} from {e.time} on."},
-    {"crash-point", "A fault struck between two changes of files: {e}."},
-    {"cut-off", "{e} at {e.time}< {t.alone}>, when a partition had cut it off from {nodes} for {c.gap}."},
+    {"clock-back", "The clock of {nodes} jumped back by {length} at {e.time}."},
+    {"clock-drifts", "The clock of {nodes} drifted by {amount} ppm starting at {e.time}."},
+    {"clock-strobes", "The clock of {nodes} jumped back and forth by {length} starting at {e.time}."},
+    {"crash-point", "A crash was injected between two file operations: {e}."},
+    {"cut-off", "{e} at {e.time}< {t.alone}>. By then, a partition had isolated it from {nodes} for {c.gap}."},
     {"died-after", "{e} at {e.time}, {b.gap} after it {b.did}."},
-    {"falls", "{e} at {e.time}<, upon {t.news}>, though at {b.time} it {b.did}."},
-    {"forgets", "After its restart at {r.time}, {e} at {e.time}, though at {b.time} it {b.did}."},
-    {"interleaved", "{e.node} got {e.what} for {e.client} at {e.time}, between two steps of the operation of "
-                    "{b.client}: {b.what} and {c.what}."},
+    {"falls", "{e} at {e.time}<, in response to {t.news}>. But at {b.time}, it {b.did}."},
+    {"forgets", "After its restart at {r.time}, {e} at {e.time}. But at {b.time}, before the restart, it {b.did}."},
+    {"interleaved",
+     "{e.node} received {e.what} for {e.client} at {e.time}, between two steps of {b.client}'s operation: {b.what} "
+     "and {c.what}."},
     {"late", "{e} at {e.time}, {e.delay} after it was sent."},
-    {"lost-answer", "{b}, but its answer {e.what} {e.fate} at {e.time}."},
-    {"lost-for-good", "{e.peer} sent {e.what} to {e.node} at {e.sent}. It {e.fate}, and was never sent again."},
-    {"lost-writes", "In a power failure at {e.time}, {e}.< {b.gap} earlier it {b.did}.>"},
-    {"not-made-up", "Other lost messages like {e.what} are made up for by {b.name}, but not the one that {e.node} "
-                    "missed at {e.time}. The last {b.name} reached {e.node} at {b.time}."},
-    {"old-news", "{b} at {b.time} upon {e.what} that {e.peer} had sent {e.delay} earlier, before the request."},
-    {"old-state", "{e.node} answered {b.what} of {e.peer} from an old state at {e.time}: {e.what}."},
-    {"old-trigger", "{e} at {e.time} upon an outdated {b.what} from {b.peer}, sent at {b.sent}."},
-    {"out-of-turn", "A thread ran ahead of one that had waited longer, at {c.time}<, while {e.node} worked on {e.what} "
-                    "of {e.peer}>< and on {b.what} of {b.peer}>."},
-    {"outdated", "{e} at {e.time}< {t.alone}>, though it was out of date: it {c.did}, but at {b.time} {b}."},
-    {"overlap", "{e.node} got {e.what} for {e.client} at {e.time}, while it was still working on {b.what} for "
-                "{b.client}, which had come {b.gap} earlier."},
-    {"overtaken", "{e}, sent at {e.sent}, after {b.what}, sent {b.later}<, and {c.did}>."},
-    {"preempted", "A thread was preempted after {amount} instructions at {c.time}<, while {e.node} worked on {e.what} "
-                  "of {e.peer}>< and on {b.what} of {b.peer}>."},
-    {"refused", "{e.node} answered {b.what} of {b.node} with {e.what} at {e.time}, which says that it had no effect. "
-                "But it had<: {c} at {c.time}, and did not wait for the outcome>."},
-    {"replaced", "{e} at {e.time}, though {b.node} had taken over at {b.time}, while a partition cut {e.node} off."},
-    {"restarted", "{e} at {e.time}< along with {nodes}><, {b.gap} after its start,> and started again {c.gap} "
+    {"lost-answer", "{b}, but its response {e.what} {e.fate} at {e.time}."},
+    {"lost-for-good", "{e.peer} sent {e.what} to {e.node} at {e.sent}. The message {e.fate} and was never resent."},
+    {"lost-writes", "In a power failure at {e.time}, {e}.< {b.gap} earlier, it {b.did}.>"},
+    {"not-made-up",
+     "{e.node} missed {e.what} at {e.time}. A later {b.name} normally repairs such a loss, but did not this time. The "
+     "last {b.name} reached {e.node} at {b.time}."},
+    {"old-news",
+     "{b} at {b.time}, triggered by {e.what} from {e.peer}. That message was stale: it was sent {e.delay} earlier, "
+     "before the request."},
+    {"old-state", "{e.node} answered {b.what} from {e.peer} with stale data at {e.time}: {e.what}."},
+    {"old-trigger", "{e} at {e.time} in response to a stale {b.what} from {b.peer}, sent at {b.sent}."},
+    {"out-of-turn",
+     "At {c.time}, a thread was scheduled ahead of one that had waited longer<, while {e.node} was handling {e.what} "
+     "from {e.peer}>< and {b.what} from {b.peer}>."},
+    {"outdated", "{e} at {e.time}< {t.alone}>, although its state was stale: it {c.did}, but at {b.time}, {b}."},
+    {"overlap",
+     "{e.node} received {e.what} for {e.client} at {e.time}, while it was still handling {b.what} for {b.client}, "
+     "which had arrived {b.gap} earlier."},
+    {"overtaken",
+     "Two messages were reordered. {e}, sent at {e.sent}, after {b.what}, sent {b.later}.< It then {c.did}.>"},
+    {"preempted",
+     "At {c.time}, a thread was preempted after {amount} instructions<, while {e.node} was handling {e.what} from "
+     "{e.peer}>< and {b.what} from {b.peer}>."},
+    {"refused",
+     "{e.node} answered {b.what} from {b.node} with {e.what} at {e.time}, which means that the request had no effect. "
+     "But it did take effect<: {c} at {c.time} and did not wait for the outcome>."},
+    {"replaced", "{e} at {e.time}, although {b.node} had taken over at {b.time} while a partition isolated {e.node}."},
+    {"restarted", "{e} at {e.time}< along with {nodes}><, {b.gap} after its start,> and restarted {c.gap} "
                   "later.< It {c.did}.>"},
-    {"skipped", "{e.node} got {b.what} from {b.peer} at {b.time}, before the earlier {e.what}: that {c.fate} at "
-                "{c.time}, and came again at {e.time}."},
-    {"twice", "{e} twice, at {b.time} and at {e.time}: the network had duplicated it."},
-    {"two-nodes", "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}<, upon {t.news}>."},
+    {"skipped",
+     "{e.node} received {b.what} from {b.peer} at {b.time}, ahead of the earlier {e.what}. The earlier message "
+     "{c.fate} at {c.time}, and was resent and arrived at {e.time}."},
+    {"twice", "{e} twice, at {b.time} and at {e.time}, because the network duplicated the message."},
+    {"two-nodes",
+     "Two nodes claimed the same {number}: {b} at {b.time}, and {e} at {e.time}<, in response to {t.news}>."},
     {"two-receivers", "{b} at {b.time}, and<, after its restart at {r.time},> also to {e.peer} at {e.time}."},
-    {"unanswered", "{b} at {b.time}<, {times} in all,> and got no answer<: {c.whose} {c.fate}>. {b.gap} later "
-                   "it {e.did} all the same."},
-    {"woke-up", "{e.node} stood still for {length} from {c.time} on, and then {e.did}."},
+    {"unanswered",
+     "{b} at {b.time}< ({times} in total)> and got no response<: {c.whose} {c.fate}>. {b.gap} later, it {e.did} "
+     "anyway."},
+    {"woke-up", "{e.node} was paused for {length} starting at {c.time}, and then {e.did}."},
 };
 
 constexpr CauseSentence kRemedySentences[] = {
-    {"all-paused", "If they are paused instead, from the {x.fault} at {x.time} on, and so keep their memory"},
+    {"all-paused", "If the {x.fault} at {x.time} and later ones only pause the nodes, so that they keep their memory"},
     {"arrives", "If {x.type} reaches {x.node}"},
-    {"at-once", "If {x.type} reaches {x.node} at once"},
+    {"at-once", "If {x.type} reaches {x.node} immediately"},
     {"healed", "If the partition ends at {x.time}"},
     {"held-back", "If {x.type} reaches {x.node} only after that"},
-    {"in-order", "If {x.node} gets {x.type} in the order of sending"},
+    {"in-order", "If {x.node} receives {x.type} in the order it was sent"},
     {"in-time", "If {x.type} reaches {x.node} in time"},
-    {"in-turn", "If the threads run in turn"},
+    {"in-turn", "If the threads are scheduled in order"},
     {"later", "If the {x.fault} comes {postponed} later"},
-    {"left-out", "Without that {x.name} of {x.node}"},
-    {"lost", "If {x.node} does not get {x.what} from {x.peer} at {x.time}"},
-    {"newest", "With an answer from the newest state"},
+    {"left-out", "Without that {x.name} from {x.node}"},
+    {"lost", "If {x.node} does not receive {x.what} from {x.peer} at {x.time}"},
+    {"newest", "If the response uses the latest state"},
     {"not-preempted", "Without this preemption"},
-    {"nothing-lost", "If the power failure takes nothing"},
+    {"nothing-lost", "If the power failure loses no data"},
     {"once", "If {x.type} arrives only once"},
-    {"one-by-one", "If the request of {x.node} arrives only when the other operation is over"},
+    {"one-by-one", "If the request from {x.node} arrives after the other operation completes"},
     {"only-this", "If only the first {x.name} arrives"},
-    {"paused", "If {spared} is paused instead, from the {x.fault} at {x.time} on, and so keeps its memory"},
-    {"spares", "If the {x.fault} at {x.time} spares {spared}"},
+    {"paused", "If the {x.fault} at {x.time} and later ones only pause {spared}, so that it keeps its memory"},
+    {"spares", "If the {x.fault} at {x.time} excludes {spared}"},
     {"without", "Without the {x.fault} at {x.time}"},
 };
 
@@ -158,14 +173,14 @@ std::string DidOf(const EventSummary& seen, Tense tense = Tense::kPast) {
       return seen.peer == seen.client ? Concat(verb("answered ", "answers "), seen.peer, " with ", WhatOf(seen))
                                       : Concat(verb("sent ", "sends "), WhatOf(seen), " to ", seen.peer);
     case TraceEvent::Kind::kReceive:
-      return Concat(verb("got ", "gets "), WhatOf(seen), " from ", seen.peer);
+      return Concat(verb("received ", "receives "), WhatOf(seen), " from ", seen.peer);
     case TraceEvent::Kind::kDrop:
       return Concat(verb("missed ", "misses "), WhatOf(seen), " from ", seen.peer);
     case TraceEvent::Kind::kLog:
       return Concat(verb("logged", "logs"), " \"", Shortened(seen.text, kQuotedLine), "\"");
     case TraceEvent::Kind::kDeath:
       if (seen.text == kDeathByPower) return verb("lost power", "loses power");
-      return seen.text == kDeathByKill ? verb("was killed", "is killed") : verb("ended", "ends");
+      return seen.text == kDeathByKill ? verb("was killed", "is killed") : verb("terminated", "terminates");
     case TraceEvent::Kind::kFinding:
       return InOneLine(DeedInWords(RunFinding{seen.time, seen.node, "", seen.details}));
     default:
@@ -175,7 +190,7 @@ std::string DidOf(const EventSummary& seen, Tense tense = Tense::kPast) {
 
 std::string WholeOf(const EventSummary& seen, Tense tense = Tense::kPast) {
   std::string did = DidOf(seen, tense);
-  // A flipped bit is the one finding that is no deed of its node.
+  // The sentence about a flipped bit is the only one whose subject is not the node.
   if (did.empty() || (seen.kind == TraceEvent::Kind::kFinding && seen.details.Find("bit") != nullptr)) return did;
   return Concat(seen.node, " ", did);
 }
@@ -184,12 +199,12 @@ class BlameWriter {
  public:
   explicit BlameWriter(const Blame& blame) : blame_(blame) {}
 
-  // Empty if the table has no such sentence, or the blame lacks what it needs.
+  // Returns "" if the table has no such sentence, or the blame lacks a required event.
   std::string Write(absl::Span<const CauseSentence> table, std::string_view name) {
     const auto row = std::find_if(table.begin(), table.end(), [&](const auto& each) { return each.first == name; });
     if (row == table.end()) return "";
     told_.clear();
-    Fill(row->second);  // to learn which instants it tells
+    Fill(row->second);  // a dry run, to collect the times that the sentence prints
     decimals_ = DecimalsFor(told_);
     return EscapeForTerminal(Fill(row->second));
   }
@@ -211,16 +226,18 @@ class BlameWriter {
     if (blank == "postponed") return LengthInWords(kPostponed);
     if (blank == "times") return blame_.amount > 1 ? Concat(blame_.amount, " times") : "";
     if (blank == "spared") return blame_.spared;
-    const std::optional<EventSummary> sightings[] = {blame_.event,   blame_.earlier, blame_.third,
-                                                 blame_.trigger, blame_.restart, blame_.changed};
-    const std::optional<EventSummary>& seen = sightings[std::string_view("ebctrx").find(blank[0])];
+    const std::optional<EventSummary> events[] = {blame_.event,   blame_.earlier, blame_.third,
+                                                  blame_.trigger, blame_.restart, blame_.changed};
+    const std::optional<EventSummary>& seen = events[std::string_view("ebctrx").find(blank[0])];
     if (!seen.has_value()) return "";
     return blank.size() == 1 ? WholeOf(*seen) : AspectOf(*seen, blank.substr(2));
   }
 
   std::string AspectOf(const EventSummary& seen, std::string_view aspect) {
     const bool is_request = seen.peer == seen.client;
-    if (aspect == "alone") return is_request && seen.peer == blame_.event.peer ? "without waiting for anybody" : "";
+    if (aspect == "alone") {
+      return is_request && seen.peer == blame_.event.peer ? "without waiting for another node" : "";
+    }
     if (aspect == "client") return seen.client;
     if (aspect == "delay") return LengthInWords(seen.time - seen.sent);
     if (aspect == "did") return DidOf(seen);
@@ -243,8 +260,8 @@ class BlameWriter {
       return Concat("that ", seen.is_packet ? "packet" : seen.text.empty() ? "message" : seen.text);
     }
     if (aspect == "what") return WhatOf(seen);
-    if (aspect == "whose") return seen.node == blame_.event.node ? "the answer" : "the request";
-    if (seen.dropped.empty()) return Concat("arrived only at ", Tell(seen.time));
+    if (aspect == "whose") return seen.node == blame_.event.node ? "the response" : "the request";
+    if (seen.dropped.empty()) return Concat("did not arrive until ", Tell(seen.time));
     return seen.dropped == "partition" ? "was lost in a partition" : "was lost";
   }
 
@@ -260,22 +277,21 @@ class BlameWriter {
 
 std::string ShareInWords(const Share& share) { return Concat(share.count, " of ", share.of); }
 
-std::string CutShort(const Cause& cause) { return Concat("cut short at ", SecondsOf(*cause.cut_short, 3)); }
+std::string CutShort(const Cause& cause) { return Concat("stopped at ", SecondsOf(*cause.cut_short, 3)); }
 
 std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
   const Blame& blame = *cause.blame;
-  std::string text = Concat(remedy, blame.others_remain ? ", this failure is gone, though the run has others"
+  std::string text = Concat(remedy, blame.others_remain ? ", this failure disappears, but others remain"
                                                         : ", this run passes");
   if (cause.cut_short.has_value() && !blame.others_remain) text += Concat(" (", CutShort(cause), ")");
   if (blame.control.of > 0) {
-    text += Concat("; of ", blame.control.of, blame.control.of == 1 ? " change" : " changes", " to other messages, ",
-                   blame.control.count == 0 ? "none" : Concat(blame.control.count), " had that effect");
+    text += Concat(". As a control, ", ShareInWords(blame.control), " changes to other messages had the same effect");
   }
   text += ".";
-  // Numbers that show no contrast are no evidence.
+  // Omit the counts unless the pattern is clearly more common in failing runs.
   if (blame.failing.of > 1 && 3 * blame.passing.count * blame.failing.of < 2 * blame.failing.count * blame.passing.of) {
-    return Concat("This happens in ", ShareInWords(blame.failing), " runs that fail, and in ",
-                  ShareInWords(blame.passing), " that pass. ", text);
+    return Concat("This happens in ", ShareInWords(blame.failing), " failing runs and in ",
+                  ShareInWords(blame.passing), " passing runs. ", text);
   }
   return text;
 }
@@ -283,14 +299,14 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
 std::string GapInWords(const DeliveryGap& gap) {
   switch (gap.kind) {
     case DeliveryGap::Kind::kLost:
-      return Concat("A message with it from ", gap.from, " to ", gap.to, " was lost at ", ToString(gap.time), " (",
-                    gap.reason, "): does ", gap.from, " send it again until ", gap.to, " answers?");
+      return Concat("A message that carried it from ", gap.from, " to ", gap.to, " was lost at ", ToString(gap.time),
+                    " (", gap.reason, "). Does ", gap.from, " retry until ", gap.to, " acknowledges it?");
     case DeliveryGap::Kind::kNeverSent:
-      return "Until the end of the run, no node sent a message with it to another.";
+      return "No node ever sent it to another node.";
     case DeliveryGap::Kind::kNoGossip:
       return "The nodes sent no messages to one another.";
     case DeliveryGap::Kind::kNoResponses:
-      return "The nodes read requests and sent nothing: does the program answer this type of request?";
+      return "The nodes read the requests but sent nothing. Does the program handle this request type?";
   }
   return "";
 }
@@ -307,20 +323,20 @@ CauseWords InWords(const Cause& cause) {
     const std::string why = writer.Write(kCauseSentences, cause.blame->pattern);
     const std::string remedy = writer.Write(kRemedySentences, cause.blame->remedy);
     const bool is_elsewhere = cause.cut_short.has_value() && cause.is_elsewhere;
-    const std::string where = is_elsewhere ? Concat(" (So it is in this run when ", CutShort(cause), ".)") : "";
+    const std::string where = is_elsewhere ? Concat(" (This describes the run when it is ", CutShort(cause), ".)") : "";
     if (!why.empty() && !remedy.empty()) return {"Why", Concat(why, where), EvidenceOf(cause, remedy), remedy};
   }
   if (cause.needs_no_luck()) {
-    return {"When", "In ordinary operation: the failure needs no fault, and no lost or overtaken message.",
-            Concat("Without these, all ", cause.calm.of, " other seeds fail the same way."), ""};
+    return {"When", "In normal operation. The failure does not need a fault, message loss or reordering.",
+            Concat("With those disabled, all ", cause.calm.of, " other seeds fail the same way."), ""};
   }
   if (const std::optional<TurningPoint>& turn = cause.turning_point) {
     const int decimals = DecimalsFor({turn->from, turn->to});
     const std::string from = SecondsOf(turn->from, decimals);
     const std::string to = SecondsOf(turn->to, decimals);
-    return {"When", Concat("Chance decided between ", from, " and ", to, "."),
-            Concat("With other chances from ", from, " or earlier on, ", ShareInWords(turn->fail_before),
-                   " runs fail; from ", to, " or later on, ", ShareInWords(turn->fail_after), "."),
+    return {"When", Concat("No root cause found, but the failure was decided between ", from, " and ", to, "."),
+            Concat(ShareInWords(turn->fail_before), " reruns that diverge before this window fail. ",
+                   ShareInWords(turn->fail_after), " reruns that diverge after it fail."),
             ""};
   }
   return {};

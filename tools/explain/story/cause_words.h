@@ -1,5 +1,4 @@
-// The cause of a failure in words: the one answer of `gyre bisect`, `gyre explain` and the page. Pure functions, any
-// thread.
+// Describes the cause of a failure for `gyre bisect`, `gyre explain` and the web page. Pure functions, any thread.
 #pragma once
 
 #include <string>
@@ -19,10 +18,10 @@ struct CauseWords {
 
 CauseWords InWords(const Cause& cause);
 
-// The cause as the head of a story. Empty for pauses, which are the story's own reason and moments.
+// The cause that opens a story. Empty for pauses, which AddPauses puts in the story itself.
 CauseWords CauseWordsOf(const Story& story);
 
-// As a moment of a story: "n0 gets read_ok (value 2) from lin-kv"
+// As a moment of a story: "n0 receives read_ok (value 2) from lin-kv"
 std::string InWords(const EventSummary& seen);
 
 }  // namespace gyre

@@ -1,5 +1,5 @@
-// Test commands that failed. What one printed says best what was wrong. Beside it stands what only the simulation
-// knows: which nodes had answered the command, and whether one of them had heard what the command had told another.
+// Failed test commands. The command's own output usually explains the failure best. The story adds what only the
+// simulator knows: which nodes responded to the command, and whether an earlier request had propagated between them.
 #include <algorithm>
 #include <iterator>
 
@@ -23,8 +23,8 @@ Moment AnswerOf(const Evidence& evidence, const CommandRequest& request) {
   return {time, Moment::Kind::kOperation, Concat(NameOf(evidence, request), " answers ", request.words, ".")};
 }
 
-// A partition between the node and others meanwhile, so that there was no news of the request. It is enough that the
-// one that had the news did not hear the node: then it could not connect to it.
+// Describes a partition that could have kept the first request from propagating. A block in either direction is
+// enough, because it prevents a connection.
 std::string CutOff(const Evidence& evidence, const CommandRequest& first, const CommandRequest& last, Story* story) {
   const Trace& trace = *evidence.trace();
   const int64_t answered = trace.messages[last.answer].sent;
@@ -33,13 +33,13 @@ std::string CutOff(const Evidence& evidence, const CommandRequest& first, const 
     if (!m.is_packet || (m.to != last.to && (m.from != last.to || m.to != first.to))) continue;
     if ((m.fate != Fate::kLost && !m.sent_again) || !trace.reasons[m.lost].starts_with("partition")) continue;
     story->messages.push_back(i);
-    return Concat(" Meanwhile a partition kept ", trace.endpoints[m.to].name, " from hearing ",
-                  trace.endpoints[m.from].name, ".");
+    return Concat(" Meanwhile, a partition blocked traffic from ", trace.endpoints[m.from].name, " to ",
+                  trace.endpoints[m.to].name, ".");
   }
   return "";
 }
 
-// Why the node that answered `last` may have known nothing of `first`, which another node had answered before.
+// Explains why `first`, which another node handled, may not have propagated to the node that handled `last`.
 std::string NewsInWords(const Evidence& evidence, const CommandRequest& first, const CommandRequest& last,
                         Story* story) {
   const Trace& trace = *evidence.trace();
@@ -50,29 +50,29 @@ std::string NewsInWords(const Evidence& evidence, const CommandRequest& first, c
   story->messages.push_back(news.late);
   const TraceMessage& m = trace.messages[news.late];
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
-  const char* const what = news.arrived ? "Some of the news" : "The news";
+  const char* const what = news.arrived ? "Some updates" : "The updates";
   if (is_lost && trace.reasons[m.lost].starts_with("partition")) {
-    return Concat(" A partition kept ", news.arrived ? "some of the news" : "the news", " of the first request from ",
-                  node, ".");
+    return Concat(" A partition kept ", news.arrived ? "some" : "the",
+                  " updates from the first request from reaching ", node, ".");
   }
-  if (m.fate != Fate::kTaken) return Concat(" ", what, " of the first request never reached ", node, ".");
+  if (m.fate != Fate::kTaken) return Concat(" ", what, " from the first request never reached ", node, ".");
   const std::string later = LengthInWords(Duration(m.ended - answered));
-  return Concat(" ", what, " of the first request reached ", node, " only ", later, " later.");
+  return Concat(" ", what, " from the first request reached ", node, " ", later, " too late.");
 }
 
-// A request that nobody answered.
+// Describes a request that got no response.
 std::string FailureInWords(const Evidence& evidence, const CommandRequest& request) {
   const std::string& node = NameOf(evidence, request);
-  if (request.end == End::kRefused) return Concat(node, " refused its connection.");
-  if (request.end == End::kReset) return Concat(node, " closed its connection without an answer.");
+  if (request.end == End::kRefused) return Concat(node, " refused the command's connection.");
+  if (request.end == End::kReset) return Concat(node, " closed the command's connection without a response.");
   const TraceMessage& m = evidence.trace()->messages[request.asked];
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
   const std::string& reason = evidence.trace()->reasons[m.lost];
-  return Concat(node, " did not answer its last request, ", request.words, is_lost ? ": " : "", is_lost ? reason : "",
-                ".");
+  return Concat(node, " did not respond to the command's last request, ", request.words, is_lost ? ": " : "",
+                is_lost ? reason : "", ".");
 }
 
-// Looks at the last answer, and at the last one before it that another node gave.
+// Compares the last response with the latest earlier response from a different node.
 void TellRequests(const std::vector<CommandRequest>& requests, const Evidence& evidence, Story* story) {
   if (requests.empty()) return;
   if (requests.back().end != End::kAnswered) story->why = FailureInWords(evidence, requests.back());
@@ -99,7 +99,7 @@ bool TellCommand(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   const Operation operation = OperationIn(evidence, anomaly.witness, "ops");
   if (operation.command.empty() || status == nullptr || printed == nullptr || !printed->is_string()) return false;
   story->headline =
-      Marked(operation.node, "/", operation.command, " ", MarkWrong("ended with status ", Brief(*status)), ".");
+      Marked(operation.node, "/", operation.command, " ", MarkWrong("exited with status ", Brief(*status)), ".");
   if (const std::string headline = FailureField(anomaly.witness, "headline"); !headline.empty()) {
     story->headline =
         Marked(operation.node, "/", operation.command, " failed: ", MarkWrong(EscapeForTerminal(headline)));

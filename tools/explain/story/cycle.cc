@@ -19,7 +19,7 @@ std::string_view TypeOf(const Json& step) {
 
 std::string MemberOf(const Json& step, std::string_view name) {
   const Json* value = step.Find(name);
-  return value == nullptr || value->is_null() ? "what was there" : Brief(*value);
+  return value == nullptr || value->is_null() ? "value" : Brief(*value);
 }
 
 // A transaction and what the story calls it: its client, or "T1" where a client has several. T1 began first.
@@ -58,15 +58,15 @@ std::string StepInWords(const Json& step, const Named& a, const Named& b) {
   const std::string_view type = TypeOf(step);
   const std::string key = MemberOf(step, "key");
   if (type == "rw") {
-    return Concat(a.name, " reads key ", key, " without ", b.name, "'s ", MemberOf(step, "value'"), ".");
+    return Concat(a.name, " reads key ", key, " and does not see ", b.name, "'s ", MemberOf(step, "value'"), ".");
   }
   if (type == "wr") return Concat(b.name, " reads ", a.name, "'s ", MemberOf(step, "value"), " in key ", key, ".");
   if (type == "ww") {
     return Concat(b.name, " writes ", MemberOf(step, "value'"), " to key ", key, " after ", a.name, "'s ",
                   MemberOf(step, "value"), ".");
   }
-  if (type == "process") return Concat(a.operation.client, " does ", a.name, " before ", b.name, ".");
-  return Concat(a.name, " has its answer before ", b.name, " begins.");
+  if (type == "process") return Concat(a.operation.client, " runs ", a.name, " before ", b.name, ".");
+  return Concat(a.name, " completes before ", b.name, " begins.");
 }
 
 // The same in two words, to be written between the two.
@@ -97,7 +97,7 @@ MarkedText PlacedStep(const Json& step, const Operation& a, const Operation& b) 
     return Marked(b.Who(), " wrote ", MemberOf(step, "value'"), " after ", OwnedBy(a, b, MemberOf(step, "value")),
                   in_key);
   }
-  return Marked(b.Who(), " began after ", a.client, " had its answer");
+  return Marked(b.Who(), " began after ", a.client, "'s transaction had completed");
 }
 
 // Of two transactions of which the reader missed what the writer did; `other`: why the writer came first all the same.
@@ -109,7 +109,7 @@ MarkedText HalfSeen(const Operation& reader, const Operation& writer, const Json
   if (type == "realtime" || type == "process") {
     return Marked(writer.client, " wrote ", value, " to key ", key, " at ", writer.node, ". ",
                   LengthInWords(reader.from - writer.to), " later, ", is_same ? "it" : reader.client, " ",
-                  MarkWrong("did not see"), " that at ", reader.node, ".");
+                  MarkWrong("did not see"), " that write at ", reader.node, ".");
   }
   const std::string seen = MemberOf(other, "value");
   const std::string seen_key = MemberOf(other, "key");
@@ -120,7 +120,7 @@ MarkedText HalfSeen(const Operation& reader, const Operation& writer, const Json
   if (type == "wr") {
     return Marked(reader.Who(), " saw ", seen, " in key ", seen_key, ", ", MarkWrong("but not"), " ", value, " in key ",
                   key,
-                  ", though ", is_same ? "it" : writer.client, " wrote both in one transaction.");
+                  ", although ", is_same ? "it" : writer.client, " wrote both in one transaction.");
   }
   return Marked(PlacedStep(missed, reader, writer), ", but wrote ", MemberOf(other, "value'"), " to key ", seen_key,
                 " after ", OwnedBy(writer, reader, seen), ".");
@@ -137,13 +137,13 @@ MarkedText Headline(const std::vector<Named>& txns, const Json::Array& steps) {
     const size_t at = missed[0];
     return HalfSeen(txns[at].operation, txns[next(at)].operation, steps[at], steps[next(at)]);
   }
-  if (missed.size() == 1) return Marked(told(missed[0]), ", though that must have come first.");
+  if (missed.size() == 1) return Marked(told(missed[0]), ", although that write must have come first.");
   if (missed.size() > 1) return Marked(told(missed[0]), ", and ", told(missed[1]), ".");
   MarkedText text;
   const size_t count = std::min(steps.size(), kMostTold);
   for (size_t i = 0; i < count; ++i) text += Marked(i == 0 ? "" : i + 1 == count ? ", and " : ", ", told(i));
   if (text.marks.size() > 1) text.marks = {text.marks.back()};  // the last thing that was seen closes the circle
-  return Marked(text, steps.size() > count ? ", and so on in a circle." : ".");
+  return Marked(text, steps.size() > count ? ", and so on in a cycle." : ".");
 }
 
 // Whether the moments can say why each transaction comes before the next.
@@ -171,7 +171,7 @@ bool TellCycle(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   story->subject = txns.size() == 2 ? Concat(txns[0].operation.client, " and ", txns[1].operation.client)
                                     : Concat(txns.size(), " transactions");
   story->headline = Headline(txns, steps->AsArray());
-  story->why = Concat("No order of these transactions explains what they saw: ", Circle(txns));
+  story->why = Concat("No order of these transactions explains their results: ", Circle(txns));
   Instant last;
   for (const Named& txn : txns) last = std::max(last, txn.operation.to);
   for (size_t i = 0; i < txns.size(); ++i) {

@@ -1,5 +1,5 @@
-// A thread that ended by an error which nobody caught, while its node ran on. Runtimes only log that, and whatever the
-// thread should have done is missed much later. Pure, any thread.
+// Finds a thread that died of an uncaught error while its node kept running. Runtimes only log such an error, and the
+// symptoms appear much later. Pure functions, any thread.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct DeadThread {
   std::string error;  // raw, one line
 };
 
-// The first one that Python, Java, Ruby or Rust has logged by `until`.
+// The first thread death that Python, Java, Ruby or Rust has logged by `until`.
 std::optional<DeadThread> FirstDeadThread(const std::vector<LogLine>& log, Instant until);
 
 }  // namespace gyre

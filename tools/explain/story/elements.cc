@@ -51,7 +51,7 @@ std::string WhyUnheard(const Evidence& evidence, const Operation& added, const s
   story->messages.insert(story->messages.end(), lost.begin(), lost.end());
   const TraceMessage& first = trace.messages[lost.front()];
   const std::string cut = trace.reasons[first.lost].starts_with("partition") ? " in a partition" : "";
-  const std::string what = Concat(trace.endpoints[first.from].name, "'s message about it to ",
+  const std::string what = Concat("The message carrying it from ", trace.endpoints[first.from].name, " to ",
                                   trace.endpoints[first.to].name);
   // The add comes first, though its answer may reach the client later.
   story->moments.front().time = std::min(story->moments.front().time, Instant(first.sent));
@@ -74,22 +74,21 @@ bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story)
     const bool is_read = added.end != OpType::kOk && NamesOperation(evidence, witness, "known");
     const Operation known = is_read ? OperationIn(evidence, witness, "known") : added;
     story->headline = Marked("Element ", name, is_read ? " was read at " : " was stored at ", known.node, ". ",
-                             LengthInWords(missed.from - known.to), " later, ", missed.node, " answered ",
-                             MarkWrong("without it"), ".");
-    story->expected = Concat(name, " among them");
+                             LengthInWords(missed.from - known.to), " later, a read at ", missed.node, " ",
+                             MarkWrong("did not return it"), ".");
+    story->expected = Concat("a set that contains ", name);
     story->moments = {MomentOf(evidence, added)};
     const Json* const why = witness.Find("why");  // found by who looked into the messages
     const std::string cause = why != nullptr && why->is_string() ? why->AsString() : "";
     story->why = WhyUnheard(evidence, added, missed.node, cause, story);
     story->moments.push_back(MomentOf(evidence, missed, true));
     story->moments.back().text = Concat("Client ", missed.client, " reads at ", missed.node, ": ", name,
-                                        " is not among the elements.");
+                                        " is missing.");
     story->operations = {added.invoke, missed.invoke};
     if (is_read && known.invoke != added.invoke) {
       story->operations.insert(story->operations.begin() + 1, known.invoke);
       story->moments.insert(story->moments.begin() + 1, MomentOf(evidence, known));
-      story->moments[1].text = Concat("Client ", known.client, " reads at ", known.node, ": ", name,
-                                      " is among the elements.");
+      story->moments[1].text = Concat("Client ", known.client, " reads at ", known.node, ": ", name, " is present.");
     }
     return true;
   }
@@ -97,7 +96,7 @@ bool TellElement(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   const Operation read = OperationIn(evidence, witness, "read");
   const bool twice = anomaly.kind == "duplicated";
   story->headline = Marked(read.node, " returned element ", name, twice ? " " : ", which ",
-                           MarkWrong(twice ? "more than once" : "nobody had added"), ".");
+                           MarkWrong(twice ? "more than once" : "was never added"), ".");
   if (NamesOperation(evidence, witness, "add")) {
     const Operation added = OperationIn(evidence, witness, "add");
     story->moments.push_back(MomentOf(evidence, added));

@@ -20,8 +20,8 @@ namespace {
 
 // "." of one that ended well.
 std::string EndOfCommand(const Operation& operation) {
-  if (operation.end != OpType::kOk) return ", which does not end.";
-  return operation.status == 0 ? "." : Concat(", which ends with status ", operation.status, ".");
+  if (operation.end != OpType::kOk) return ", which does not finish.";
+  return operation.status == 0 ? "." : Concat(", which exits with status ", operation.status, ".");
 }
 
 std::vector<uint32_t> PacketsOf(const std::vector<CommandRequest>& requests) {
@@ -53,8 +53,8 @@ std::string Evidence::Does(const Operation& operation) const {
 std::string Evidence::Tell(const Operation& operation, const std::string& does) const {
   if (!operation.command.empty()) return Concat(operation.node, " ", does, EndOfCommand(operation));
   const char* end = operation.end == OpType::kOk     ? "."
-                    : operation.end == OpType::kFail ? ", and is refused."
-                                                : ", and gets no answer.";
+                    : operation.end == OpType::kFail ? ", which fails."
+                                                : ", with an unknown outcome.";
   return Concat("Client ", operation.client, " ", does, " at ", operation.node, end);
 }
 
@@ -103,7 +103,7 @@ std::string InWords(const FaultSpan& span) {
   const std::string words = FindNemesisAct(span.fault.f)->words(span.fault);
   // A run does not record whose clock such a fault changed.
   const bool lists_candidates = span.fault.kind == kLeaders && span.fault.details.Find(kNodes) == nullptr;
-  return Concat(span.name, lists_candidates ? " (only of nodes that lead)" : "", words.empty() ? "" : ": ", words);
+  return Concat(span.name, lists_candidates ? " (leaders only)" : "", words.empty() ? "" : ": ", words);
 }
 
 std::string LengthInWords(Duration length) {

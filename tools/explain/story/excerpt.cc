@@ -1,5 +1,5 @@
-// Each message has a worth: a sum over the reasons to show it, less for each one like it that is nearer to a moment of
-// the story. So a heartbeat appears a few times, and a rare message always.
+// Each message gets a score, with one term for each reason to show it. A term shrinks for each similar message that is
+// closer to a moment of the story. As a result, a heartbeat appears a few times, and a rare message always appears.
 #include "tools/explain/story/excerpt.h"
 
 #include <algorithm>
@@ -17,15 +17,15 @@ namespace {
 constexpr size_t kExcerptMessages = 140;
 constexpr size_t kExcerptEvents = 60;
 constexpr size_t kExcerptLines = 50;
-constexpr size_t kMostBodies = 4000;  // that are read for one story
+constexpr size_t kMaxBodies = 4000;  // read per story
 constexpr Duration kExcerptLead = Seconds(3);  // before the first moment
 
-constexpr double kWorthOfNaming = 40;
-constexpr double kWorthOfRare = 30;
-constexpr double kWorthOfNear = 30;
-constexpr double kWorthOfFirst = 20;  // of its type and link after the sender's start, or the last one of all
-constexpr double kWorthOfLost = 15;
-constexpr double kNearMessages = 15;  // the distance at which nearness is worth half
+constexpr double kScoreForNaming = 40;
+constexpr double kScoreForRare = 30;
+constexpr double kScoreForNear = 30;
+constexpr double kScoreForFirst = 20;  // first of its type on a link after a restart, or last overall
+constexpr double kScoreForLost = 15;
+constexpr double kNearMessages = 15;  // the distance at which kScoreForNear is halved
 
 bool IsAmong(const Json::Array& all, const Json& one) { return std::find(all.begin(), all.end(), one) != all.end(); }
 
@@ -47,7 +47,7 @@ bool NamesObject(const Json& json, const Story& story) {
 
 class Excerpter {
  public:
-  // REQUIRES: the story has moments, and the evidence an trace.
+  // REQUIRES: the story has moments, and the evidence has a trace.
   Excerpter(const Story& story, const Evidence& evidence)
       : story_(story), log_(evidence.log()), trace_(*evidence.trace()), messages_(trace_.messages) {
     for (const Moment& moment : story.moments) anchors_.push_back(moment.time.ns());
@@ -56,7 +56,7 @@ class Excerpter {
       anchors_.push_back(story.cause->turning_point->to.ns());
     }
     const auto [first, last] = std::minmax_element(anchors_.begin(), anchors_.end());
-    from_ = messages_.size() <= kMostBodies ? 0 : *first - kExcerptLead.ns();
+    from_ = messages_.size() <= kMaxBodies ? 0 : *first - kExcerptLead.ns();
     to_ = *last;
   }
 
@@ -70,7 +70,7 @@ class Excerpter {
     size_t distance = 0;  // in messages, from the nearest moment
     std::string content = {};  // the body without its ids
     bool names_object = false;
-    double worth = 0;
+    double score = 0;
   };
 
   // All clients count as one.
@@ -89,7 +89,7 @@ class Excerpter {
     std::map<size_t, size_t> distances;
     for (const int64_t anchor : anchors_) {
       const size_t at = trace_.FirstSent(anchor);
-      for (size_t i = std::max(begin, at - std::min(at, kMostBodies)); i < std::min(end, at + kMostBodies); ++i) {
+      for (size_t i = std::max(begin, at - std::min(at, kMaxBodies)); i < std::min(end, at + kMaxBodies); ++i) {
         const size_t distance = i < at ? at - i : i - at;
         size_t& least = distances.try_emplace(i, distance).first->second;
         least = std::min(least, distance);
@@ -99,11 +99,11 @@ class Excerpter {
     all.reserve(distances.size());
     for (const auto& [number, distance] : distances) all.push_back({static_cast<uint32_t>(number), distance});
     std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.distance < b.distance; });
-    all.resize(std::min(all.size(), kMostBodies));
+    all.resize(std::min(all.size(), kMaxBodies));
     return all;
   }
 
-  // An answer is about what its question is about.
+  // A response counts as mentioning an object if its request does.
   void ReadBodies(std::vector<Candidate>* candidates) const {
     std::set<uint32_t> naming;
     std::vector<Candidate*> answers;
@@ -121,7 +121,7 @@ class Excerpter {
     for (Candidate* answer : answers) answer->names_object |= naming.contains(messages_[answer->number].cause);
   }
 
-  // Where traffic begins anew after a restart, and where it ends.
+  // Returns the first message on each link after a restart, and the last message on each link.
   std::set<uint32_t> FirstsAndLasts(std::vector<Candidate> candidates) const {
     std::sort(candidates.begin(), candidates.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
     std::vector<int64_t> starts(trace_.endpoints.size());
@@ -153,25 +153,25 @@ class Excerpter {
     std::map<std::pair<Link, double>, double> nearer;  // by the reason to show them
     for (Candidate& each : *candidates) {
       const TraceMessage& message = messages_[each.number];
-      const auto fading = [&](double worth) { return worth / (1 + nearer[{LinkOf(each.number), worth}]++ / 4); };
+      const auto fading = [&](double score) { return score / (1 + nearer[{LinkOf(each.number), score}]++ / 4); };
       const bool is_rare = of_type[message.type] <= std::max<size_t>(candidates->size() / 100, 8);
-      each.worth = kWorthOfNear / (1 + static_cast<double>(each.distance) / kNearMessages);
-      if (each.names_object) each.worth += fading(kWorthOfNaming);
-      if (is_rare && !IsOfClient(message)) each.worth += fading(kWorthOfRare);
-      if (message.fate == Fate::kLost && !IsOfClient(message)) each.worth += fading(kWorthOfLost);
-      if (firsts.contains(each.number)) each.worth += fading(kWorthOfFirst);
-      if (IsTold(each.number)) each.worth += kWorthOfNaming + kWorthOfRare + kWorthOfNear;
+      each.score = kScoreForNear / (1 + static_cast<double>(each.distance) / kNearMessages);
+      if (each.names_object) each.score += fading(kScoreForNaming);
+      if (is_rare && !IsOfClient(message)) each.score += fading(kScoreForRare);
+      if (message.fate == Fate::kLost && !IsOfClient(message)) each.score += fading(kScoreForLost);
+      if (firsts.contains(each.number)) each.score += fading(kScoreForFirst);
+      if (IsTold(each.number)) each.score += kScoreForNaming + kScoreForRare + kScoreForNear;
     }
   }
 
-  // A message that says the same as the one before it on its link, and fares the same, is counted with that one.
+  // Folds a message into the previous one on its link if both have the same content and fate.
   std::vector<ExcerptMessage> ChooseMessages() const {
     std::vector<Candidate> candidates = Candidates();
     ReadBodies(&candidates);
     Weigh(&candidates);
     std::sort(candidates.begin(), candidates.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
     std::vector<std::pair<ExcerptMessage, const Candidate*>> rows;
-    std::vector<double> worths;
+    std::vector<double> scores;
     std::map<Link, size_t> lasts;  // places in `rows`
     for (const Candidate& each : candidates) {
       const auto last = lasts.find(LinkOf(each.number));
@@ -180,26 +180,26 @@ class Excerpter {
                            messages_[before->number].fate == messages_[each.number].fate;
       if (is_same && !IsTold(each.number) && !IsOfClient(messages_[each.number]) && !IsOfService(each.number)) {
         ++rows[last->second].first.repeats;
-        worths[last->second] = std::max(worths[last->second], each.worth);
+        scores[last->second] = std::max(scores[last->second], each.score);
         continue;
       }
       lasts[LinkOf(each.number)] = rows.size();
       rows.push_back({{each.number}, &each});
-      worths.push_back(each.worth);
+      scores.push_back(each.score);
     }
     std::vector<ExcerptMessage> chosen;
-    for (const uint32_t place : Best(rows.size(), kExcerptMessages, [&](uint32_t i) { return -worths[i]; })) {
+    for (const uint32_t place : Best(rows.size(), kExcerptMessages, [&](uint32_t i) { return -scores[i]; })) {
       chosen.push_back(rows[place].first);
     }
     return chosen;
   }
 
-  // A service gives equal answers to different questions, so these are not folded.
+  // A service sends equal responses to different requests, so its messages are not folded.
   bool IsOfService(uint32_t number) const {
     return trace_.endpoints[messages_[number].from].role == NodeRole::kService;
   }
 
-  // The `most` places below `count` with the least rank, ascending.
+  // Returns the `most` indices below `count` with the lowest rank, in ascending order.
   template <typename Rank>
   static std::vector<uint32_t> Best(size_t count, size_t most, Rank rank) {
     std::vector<uint32_t> places(count);

@@ -1,5 +1,5 @@
-// Excerpt: the part of a journal that a reader would pick out by hand to understand a failure. The picture of a story
-// has only what proves it; the mistake is often in a message beside these. Pure functions, any thread.
+// Selects the part of a journal that helps to debug a failure. A story's diagram shows only the messages that prove the
+// anomaly, but the bug is often in a nearby message. Pure functions, any thread.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,10 @@ namespace gyre {
 
 struct ExcerptMessage {
   uint32_t number = 0;   // in the journal's index
-  uint64_t repeats = 0;  // later ones that differ only in their ids, and that it stands for
+  uint64_t repeats = 0;  // later messages that differ only in their ids
 };
 
-// Each list is in the order of time.
+// Each list is sorted by time.
 struct Excerpt {
   Instant from;
   Instant to;
@@ -24,8 +24,8 @@ struct Excerpt {
   std::vector<uint32_t> lines;   // of the evidence's log
 };
 
-// Messages that name the story's keys or elements, rare and lost ones, and those near its moments. Empty without an
-// index, and for packets, which say too little.
+// Selects messages that mention the story's keys or elements, rare and lost messages, and messages near its moments.
+// Empty if there is no trace, or if the nodes exchange packets, whose contents are opaque.
 Excerpt ExcerptOf(const Story& story, const Evidence& evidence);
 
 }  // namespace gyre

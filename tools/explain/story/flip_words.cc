@@ -12,15 +12,15 @@ constexpr size_t kOperationColumns = 150;
 
 std::string OutcomeInWords(const std::string& kind, const DecisionOutcome& fate) {
   if (!fate.is_sent) return "not sent";
-  if (kind == "thread") return fate.value == 0 ? "in its turn" : Concat("out of turn by ", fate.value);
+  if (kind == "thread") return fate.value == 0 ? "in order" : Concat("out of order by ", fate.value);
   if (kind == "preempt") return fate.value == 0 ? "never" : Concat("after ", fate.value, " instructions");
-  if (kind == kPauseKind) return fate.value == 0 ? "not at all" : Concat("by ", LengthInWords(Duration(fate.value)));
-  if (kind == kPauseProcessKind) return fate.value == 0 ? "the thread alone" : "its whole process";
+  if (kind == kPauseKind) return fate.value == 0 ? "no pause" : LengthInWords(Duration(fate.value));
+  if (kind == kPauseProcessKind) return fate.value == 0 ? "only the thread" : "its whole process";
   if (kind == kPauseStepsKind) return Concat(fate.value, " instructions later");
   if (kind == kPauseAtomicsKind) return Concat(fate.value, " atomic instructions later");
   if (kind == kPauseBytecodesKind) return Concat(fate.value, " bytecodes later");
   if (kind == "disk") return fate.value == 0 ? "nothing" : Concat("the last ", fate.value);
-  if (kind == "service") return fate.value == 0 ? "the newest" : Concat("number ", fate.value);
+  if (kind == "service") return fate.value == 0 ? "the latest" : Concat("state ", fate.value);
   if (kind == "duplicate") return fate.value == 0 ? "arrives once" : "arrives twice";
   return fate.is_lost ? "lost" : Concat("arrives after ", ToString(Instant(fate.value)));
 }
@@ -28,28 +28,30 @@ std::string OutcomeInWords(const std::string& kind, const DecisionOutcome& fate)
 std::string SubjectInWords(const Change& change) {
   const std::string& kind = change.kind;
   const std::string when = Concat(" at ", ToString(change.decided));
-  if (kind == "thread") return Concat("the choice of a thread", when);
+  if (kind == "thread") return Concat("which thread is scheduled", when);
   if (kind == "preempt") return Concat("when a thread is preempted", when);
-  if (kind == kPauseKind) return Concat("how late a thread is", when);
-  if (kind == kPauseProcessKind) return Concat("who is late", when);
-  if (IsOfPause(kind)) return Concat("where the pause of a thread begins", when);
-  if (kind == "disk") return Concat("how many unsynced changes a power failure takes", when);
-  if (kind == "service") return Concat("which state a service answers from", when);
+  if (kind == kPauseKind) return Concat("how long a thread is paused", when);
+  if (kind == kPauseProcessKind) return Concat("what is paused", when);
+  if (IsOfPause(kind)) return Concat("where a thread is paused", when);
+  if (kind == "disk") return Concat("how many unsynced changes a power failure loses", when);
+  if (kind == "service") return Concat("which state a service reads from", when);
   return Concat(change.subject.AsString(), ", sent", when);
 }
 
 std::string OperationInWords(const Json& operation) {
   const auto text = [&](const char* name) { return operation.Find(name)->AsString(); };
   if (!text("command").empty()) return Concat(text("node"), " runs ", text("command"));
-  return Concat("process ", operation.Find("process")->AsInt(), " at ", text("node"), " ", text("f"), " ",
-                operation.Find("value")->Dump());
+  // Earlier releases stored the process number instead of the client.
+  const std::string client =
+      operation.Find("client") != nullptr ? text("client") : Concat("process ", operation.Find("process")->AsInt());
+  return Concat(client, " at ", text("node"), " ", text("f"), " ", operation.Find("value")->Dump());
 }
 
 }  // namespace
 
 ChangeWords InWords(const Change& change) {
   if (change.fault.has_value()) {
-    return {Concat("the fault ", InWords(change.left_out), ", at ", ToString(change.at)), "happens", "does not"};
+    return {Concat("the fault ", InWords(change.left_out), ", at ", ToString(change.at)), "injected", "not injected"};
   }
   if (change.kind == "operation") {
     return {Shortened(OperationInWords(change.subject), kOperationColumns), "invoked", "not invoked"};
@@ -59,28 +61,31 @@ ChangeWords InWords(const Change& change) {
 
 std::string InWords(const Flip& flip) {
   const ChangeWords decision = InWords(flip.decision);
-  std::string text = Concat("\nThis decides:    ", EscapeForTerminal(decision.what), "\n  fails:   ", decision.was,
+  std::string text = Concat("\nDeciding event: ", EscapeForTerminal(decision.what), "\n  fails:   ", decision.was,
                             "\n  passes:  ", decision.becomes, "\n");
-  if (flip.nothing_seen) text += "Without it no operation is left that could show the failure.\n";
+  if (flip.nothing_seen) text += "Without it, no remaining operation could reveal the failure.\n";
   const Reruns& after = flip.after_failing;
   const Reruns& otherwise = flip.after_passing;
   if (after.tried > 0 && otherwise.tried > 0) {
-    absl::StrAppendFormat(&text, "Of reruns with fresh randomness after it %d of %d fail, otherwise %d of %d.\n",
+    absl::StrAppendFormat(&text,
+                          "With new randomness after this event, %d of %d reruns fail. With the passing outcome, %d "
+                          "of %d fail.\n",
                           after.failed, after.tried, otherwise.failed, otherwise.tried);
   }
   if (flip.away == 0) {
-    return Concat(text, "The two runs differ in this decision alone.",
-                  flip.cut_short ? " Both end soon after the failure." : "", "\n");
+    return Concat(text, "The two runs differ only in this decision.",
+                  flip.cut_short ? " Both stop soon after the failure." : "", "\n");
   }
-  return Concat(text, "The two runs, both ", flip.away, flip.away == 1 ? " decision" : " decisions",
-                " away from this one, differ in this decision alone.\n");
+  return Concat(text, "The two runs differ only in this decision. Both are ", flip.away,
+                flip.away == 1 ? " decision" : " decisions", " away from the original run.\n");
 }
 
 std::string_view InWords(NoFlip reason) {
   // In the order of NoFlip.
   constexpr std::string_view kReasons[] = {
-      "the time budget was used up", "a run of the search had no result", "it fails before any operation and fault",
-      "it fails without any operation and fault", "the runs closest to a passing one fail in another way"};
+      "the time budget ran out", "a run in the search produced no result",
+      "it fails before the first operation or fault", "it fails even without operations and faults",
+      "the runs closest to a passing run fail differently"};
   return kReasons[static_cast<size_t>(reason)];
 }
 

@@ -18,7 +18,7 @@ ChangeWords InWords(const Change& change);
 // The paragraph that `gyre bisect` prints.
 std::string InWords(const Flip& flip);
 
-// A clause.
+// Returns a clause without a final period.
 std::string_view InWords(NoFlip reason);
 
 }  // namespace gyre

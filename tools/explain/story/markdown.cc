@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
@@ -10,6 +11,8 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/phrases.h"
+#include "tools/explain/words/layout.h"
 #include "tools/run/run_options.h"
 #include "tools/trace/traffic.h"
 
@@ -23,31 +26,46 @@ struct StoryLine {
   int64_t time = 0;  // ns
   int order = 0;     // of what happens at one time
   std::string text;
+  std::string detail = {};  // follows `text`, or moves to its own line if the row is too wide
+  std::string fate = {};    // always ends the first line
 };
 
-// "   9.512300 s": aligned, to the microsecond.
-std::string TimeText(int64_t ns) { return absl::StrFormat("%13.6f s", static_cast<double>(ns) / 1e9); }
+std::string TimeText(int64_t ns) { return absl::StrFormat("%.6f s", static_cast<double>(ns) / 1e9); }
+
+std::string Row(const StoryLine& line, size_t time_width) {
+  constexpr size_t kMinIndent = 5;  // stays inside the Markdown code block
+  const std::string time = TimeText(line.time);
+  const std::string prefix = Concat(std::string(4 + time_width - std::min(time_width, time.size()), ' '), time, "  ");
+  const std::string row = Concat(prefix, line.text, line.detail, line.fate);
+  if (WidthOf(row) <= kTerminalColumns || line.detail.empty()) return Concat(row, "\n");
+  const std::string_view detail = ToStd(absl::StripLeadingAsciiWhitespace(line.detail));
+  size_t indent = prefix.size() + 4;
+  // Indent less if that keeps the detail on one line.
+  if (WidthOf(detail) + kMinIndent <= kTerminalColumns) indent = std::min(indent, kTerminalColumns - WidthOf(detail));
+  return Concat(prefix, line.text, line.fate, "\n", Folded(std::string(indent, ' '), detail, kTerminalColumns));
+}
 
 void AddOperations(const Story& story, const Evidence& evidence, std::vector<StoryLine>* lines) {
   for (const uint32_t invoke : story.operations) {
     const Operation operation = evidence.OperationAt(invoke);
     if (!operation.command.empty()) {
       lines->push_back({operation.from.ns(), 0, Concat(operation.node, " ", evidence.Does(operation))});
-      const std::string end = Concat(operation.command, " ends with status ", operation.status);
+      const std::string end = Concat(operation.command, " exits with status ", operation.status);
       if (operation.end == OpType::kOk) lines->push_back({operation.to.ns(), 3, end});
       continue;
     }
     const std::string asked =
         Shortened(EscapeForTerminal(Concat(operation.f, " ", operation.asked->Dump())), kColumns / 2);
-    lines->push_back({operation.from.ns(), 0, Concat(operation.client, " at ", operation.node, " asks: ", asked)});
+    lines->push_back({operation.from.ns(), 0, Concat(operation.client, " at ", operation.node, " invokes:"),
+                      Concat(" ", asked)});
     const History& history = evidence.history();
     const uint32_t end = history.pair(invoke);
     if (end == History::kNone) continue;
     const Op& op = history[end];
     const Json& said = op.type == OpType::kOk || op.error.is_null() ? op.value : op.error;
     lines->push_back({operation.to.ns(), 3,
-                      Concat(operation.client, " at ", operation.node, " ends: ", ToString(op.type), " ",
-                             Shortened(EscapeForTerminal(said.Dump()), kColumns / 2))});
+                      Concat(operation.client, " at ", operation.node, " completes: ", ToString(op.type)),
+                      Concat(" ", Shortened(EscapeForTerminal(said.Dump()), kColumns / 2))});
   }
 }
 
@@ -76,9 +94,9 @@ void AddMessages(const Story& story, const Evidence& evidence, std::vector<Story
     const TraceMessage& m = trace.messages[number];
     const bool is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number);
     std::string text = Concat(is_blamed ? "* " : "  ", trace.endpoints[m.from].name, " -> ",
-                              trace.endpoints[m.to].name, "  ", BodyOf(trace, number));
-    text += FateOf(trace, m, story.moments.empty() ? INT64_MAX : story.moments.back().time.ns());
-    lines->push_back({m.sent, 1, std::move(text)});
+                              trace.endpoints[m.to].name);
+    const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
+    lines->push_back({m.sent, 1, std::move(text), Concat("  ", BodyOf(trace, number)), FateOf(trace, m, end)});
   }
 }
 
@@ -88,8 +106,8 @@ std::string Timeline(const Story& story, const Evidence& evidence) {
   AddMessages(story, evidence, &lines);
   for (const uint32_t i : story.lines) {
     const LogLine& line = evidence.log()[i];
-    lines.push_back({line.time.ns(), 2, Concat("  ", evidence.config().nodes[line.node].name, " logs: ",
-                                               Shortened(EscapeForTerminal(AsText(line)), kColumns))});
+    lines.push_back({line.time.ns(), 2, Concat("  ", evidence.config().nodes[line.node].name, " logs:"),
+                     Concat(" ", Shortened(EscapeForTerminal(AsText(line)), kColumns))});
   }
   if (lines.empty()) return "";
   const auto [first, last] = std::minmax_element(
@@ -98,14 +116,14 @@ std::string Timeline(const Story& story, const Evidence& evidence) {
   const int64_t to = last->time;
   for (const FaultSpan& fault : evidence.faults()) {
     if (fault.to.ns() < from || fault.from.ns() > to) continue;
-    lines.push_back({fault.from.ns(), -1, Concat("fault begins: ", InWords(fault))});
-    if (fault.to.ns() <= to) lines.push_back({fault.to.ns(), -1, Concat("fault ends: ", InWords(fault))});
+    lines.push_back({fault.from.ns(), -1, "fault begins:", Concat(" ", InWords(fault))});
+    if (fault.to.ns() <= to) lines.push_back({fault.to.ns(), -1, "fault ends:", Concat(" ", InWords(fault))});
   }
   std::stable_sort(lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) {
     return std::pair(a.time, a.order) < std::pair(b.time, b.order);
   });
   std::string text;
-  for (const StoryLine& line : lines) text += Concat("    ", TimeText(line.time), "  ", line.text, "\n");
+  for (const StoryLine& line : lines) text += Row(line, TimeText(to).size());
   return text;
 }
 
@@ -116,10 +134,11 @@ std::string OtherTraffic(const Story& story, const Evidence& evidence) {
   const std::vector<Traffic> all =
       TrafficOf(trace, story.moments.front().time, story.moments.back().time, story.messages);
   if (all.empty()) return "";
-  std::string text = "\nAll other packets from the first to the last of these moments:\n\n";
+  std::string text = "\nOther packets during this period:\n\n";
   for (size_t i = 0; i < all.size() && i < kMostTraffic; ++i) {
-    text += Concat("    ", trace.endpoints[all[i].from].name, " -> ", trace.endpoints[all[i].to].name, "  ",
-                   all[i].port, ": ", InWords(all[i]), "\n");
+    const std::string link = Concat("    ", trace.endpoints[all[i].from].name, " -> ", trace.endpoints[all[i].to].name,
+                                    "  ", all[i].port, ": ");
+    text += Folded(link, InWords(all[i]), kTerminalColumns);
   }
   if (all.size() > kMostTraffic) text += Concat("    and ", all.size() - kMostTraffic, " more directions\n");
   return text;
@@ -153,7 +172,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
     text += Concat("\n## The run without the cause\n\n    ", ProgramName(), " replay ",
                    ShellWord(story.cause->passing_run), "\n");
   }
-  text += "\n## The same run again\n\n";
+  text += "\n## Reproduce this run\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
   text += Concat("    ", ProgramName(), " replay ", ShellWord(std::string(directory)), "\n");
   text += Concat("\n## What the checker says\n\n", Indented(story.reason));

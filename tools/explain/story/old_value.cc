@@ -107,8 +107,8 @@ std::string LateAnswer(const Evidence& evidence, const Operation& operation) {
     const bool is_old = packet.sent < operation.from.ns() && packet.ended - packet.sent >= LateFrom(*evidence.trace());
     if (!packet.is_packet || !is_old) continue;
     const std::vector<TraceEndpoint>& endpoints = evidence.trace()->endpoints;
-    return Concat(" ", operation.node, " answered when a packet arrived that ", endpoints[packet.from].name,
-                  " had sent ", LengthInWords(Duration(packet.ended - packet.sent)), " before.");
+    return Concat(" ", operation.node, " responded on receiving a delayed packet that ", endpoints[packet.from].name,
+                  " had sent ", LengthInWords(Duration(packet.ended - packet.sent)), " earlier.");
   }
   return "";
 }
@@ -132,12 +132,12 @@ std::string WhoAskedFor(const std::string& value, const Json& key, const Evidenc
     refused = operation;
     ++count;
   }
-  if (!refused.has_value()) return Concat("Nobody ever wrote ", value, ".");
+  if (!refused.has_value()) return Concat("No operation ever wrote ", value, ".");
   story->moments.push_back(MomentOf(evidence, *refused));
   story->operations.push_back(refused->invoke);
-  if (count > 1) return Concat("Only operations that had been refused asked for ", value, ".");
-  return Concat("Only a ", refused->f == "cas" ? "compare-and-set" : "write", " that ", refused->node,
-                " had refused asked for ", value, ".");
+  if (count > 1) return Concat("Every operation that tried to write ", value, " was reported as failed.");
+  return Concat("The only attempt to write ", value, " was a ", refused->f == "cas" ? "compare-and-set" : "write",
+                " that ", refused->node, " reported as failed.");
 }
 
 // How what was known at `before` could miss the nodes that answered `wrong`.
@@ -166,16 +166,16 @@ std::string WhyApart(const Evidence& evidence, const Operation& before, const Op
     story->messages.push_back(static_cast<uint32_t>(i));
   }
   const bool is_read = before.f == "read";
-  const std::string first = Concat(before.node, is_read ? " gave the first answer" : " confirmed the change");
+  const std::string first = Concat(before.node, is_read ? " served the first read" : " acknowledged the write");
   const std::string late = LateAnswer(evidence, wrong);
   if (heard) return late.empty() ? "" : late.substr(1);  // who answered is no reason
   if (lost != nullptr) {
-    return Concat(first, trace.reasons[lost->lost].starts_with("partition") ? ". A partition kept the news from "
-                                                                              : ". Messages were lost on the way to ",
-                  who, ", which gave the last answer.", late);
+    const bool is_partition = trace.reasons[lost->lost].starts_with("partition");
+    return Concat(first, is_partition ? ". A partition blocked messages to " : ". Messages were lost on the way to ",
+                  who, ", which served the later request.", late);
   }
-  return Concat(first, ". Nothing that ", NodesInWords(evidence, knew), " sent since had reached ", who,
-                ", which gave the last answer.", late);
+  return Concat(first, ". Since then, no message from ", NodesInWords(evidence, knew), " had reached ", who,
+                ", which served the later request.", late);
 }
 
 // Whether the JSON, or an object within it, gives the value to the key: {"key": 3, "value": 1}, {"3": 1}. An answer
@@ -243,7 +243,7 @@ bool TellOldValue(const Anomaly& anomaly, const Evidence& evidence, Story* story
   std::string was = OneOf(states);
   if (before.has_value() && before->to < wrong.from && (states.size() == 1 || read.has_value())) {
     if (read.has_value()) was = ValueIn(*read);
-    story->headline = Marked(name, read.has_value() ? " was read as " : " had become ", MarkRight(was), ". ",
+    story->headline = Marked(name, read.has_value() ? " was read as " : " was set to ", MarkRight(was), ". ",
                              LengthInWords(wrong.from - before->to), " later, ", showed);
   } else {
     was = OneOf(DuringOr(states, wrong, shown.is_absent ? "absent" : shown.what, story->values));

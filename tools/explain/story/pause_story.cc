@@ -10,21 +10,22 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/explain/words/layout.h"
 
 namespace gyre {
 namespace {
 
 using EventKind = ThreadEvent::Kind;
 
-constexpr size_t kMostPausesTold = 3;     // with what happens around them
-constexpr size_t kMostPausesListed = 12;
+constexpr size_t kMaxDetailedPauses = 3;  // shown with the events around them
+constexpr size_t kMaxListedPauses = 12;
 constexpr size_t kRowsBeforeGap = 6;  // after a pause,
 constexpr size_t kRowsAfterGap = 4;   // and before the next one or the end
-constexpr size_t kMostLinesOfRow = 6;
-// A pause shorter than this lets other threads go first, and does no more.
+constexpr size_t kMaxLinesPerRow = 6;
+// In nanoseconds. A shorter pause only lets other threads run first.
 constexpr int64_t kBriefPause = 250'000;
 
-// An event, or all that a thread ran of one function without another thread in between.
+// One event, or the source lines that a thread ran in one function without a thread switch.
 struct PauseRow {
   ThreadEvent event;
   std::set<int64_t> lines;
@@ -42,7 +43,7 @@ std::string PlaceInWords(const PauseRow& row, const std::string& directory) {
   for (auto line = row.lines.begin(); line != row.lines.end();) {
     const int64_t first = *line;
     int64_t last = first;
-    while (++line != row.lines.end() && (*line == last + 1 || row.lines.size() > kMostLinesOfRow)) last = *line;
+    while (++line != row.lines.end() && (*line == last + 1 || row.lines.size() > kMaxLinesPerRow)) last = *line;
     ranges.push_back(first == last ? Concat(first) : Concat(first, "-", last));
   }
   return Concat(FileInWords(row.event.line.file, directory), ":", absl::StrJoin(ranges, ","));
@@ -52,29 +53,30 @@ std::string ThreadInWords(const ThreadEvent& event) {
   return Concat("thread ", event.thread, event.name.empty() ? "" : Concat(" (", EscapeForTerminal(event.name), ")"));
 }
 
-std::string DeedInWords(const ThreadEvent& event) {
+std::string ActionInWords(const ThreadEvent& event) {
   const std::string span = LengthInWords(Duration(event.span));
   switch (event.kind) {
     case EventKind::kLate:
-      return Concat("is late by ", span, event.call.empty() ? "" : Concat(", before ", EscapeForTerminal(event.call)));
+      return Concat("is paused for ", span,
+                    event.call.empty() ? "" : Concat(" before ", EscapeForTerminal(event.call)));
     case EventKind::kStalls:
-      return Concat("is late by ", span, ", with its whole process");
+      return Concat("is paused for ", span, " (whole process)");
     case EventKind::kRuns:
       return "runs";
     case EventKind::kWakes:
       return Concat("wakes from a sleep of ", span);
     case EventKind::kTimesOut:
-      return Concat("has waited ", span, ", and its time is up");
+      return Concat("times out after ", span);
     case EventKind::kWantsLock:
-      return "asks for the interpreter's lock";
+      return "requests the interpreter lock";
     case EventKind::kEnds:
-      return "ends its process";
+      return "exits the process";
   }
   return "";
 }
 
-// The events begin with the pause that is told. Runtimes have threads that wake all the time, so where the program's
-// lines are known only events at those are told; of a thread that wakes again and again, the first time.
+// `events` starts with the pause. Runtime threads wake up constantly, so wakeups without a source line are skipped if
+// any source lines are known. Repeated wakeups are shown once.
 std::vector<PauseRow> RowsAround(absl::Span<const ThreadEvent> events) {
   const bool has_lines = std::any_of(events.begin(), events.end(), [](const auto& e) { return !e.line.file.empty(); });
   std::vector<PauseRow> rows;
@@ -101,7 +103,7 @@ struct ToldPauses {
   size_t others = 0;  // brief ones, which are only counted
 };
 
-// Picks the pauses to tell: among several, the long ones, if they are few.
+// Selects the pauses to describe. If only a few of many pauses are long, selects those.
 ToldPauses PausesOf(const PauseCause& cause) {
   std::vector<const ThreadEvent*> all;
   std::vector<const ThreadEvent*> long_ones;
@@ -109,16 +111,16 @@ ToldPauses PausesOf(const PauseCause& cause) {
     if (event.is_pause()) all.push_back(&event);
     if (event.is_pause() && event.span >= kBriefPause) long_ones.push_back(&event);
   }
-  if (all.size() <= 2 || long_ones.empty() || long_ones.size() > kMostPausesTold) return {all};
+  if (all.size() <= 2 || long_ones.empty() || long_ones.size() > kMaxDetailedPauses) return {all};
   return {long_ones, all.size() - long_ones.size()};
 }
 
 std::vector<PauseRow> RowsOf(const PauseCause& cause) {
   const std::vector<const ThreadEvent*> pauses = PausesOf(cause).named;
   std::vector<PauseRow> rows;
-  for (size_t i = 0; i < std::min(pauses.size(), kMostPausesListed); ++i) {
+  for (size_t i = 0; i < std::min(pauses.size(), kMaxListedPauses); ++i) {
     const ThreadEvent* end = i + 1 < pauses.size() ? pauses[i + 1] : cause.events.data() + cause.events.size();
-    if (pauses.size() > kMostPausesTold) end = pauses[i] + 1;
+    if (pauses.size() > kMaxDetailedPauses) end = pauses[i] + 1;
     const std::vector<PauseRow> more = RowsAround({pauses[i], static_cast<size_t>(end - pauses[i])});
     rows.insert(rows.end(), more.begin(), more.end());
   }
@@ -132,18 +134,21 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   for (const ThreadEvent* pause : pauses) {
     const std::string place = PlaceInWords({*pause, {pause->line.number}}, directory);
     const bool stalls = pause->kind == EventKind::kStalls;
-    clauses.push_back(Concat(stalls ? "the process of " : "", ThreadInWords(*pause), " is late by ",
+    clauses.push_back(Concat(stalls ? "the process of " : "", ThreadInWords(*pause), " is paused for ",
                              LengthInWords(Duration(pause->span)), place.empty() ? "" : " at ", place));
     sum += pause->span;
   }
-  if (pauses.empty()) clauses = {"threads are late"};
-  if (pauses.size() > kMostPausesTold) {
-    clauses = {Concat("threads are late ", pauses.size(), " times, by ", LengthInWords(Duration(sum)), " in all")};
+  if (pauses.empty()) clauses = {"threads are paused"};
+  if (pauses.size() > kMaxDetailedPauses) {
+    clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
   }
-  if (others > 0) clauses.push_back(Concat("threads change order at ", others, others == 1 ? " place" : " places"));
-  return Concat("This run fails ", cause.is_smallest ? "only if " : "if ", absl::StrJoin(clauses, ", and "),
-                sum < kBriefPause && !pauses.empty() ? ": just long enough for others to go first." : ".",
-                cause.is_smallest ? "" : " Less may do: the search did not come to its end.");
+  if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
+  const bool is_one = pauses.size() + others == 1;
+  const char* const otherwise = is_one ? " Without that pause, it passes." : " Without those pauses, it passes.";
+  return Concat("The test fails when ", absl::StrJoin(clauses, ", and "),
+                sum < kBriefPause && !pauses.empty() ? ", just long enough for other threads to run first." : ".",
+                cause.is_smallest ? otherwise
+                                  : " The search did not finish, so fewer or shorter pauses may be enough.");
 }
 
 }  // namespace
@@ -154,14 +159,14 @@ std::string PauseSentence(const PauseCause& cause) {
     case PauseCause::Kind::kPauses:
       return PausesInWords(cause, directory);
     case PauseCause::Kind::kRandomNumbers:
-      return "Random numbers decide, as they do the order of a map: it fails although no thread is late, and other "
-             "seeds pass.";
+      return "The failure depends on random numbers, such as those that set a map's iteration order. The test fails "
+             "without any pause, and other seeds pass.";
     case PauseCause::Kind::kPlainOrder:
-      return "It fails when no thread is late, and passes with some seeds that make one late: it relies on something "
-             "being slow.";
+      return "The test fails without any pause, and passes with some seeds that pause a thread. It relies on "
+             "something being slow.";
     case PauseCause::Kind::kAlways:
-      return Concat("It fails always: no chance is involved (", cause.seeds, cause.seeds == 1 ? " seed" : " seeds",
-                    " tried, also without pauses).");
+      return Concat("The test always fails, regardless of timing and randomness (", cause.seeds,
+                    cause.seeds == 1 ? " seed" : " seeds", " tried, also without pauses).");
   }
   return "";
 }
@@ -172,17 +177,24 @@ std::string PauseTable(const PauseCause& cause) {
   std::array<size_t, 3> widths{};
   for (const PauseRow& row : RowsOf(cause)) {
     cells.push_back({ThreadInWords(row.event), PlaceInWords(row, directory),
-                     EscapeForTerminal(row.event.line.function), DeedInWords(row.event)});
+                     EscapeForTerminal(row.event.line.function), ActionInWords(row.event)});
     for (size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], cells.back()[i].size());
   }
+  const auto padded = [&](const std::array<std::string, 4>& row, size_t i) {
+    return widths[i] == 0 ? "" : Concat("  ", row[i], std::string(widths[i] - row[i].size(), ' '));
+  };
   std::string table;
+  std::string narrow;  // the same table with each source location on a second line
+  bool fits = true;
   for (const auto& row : cells) {
-    for (size_t i = 0; i < widths.size(); ++i) {
-      if (widths[i] > 0) table += Concat("  ", row[i], std::string(widths[i] - row[i].size(), ' '));
-    }
-    table += Concat("  ", row.back(), "\n");
+    const std::string line = Concat(padded(row, 0), padded(row, 1), padded(row, 2), "  ", row[3]);
+    fits = fits && WidthOf(line) <= kResultColumns;
+    table += Concat(line, "\n");
+    narrow += Concat(padded(row, 0), "  ", row[3], "\n");
+    const std::string location = Concat(row[1], row[1].empty() || row[2].empty() ? "" : "  in ", row[2]);
+    if (!location.empty()) narrow += Concat("      ", location, "\n");
   }
-  return table;
+  return fits ? table : narrow;
 }
 
 void AddPauses(const PauseCause& cause, Story* story) {
@@ -194,12 +206,12 @@ void AddPauses(const PauseCause& cause, Story* story) {
     const std::string& function = row.event.line.function;
     moments.push_back({Instant(row.event.time),
                        row.event.is_pause() ? Moment::Kind::kCause : Moment::Kind::kLog,
-                       Concat("T", ThreadInWords(row.event).substr(1), " ", DeedInWords(row.event),
+                       Concat("T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event),
                               place.empty() ? "" : ": ", place, function.empty() ? "" : ", in ",
                               EscapeForTerminal(function), ".")});
   }
   if (moments.empty()) return;
-  // The end of the command has the time of its last step, and these times may lie within that step.
+  // The command's exit has the start time of its last step, which may be earlier than these events.
   if (!story->moments.empty()) {
     moments.push_back(story->moments.back());
     moments.back().time = std::max(moments.back().time, moments[moments.size() - 2].time);

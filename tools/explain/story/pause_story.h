@@ -1,4 +1,4 @@
-// Why a user's command failed, in terms of threads that were paused, in words.
+// Describes the thread pauses that make a user's command fail.
 // Pure functions, any thread.
 #pragma once
 
@@ -14,7 +14,8 @@ namespace gyre {
 
 // Both texts are safe for a terminal.
 std::string PauseSentence(const PauseCause& cause);
-// A line for each of the few things that threads did: thread, line of source, function, deed. Indented.
+// An indented table of thread events: thread, source line, function and action. If the table is too wide for a
+// terminal, each event takes two lines.
 std::string PauseTable(const PauseCause& cause);
 
 // Makes the sentence the story's reason, and the table its moments.

@@ -84,8 +84,8 @@ std::string InWords(const Traffic& traffic) {
   if (traffic.connects > 0) words += Concat(", ", counted(traffic.connects, "new connection", "new connections"));
   if (traffic.refused > 0) words += Concat(", ", traffic.refused, " refused");
   if (traffic.resets > 0) words += Concat(", ", counted(traffic.resets, "reset", "resets"));
-  if (traffic.lost > 0) words += Concat(", ", traffic.lost, " lost at first");
-  if (traffic.longest > Duration()) words += Concat(", up to ", LengthInWords(traffic.longest), " under way");
+  if (traffic.lost > 0) words += Concat(", ", traffic.lost, " retransmitted");
+  if (traffic.longest > Duration()) words += Concat(", up to ", LengthInWords(traffic.longest), " in flight");
   return words;
 }
 

@@ -25,7 +25,7 @@ std::string BodyInWords(const Trace& trace, size_t message, std::string_view bod
 // Whether its label says more than a packet's size, or than that a request was done.
 bool HasNews(const Trace& trace, size_t message, std::string_view body);
 
-// "214 packets, 48 kB, 3 connects, up to 3.5 s under way"
+// "214 packets, 48 kB, 3 connects, up to 3.5 s in flight"
 std::string InWords(const Traffic& traffic);
 
 // "0, 2 or 4", in order.

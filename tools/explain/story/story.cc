@@ -173,9 +173,9 @@ std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
     log += Concat(line.text, "\n");
   }
   if (const std::string_view error = ErrorLineOf(log); error != LastLineOf(log)) {
-    return Concat("The error that it logged: ", EscapeForTerminal(error));
+    return Concat("It logged this error: ", EscapeForTerminal(error));
   }
-  return last == nullptr ? "" : Concat("The last line that it logged: ", EscapeForTerminal(AsText(*last)));
+  return last == nullptr ? "" : Concat("Its last log line: ", EscapeForTerminal(AsText(*last)));
 }
 
 void AddObjects(const Json& witness, Story* story) {

@@ -58,7 +58,7 @@ Json MomentsOf(const Story& story) {
 
 std::string DoesAndEnds(const Operation& operation, const Evidence& evidence) {
   return Concat(evidence.Does(operation),
-                operation.status == 0 ? "" : Concat(", which ends with status ", operation.status));
+                operation.status == 0 ? "" : Concat(", which exits with status ", operation.status));
 }
 
 Json OperationsOf(const Story& story, const Evidence& evidence) {
@@ -332,6 +332,7 @@ Json ToJson(const std::vector<Story>& stories, const Evidence& evidence, const s
   if (HasShellCommand(config)) commands.emplace_back(ShellCommand(config));
   Json json = Json::ObjectOf({{"workload", config.workload},
                               {"seed", config.seed},
+                              {"varied", config.is_varied},
                               {"program", config.program.bin.substr(config.program.bin.rfind('/') + 1)},
                               {"nodes", ShowOption({}, config.nodes)},
                               {"directory", directory},

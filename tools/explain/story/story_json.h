@@ -26,7 +26,7 @@ namespace gyre {
 // Times are in ns of the journal.
 Json ToJson(const Story& story, const Evidence& evidence);
 
-// {"workload", "seed", "program", "nodes", "directory", "commands": [that run it again], "stories",
+// {"workload", "seed", "varied", "program", "nodes", "directory", "commands": [that run it again], "stories",
 //  "whole": {"end", "ends": for ok, info and fail how many operations ended so in each of equal parts of the run,
 //            "faults": [{"from", "to", "text"}]}}
 Json ToJson(const std::vector<Story>& stories, const Evidence& evidence, const std::string& directory);

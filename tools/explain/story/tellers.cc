@@ -68,8 +68,7 @@ std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& 
 
 void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
   const CheckOptions& options = evidence.options();
-  const Naming naming{[&](ProcessId process) { return ClientOf(process, options); }, false};
-  if (const auto words = WordsOf(anomaly, evidence.history(), options, naming)) {
+  if (const auto words = WordsOf(anomaly, evidence.history(), options, OpPositions::kOmitted)) {
     story->headline = EscapeForTerminal(words->what);
     story->headline.text = AsSentence(std::move(story->headline.text));
     story->why = AsSentence(EscapeForTerminal(words->how.substr(std::min(words->how.find_first_not_of(". "),
@@ -114,7 +113,7 @@ void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story
     if (message.fate == Fate::kTaken || !story->why.empty()) continue;
     story->why = Concat("A message from ", NodesInWords(evidence, {message.from}), " to ",
                         NodesInWords(evidence, {message.to}),
-                        message.fate == Fate::kLost ? " was lost." : " was still on its way.");
+                        message.fate == Fate::kLost ? " was lost." : " was still in flight.");
   }
 }
 
@@ -129,7 +128,7 @@ void TellWhyNoSuccess(const std::vector<RunFinding>& findings, const Evidence& e
   }
   if (commonest == nullptr) return;
   const std::string words = JoinedLines(InWords(*commonest, WordingOf(evidence.config())));
-  story->why = AsSentence(Concat("The likely cause: ", EscapeForTerminal(words)));
+  story->why = AsSentence(Concat("Likely cause: ", EscapeForTerminal(words)));
 }
 
 }  // namespace gyre

@@ -76,7 +76,7 @@ bool TellRead(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
     story->headline =
         Marked(read, " ", MarkWrong("before"), " ", writer.Who(), " had finished its writes to that key.");
   } else if (anomaly.kind == "unwritten-read") {
-    story->headline = Marked(read, ", and ", MarkWrong("nobody ever wrote"), " that.");
+    story->headline = Marked(read, ", but ", MarkWrong("no transaction wrote"), " that value.");
   } else if (anomaly.kind == "internal" && at > 0) {
     story->headline = Marked("In one transaction, ", reader.Who(), " ", DidItself(ops, at), ".");
   } else {
@@ -124,7 +124,7 @@ bool TellLostUpdate(const Anomaly& anomaly, const Evidence& evidence, Story* sto
   if (operations.size() < 2 || read == nullptr) return false;
   story->headline =
       Marked(operations[0].Who(), " and ", operations[1].Who(), " both read ", ValueOf(*read), " from key ",
-             Brief(*key), " and then wrote to it: ", wrote, ". One ", MarkWrong("overwrote the other unseen"), ".");
+             Brief(*key), " and then wrote to it: ", wrote, ". One ", MarkWrong("update was lost"), ".");
   story->subject = Concat("key ", Brief(*key));
   for (const Operation& operation : operations) {
     story->moments.push_back(

@@ -26,13 +26,13 @@ constexpr Advice kAdvice[] = {
      .run = "in C++ node.Run()"},
     {.language = "go",
      .encode = "in Go json.Marshal(message)",
-     .flush = "in Go writer.Flush(), of a bufio.Writer",
+     .flush = "in Go Flush() on the bufio.Writer",
      .log = "in Go log.Println(...)",
      .newline = "Go's fmt.Println adds it",
      .one_line = "in Go json.Marshal(message)",
      .run = "in Go node.Run()"},
     {.language = "java",
-     .encode = "toString() makes no JSON, a library such as Gson does",
+     .encode = "in Java use a library such as Gson, not toString()",
      .flush = "in Java System.out.flush()",
      .log = "in Java System.err.println(...)",
      .newline = "Java's println adds it",
@@ -40,7 +40,7 @@ constexpr Advice kAdvice[] = {
      .run = "in Java node.run()"},
     {.language = "javascript",
      .encode = "in JavaScript JSON.stringify(message)",
-     .flush = "in JavaScript console.log(...) does",
+     .flush = "in JavaScript console.log(...) flushes",
      .log = "in JavaScript console.error(...)",
      .newline = "JavaScript's console.log adds it",
      .one_line = "in JavaScript JSON.stringify(message)",
@@ -68,7 +68,7 @@ constexpr Advice kAdvice[] = {
      .run = "in Rust node.run()"},
 };
 
-// What interpreters are called, with or without a version, and what the names of their programs end with.
+// An interpreter's name, without a version, and the file extension of its programs.
 struct Interpreted {
   std::string_view language;
   std::string_view interpreter;
@@ -77,7 +77,7 @@ struct Interpreted {
 constexpr Interpreted kInterpreted[] = {
     {"java", "java", ".jar"}, {"javascript", "node", ".js"}, {"python", "python", ".py"}, {"ruby", "ruby", ".rb"}};
 
-// What compilers leave in programs. Rust and Go may be linked with C++, so that comes last.
+// A string that a compiler leaves in its binaries. Rust and Go may link with C++, so C++ is checked last.
 struct Compiled {
   std::string_view language;
   std::string_view mark;

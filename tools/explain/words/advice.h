@@ -1,4 +1,4 @@
-// Advice: how a mistake is mended in the language that a node is written in. Any thread.
+// Advice on fixing a mistake, in the programming language of the node. Safe on any thread.
 #pragma once
 
 #include <string_view>
@@ -7,22 +7,21 @@
 
 namespace gyre {
 
-// What sentences insert where advice depends on the language: "Flush stdout after each line: $flush."
+// Language-specific fragments for templates such as "Flush stdout after each line: {flush}."
 struct Advice {
-  std::string_view language;  // as workloads/sdk names it; empty: any
-  std::string_view encode;    // how an object becomes JSON
-  std::string_view flush;     // of stdout, after a line
+  std::string_view language;  // as named in workloads/sdk; empty if unknown
+  std::string_view encode;    // how to encode an object as JSON
+  std::string_view flush;     // how to flush stdout
   std::string_view log;       // how to write to stderr
-  std::string_view newline;   // what adds it to a line
-  std::string_view one_line;  // how a message is encoded without indentation
-  std::string_view run;       // the call of a library that begins to read
+  std::string_view newline;   // the function that appends a newline
+  std::string_view one_line;  // how to encode a message without indentation
+  std::string_view run;       // the library call that starts the read loop
 };
 
-// For the language of that name, or for any where there is no advice of its own.
+// Returns generic advice for an unknown language.
 const Advice& AdviceFor(std::string_view language);
 
-// The language of a program, as far as its name, that of its interpreter, or what its compiler left in it tells; else
-// empty.
+// Guesses the language from the program's name, its interpreter or compiler markers. Returns "" if unknown.
 std::string_view LanguageOf(const Program& program);
 
 }  // namespace gyre

@@ -28,12 +28,12 @@ AnomalyWords MustHaveWords(const Anomaly& anomaly, const History& history, const
 }  // namespace
 
 std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& history, const CheckOptions& options,
-                                    const Naming& naming) {
+                                    OpPositions positions) {
   for (const auto family_of : kFamilies) {
     const AnomalyFamily family = family_of();
     for (const AnomalyRow& row : family.rows) {
       if (!IsOf(anomaly.kind, row.kind)) continue;
-      Facts facts(anomaly.witness, history, options, naming, family.most_bytes);
+      Facts facts(anomaly.witness, history, options, positions, family.max_bytes);
       AnomalyWords words;
       words.what = Filled(row.what, facts);
       words.how = Filled(row.how, facts).text;
@@ -46,7 +46,7 @@ std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& histo
 
 std::string TextOf(const Anomaly& anomaly, const History& history, const CheckOptions& options) {
   const AnomalyWords words = MustHaveWords(anomaly, history, options);
-  // What the messages of the run say of it.
+  // The cause that was inferred from the run's messages, if any.
   const Json* why = anomaly.witness.Find("why");
   return Concat(words.what.text, words.how, words.steps, words.drawing,
                 why == nullptr ? "" : Concat("\n", why->AsString()));

@@ -1,5 +1,5 @@
-// What is wrong in a run, in words: a function of an anomaly, its history and what checkers knew of it. Each family of
-// checkers has a file here, with a row for each kind. Pure functions, any thread.
+// Describes anomalies. Each family of checkers has a file in this directory, with one row per anomaly kind. Pure
+// functions, safe on any thread.
 #pragma once
 
 #include <optional>
@@ -12,34 +12,34 @@
 
 namespace gyre {
 
-// The parts of a text, with what stands between them: one after the other they are the whole.
+// The parts include their separators, so concatenating them gives the whole text.
 struct AnomalyWords {
   MarkedText what;      // the sentence that says what is wrong
-  std::string how;      // more sentences: how that is known; " No read ever returned it."
-  std::string steps;    // a proof, a step a line
+  std::string how;      // the evidence, such as " No read ever returned it."
+  std::string steps;    // a proof, step by step
   std::string drawing;  // lines of operations over time
 };
 
-// Nothing where the witness lacks what the words are made from: it is of a run that an earlier gyre stored.
+// Returns nullopt if the witness lacks a required field, as in runs that an earlier release stored.
 std::optional<AnomalyWords> WordsOf(const Anomaly& anomaly, const History& history, const CheckOptions& options,
-                                    const Naming& naming = {});
+                                    OpPositions positions = OpPositions::kShown);
 
-// The whole text, as results have it. REQUIRES: the anomaly is what a checker found in `history`.
+// The whole text, as stored in results. REQUIRES: a checker found the anomaly in `history`.
 std::string TextOf(const Anomaly& anomaly, const History& history, const CheckOptions& options);
 // The same as one line, without drawings.
 std::string LineOf(const Anomaly& anomaly, const History& history, const CheckOptions& options);
 
-// Of the rows of a kind the first one counts whose facts are complete: kinds of several checkers may have one name. A
-// row is also of the kinds that add -process or -realtime to its name: cycles that need the order of clients.
+// The first row of a kind whose facts are complete is used, because several checkers may share a kind name. A row also
+// matches its kind with the suffix -process or -realtime.
 struct AnomalyRow {
   const char* kind;
   const char* what;  // sentences with blanks (sentence.h)
   const char* how = "";
-  void (*add)(Facts& facts, AnomalyWords* words) = nullptr;  // what such sentences cannot say
+  void (*add)(Facts& facts, AnomalyWords* words) = nullptr;  // adds text that a template cannot express
 };
 struct AnomalyFamily {
   absl::Span<const AnomalyRow> rows;
-  size_t most_bytes = 200;  // of a value
+  size_t max_bytes = 200;  // of a value
 };
 AnomalyFamily AnswerAnomalies();
 AnomalyFamily CommandAnomalies();
@@ -53,12 +53,14 @@ AnomalyFamily SnapshotAnomalies();
 AnomalyFamily SuccessAnomalies();
 AnomalyFamily TransactionAnomalies();
 
-// Why one operation comes before another: a stable word of a step of the witness, and the sentence that it stands for.
+// Maps the "why" of a witness step to the reason that one operation precedes another.
 struct ReasonRow {
   const char* why;
   const char* words;
 };
-// "  - T1 < T2, because T1 ..." for the steps that lead to others, and for those of the circle.
+// "  T1 = c5 at n0: [...]\n". A long value goes on separate lines.
+std::string DefinitionInWords(size_t number, std::string_view who, std::string_view value);
+// "  - T1 < T2, because T1 ..." for each premise and each step of the cycle.
 std::string StepsInWords(Facts& facts, absl::Span<const ReasonRow> reasons);
 
 }  // namespace gyre

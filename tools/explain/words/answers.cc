@@ -1,4 +1,4 @@
-// Single answers that are wrong by themselves, or beside another one: ids and echoes.
+// Wrong responses: duplicate ids and wrong echoes.
 #include <cmath>
 
 #include "sim/base/concat.h"
@@ -16,14 +16,14 @@ void AddHolders(Facts& facts, AnomalyWords* words) {
   constexpr double kExact = 9007199254740992.0;  // 2^53
   const Json& id = facts.Get("id");
   if (id.kind() == Json::Kind::kDouble && std::fabs(id.AsDouble()) >= kExact) {
-    words->how = ". The id is a floating-point number beyond 2^53, where neighbouring integers are rounded to one "
-                 "number: use a string or a smaller integer";
+    words->how = ". The id is a floating-point number beyond 2^53, where adjacent integers round to the same value. "
+                 "Use a string or a smaller integer";
   }
 }
 
 constexpr AnomalyRow kAnswerAnomalies[] = {
-    {"duplicated", "the id {id} was [given {count} times]: ", "", AddHolders},
-    {"refused", "{who ops} asked for an echo of {sent}{when ops} and [was refused]: {error}"},
+    {"duplicated", "the id {id} was [returned {count} times]: ", "", AddHolders},
+    {"refused", "{who ops} asked for an echo of {sent}{when ops} and [got an error]: {error}"},
     {"wrong-echo", "{who ops} asked for an echo of {sent}{when ops} and got [{received.echo}].",
      " {change received.echo}"},
     {"wrong-echo", "{who ops} asked for an echo of {sent}{when ops} and got [{received.echo}]."},

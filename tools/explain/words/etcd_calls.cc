@@ -10,7 +10,7 @@ namespace gyre {
 namespace etcd_calls {
 namespace {
 
-// Null where a member is missing, as a zero value is.
+// Returns null for a missing field. etcd omits fields with zero values.
 const Json& At(const Json& json, std::initializer_list<std::string_view> path) {
   static const Json* const none = new Json;
   const Json* found = &json;
@@ -20,10 +20,10 @@ const Json& At(const Json& json, std::initializer_list<std::string_view> path) {
 
 template <typename Words>
 std::string Each(const Json& list, Words words) {
-  constexpr size_t kMostShown = 4;
+  constexpr size_t kMaxShown = 4;
   std::string text;
   for (size_t i = 0; list.is_array() && i < list.AsArray().size(); ++i) {
-    if (i == kMostShown) return Concat(text, " and ", list.AsArray().size() - i, " more");
+    if (i == kMaxShown) return Concat(text, " and ", list.AsArray().size() - i, " more");
     text += Concat(i == 0 ? "" : ", ", words(list.AsArray()[i]));
   }
   return text;
@@ -72,7 +72,7 @@ std::string Response(const Json& request, const Json& response) {
     }
   }
   if (read.empty() && At(request, {"Type"}) == Json("range")) read = "nothing";
-  return Concat(At(response, {"Txn", "Failure"}).is_null() ? "" : "the condition fails, ", read,
+  return Concat(At(response, {"Txn", "Failure"}).is_null() ? "" : "condition failed, ", read,
                 read.empty() ? "" : ", ", "revision ", At(response, {"Revision"}).Dump());
 }
 

@@ -7,7 +7,7 @@
 
 namespace gyre {
 
-// `put "a"="1" -> revision 2`, of {"request": ..., "response": ...} without Go's zero values.
+// `put "a"="1" -> revision 2`. `call` is {"request": ..., "response": ...}, with Go's zero values omitted.
 std::string EtcdCallInWords(const Json& call, bool is_answered);
 
 }  // namespace gyre

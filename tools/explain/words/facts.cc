@@ -44,7 +44,7 @@ const Json::Array& Facts::List(std::string_view path) {
   return value.is_array() ? value.AsArray() : *none;
 }
 
-std::string Facts::InWords(const Json& value) const { return Quoted(value, most_bytes_); }
+std::string Facts::InWords(const Json& value) const { return Quoted(value, max_bytes_); }
 
 uint32_t Facts::Operation(std::string_view path) {
   const Json& positions = Get(path);
@@ -71,16 +71,20 @@ uint32_t Facts::Began(uint32_t position) const {
   return std::min(position, pair);
 }
 
+std::string Facts::Client(ProcessId process) const {
+  const std::string client = ClientOf(process, options_);
+  return client.empty() ? Concat("process ", process.value()) : client;
+}
+
 std::string Facts::Who(uint32_t position) const {
   const Op& op = At(position);
   if (op.process == kNemesis) return "the nemesis";
   const std::string_view node = NodeOf(op, options_);
-  return Concat(naming_.client ? naming_.client(op.process) : Concat("process ", op.process.value()),
-                node.empty() ? "" : " at ", node);
+  return Concat(Client(op.process), node.empty() ? "" : " at ", node);
 }
 
 std::string Facts::When(uint32_t position) const {
-  if (!naming_.positions || position >= history_.size()) return "";
+  if (positions_ == OpPositions::kOmitted || position >= history_.size()) return "";
   const uint32_t pair = history_.pair(position);
   if (pair == History::kNone) return Concat(" (op ", position, ", ", ToString(history_[position].time), ")");
   const uint32_t first = std::min(position, pair);

@@ -1,9 +1,9 @@
-// Sentences: the words for what findings are about, a row for each sort of facts. Constant table, any thread.
+// The constant table of sentences about findings, with one row for each value of the fact "what".
 //
-// Texts are templates (template.h). {name} is the fact of that name, or otherwise the advice of that name in the
-// language of the node's program. {at} is " at 0.5s": the fact at_ns, or otherwise the time of the finding. Each string
-// of a list has its own line. Nested facts are sentences, and a list of them is joined with semicolons, unless they
-// begin lines.
+// Texts are templates (template.h). {name} is the fact of that name, or otherwise the advice of that name (advice.h).
+// {at} is " at 0.5s", from the fact at_ns or the time of the finding. {exited} is "exited with status 1" or similar.
+// Each string in a list gets its own line. Nested facts become sentences. A list of nested facts is joined with
+// semicolons, unless each starts a new line.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace gyre {
 
-// What stands in front of a text that tells of a deed.
+// The subject that is printed before the text.
 enum class Lead : uint8_t {
   kNone,         // the text names the node itself
   kName,         // "n1 "
@@ -29,7 +29,7 @@ struct Sentence {
 };
 
 absl::Span<const Sentence> Sentences();
-// nullptr: there is none, as in a journal of a later release.
+// Returns nullptr for an unknown name, as in a journal from a later release.
 const Sentence* FindSentence(std::string_view what);
 
 }  // namespace gyre

@@ -16,19 +16,19 @@ namespace {
 
 constexpr size_t kEventBytes = 2'000;
 constexpr char kSaid[] = "said";
-// Of Sentence::text.
+// In Sentence::text, ends the part by which setup failures are grouped.
 constexpr char kAlike = '|';
 // The words to emphasize in the sentences that earlier releases stored instead of facts.
 constexpr std::string_view kEmphasizedInOldRuns[] = {"ended with", "wrote nothing"};
 
-// What all sentences of one finding share.
+// The context that all sentences of one finding share.
 struct Scene {
   std::string_view node;
   Instant time;
   const Wording* wording;
-  const Json* outer = nullptr;  // of facts within facts: those around them
+  const Json* outer = nullptr;  // for nested facts, the enclosing facts
 
-  // Facts that are no finding's own name node and time themselves.
+  // Facts that do not belong to a finding carry their own node and time.
   Scene(const Json& facts, std::string_view name, Instant when, const Wording& how)
       : node(name), time(when), wording(&how) {
     const Json* at = facts.Find("at_ns");
@@ -42,7 +42,7 @@ struct Scene {
 MarkedText Text(const Json& facts, const Scene& scene);
 MarkedText SetupInWords(const Json& facts, const Wording& wording);
 
-// A fact as it stands in a sentence.
+// Formats one fact for a sentence.
 std::string ValueInWords(std::string_view name, const Json& value, const Scene& scene) {
   if (value.is_string()) return value.AsString();
   if (value.is_int() && name.ends_with("_ns")) return FormatSeconds(value.AsInt());
@@ -69,7 +69,17 @@ std::optional<std::string> AdviceCalled(std::string_view name, const Scene& scen
   return std::nullopt;
 }
 
-// Nothing: there is no such fact.
+// The blank {exited}. The fact "how" is "exit 1" or "signal 11 (SIGSEGV)".
+std::optional<std::string> ExitInWords(const Json& facts) {
+  constexpr std::string_view kExit = "exit ";
+  const Json* fact = facts.Find("how");
+  if (fact == nullptr || !fact->is_string()) return std::nullopt;
+  const std::string& how = fact->AsString();
+  if (how.starts_with(kExit)) return Concat("exited with status ", how.substr(kExit.size()));
+  return how.starts_with("signal ") ? Concat("was killed by ", how) : Concat("terminated (", how, ")");
+}
+
+// Returns nullopt if there is no such fact.
 std::optional<std::string> ValueOf(std::string_view name, const Json& facts, const Scene& scene) {
   if (name == "at") return scene.At();
   if (const Json* fact = facts.Find(name)) {
@@ -80,11 +90,12 @@ std::optional<std::string> ValueOf(std::string_view name, const Json& facts, con
   if (const Json* fact = scene.outer == nullptr ? nullptr : scene.outer->Find(name)) {
     return ValueInWords(name, *fact, scene);
   }
+  if (name == "exited") return ExitInWords(facts);
   if (name == "node") return std::string(scene.node);
   return AdviceCalled(name, scene);
 }
 
-// The text with its facts; nothing if one is missing.
+// Fills in the template. Returns nullopt if a fact is missing.
 std::optional<MarkedText> Filled(std::string_view text, const Json& facts, const Scene& scene) {
   return FillTemplate(text, [&](std::string_view name) { return ValueOf(name, facts, scene); });
 }
@@ -94,7 +105,7 @@ const Sentence* SentenceOf(const Json& facts) {
   return what != nullptr && what->is_string() ? FindSentence(what->AsString()) : nullptr;
 }
 
-// What a later release says, or a damaged journal, is shown as it is.
+// Unknown facts, from a later release or a damaged journal, are printed as JSON.
 MarkedText Text(const Json& facts, const Scene& scene) {
   const Sentence* sentence = SentenceOf(facts);
   if (sentence == nullptr) return {facts.Dump()};
@@ -121,7 +132,7 @@ std::string SubjectOf(const Json& facts, const Scene& scene) {
   return "";
 }
 
-// A sentence of an earlier release, which names the time in itself.
+// Formats a sentence that an earlier release stored. Such a sentence includes the time.
 MarkedText SaidInWords(std::string text, const Scene& scene) {
   const std::string when = Concat(" at ", ToString(scene.time));
   const size_t at = scene.wording->says_when ? std::string::npos : text.substr(0, text.find('\n')).find(when);
@@ -144,7 +155,7 @@ const Json::Array& ListIn(const Json& facts, std::string_view name) {
   return list != nullptr && list->is_array() ? list->AsArray() : *none;
 }
 
-// Who did not pass the setup and why: nodes that fail alike are named together, with what the first of them did.
+// Lists the nodes that failed setup. Nodes that failed in the same way are grouped, with the first as the example.
 MarkedText SetupInWords(const Json& facts, const Wording& wording) {
   struct Failure {
     MarkedText alike;
@@ -176,7 +187,7 @@ MarkedText SetupInWords(const Json& facts, const Wording& wording) {
     }
     words += Marked(nodes[0], " ", alike, example);
     const std::vector<std::string> others(nodes.begin() + 1, nodes.end());
-    if (!others.empty()) words += Marked("\nSo did ", NameNodes(all, others), ".");
+    if (!others.empty()) words += Marked("\nThe same happened on ", NameNodes(all, others), ".");
   }
   return words;
 }

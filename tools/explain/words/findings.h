@@ -1,5 +1,4 @@
-// Findings in words: what nodes did wrong, and why a run ended early, from facts to sentences for people. Pure
-// functions, any thread.
+// Turns the facts of findings and of early run endings into sentences. Pure functions, safe on any thread.
 #pragma once
 
 #include <map>
@@ -18,35 +17,34 @@
 namespace gyre {
 
 struct Wording {
-  // What nodes run: advice is in the language of the program (advice.h), or in any if there is none.
+  // The nodes' program, which determines the language of advice (advice.h).
   Program program = {};
-  std::map<std::string, Program> own_programs = {};  // of nodes that run another
-  bool says_when = true;                             // false where the time stands beside the sentence
+  std::map<std::string, Program> own_programs = {};  // for nodes that run a different program
+  bool says_when = true;                             // false if the caller prints the time
 };
 
 Wording WordingOf(const RunConfig& config);
 
-// "n1 at 0.5s wrote a line that is no message: hello", and what to do, in lines of its own.
+// "n1 at 0.5s wrote a line that is not a message: hello", followed by advice on separate lines.
 std::string InWords(const RunFinding& finding, const Wording& wording = {});
-// The same, with the words emphasized that carry what is wrong, if there are any.
+// The same, with the key words emphasized.
 MarkedText MarkedInWords(const RunFinding& finding, const Wording& wording = {});
-// The same for where node and time stand in front of it: "wrote a line that is no message: hello".
+// The same without the node and time: "wrote a line that is not a message: hello".
 std::string DeedInWords(const RunFinding& finding, const Wording& wording = {});
-// Of a finding's record; `node` is its node's name.
+// Describes the journal record of a finding. `node` is the name of its node.
 std::string InWords(const JournalRecord& record, std::string_view node, const Wording& wording = {});
 // An event that is not about a message.
 std::string InWords(const TraceEvent& event, const Trace& trace, const Wording& wording);
 
 // Why a run ended early, from SimulationResult::end_facts; empty for null.
 std::string EndInWords(const Json& facts, const Wording& wording = {});
-// The first line; where it ends with a colon or a question, all of them as one, for what it announces is in the others.
+// Returns the first line. If that line ends in a colon or a question mark, returns all lines joined.
 std::string InOneLine(std::string_view text);
 
-// Gives malformed replies the messages that their exceptions have facts for (sim/client.h). Returns whether there
-// were any.
+// Replaces the facts in the exceptions of malformed replies (sim/client.h) with messages. Returns whether any changed.
 bool WordExceptions(const Wording& wording, History* history);
 
-// Facts of a finding of which only the sentence is known, as of the runs of earlier releases.
+// Wraps a sentence as facts. Runs from earlier releases stored only the sentence.
 Json Said(std::string_view sentence);
 
 }  // namespace gyre

@@ -1,10 +1,11 @@
-// Histories that no order of their operations explains, with a drawing: a lane for each operation, time to the right.
+// Histories that are not linearizable, with a drawing: one row per operation, time from left to right.
 #include <algorithm>
 
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/etcd_calls.h"
+#include "tools/explain/words/layout.h"
 #include "tools/explain/words/sentence.h"
 
 namespace gyre {
@@ -28,25 +29,33 @@ class ObjectWords {
     return did;
   }
 
-  // Each end of an operation is a column. What had not ended when `wrong` did goes on for ever.
+  // Each invocation and completion gets a column. Operations that were pending when `wrong` completed end in "?".
   std::string Draw(const std::vector<uint32_t>& operations, uint32_t wrong) const {
-    constexpr size_t kColumnWidth = 3;
+    constexpr size_t kMaxColumnWidth = 3;
+    constexpr size_t kMaxInlineLabel = 36;  // a longer label does not make the bars narrower
+    constexpr size_t kGaps = 6;             // before the name, the bar and the label
+    const auto label_of = [&](uint32_t op) { return Concat(Did(op), op == wrong ? "  <- this one" : ""); };
     const auto is_open = [&](uint32_t op) {
       const OpType type = facts_.At(op).type;
       return op > wrong || (type != OpType::kOk && type != OpType::kFail);
     };
     std::vector<uint32_t> ends;
     size_t longest = 0;
+    size_t label_width = 0;
     for (const uint32_t op : operations) {
       ends.push_back(facts_.Began(op));
       if (!is_open(op)) ends.push_back(op);
       longest = std::max(longest, facts_.Who(op).size());
+      label_width = std::max(label_width, std::min(WidthOf(label_of(op)), kMaxInlineLabel));
     }
     std::sort(ends.begin(), ends.end());
+    size_t step = kMaxColumnWidth;
+    const auto bar_width = [&] { return ends.size() * step + kMaxColumnWidth - step; };
+    while (step > 1 && kGaps + longest + bar_width() + label_width > kResultColumns) --step;
     const auto column = [&](uint32_t at) {
-      return static_cast<size_t>(std::lower_bound(ends.begin(), ends.end(), at) - ends.begin()) * kColumnWidth;
+      return static_cast<size_t>(std::lower_bound(ends.begin(), ends.end(), at) - ends.begin()) * step;
     };
-    const size_t width = ends.size() * kColumnWidth;
+    const size_t width = bar_width();
     std::string text;
     for (const uint32_t op : operations) {
       std::string name = facts_.Who(op);
@@ -57,7 +66,13 @@ class ObjectWords {
       for (size_t i = begin; i <= end; ++i) bar[i] = '-';
       bar[begin] = '|';
       bar[end] = is_open(op) ? '?' : '|';
-      text += Concat("\n  ", name, "  ", bar, "  ", Did(op), op == wrong ? "   <- this one" : "");
+      const std::string label = label_of(op);
+      if (kGaps + longest + width + WidthOf(label) <= kResultColumns) {
+        text += Concat("\n  ", name, "  ", bar, "  ", label);
+        continue;
+      }
+      text += Concat("\n  ", name, "  ", bar.substr(0, end + 1), "\n", Folded("      ", label, kResultColumns));
+      text.pop_back();
     }
     return text;
   }
@@ -73,15 +88,17 @@ constexpr struct {
   const char* advice;  // for histories from files
 } kValueCauses[] = {
     {"failed-write", " {seen} was written only by {by writer}, which failed",
-     "; if it timed out, its type must be info"},
+     ". If that write timed out, record it as info, not fail"},
     {"failed-writes", " {seen} was written only by operations that failed, last by {by writer}",
-     "; if one timed out, its type must be info"},
-    {"never-invoked", " {seen} was written by {by writer}, but that completion has no invocation and does not count",
+     ". If one of them timed out, record it as info, not fail"},
+    {"never-invoked", " {seen} was written by {by writer}, but that completion has no invocation and is ignored",
      ""},
-    {"not-initial", " Nobody had written {seen}", "; if the register began with it, say so with --initial"},
-    {"overwritten", " Before it began, {by writer} had written another value, and nobody can have written {seen} since",
+    {"not-initial", " No operation had written {seen}", ". If that is the initial value, pass it with --initial"},
+    {"overwritten",
+     " Before this operation began, {by writer} had written a different value, and no operation can have written "
+     "{seen} since then",
      ""},
-    {"unwritten", " Nobody had written {seen}", ""},
+    {"unwritten", " No operation had written {seen}", ""},
 };
 
 std::string ValueCause(Facts& facts) {
@@ -97,27 +114,27 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   std::string states;
   for (const Json& state : facts.List("states")) states += Concat(states.empty() ? "" : " or ", facts.InWords(state));
   const std::string key = facts.Has("key") ? Filled("key {key}: ", facts).text : "";
-  const MarkedText what = Marked("no order of the operations explains ", MarkWrong(object.Did(wrong)), " of ",
+  const MarkedText what = Marked("no order of the operations explains ", MarkWrong(object.Did(wrong)), " by ",
                                  facts.By(wrong), ".");
   words->what = Marked(key, what);
   if (facts.Has("sent")) {
-    // That the node changes what it keeps is the cause of all else.
+    // The root cause is that the node altered the value, so report that first.
     words->what = Marked(key, Filled("{change received}", facts));
-    words->how = Concat(" So ", what.text);
+    words->how = Concat(" As a result, ", what.text);
   }
   words->drawing = object.Draw(facts.Operations("operations"), wrong);
   if (facts.Has("cause") && !facts.Has("sent")) words->how = ValueCause(facts);
   if (states.empty()) return;
-  words->how += Concat(" Every order of all that completed before leaves ", states,
+  words->how += Concat(" After the operations that completed earlier, the state must be ", states,
                       facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size())
-                          ? " (and others like these)"
+                          ? " (or similar)"
                           : "",
-                      ", and from there no order of what was pending lets it happen before it completed.");
+                      ". No order of the concurrent operations leads from there to this result.");
 }
 
 constexpr AnomalyRow kLinearizableAnomalies[] = {
     {"nonlinearizable", "", "", AddStates},
-    {"not-of-the-model", "{text error}"},  // the checker's words on a value that made no sense
+    {"not-of-the-model", "{text error}"},  // the checker's error about an invalid value
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Kafka's logs: messages that were lost, skipped, repeated or moved.
+// Kafka-style logs: lost, skipped, duplicated and reordered messages.
 #include <algorithm>
 
 #include "checkers/witness.h"
@@ -9,26 +9,26 @@
 namespace gyre {
 namespace {
 
-// Where the second message of a step back is.
+// Describes the position of the second message relative to the first.
 void AddPlace(Facts& facts, AnomalyWords* words) {
   const bool same = facts.Get("same-place") == Json(true);
-  words->what += Filled(same ? "[the same place] in the log again." : "[further back] in the log.", facts);
+  words->what += Filled(same ? "[the same position] in the log." : "[earlier] in the log.", facts);
 }
 
 void AddPlaceOfLater(Facts& facts, AnomalyWords* words) {
-  words->how += facts.Get("same-place") == Json(true) ? "in its place in the log." : "after it in the log.";
+  words->how += facts.Get("same-place") == Json(true) ? "at the same position in the log." : "later in the log.";
 }
 
-// The messages between two that should follow each other.
+// Lists the skipped messages.
 void AddSkipped(Facts& facts, AnomalyWords* words) {
   const auto count = static_cast<size_t>(facts.Number("skipped-count"));
   const size_t named = facts.List("between").size();
-  words->how = count == 1 ? " Between them is " : Concat(" Between them are ", count, " messages: ");
+  words->how = count == 1 ? " It skipped " : Concat(" It skipped ", count, " messages: ");
   for (size_t i = 0; i < named; ++i) {
     Facts message = facts.Of(facts.Get(Concat("between.", i)));
     words->how += Concat(i == 0 ? "" : ", ", Filled("{value}{at value}", message).text);
   }
-  words->how += Concat(named < count ? ", and others" : "", count == 1 ? "" : "; of the first", ": ",
+  words->how += Concat(named < count ? ", and others" : "", count == 1 ? ": " : ". As for the first, ",
                        Filled("{sent sender}.", facts).text);
 }
 
@@ -38,28 +38,28 @@ void AddUnseen(Facts& facts, AnomalyWords* words) {
     words->what += Marked(&each == &messages.front() ? "" : ", ", facts.InWords(each));
   }
   if (static_cast<int64_t>(messages.size()) < facts.Number("count")) words->what += Marked(", and others");
-  words->what += Filled("; of the first: {sent sender}.", facts);
+  words->what += Filled(". As for the first, {sent sender}.", facts);
 }
 
 constexpr ReasonRow kLogReasons[] = {
-    {"answered-before", "{T from} was answered at {time a'.time}, before {T to} began at {time b.time}"},
+    {"answered-before", "{T from} completed at {time a'.time}, before {T to} began at {time b.time}"},
     {"polled-message", "{T from} sent {value} to key {key}, which {T to} polled"},
-    {"sent-next", "{T from} sent {value} to key {key} right before what {T to} sent, {value'}"},
+    {"sent-next", "{T from} sent {value} to key {key} immediately before {T to} sent {value'}"},
 };
 
 void AddCycleOfMessages(Facts& facts, AnomalyWords* words) {
-  constexpr size_t kMostOfOperation = 240;  // bytes
+  constexpr size_t kMaxValueBytes = 240;
   words->steps = "Let:\n";
   size_t number = 0;
   for (const uint32_t op : facts.Operations("cycle")) {
-    words->steps += Concat("  T", ++number, " = ", facts.At(op).f.text(), " ",
-                           Quoted(facts.At(op).value, kMostOfOperation), " of ", facts.By(op), "\n");
+    const std::string value = Concat(facts.At(op).f.text(), " ", Quoted(facts.At(op).value, kMaxValueBytes));
+    words->steps += DefinitionInWords(++number, facts.By(op), value);
   }
   words->steps += Concat("Then:\n", StepsInWords(facts, kLogReasons));
 }
 
-constexpr char kEachBefore[] = "{count} operations must [each] come before the others: that is not {text not}.";
-constexpr char kFirstOfThem[] = " The first of them is that of {by ops.0}.";
+constexpr char kEachBefore[] = "{count} operations form a [dependency cycle], which violates {text not}.";
+constexpr char kFirstOfThem[] = " The first is by {by ops.0}.";
 
 constexpr AnomalyRow kLogAnomalies[] = {
     {"G0", "", "", AddCycleOfMessages},
@@ -69,7 +69,7 @@ constexpr AnomalyRow kLogAnomalies[] = {
     {"PL-2-cycle-exists", kEachBefore, kFirstOfThem},
     {"duplicate", "message {value} of key {key} is in the log [{count} times].",
      " {by ops.0} saw it at offset {offsets.0}; {by ops.1} saw it at offset {offsets.1}; {sent sender}."},
-    {"empty-transaction-graph", "{if polls}no two operations are ordered by anything: there is nothing to judge"},
+    {"empty-transaction-graph", "{if polls}no operation depends on another, so there is nothing to check"},
     {"inconsistent-offsets",
      "offset {offset} of key {key} has {count} [different messages]: {by ops.0} saw {messages.0} there, but {by ops.1} "
      "saw {messages.1} there."},
@@ -82,9 +82,10 @@ constexpr AnomalyRow kLogAnomalies[] = {
     {"int-send-skip", "{by ops.0} sent {value2}{at value2} of key {key} right after {value}{at value}.", "",
      AddSkipped},
     {"lost-write", "message {value}{at value} of key {key} is [lost]: {sent sender}.",
-     " No poll ever returned it, but {by ops.1} polled {value2}{at value2}, which stands ", AddPlaceOfLater},
-    {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which [nobody] sent.", " {change value}"},
-    {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which [nobody] sent."},
+     " No poll ever returned it, but {by ops.1} polled {value2}{at value2}, which is ", AddPlaceOfLater},
+    {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which was [never sent].",
+     " {change value}"},
+    {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which was [never sent]."},
     {"nonmonotonic-poll",
      "{by ops.1} polled {value2}{at value2} of key {key}, after it had polled {value}{at value}{when ops.0}: that is ",
      "", AddPlace},
@@ -92,12 +93,12 @@ constexpr AnomalyRow kLogAnomalies[] = {
      "{by ops.1} sent {value2}{at value2} of key {key}, after it had sent {value}{at value}{when ops.0}: that is ", "",
      AddPlace},
     {"not-looked-for",
-     "{count} messages were acknowledged and not polled, and no answered poll that began later asked for them, so it "
-     "is not known whether anything is lost: the first is {value} of key {key}, {sent sender}"},
+     "{count} messages were acknowledged but never polled. No later successful poll requested them, so gyre cannot "
+     "tell whether they were lost. The first is {value} of key {key}: {sent sender}"},
     {"not-looked-for",
-     "1 message was acknowledged and not polled, and no answered poll that began later asked for it, so it is not "
-     "known whether anything is lost: {value} of key {key}, {sent sender}"},
-    {"nothing-ordered", "no two operations are ordered by anything, so nothing was checked"},
+     "1 message was acknowledged but never polled. No later successful poll requested it, so gyre cannot tell whether "
+     "it was lost. It is {value} of key {key}: {sent sender}"},
+    {"nothing-ordered", "no operation depends on another, so nothing was checked"},
     {"poll-skip",
      "{by ops.1} polled {value2}{at value2} of key {key} right after its poll of {value}{at value}{when ops.0}.", "",
      AddSkipped},
@@ -106,12 +107,12 @@ constexpr AnomalyRow kLogAnomalies[] = {
     {"strong-PL-1-cycle-exists", kEachBefore, kFirstOfThem},
     {"strong-PL-2-cycle-exists", kEachBefore, kFirstOfThem},
     {"unseen",
-     "{if polled}{by ops.0} polled message {value} of key {key}: it was the last operation to be answered and the "
-     "first to name the key, so that the reference implementation counts what it polled as unseen."},
-    {"unseen", "{count} messages of key {key} were acknowledged, and [no poll] returned them to the end: ", "",
+     "{if polled}{by ops.0} polled message {value} of key {key}. This poll was the last operation to complete and the "
+     "first to use the key, so the reference implementation counts its messages as unseen."},
+    {"unseen", "{count} messages of key {key} were acknowledged, but [no poll] ever returned them: ", "",
      AddUnseen},
     {"unseen",
-     "message {value} of key {key} was acknowledged, and [no poll] returned it to the end: {sent sender}."},
+     "message {value} of key {key} was acknowledged, but [no poll] ever returned it: {sent sender}."},
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Text of which some words are emphasized: what was right, or what is wrong. Plain values.
+// Text in which some words are emphasized as right or wrong.
 #pragma once
 
 #include <cstddef>
@@ -23,7 +23,7 @@ struct MarkedText {
   MarkedText& operator+=(const MarkedText& other);
 };
 
-// Strings, numbers and marked texts one after the other.
+// Concatenates strings, numbers and marked texts.
 template <typename... Parts>
 MarkedText Marked(const Parts&... parts) {
   MarkedText all;
@@ -37,7 +37,7 @@ MarkedText Marked(const Parts&... parts) {
   (add(parts), ...);
   return all;
 }
-// The same, all of it emphasized.
+// The same, with the whole result emphasized.
 template <typename... Parts>
 MarkedText MarkWrong(const Parts&... parts) {
   std::string text = Concat(parts...);
@@ -51,7 +51,7 @@ MarkedText MarkRight(const Parts&... parts) {
   return {std::move(text), {{0, size, false}}};
 }
 
-// As EscapeForTerminal (tools/base) has a string.
+// Like EscapeForTerminal in tools/base, but preserves the emphasis.
 MarkedText EscapeForTerminal(const MarkedText& marked);
 
 }  // namespace gyre

@@ -25,7 +25,7 @@ bool MentionsAny(std::string_view text, std::initializer_list<std::string_view> 
                      [&](std::string_view phrase) { return lower.find(phrase) != std::string::npos; });
 }
 
-// What may be a name in the line: first what is in quotes, which may have spaces, then each word from the last.
+// Returns candidate names: first the quoted strings, which may contain spaces, then all words from last to first.
 std::vector<std::string> NamesInLine(std::string_view line) {
   const std::vector<std::string> parts = absl::StrSplit(ToAbsl(line), absl::ByAnyChar("'\""));
   std::vector<std::string> names;
@@ -45,7 +45,8 @@ std::string MissedFile(const NodeSpec& node, std::string_view error) {
   }
   const fs::path beside = fs::path(node.program.bin).parent_path();
   if (beside == "/tmp") {
-    return "nodes have a /tmp of their own, without the files beside this program: move them all into a folder.";
+    return "each node has a private /tmp, so it cannot see the files next to this program. Move the program and its "
+           "files into a directory.";
   }
   for (const std::string& name : NamesInLine(error)) {
     const std::string inner(absl::StripPrefix(name, Concat(kNodeDirectory, "/")));
@@ -56,11 +57,11 @@ std::string MissedFile(const NodeSpec& node, std::string_view error) {
     std::error_code ignored;
     const fs::path here = fs::current_path(ignored);
     for (const fs::path& directory : {beside, here}) {
-      // Among the system's programs many words of an error are files: "file", "open".
+      // In a bin directory, many ordinary words are also file names: "file", "open".
       if (directory.filename() == "bin" || !Exists(directory / path) || directory / path == node.program.bin) continue;
-      return Concat(ShellWord(path.string()), directory == beside ? " is beside the program" : " is here",
-                    ", but nodes begin in a directory of their own: --files ",
-                    ShellWord((directory / *path.begin()).lexically_proximate(here).string()), " copies it there.");
+      return Concat(ShellWord(path.string()), directory == beside ? " is next to the program" : " exists here",
+                    ", but each node starts in its own directory. Use --files ",
+                    ShellWord((directory / *path.begin()).lexically_proximate(here).string()), " to copy it there.");
     }
   }
   return "";
@@ -76,9 +77,11 @@ std::string MissedVariable(const Program& program, std::string_view log, std::st
     if (!is_capitals || name == "ERROR" || name == "FATAL") continue;
     if (std::any_of(program.env.begin(), program.env.end(), is_it)) continue;
     if (std::getenv(name.c_str()) != nullptr) {
-      return Concat("nodes do not inherit your variables: --env ", name, " passes this one on.");
+      return Concat("nodes do not inherit your environment variables. Use --env ", name, " to pass this one.");
     }
-    if (is_about_variable) return Concat("nodes do not inherit your variables: --env ", name, "=VALUE sets this one.");
+    if (is_about_variable) {
+      return Concat("nodes do not inherit your environment variables. Use --env ", name, "=VALUE to set this one.");
+    }
   }
   return "";
 }
@@ -88,14 +91,14 @@ std::string MissedServer(std::string_view error) {
                            "name resolution", "name or service not known", "no such host", "unknownhost"})) {
     return "";
   }
-  return "each node has a network of its own: localhost is the node, not this machine, and it reaches only other "
-         "nodes, by their names, once they listen. Start the server in a node (`gyre help servers`).";
+  return "each node has its own network, so localhost is the node, not this machine. A node can only reach other "
+         "nodes, by name, once they are listening. Start the server in a node (`gyre help servers`).";
 }
 
 }  // namespace
 
 std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
-  // An adapter has the last word when its server has ended.
+  // When a server exits, its adapter logs one more line. Skip that line.
   if (const std::string_view last = LastLineOf(log); MentionsAny(last, {" exited with status "})) {
     log = log.substr(0, log.rfind(last));
   }
@@ -108,15 +111,16 @@ std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
 
 std::string WhyPeersRefuse(std::string_view refusal) {
   if (!MentionsAny(refusal, {"connection refused", "connectionrefused", "econnrefused"})) return "";
-  return "nodes reach each other by their names, so a server must listen on 0.0.0.0, not on 127.0.0.1.";
+  return "nodes reach each other by name, so a server must listen on 0.0.0.0, not on 127.0.0.1.";
 }
 
 std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log) {
-  // Both are the words of adapter.py.
+  // Both strings come from adapter.py.
   const size_t line = log.rfind("Waiting for ");
   if (!refusal.ends_with(" is not up yet") || line == std::string_view::npos) return "";
   log.remove_prefix(line);
-  return Concat("the adapter's prepare() never succeeded; are its port and its request the server's? It logged: ",
+  return Concat("the adapter's prepare() never succeeded. Check that its port and request match the server. It "
+                "logged: ",
                 Shortened(log.substr(0, log.find('\n')), 160));
 }
 

@@ -1,5 +1,5 @@
-// What a program has in its user's shell and misses as a node, guessed from the end of its log: a file, a variable, a
-// server on localhost. Looks at this machine's files and at the caller's variables. One thread.
+// Guesses from a node's log what its program has in the user's shell but lacks in the simulation: a file, an
+// environment variable or a server on localhost. Reads the host's files and environment. Not thread-safe.
 #pragma once
 
 #include <string>
@@ -9,15 +9,15 @@
 
 namespace gyre {
 
-// A sentence that says what to do; empty if the log names none of these.
+// Returns advice, or "" if the log suggests none of these causes.
 std::string WhatIsMissed(const NodeSpec& node, std::string_view log);
 
-// The same for an adapter that has refused requests with `refusal`, if that says that its server is not up.
+// Returns advice if an adapter's error `refusal` says that its server is not up.
 std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log);
-// The same for a cluster in which no operation succeeded, if `refusal` speaks of a refused connection.
+// For a cluster in which no operation succeeded, returns advice if `refusal` mentions a refused connection.
 std::string WhyPeersRefuse(std::string_view refusal);
 
-// In the words of OpenSSL, GnuTLS, Go, Java, Node.js or rustls.
+// Recognizes the messages of OpenSSL, GnuTLS, Go, Java, Node.js or rustls.
 bool MentionsExpiredCertificate(std::string_view log);
 
 }  // namespace gyre

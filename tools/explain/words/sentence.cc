@@ -12,7 +12,7 @@
 namespace gyre {
 namespace {
 
-// Each takes the path of a member.
+// Each function takes the path of a witness field.
 struct Blank {
   const char* name;
   std::string (*fill)(Facts& facts, std::string_view path);
@@ -39,24 +39,24 @@ std::string OffsetOf(Facts& facts, std::string_view path) {
   return facts.Has(member) ? Concat(" (offset ", facts.Get(member).Dump(), ")") : "";
 }
 
-// Who sent a message, and what the answer was.
+// Describes the sender of a message and the outcome of the send.
 std::string Sent(Facts& facts, std::string_view path) {
-  if (!facts.Has(path)) return "nobody sent it";
+  if (!facts.Has(path)) return "no client sent it";
   const uint32_t sender = facts.Operation(path);
   const OpType end = facts.At(sender).type;
   return Concat(facts.By(sender), " sent it",
                 end == OpType::kOk     ? ""
-                : end == OpType::kFail ? " and was told that this failed"
-                                       : " and was not told what came of it");
+                : end == OpType::kFail ? " and got an error"
+                                       : " with an unknown outcome");
 }
 
-// From the end of one operation to the beginning of another, of a step by real time.
+// For a real-time step, the time from one operation's completion to the other's invocation.
 std::string Gap(Facts& facts, std::string_view) {
   const int64_t gap = facts.Number("b.time") - facts.Number("a'.time");
   return gap > 0 ? absl::StrFormat("%.3f seconds", static_cast<double>(gap) / 1e9) : "just";
 }
 
-// What became of a value that was sent.
+// Describes how the node altered a value.
 std::string Change(Facts& facts, std::string_view path) {
   const std::string change = HowItChanged(facts.Get("sent"), facts.Get(path));
   if (change.empty()) facts.MarkIncomplete();
@@ -69,6 +69,10 @@ constexpr Blank kBlanks[] = {
     {"at", OffsetOf},
     {"by", [](Facts& facts, std::string_view path) { return facts.By(facts.Operation(path)); }},
     {"change", Change},
+    {"client",
+     [](Facts& facts, std::string_view path) {
+       return facts.Client(ProcessId(static_cast<int32_t>(facts.Number(path))));
+     }},
     {"gap", Gap},
     {"if", [](Facts& facts, std::string_view path) { return facts.Get(path), std::string(); }},
     {"sent", Sent},
@@ -98,13 +102,13 @@ MarkedText Filled(std::string_view sentence, Facts& facts) {
 std::string HowItChanged(const Json& sent, const Json& received) {
   if (ChangedToOrFromText(sent, received)) {
     return Concat(" ", Quoted(sent), " was sent and came back as ", Quoted(received),
-                  received.is_string() ? ", a string" : ", which is no string",
-                  ": keep the type that a value has in the request.");
+                  received.is_string() ? ", a string" : ", which is not a string",
+                  ". Preserve the JSON type of each value.");
   }
   if (!WasChanged(sent, received)) return "";
   return Concat(" ", Quoted(sent), " is beyond 2^53 and came back as ", Quoted(received),
-                ", the nearest float64: the node's JSON library reads integers as floating point; have it keep "
-                "integers, or send such numbers as strings.");
+                ", the nearest float64. The node's JSON library parses integers as floating point. Configure it to "
+                "keep integers, or send such numbers as strings.");
 }
 
 }  // namespace gyre

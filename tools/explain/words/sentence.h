@@ -2,11 +2,11 @@
 //
 //   {token}                  its value, as JSON
 //   {text reason}            a string without quotes, or several
-//   {who op} {when op}       who did an operation, and when: "process 7 at n3", " (ops 4 to 9, 1.2s to 1.3s)"
+//   {who op} {when op}       who did an operation, and when: "c8 at n3", " (ops 4 to 9, 1.2s to 1.3s)"
 //   {by op} {all ops}        both, of one operation or of each
-//   {if polled}              nothing: a sentence for anomalies that have the member
+//   {if polled}              prints nothing, but requires the field
 //
-// and others: the table in sentence.cc.
+// The table in sentence.cc lists all blanks.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ namespace gyre {
 
 MarkedText Filled(std::string_view sentence, Facts& facts);
 
-// A sentence that begins with a space, if the node made a string of `sent`, or its JSON library another float64.
+// Explains a change of type or a float64 rounding, in a sentence that starts with a space. Otherwise returns "".
 std::string HowItChanged(const Json& sent, const Json& received);
 
 }  // namespace gyre

@@ -1,4 +1,4 @@
-// Sets: elements that are missing, came late, came twice, or came from nowhere.
+// Sets: lost, stale, duplicated and unexpected elements.
 #include "sim/base/concat.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/sentence.h"
@@ -6,10 +6,10 @@
 namespace gyre {
 namespace {
 
-// Since when the element is known, if a read told.
+// Names the read that first showed the element, if a read did.
 void AddFirstRead(Facts& facts, AnomalyWords* words) {
   const bool was_read = facts.At(facts.Operation("known")).f != facts.At(facts.Operation("add")).f;
-  words->what += Filled(was_read ? "; the read of {by known} was the first to return it." : ".", facts);
+  words->what += Filled(was_read ? "; the read by {by known} was the first to return it." : ".", facts);
 }
 
 void AddLastRead(Facts& facts, AnomalyWords* words) {
@@ -19,26 +19,27 @@ void AddLastRead(Facts& facts, AnomalyWords* words) {
     return;
   }
   const bool earlier = facts.Began(facts.Operation("last-present")) < facts.Began(facts.Operation("missed-by"));
-  words->how += Concat(Filled("The last read to return it was that of {by last-present}, which began ", facts).text,
+  words->how += Concat(Filled("The last read to return it was by {by last-present}, which began ", facts).text,
                        earlier ? "earlier." : "at the same time.");
 }
 
 constexpr AnomalyRow kSetAnomalies[] = {
-    {"duplicated", "element {element} is [duplicated]: the read of {by read} returned it {copies} times.",
-     " A set has each element once."},
-    {"lost", "the last read, by {by read}, [misses acknowledged elements]: {set elements}"},
+    {"duplicated", "element {element} is [duplicated]: the read by {by read} returned it {copies} times.",
+     " A set must contain each element only once."},
+    {"lost", "the last read, by {by read}, [is missing acknowledged elements]: {set elements}"},
     {"lost", "element {element} is [lost]: {who add} added it{when add}",
-     " But the read of {by missed-by} began after it was known to be in the set, and did not return it. ",
+     " A later read by {by missed-by} did not return it. ",
      AddLastRead},
     {"stale", "element {element} [appeared late]: {who add} added it{when add}",
-     " But the read of {by missed-by} began {late-ms} ms after it was known to be in the set, and did not return it.",
+     " A read by {by missed-by} began {late-ms} ms after the element was known to be in the set, but did not return "
+     "it.",
      AddFirstRead},
-    {"unexpected", "the last read, by {by read}, has elements that [nobody asked to add]: {set elements}"},
-    // That a node changes the type of what it keeps is the cause.
+    {"unexpected", "the last read, by {by read}, returned elements that were [never added]: {set elements}"},
+    // The root cause is that the node changed the element's type, so report that first.
     {"unexpected", "{if changes-type}{change element}",
-     " So element {element} was never added when the read of {by read} returned it."},
-    {"unexpected", "element {element} was [never added] when the read of {by read} returned it.", " {change element}"},
-    {"unexpected", "element {element} was [never added] when the read of {by read} returned it."},
+     " As a result, {by read} read element {element}, which had never been added."},
+    {"unexpected", "{by read} read element {element}, which had [never been added].", " {change element}"},
+    {"unexpected", "{by read} read element {element}, which had [never been added]."},
 };
 
 }  // namespace

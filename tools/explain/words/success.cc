@@ -6,19 +6,20 @@ namespace {
 
 constexpr AnomalyRow kSuccessAnomalies[] = {
     {"availability",
-     "[only {ok-count} of {invoke-count}] operations succeeded, a fraction of {fraction}, where --availability asks "
-     "for at least {at-least}"},
-    {"hardly-any-success", "Hardly any operation succeeded: {alike} of {count} failed: {text failed}"},
+     "[only {ok-count} of {invoke-count}] operations succeeded ({fraction}), but --availability requires at least "
+     "{at-least}"},
+    {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} failed: {text failed}"},
     {"hardly-any-success",
-     "Hardly any operation succeeded: {alike} of {count} ended without a known outcome: {text open}"},
+     "Almost no operations succeeded: {alike} of {count} had an unknown outcome: {text open}"},
     {"no-success",
-     "[no {text f} operation succeeded] of {count}, too few to tell why: run more of them (--time-limit, --rate).",
-     " A cas fails where its key has another value, and of the other operations {others-ok} of {others} succeeded"},
+     "[no {text f} operation succeeded] out of {count}, which is too few to tell why. Run more operations "
+     "(--time-limit, --rate).",
+     " A cas fails whenever its key has a different value. {others-ok} of the {others} other operations succeeded"},
     {"no-success", "[no {text f} operation succeeded]: {alike} of {count} failed: {text failed}"},
-    {"no-success", "[no {text f} operation succeeded]: {alike} of {count} ended without a known outcome: {text open}"},
+    {"no-success", "[no {text f} operation succeeded]: {alike} of {count} had an unknown outcome: {text open}"},
     {"no-success", "[no operation succeeded]: {alike} of {count} failed: {text failed}"},
-    {"no-success", "[no operation succeeded]: {alike} of {count} ended without a known outcome: {text open}"},
-    {"nothing-read", "None of {count} reads returned anything"},
+    {"no-success", "[no operation succeeded]: {alike} of {count} had an unknown outcome: {text open}"},
+    {"nothing-read", "None of the {count} reads returned a value"},
 };
 
 }  // namespace

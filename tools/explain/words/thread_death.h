@@ -1,12 +1,12 @@
-// The lines by which runtimes log that a thread has died of an error. Pure, any thread.
+// Recognizes the log lines that runtimes print when a thread dies of an uncaught error. Pure functions.
 #pragma once
 
 #include <string_view>
 
 namespace gyre {
 
-// Knows Python, Java, Ruby and Rust. Java has the error in this line, and so has Rust before 1.73. The others end it
-// with a colon, and the error is the next line that is no trace.
+// Supports Python, Java, Ruby and Rust. Java, and Rust before 1.73, print the error on this line. The others end the
+// line with a colon, and print the error on the next line that is not part of a stack trace.
 bool AnnouncesThreadDeath(std::string_view line);
 bool IsTraceLine(std::string_view line);
 

@@ -1,4 +1,4 @@
-// Verdicts as people are told them. Pure functions, any thread.
+// Prepares verdicts for printing. Pure functions, any thread.
 #pragma once
 
 #include "checkers/check_options.h"
@@ -7,7 +7,7 @@
 
 namespace gyre {
 
-// The verdict after Settle, with its doubt in words as "error" among its details.
+// Calls Settle, and describes the verdict's doubt in the "error" field of its details.
 Verdict Settled(Verdict verdict, const History& history, const CheckOptions& options);
 
 }  // namespace gyre

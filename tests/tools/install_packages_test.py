@@ -78,15 +78,15 @@ class InstallPackages(unittest.TestCase):
     def test_offline_with_everything_installed(self):
         status, calls, said = Machine(self, lists_days=2, failing="update install").install("new", "old")
         self.assertEqual((status, calls), (0, [UPDATE, f"{INSTALL} old"]))
-        self.assertEqual(said, "Warning: the package lists could not be updated; those of the last update are used.\n"
+        self.assertEqual(said, "Warning: could not update the package lists; using the existing lists.\n"
                                "Upgrading old\n"
-                               "Warning: apt-get could not upgrade old; the installed versions are used.\n")
+                               "Warning: apt-get could not upgrade old; using the installed versions.\n")
 
     def test_offline_with_a_package_missing(self):
         status, calls, said = Machine(self, failing="update install").install("missing")
         self.assertEqual((status, calls), (254, [f"{INSTALL} missing", UPDATE, f"{INSTALL} missing"]))
         self.assertIn("apt-get install says this\n", said)
-        self.assertTrue(said.endswith("apt-get could not install missing: what it said is above\n"))
+        self.assertTrue(said.endswith("apt-get could not install missing: see its output above\n"))
 
     def test_an_upgrade_that_fails_does_not_keep_others_from_being_installed(self):
         status, calls, _ = Machine(self, failing="old").install("missing", "old")
@@ -112,16 +112,16 @@ class InstallPackages(unittest.TestCase):
         self.assertEqual(said, "Missing packages: missing\nInstalling missing\n")
 
     def test_an_ordinary_user_without_sudo_learns_the_other_ways(self):
-        ways = ("Without root there are these ways:\n"
-                "  - somebody who has it runs: apt-get install missing\n"
-                "  - the archive of a release, or of tools/package on another machine, has a gyre that needs no installation\n"
-                "  - tools/container/gyre runs it by Docker or Podman\n")
+        ways = ("Without root, you can:\n"
+                "  - ask an administrator to run: apt-get install missing\n"
+                "  - unpack a release archive, or an archive built by tools/package on another machine (no installation needed)\n"
+                "  - run gyre in Docker or Podman with tools/container/gyre\n")
         self.assertEqual(Machine(self, user=1000, sudo=False, lists_days=2).install("missing", "old"),
-                         (254, [], f"Missing packages: missing\nThere is no sudo here to install them. {ways}"))
+                         (254, [], f"Missing packages: missing\nsudo is not available to install them. {ways}"))
         refusing = Machine(self, user=1000)
         refusing.program("sudo", "exit 1\n")
         self.assertEqual(refusing.install("missing"), (254, [], "Missing packages: missing\n"
-                         f"To install them, sudo may ask for your password.\nsudo did not allow it. {ways}"))
+                         f"To install them, sudo may ask for your password.\nsudo denied permission. {ways}"))
 
 
 if __name__ == "__main__":

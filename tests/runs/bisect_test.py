@@ -42,8 +42,8 @@ class Bisect(runs.RunsTestCase):
         # be that none of a kind succeeds.
         Message("reproduced-digest").assert_in(self.gyre("replay", passing, "--strict").out)
         both = self.gyre("diff", "store/latest", passing, status=1)
-        self.assertRegex(both.out, r":\n  first   invalid \(\S+\): .*\n  second  (valid|(invalid|unknown) "
-                                   r"\(no-success\): .*)\n$")
+        self.assertRegex(both.out, r":\n  first   invalid \(\S+\)\n(    .*\n)+  second  (valid\n|(invalid|unknown) "
+                                   r"\(no-success\)\n(    .*\n)+)$")
 
     @runs.wide
     def test_a_second_vote(self):

@@ -41,12 +41,14 @@ PATTERNS = [(re.compile(r"(?<![\w/-])(?:" + pattern.replace(" ", r"\s+") + r")\b
 STABLE_LITERALS = {
     r"gyre: the program ended with status %d\n",  # printed inside a node, by sim/init
     r"gyre: the program ended with status %d, and starts again\n",  # likewise
+    "convict-only",  # an option of `gyre zoo`
     "mended",  # the change of a seed in the JSON of `gyre sweep --against`
     "no reply within the time-out",  # the error text of an operation in a history
     "overtaken",  # the name of a cause pattern
     "surroundings",  # the kind of a finding about nondeterminism
     "time-out",  # a packet kind and a drop reason in journals
     "under way",  # a message's "fate" in a story's JSON
+    "under way at the end",  # the same field in the JSON of `gyre serve`
 }
 
 

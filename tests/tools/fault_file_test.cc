@@ -13,7 +13,7 @@ const std::vector<std::string> kNodes = {"n1", "n2", "n3"};
 
 // The plan in words, or what is wrong with the file.
 std::string Told(std::string_view text) {
-  const absl::StatusOr<std::vector<Fault>> plan = ParseFaults(text, kNodes);
+  const absl::StatusOr<std::vector<Fault>> plan = ParseFaults(text, "f.jsonl", kNodes);
   if (!plan.ok()) return std::string(plan.status().message());
   std::string told;
   for (const Fault& fault : *plan) told += ToString(fault.at) + " " + InWords(fault) + "\n";

@@ -87,7 +87,7 @@ TEST_CASE("what a sweep covered does not depend on the order in which its seeds 
     CHECK(coverage.Text() == Golden("@orders-messages-kinds-loss"));
     CHECK(coverage.Unseen() == "kill all, pause one");
     CHECK(coverage.Table() ==
-          "   seeds  for instance\n"
+          "   seeds   for example\n"
           "       1            60  b\\x1b, then a\n"
           "       2           151  c, then a\n"
           "      83             3  fault: kill one\n"
@@ -125,7 +125,7 @@ TEST_CASE("assertions that no run met") {
   }
   CHECK(report.Summary() == Golden("@seeds-valid-assertions-no-run"));
   CHECK(report.coverage().Table() ==
-        "   seeds  for instance\n"
+        "   seeds   for example\n"
         "       0          none  assertion: always or unreachable \"b\"\n"
         "       0          none  assertion: reachable \"c\" (x.py:3)\n"
         "       0          none  assertion: sometimes \"d\\x1b\"\n"

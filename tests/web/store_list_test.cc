@@ -154,6 +154,11 @@ TEST_CASE("what became of a program: the same seeds of the same settings are com
   CHECK(*news.AsArray()[0].Find("change") == Json("broke"));
   CHECK(*news.AsArray()[0].Find("before") == Json("1"));
   CHECK(*news.AsArray()[0].Find("sweeps")->AsArray()[1].Find("comparable") == Json(false));
+  SweepFacts varied = Swept("1", "v");
+  varied.varied = true;
+  const Json mixed = News({Swept("2", "v"), varied});
+  CHECK(*mixed.AsArray()[0].Find("sweeps")->AsArray()[0].Find("varied") == Json(false));
+  CHECK(*mixed.AsArray()[0].Find("sweeps")->AsArray()[1].Find("varied") == Json(true));
   // The worst news comes first.
   const Json both = News({Swept("4", "v", "a"), Swept("3", "i", "b"), Swept("2", "i", "a"), Swept("1", "v", "b")});
   CHECK(*both.AsArray()[0].Find("program") == Json("b"));

@@ -2,6 +2,7 @@
 #include <cstdio>
 
 #include "absl/strings/str_format.h"
+#include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -53,7 +54,7 @@ class BisectRun {
     if (!can_store.ok()) return Refuse(can_store);
     // Under other rules a run need not fail as it did: the search is for today's failure.
     const bool same_rules = recorded->record.rules == kRules;
-    if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
+    if (!same_rules) console_.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
     Bisector bisector(config, &trials, LocateFailure);
@@ -63,14 +64,14 @@ class BisectRun {
         bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
     progress_.Clear();
     if (absl::IsAborted(status)) {
-      console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",
+      console_.Complain(Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ",
                                ShellWord(line_.positional[0])));
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
     console_.Print(Concat(bisector.failure().anomaly, ": ", bisector.headline(), "\n\n"));
     PrintCause(bisector.cause());
-    sought = "a decision that mends the run";
+    sought = "a decision that makes the run pass";
     bisector.FindDecision();
     progress_.Clear();
     if (!Interrupted() && !bisector.cause().is_elsewhere) PrintWhenVisible(config, bisector.failure());
@@ -78,7 +79,7 @@ class BisectRun {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
     } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
-                                   : "The time budget is used up: the search is incomplete.\n");
+                                   : "The time budget ran out: the search is incomplete.\n");
     }
     const ExitStatus end = Conclude(bisector, *recorded);
     console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
@@ -99,8 +100,8 @@ class BisectRun {
     if (const std::optional<size_t> seen = FirstVisible(config, simulation.history, failure.anomaly)) {
       const Op& op = simulation.history[*seen];
       console_.Print(Concat("Visible from     ", ToString(op.time),
-                            " on: process ", op.process.value(), " ", op.f.text(), " ",
-                            EscapeForTerminal(Shortened(op.value.Dump(), 60)), " ", ToString(op.type), "\n"));
+                            " on: ", ClientOf(op.process, CheckOptionsOf(config)), " ", op.f.text(), " ",
+                            EscapeForTerminal(Shortened(op.value.Dump(), 30)), " ", ToString(op.type), "\n"));
       return;
     }
     for (const RunFinding& finding : simulation.findings) {
@@ -117,8 +118,8 @@ class BisectRun {
       console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
                             std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
     } else if (!Interrupted()) {
-      console_.Print("No cause can be named.\n");
-      console_.Print("The search goes on for a decision that mends the run; Ctrl-C ends it.\n\n");
+      console_.Print("No root cause found.\n");
+      console_.Print("Searching for a decision that makes the run pass. Press Ctrl-C to stop.\n\n");
     }
     std::fflush(console_.out);
   }
@@ -130,7 +131,7 @@ class BisectRun {
     // The files of a run that does something else today say nothing about this cause.
     const std::string given = recorded.record.result.digest == bisector.digest() ? recorded.store : "";
     if (!flip.has_value()) {
-      console_.Print(Concat("No decision was found that makes the run pass: ", InWords(cause.no_flip), ".\n"));
+      console_.Print(Concat("Found no decision that makes the run pass: ", InWords(cause.no_flip), ".\n"));
       Keep(cause, given);
       return ExitStatus::kUnknown;
     }
@@ -145,15 +146,15 @@ class BisectRun {
       return ExitStatus::kValid;
     }
     const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
-    if (!is_given) console_.Print(Concat("The run that fails:  ", ShellWord(*failing), "\n"));
-    console_.Print(Concat(is_clean ? "The run that passes: " : "The run without it:  ", ShellWord(*passing),
-                          "\nSide by side:        ", ProgramName(), " diff ", ShellWord(*failing), " ",
+    if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
+    console_.Print(Concat(is_clean ? "Passing run: " : "Run without this failure: ", ShellWord(*passing),
+                          "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ",
                           ShellWord(*passing), "\n"));
     if (flip->cut_short) cause.cut_short.reset();
     cause.is_elsewhere = false;
     if (!is_given && flip->away == 0 && Keep(cause, *failing) && explained.empty()) explained = *failing;
     if (!explained.empty()) {
-      console_.Print(Concat("The whole story:     ", ProgramName(), " explain ", ShellWord(explained), "\n"));
+      console_.Print(Concat("Explain: ", ProgramName(), " explain ", ShellWord(explained), "\n"));
     }
     return ExitStatus::kValid;
   }
@@ -191,15 +192,15 @@ const Subcommand<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE]",
      .summary = "Find out why a run failed",
-     .about = "Names the cause of the failure of the stored run in DIR (store/latest, if it is not named), or of the "
-              "run of the seed file FILE, and shows that the run passes without it. Where no cause can be named, it "
-              "says when chance decided, and finds one decision without which the run passes. The passing run is "
-              "stored, and `gyre explain` and `gyre serve` begin with the answer from then on. The exit status is 0 "
-              "if a cause or a decision was found, else 2.",
+     .about = "Finds the root cause of the failure in the stored run DIR (default: store/latest) or the seed file "
+              "FILE, and shows that the run passes without it. If there is no clear root cause, it reports when the "
+              "failure was decided, and looks for one random decision that makes the run pass. The passing run is "
+              "stored, and `gyre explain` and `gyre serve` show the result from then on. Exits with 0 if it found a "
+              "cause or a decision, otherwise with 2.",
      .example = "gyre bisect",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name a directory of the store, or a seed file: gyre bisect store/latest"},
+     .question = "Which run? Give a run directory or a seed file: gyre bisect store/latest"},
     Bisect);
 
 }  // namespace

@@ -25,7 +25,7 @@ constexpr size_t kHelpColumns = 100;
 struct CheckCommandOptions {
   std::string workload = Option(&workload, "", {.name = "workload",
                                                 .takes = "KIND",
-                                                .help = "Kind of history; by default found from its operations",
+                                                .help = "Kind of history (default: detected)",
                                                 .letter = 'w'});
   std::string format = Option(&format, "auto", {.name = "format",
                                                 .takes = "NAME",
@@ -33,17 +33,17 @@ struct CheckCommandOptions {
                                                 .choices = "auto awdit cases csv edn gyre json log plume"});
   std::string opts = Option(&opts, "", {.name = "opts",
                                         .takes = "OBJECT",
-                                        .help = "Options of the checker, as in labelled cases"});
+                                        .help = "Checker options, as a JSON or EDN object"});
   std::optional<std::string> initial = Option(&initial, {}, {.name = "initial",
                                                              .takes = "VALUE",
-                                                             .help = "Initial value, as JSON or EDN; by default null"});
+                                                             .help = "Initial value, as JSON or EDN (default: null)"});
   std::string nil_read = Option(&nil_read, "", {.name = "nil-read",
                                                 .takes = "NAME",
-                                                .help = "Meaning of a read of nil: any value, or absent",
+                                                .help = "Meaning of a nil read: any or absent",
                                                 .choices = "absent any"});
   std::string failed_cas = Option(&failed_cas, "", {.name = "failed-cas",
                                                     .takes = "NAME",
-                                                    .help = "Meaning of a failed cas: nothing, or a mismatch",
+                                                    .help = "Meaning of a failed cas: nothing or mismatch",
                                                     .choices = "mismatch nothing"});
   std::vector<std::string> consistency_models = Option(&consistency_models, {},
                                                        {.name = "consistency-models",
@@ -52,17 +52,17 @@ struct CheckCommandOptions {
                                                         .choices = ConsistencyModelChoices});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
-                                            .help = "Judge by the rules of jepsen or maelstrom, or by ours",
+                                            .help = "Checking rules: jepsen, maelstrom or ours",
                                             .choices = "jepsen maelstrom ours"});
   std::string pictures = Option(&pictures, "", {.name = "pictures",
                                                 .takes = "DIR",
                                                 .help = "Draw each cycle as an SVG file in DIR"});
   bool keyed = Option(&keyed, false, {.name = "keyed",
-                                      .help = "Values are [key, value]; check each key as its own object"});
+                                      .help = "Values are [key, value]; check keys separately"});
   bool linearizable = Option(&linearizable, false, {.name = "linearizable",
-                                                    .help = "Sets: an element must be in every later read"});
+                                                    .help = "Sets: every later read must have the element"});
   bool expect = Option(&expect, false, {.name = "expect",
-                                        .help = "Compare with the results that the file expects"});
+                                        .help = "Compare with the file's expected results"});
   bool json = Option(&json, false, {.name = "json", .help = "Print a JSON object for each history"});
 };
 
@@ -139,7 +139,7 @@ absl::StatusOr<CheckRequest> MakeRequest(const CheckCommandOptions& flags) {
     const absl::StatusOr<Json> initial = ParseValue(*flags.initial);
     if (!initial.ok()) {
       return absl::InvalidArgumentError(
-          Concat("--initial takes a value as JSON or EDN has it, not '", *flags.initial, "'"));
+          Concat("--initial takes a JSON or EDN value, not '", *flags.initial, "'"));
     }
     request.opts.Set("init", *initial);
   }
@@ -192,7 +192,7 @@ std::string ToText(const CheckedHistory& judged) {
   word.resize(8, ' ');
   std::string text = Concat(word, " ", EscapeForTerminal(judged.name));
   if (judged.kind_was_found) {
-    text += Concat("  (", judged.kind, judged.keyed ? " --keyed" : "", ", by its operations)");
+    text += Concat("  (", judged.kind, judged.keyed ? " --keyed" : "", ", detected)");
   } else if (!judged.kind.empty()) {
     text += Concat("  (", EscapeForTerminal(judged.kind), ")");
   }
@@ -206,7 +206,7 @@ std::string ToText(const CheckedHistory& judged) {
     text += Concat("  ", anomalies[i].kind, ": ", Indented(words), "\n");
   }
   if (anomalies.size() > kAnomaliesShown) {
-    text += Concat("  and ", anomalies.size() - kAnomaliesShown, " more; --json has their kinds\n");
+    text += Concat("  and ", anomalies.size() - kAnomaliesShown, " more; --json lists their kinds\n");
   }
   for (const std::string& note : judged.notes) text += Concat("  ", EscapeForTerminal(note), "\n");
   if (!judged.pictures.empty()) text += Concat("  Picture: ", ShellWord(judged.pictures.front()), "\n");
@@ -318,13 +318,14 @@ const Subcommand<CheckCommandOptions> kCheckCommand(
     {.name = "check",
      .words = "[-w KIND] FILE...",
      .summary = "Check histories from files",
-     .about = "Checks histories: the folder of a run of gyre, Jepsen or etcd's robustness tests; Jepsen's history.edn, "
-              "history.txt or log; your own operations as JSON or CSV; - for standard input. Histories of other tools "
-              "are judged as Jepsen does today, ours by our rules.",
+     .about = "Checks histories for anomalies. FILE can be a run directory from gyre, Jepsen or etcd's robustness "
+              "tests, Jepsen's history.edn, history.txt or log, your own operations as JSON or CSV, or - for standard "
+              "input. Histories from other tools are checked by Jepsen's current rules, and gyre's "
+              "histories by gyre's rules.",
      .example = "gyre check -w cas-register --initial 0 history.edn",
      .least = 1,
      .most = CommandForm::kAny,
-     .question = "Which history? Name a file, or a directory of the store: gyre check -w cas-register history.edn",
+     .question = "Which history? Give a file or a run directory: gyre check -w cas-register history.edn",
      .more = KindsAndStatuses},
     Check);
 

@@ -76,7 +76,7 @@ class HistoryCheck {
     absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, out_.options, opts_);
     if (!verdict.ok()) return verdict;
     NoteLoneCompletions();
-    if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not judged.");
+    if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not checked.");
     if (verdict->valid == Validity::kInvalid) {
       NoteAssumptions();
     } else {
@@ -113,12 +113,12 @@ class HistoryCheck {
   absl::Status CheckRequest() const {
     if (judge_ == nullptr) {
       return absl::InvalidArgumentError(
-          Concat("there is no kind of history '", out_.kind, "' (gyre check --help lists the kinds)"));
+          Concat("unknown kind of history '", out_.kind, "' (gyre check --help lists the kinds)"));
     }
     const std::string* name = ForeignOption(*judge_);
     if (name == nullptr) return absl::OkStatus();
     return absl::InvalidArgumentError(Concat("a history of kind ", out_.kind, " has no option \"", *name, "\"",
-                                             judge_->options[0] == '\0' ? "" : "; it has ", judge_->options));
+                                             judge_->options[0] == '\0' ? "" : "; its options are ", judge_->options));
   }
 
   // Elle's short form has no invocations at all, and needs none.
@@ -129,28 +129,30 @@ class HistoryCheck {
     const auto first = std::find_if(history_.ops().begin(), history_.ops().end(), is_lone);
     if (first == history_.ops().end() || HasOption(*judge_, "consistency-models")) return;
     const auto more = std::count_if(first + 1, history_.ops().end(), is_lone);
-    out_.notes.push_back(Concat("Op ", first->index.value(), ", of process ", first->process.value(),
-                                ", completes without an invocation", more == 0 ? "" : Concat(", like ", more, " more"),
-                                ": is a part of the history missing?"));
+    out_.notes.push_back(Concat("Op ", first->index.value(), " of process ", first->process.value(),
+                                " completes without an invocation", more == 0 ? "" : Concat(", like ", more, " more"),
+                                ". Is part of the history missing?"));
   }
 
   // Names what gyre chose by itself, and what a system that promises less would need instead.
   void NoteAssumptions() {
     constexpr std::pair<std::string_view, const char*> kWeaker[] = {
-        {"bank", "The total is that of most reads, and no balance may be negative, unless --opts says "
-                 "{:total-amount N} or {:negative-balances? true}."},
-        {"counter", "If reads may be stale: -w pn-counter judges only those that are marked as final."},
-        {"fifo-queue", "If the queue promises no order: -w unordered-queue. If null means empty: --nil-read absent."},
-        {"linear-set", "Each key was judged as a linearizable set, so a stale read counts."}};
+        {"bank", "gyre assumes that the most common total is correct and that no balance may be negative. To change "
+                 "this, use --opts with {:total-amount N} or {:negative-balances? true}."},
+        {"counter", "If reads may be stale, use -w pn-counter, which checks only reads marked as final."},
+        {"fifo-queue",
+         "If the queue guarantees no order, use -w unordered-queue. If null means empty, use --nil-read absent."},
+        {"linear-set", "Each key was checked as a linearizable set, so a stale read is an anomaly."}};
     for (const auto& [kind, note] : kWeaker) {
       if (out_.kind_was_found && out_.kind == kind) out_.notes.emplace_back(note);
     }
     if (out_.kind_was_found && HasOption(*judge_, "consistency-models") && !opts_.Find("consistency-models")) {
-      out_.notes.emplace_back("Judged as strict-serializable; --consistency-models names another model.");
+      out_.notes.emplace_back("Checked as strict-serializable. Use --consistency-models for another model.");
     }
     if (labelled_.notation == Notation::kLog && Says(opts_, "failed-cas", "mismatch") &&
         out_.kind.ends_with("register") && HasOption(*judge_, "failed-cas") && !request_.opts.Find("failed-cas")) {
-      out_.notes.emplace_back("Judged as Porcupine judges such logs; as Knossos: --nil-read any --failed-cas nothing.");
+      out_.notes.emplace_back(
+          "Checked by Porcupine's rules. For Knossos's rules, use --nil-read any --failed-cas nothing.");
     }
   }
 
@@ -180,7 +182,7 @@ class HistoryCheck {
     ours.parity = Parity::kOurs;
     const absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, ours, opts);
     if (!verdict.ok() || verdict->valid != Validity::kInvalid || verdict->anomalies.empty()) return;
-    out_.notes.push_back(Concat("By stricter rules it is INVALID (", verdict->anomalies[0].kind, "): ",
+    out_.notes.push_back(Concat("Under stricter rules, the history is INVALID (", verdict->anomalies[0].kind, "): ",
                                 is_register ? "--nil-read absent" : "--parity ours", " shows why."));
   }
 

@@ -76,7 +76,7 @@ std::string WithoutFence(std::string text) {
 absl::StatusOr<std::string> ReadHistoryFile(const fs::path& file) {
   if (file.extension() == ".jepsen" || file.extension() == ".fressian") {
     return absl::InvalidArgumentError(
-        Concat(file.string(), " is in Jepsen's binary format; give its folder, or the history.edn in it"));
+        Concat(file.string(), " is in Jepsen's binary format; give its directory, or the history.edn in it"));
   }
   std::error_code ignored;
   const fs::path report = fs::canonical(file, ignored).parent_path().parent_path();

@@ -69,15 +69,16 @@ std::string Configurations(const Side& a, const Side& b) {
                      EscapeForTerminal(Shortened(other->Dump(), kColumns / 2)), "\n");
     }
   }
-  return Concat(same_rules ? "" : "Gyre's rules have changed between them, so their seeds mean different runs.\n\n",
-                text.empty() ? text : Concat("They are configured differently:\n", text, "\n"));
+  return Concat(same_rules ? "" : "The runs use different versions of gyre's rules, so the same seed "
+                                  "gives different runs.\n\n",
+                text.empty() ? text : Concat("The configurations differ:\n", text, "\n"));
 }
 
 std::string InWords(const Decision& decision) {
   if (decision.kind == "delay") return Concat("arrives after ", ToString(Instant(decision.value)));
   if (decision.kind == "loss") return decision.value != 0 ? "is lost" : "is not lost";
   if (decision.kind == "duplicate") return decision.value != 0 ? "arrives twice" : "arrives once";
-  if (decision.kind == "operation") return decision.value != 0 ? "is invoked" : "is left out";
+  if (decision.kind == "operation") return decision.value != 0 ? "is invoked" : "is skipped";
   return Concat(decision.kind, " ", decision.value);
 }
 
@@ -112,10 +113,11 @@ std::string Decisions(const Side& a, const Side& b) {
   };
   const auto words = [&](const Side& each) {
     const auto found = std::find_if(each.decisions.begin(), each.decisions.end(), same_key);
-    return found == each.decisions.end() ? std::string("was not asked, or at its default") : InWords(*found);
+    return found == each.decisions.end() ? std::string("has no such decision, or uses the default") : InWords(*found);
   };
   const std::string sent = IsOfMessage(taken) ? SentAt(side, taken) : "";
-  return Concat("The first decision that differs, after ", left - a.decisions.begin(), " equal ones, is a ", taken.kind,
+  return Concat("The first decision that differs, after ", left - a.decisions.begin(), " identical decisions, is a ",
+                taken.kind,
                 " at ", ToString(Instant(taken.at)), ", key ", taken.key, "\n", sent.empty() ? "" : sent + "\n",
                 "  first   ", words(a), "\n  second  ", words(b), "\n\n");
 }
@@ -130,10 +132,11 @@ std::string NextLines(const std::vector<std::string>& lines, size_t from) {
 
 std::string Journals(const Side& a, const Side& b) {
   const auto [left, right] = std::mismatch(a.journal.begin(), a.journal.end(), b.journal.begin(), b.journal.end());
-  if (left == a.journal.end() && right == b.journal.end()) return "The journals are equal.\n\n";
+  if (left == a.journal.end() && right == b.journal.end()) return "The journals are identical.\n\n";
   const size_t at = static_cast<size_t>(left - a.journal.begin());
-  return Concat("They diverge at record ", at, " of the journal. The first run continues:\n", NextLines(a.journal, at),
-                "the second run:\n", NextLines(b.journal, at), "\n");
+  return Concat("The journals diverge at record ",
+                at, ".\nFirst run:\n", NextLines(a.journal, at),
+                "Second run:\n", NextLines(b.journal, at), "\n");
 }
 
 std::string Histories(const Side& a, const Side& b) {
@@ -150,17 +153,18 @@ std::string Histories(const Side& a, const Side& b) {
   const std::vector<std::string> x = lines(a.history);
   const std::vector<std::string> y = lines(b.history);
   const auto [left, right] = std::mismatch(x.begin(), x.end(), y.begin(), y.end());
-  if (left == x.end() && right == y.end()) return "Clients saw the same.\n\n";
+  if (left == x.end() && right == y.end()) return "The histories are identical.\n\n";
   const size_t at = static_cast<size_t>(left - x.begin());
-  return Concat("Clients saw the same up to entry ", at, " of the history. Then in the first:\n", NextLines(x, at),
-                "in the second:\n", NextLines(y, at), "\n");
+  return Concat("The histories diverge at entry ", at, ".\nFirst run:\n", NextLines(x, at),
+                "Second run:\n", NextLines(y, at), "\n");
 }
 
 std::string Verdicts(const Side& a, const Side& b) {
   const auto one = [](const char* name, const Side& side) {
     const RunSummary& result = side.record.result;
     return Concat("  ", name, ToString(ExpectationOf(result)),
-                  result.text.empty() ? "" : Concat(": ", EscapeForTerminal(Shortened(result.text, kColumns))), "\n");
+                  result.text.empty() ? "" : Concat("\n    ", EscapeForTerminal(Shortened(result.text, kColumns))),
+                  "\n");
   };
   return Concat("Verdicts:\n", one("first   ", a), one("second  ", b));
 }
@@ -170,7 +174,7 @@ ExitStatus Diff(CommandLine<NoOptions>& line, const Console& console) {
   const absl::StatusOr<Side> b = a.ok() ? ReadSide(line.positional[1]) : a.status();
   if (!a.ok() || !b.ok()) return Refuse(b.status(), console);
   if (a->journal == b->journal && a->history.digest() == b->history.digest()) {
-    console.Print(Concat(Configurations(*a, *b), "The two runs did the same.\n"));
+    console.Print(Concat(Configurations(*a, *b), "The two runs are identical.\n"));
     return ExitStatus::kValid;
   }
   console.Print(
@@ -182,12 +186,12 @@ const Subcommand<NoOptions> kDiffCommand(
     {.name = "diff",
      .words = "DIR DIR",
      .summary = "Find where two stored runs diverge, and what followed",
-     .about = "Compares two stored runs: differences of their configurations, the first decision that differs, and "
-              "what each run did after it. The exit status is 0 if both did the same, else 1.",
+     .about = "Compares two stored runs: prints the differences between their configurations, the first decision that "
+              "differs, and what each run did next. Exits with 0 if the runs are identical, otherwise with 1.",
      .example = "gyre diff store/latest store/broadcast/20300101T120000-7-abcdef",
      .least = 2,
      .most = 2,
-     .question = "Which runs? Name two directories of the store: gyre diff store/latest store/echo/..."},
+     .question = "Which runs? Give two run directories: gyre diff store/latest store/echo/..."},
     Diff);
 
 }  // namespace

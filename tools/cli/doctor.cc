@@ -17,7 +17,7 @@ std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
     ++missing;
     if (!each.loss.empty()) absl::StrAppendFormat(&text, "      %-24s lost: %s\n", "", EscapeForTerminal(each.loss));
     if (!each.remedy.empty())
-      absl::StrAppendFormat(&text, "      %-24s remedy: %s\n", "", EscapeForTerminal(each.remedy));
+      absl::StrAppendFormat(&text, "      %-24s fix: %s\n", "", EscapeForTerminal(each.remedy));
   }
   text += Concat("\n", missing == 0 ? "This machine has everything that gyre uses.\n"
                                     : Concat("This machine lacks ", missing, " of ", capabilities.size(),
@@ -35,8 +35,8 @@ ExitStatus Doctor(CommandLine<NoOptions>&, const Console& console) {
 const Subcommand<NoOptions> kDoctorCommand(
     {.name = "doctor",
      .summary = "Check whether this machine has everything that gyre needs",
-     .about = "Checks everything that gyre needs from the machine. For each missing feature it prints the consequence "
-              "and the remedy."},
+     .about = "Checks everything that gyre needs from the machine. For each missing feature it prints the "
+              "consequence and the fix."},
     Doctor);
 
 }  // namespace

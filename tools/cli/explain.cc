@@ -19,7 +19,7 @@ struct ExplainOptions {
                                           .min = 1});
   std::string html = Option(&html, "", {.name = "html",
                                         .takes = "FILE",
-                                        .help = "Write it to FILE as a web page, which needs no server"});
+                                        .help = "Write a self-contained web page to FILE"});
 };
 
 ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
@@ -29,7 +29,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   if (!told.ok()) return Refuse(told.status(), console);
   const std::vector<Story>& stories = (*told)->stories;
   if (stories.empty()) {
-    console.Print("Nothing is wrong in this run.\n");
+    console.Print("This run has no failures.\n");
     return ExitStatus::kValid;
   }
   if (line.options.failure > stories.size()) {
@@ -61,14 +61,14 @@ const Subcommand<ExplainOptions> kExplain(
     {.name = "explain",
      .words = "[DIR]",
      .summary = "Explain what went wrong in a stored run",
-     .about = "Tells how the run in DIR (store/latest, if it is not named) failed: in a sentence, in the few "
-              "moments that made it come about, and with the operations, messages, faults and log lines that "
-              "matter, in the order of virtual time. It is Markdown, or with --html the page that "
-              "`gyre serve` shows. Made to be attached to a bug report.",
+     .about = "Explains how the run in DIR (default: store/latest) failed. The report has a one-sentence summary, the "
+              "key events, and the relevant operations, messages, faults and log lines in order of virtual time. The "
+              "output is Markdown that you can attach to a bug report. With --html, it is the page "
+              "that `gyre serve` shows.",
      .example = "gyre explain > report.md",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name one directory of the store: gyre explain store/latest"},
+     .question = "Which run? Give one run directory: gyre explain store/latest"},
     Explain);
 
 }  // namespace

@@ -140,10 +140,10 @@ class ProgramWriter {
  private:
   std::string About() const {
     return Concat(Wrapped(protocol_.meaning), "\n\n",
-                  Wrapped(Concat("This node answers from its own memory, which is right while it is alone. To go on, "
-                                 "let several nodes send each other what they learn, or keep it in a service: the "
-                                 "library beside this file has what they need. Messages between two nodes may "
-                                 "overtake each other. `gyre doc ",
+                  Wrapped(Concat("This node serves requests from its own memory, which is correct only for a single "
+                                 "node. To support several nodes, replicate the state between them or keep it in a "
+                                 "service. The library next to this file supports both. Messages between two nodes may "
+                                 "be reordered. `gyre doc ",
                                  protocol_.workload, "` describes requests, replies and services.")));
   }
 

@@ -70,9 +70,9 @@ const Subcommand<NoOptions> kImagesCommand(
      .words = "[add FILE...|remove NAME...]",
      .summary = "List, add or remove container images",
      .about =
-         "Lists the container images that are unpacked on this machine: names, the first digits of the digest, size, "
-         "and since when. `add` unpacks archives of `docker save` or `podman save`, and OCI layouts. `remove` takes "
-         "a name away, and the files with the last name.",
+         "Lists the container images that are unpacked on this machine: names, short digest, size and date added. "
+         "`add` unpacks archives from `docker save` or `podman save`, and OCI layouts. `remove` removes a name, and "
+         "deletes the image's files when its last name is removed.",
      .example = "gyre images add postgres.tar\ngyre images remove postgres:17",
      .most = CommandForm::kAny},
     Images);

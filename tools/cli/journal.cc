@@ -14,19 +14,19 @@ namespace {
 
 struct JournalOptions {
   bool connections = Option(&connections, false, {.name = "connections",
-                                                  .help = "Print a table of the connections between nodes instead"});
+                                                  .help = "Print a table of connections instead"});
   Duration from = Option(&from, {}, {.name = "from",
                                      .takes = "SECONDS",
                                      .help = "Print records from this virtual time on"});
   std::string node = Option(&node, "", {.name = "node",
                                         .takes = "NAME",
-                                        .help = "Print only records that involve this node or client"});
+                                        .help = "Print only records of this node or client"});
   std::optional<Duration> to = Option(&to, {}, {.name = "to",
                                                 .takes = "SECONDS",
                                                 .help = "Print records up to this virtual time"});
   std::string type = Option(&type, "", {.name = "type",
                                         .takes = "TYPE",
-                                        .help = "Print one type of message (read_ok) or of record (drop)"});
+                                        .help = "Print only one type, such as read_ok or drop"});
 };
 
 ExitStatus Journal(CommandLine<JournalOptions>& line, const Console& console) {
@@ -39,7 +39,7 @@ ExitStatus Journal(CommandLine<JournalOptions>& line, const Console& console) {
     std::fputc('\n', console.out);
   };
   if (options.connections && !options.type.empty()) {
-    return Refuse(absl::InvalidArgumentError("--type chooses records, and --connections prints none: leave one out"),
+    return Refuse(absl::InvalidArgumentError("--type filters records, so it cannot be combined with --connections"),
                   console);
   }
   JournalFilter filter{options.node, options.type, from, to};
@@ -57,13 +57,13 @@ const Subcommand<JournalOptions> kJournalCommand(
     {.name = "journal",
      .words = "[DIR]",
      .summary = "Print the messages and events of a stored run",
-     .about = "Prints the journal of the stored run in DIR (store/latest, if it is not named): a line per "
-              "record, in the order of virtual time. With --connections: who connected to whom over "
-              "TCP, who exchanged datagrams, when and how that ended, and how much was sent.",
+     .about = "Prints the journal of the stored run in DIR (default: store/latest), one record per line, in order of "
+              "virtual time. With --connections, prints a table of TCP connections and UDP exchanges instead: their "
+              "endpoints, when and how they ended, and how many bytes were sent.",
      .example = "gyre journal --node n1 --from 2 --to 2.5",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name one directory of the store: gyre journal store/latest"},
+     .question = "Which run? Give one run directory: gyre journal store/latest"},
     Journal);
 
 }  // namespace

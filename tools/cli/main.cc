@@ -41,7 +41,7 @@ int main(int argc, char** argv) {
   console.colour = isatty(STDOUT_FILENO) != 0 && !dumb && std::getenv("NO_COLOR") == nullptr;
   gyre::ExitStatus status = gyre::RunCommand(gyre::Words(argv + 1, argv + argc), console);
   if (HasLostOutput()) {
-    console.Complain("The output is incomplete: stdout cannot be written. Is the disk full?");
+    console.Complain("The output is incomplete: cannot write to stdout. Is the disk full?");
     if (status == gyre::ExitStatus::kValid) status = gyre::ExitStatus::kUsage;
   }
   return static_cast<int>(status);

@@ -35,7 +35,7 @@ absl::Status ForEachOf(const std::string& path, SweepDb& whole, absl::FunctionRe
     if (!outcome.ok() && line.data() + line.size() == text->data() + text->size()) break;
     if (!outcome.ok()) {
       return absl::InvalidArgumentError(
-          Concat(EscapeForTerminal(path), " line ", number, ": ", outcome.status().message()));
+          Concat(EscapeForTerminal(path), ":", number, ": ", outcome.status().message()));
     }
     add(*outcome);
   }
@@ -58,7 +58,7 @@ class Merger {
     failure.Update(writing_);
     if (!failure.ok()) return Refuse(failure, console_);
     console_.Print(
-        absl::StrFormat("%d seeds, %d of them new; %d came again\n", known_.size(), known_.size() - before, again_));
+        absl::StrFormat("%d seeds, %d new, %d duplicates\n", known_.size(), known_.size() - before, again_));
     return different_ ? ExitStatus::kNotReproduced : ExitStatus::kValid;
   }
 
@@ -75,8 +75,8 @@ class Merger {
     const RunSummary& other = outcome.summary;
     if (one.digest == other.digest && one.valid == other.valid && one.anomaly == other.anomaly) return;
     different_ = true;
-    console_.Complain(Concat("Seed ", outcome.seed, " did something else in ", EscapeForTerminal(part), ": ",
-                             ToString(other.valid), ", digest ", other.digest, "; kept is ", ToString(one.valid),
+    console_.Complain(Concat("Seed ", outcome.seed, " has a different result in ", EscapeForTerminal(part), ": ",
+                             ToString(other.valid), ", digest ", other.digest, "; keeping ", ToString(one.valid),
                              ", digest ", one.digest, "."));
   }
 
@@ -94,10 +94,10 @@ ExitStatus Merge(CommandLine<NoOptions>& line, const Console& console) {
 const Subcommand<NoOptions> kMergeCommand(
     {.name = "merge",
      .words = "FILE PART...",
-     .summary = "Join the results of several parts of a sweep",
+     .summary = "Merge the results of several parts of a sweep",
      .about = "Adds the results in each PART, written by --db or --out of `gyre sweep`, to the results file FILE. A "
-              "seed that is in several parts counts once. If parts disagree on a seed, it is named, and the exit "
-              "status is 3.",
+              "seed that is in several parts counts once. If parts disagree on a seed, gyre reports the "
+              "seed and exits with 3.",
      .example = "gyre merge all.db part-0.db part-1.jsonl\ngyre sweep status all.db",
      .least = 2,
      .most = CommandForm::kAny,

@@ -20,7 +20,7 @@ namespace {
 
 struct NewOptions {
   bool server = Option(&server, false, {.name = "server",
-                                        .help = "Write an adapter for a server that speaks HTTP or the like"});
+                                        .help = "Write an adapter for a server (HTTP or similar)"});
 };
 
 absl::Status NoneOf(std::string_view what, const std::string& name, const std::vector<std::string>& names) {
@@ -34,7 +34,7 @@ absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::ve
     const std::string path = directory / file.name;
     const absl::StatusOr<std::string> there = ReadFile(path);
     if (there.ok() ? *there != file.text : !absl::IsNotFound(there.status())) {
-      return absl::AlreadyExistsError(Concat(EscapeForTerminal(path), " exists already: choose another directory."));
+      return absl::AlreadyExistsError(Concat(EscapeForTerminal(path), " already exists: choose another directory."));
     }
   }
   std::error_code ignored;  // What cannot be made cannot be written to.
@@ -74,7 +74,7 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   if (!has_program) return Refuse(NoneOf("workload", words[1], workloads), console);
   const bool is_adapter = line.options.server;
   if (is_adapter && language != "python") {
-    console.Complain(Concat("Adapters are in Python, whatever the language of the server: ", ProgramName(),
+    console.Complain(Concat("Adapters are written in Python, for a server in any language: ", ProgramName(),
                             " new python ", words[1], " --server"));
     return ExitStatus::kUsage;
   }
@@ -90,8 +90,8 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ",
                        shown == "." ? "this directory" : shown, ". Run it:\n\n    ", commands, "\n"));
   if (is_adapter) {
-    console.Print(Concat("\n", program.files[2].name, " takes the place of your server; ",
-                         program.files[0].name, " says where yours goes.\n"));
+    console.Print(Concat("\n", program.files[2].name, " is a placeholder for your server; ",
+                         program.files[0].name, " shows where to start your own.\n"));
   }
   return ExitStatus::kValid;
 }
@@ -99,9 +99,9 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
 const Subcommand<NewOptions> kNewCommand(
     {.name = "new",
      .words = "LANGUAGE WORKLOAD [DIR]",
-     .summary = "Write a node to start from, and the library of its language",
-     .about = "Writes a program that answers every request of a workload from its own memory, and the library that it "
-              "uses, into a new directory, and prints the command that runs it. Files that exist are not changed.",
+     .summary = "Create a starter node and the library for its language",
+     .about = "Creates a directory with a starter program and its library, and prints the command that runs it. The "
+              "program serves every request of the workload from its own memory. Existing files are never overwritten.",
      .example = "gyre new python lin-kv\ngyre new python lin-kv --server",
      .least = 2,
      .most = 3,

@@ -17,7 +17,7 @@ struct PlotCommandOptions {
                                      .help = "Draw messages from this virtual time on"});
   uint64_t messages = Option(&messages, 2000, {.name = "messages",
                                                .takes = "N",
-                                               .help = "Most messages to draw in messages.svg",
+                                               .help = "Maximum number of messages in messages.svg",
                                                .min = 1,
                                                .max = kBillion});
   std::optional<Duration> to = Option(&to, {}, {.name = "to",
@@ -55,13 +55,13 @@ const Subcommand<PlotCommandOptions> kPlotCommand(
     {.name = "plot",
      .words = "[DIR]",
      .summary = "Draw the messages, operations and latencies of a stored run",
-     .about = "Draws the stored run in DIR (store/latest, if it is not named), into DIR: the messages between "
-              "nodes and clients (messages.svg), the operations of each client (timeline.html), "
-              "latencies and rates (latency-raw.svg, latency-quantiles.svg, rate.svg).",
+     .about = "Draws the stored run in DIR (default: store/latest) and writes the plots to DIR: the messages between "
+              "nodes and clients (messages.svg), the operations of each client (timeline.html), latencies and rates "
+              "(latency-raw.svg, latency-quantiles.svg, rate.svg).",
      .example = "gyre plot --from 12.5 --messages 500",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name one directory of the store: gyre plot store/latest"},
+     .question = "Which run? Give one run directory: gyre plot store/latest"},
     Plot);
 
 }  // namespace

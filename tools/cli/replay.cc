@@ -30,20 +30,20 @@ struct ReplayOptions {
                                       .takes = "PROGRAM",
                                       .help = "Run this program instead of the recorded one"});
   bool bisect = Option(&bisect, false, {.name = "bisect",
-                                        .help = "For `git bisect run`: exit with 125 if inconclusive"});
+                                        .help = "For git bisect: exit with 125 if inconclusive"});
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
-                                                         .help = "Archives of images to run, such as fixed ones"});
+                                                         .help = "Run the images in these archives instead"});
   bool as_recorded = Option(&as_recorded, false, {.name = "as-recorded",
-                                                  .help = "Run the recorded images and services, not today's"});
+                                                  .help = "Use the recorded images and services"});
   bool log_stderr = Option(&log_stderr, false, {.name = "log-stderr",
-                                                .help = "Print what nodes write to stderr, with its virtual time"});
+                                                .help = "Print the nodes' stderr, with virtual times"});
   std::string override_file = Option(&override_file, "", {.name = "override",
                                                           .takes = "FILE",
                                                           .help = "Force these decisions, as in decisions.jsonl"});
   std::string store = Option(&store, "", {.name = "store",
                                           .takes = "DIR",
-                                          .help = "Store the new run in DIR, too"});
+                                          .help = "Also store the new run in DIR"});
   std::string strace = Option(&strace, "", {.name = "strace",
                                             .takes = "NODE",
                                             .help = "Print the system calls of this node"});
@@ -56,7 +56,7 @@ struct ReplayOptions {
 absl::Status CheckProgram(const Program& program) {
   if (!Exists(program.bin)) {
     return absl::NotFoundError(Concat("The program of this run, ", EscapeForTerminal(program.bin),
-                                      ", does not exist; name its path with --bin PROGRAM."));
+                                      ", does not exist; give its path with --bin PROGRAM."));
   }
   if (program.interpreter.empty() || Exists(program.interpreter[0])) return absl::OkStatus();
   return absl::NotFoundError(Concat("The interpreter of this run, ", EscapeForTerminal(program.interpreter[0]),
@@ -67,10 +67,11 @@ absl::Status CheckProgram(const Program& program) {
 absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<ReplayOptions>& line) {
   const ReplayOptions& flags = line.options;
   if (recorded.compose.empty() && (!flags.images.empty() || flags.as_recorded)) {
-    return absl::InvalidArgumentError("--images and --as-recorded are for runs of a compose file; this run has --bin.");
+    return absl::InvalidArgumentError("--images and --as-recorded apply only to Compose runs; this run uses --bin.");
   }
   if (!recorded.compose.empty() && (!flags.bin.empty() || line.has_program_arguments)) {
-    return absl::InvalidArgumentError("A run of a compose file has no --bin. Rebuild the image, or use --images FILE.");
+    return absl::InvalidArgumentError(
+        "--bin does not apply to a Compose run. Rebuild the image, or use --images FILE.");
   }
   if (flags.as_recorded && !flags.images.empty()) {
     return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
@@ -129,7 +130,7 @@ std::string Unmatched(const RunResult& result) {
 // Prints the stopped processes, and waits for Ctrl-C.
 void Stand(const std::vector<StandingProcess>& standing, Duration until, const Console& console) {
   std::string text = Concat("Stopped at ", FormatSeconds(until.ns()),
-                            " of virtual time. These processes stand still, for a debugger to look at:\n\n");
+                            " of virtual time. These processes are paused, so you can attach a debugger:\n\n");
   for (const StandingProcess& process : standing) {
     // A node has its own mounts, so gdb finds its program and libraries only through /proc.
     const std::string proc = Concat("/proc/", process.pid);
@@ -137,7 +138,8 @@ void Stand(const std::vector<StandingProcess>& standing, Duration until, const C
                    process.threads == 1 ? " thread" : " threads", ":  gdb -iex 'set sysroot ", proc, "/root' ", proc,
                    "/exe -p ", process.pid, "\n");
   }
-  text += "\nOne that is continued leaves the simulation: its system calls fail (ENOSYS). Ctrl-C ends all.\n";
+  text += "\nIf you continue a process, it leaves the simulation and its system calls fail with ENOSYS. To end all "
+          "processes, press Ctrl-C.\n";
   console.Print(text);
   while (!Interrupted()) usleep(50'000);
 }
@@ -296,7 +298,7 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
       options.as_recorded) {
     return Refuse(absl::InvalidArgumentError(
                       Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
-                             "--jobs and --strict apply to all of them; name one file to use other options.")),
+                             "--jobs and --strict apply to all of them; give one file to use other options.")),
                   console);
   }
   return ReplaySeeds(line.positional[0], options.pool, options.strict, {options.images}, console);
@@ -312,17 +314,18 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
 const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
      .words = "[DIR|FILE] [options] [-- ARGUMENTS OF THE PROGRAM]",
-     .summary = "Run a stored run or seed files again, and compare",
-     .about = "Runs the stored run in DIR (store/latest, if it is not named), or the run of the seed file FILE, "
-              "again and compares the two. The exit status is the verdict's (0, 1, 2) if both did the same, else 3; "
-              "if the program or gyre's rules have changed, only the verdict counts. Of a directory of seed files it "
-              "runs all: 0 if each has its expected verdict, else 4. Arguments after -- replace the program's. "
-              "A run of a compose file uses the current services, images and mounted files.",
+     .summary = "Replay a stored run or seed files, and compare the results",
+     .about = "Replays the stored run in DIR (default: store/latest) or the seed file FILE, and compares the replay "
+              "with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "
+              "If the program or gyre's rules have changed, only the verdict counts. Given a directory of seed files, "
+              "gyre replays them all, and exits with 0 if each has its expected verdict, otherwise with 4. Arguments "
+              "after -- replace the program's arguments. A Compose run uses the current services, "
+              "images and mounted files.",
      .example = "gyre replay\ngyre replay seeds/\n"
                 "git bisect run gyre replay --bisect seeds/lost.json --bin ./node",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name a directory of the store, or a seed file: gyre replay store/latest"},
+     .question = "Which run? Give a run directory or a seed file: gyre replay store/latest"},
     ReplayOneOrAll);
 
 }  // namespace

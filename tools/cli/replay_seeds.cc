@@ -44,14 +44,14 @@ std::string Describe(const ReplayJudgement& judgement) {
     case Reproduction::kReproduced:
       return "reproduced";
     case Reproduction::kOtherCalls:
-      return "reproduced, with other system calls";
+      return "reproduced, with different system calls";
     case Reproduction::kChanged:
       return Concat("digests not compared, changed: ",
                     judgement.changed.empty() ? "the program" : ChangedNames(judgement.changed));
     case Reproduction::kOtherRules:
       return "digests not compared, gyre's rules have changed";
     case Reproduction::kNotReproduced:
-      return "NOT REPRODUCED: the same program did something else";
+      return "NOT REPRODUCED: the same program behaved differently";
     case Reproduction::kIncomparable:
       return "digests not compared, the run was cut short";
   }
@@ -105,7 +105,7 @@ std::string Send(const SeedOutcome& outcome) {
 SeedOutcome Receive(const std::string& line) {
   const absl::StatusOr<Json> json = ParseJson(line);
   if (!json.ok()) {
-    return {ExitStatus::kBug, Reproduction::kIncomparable, "ended by a bug in gyre; its message is above"};
+    return {ExitStatus::kBug, Reproduction::kIncomparable, "ended by a bug in gyre; see the message above"};
   }
   return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
           static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(),
@@ -124,9 +124,9 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
       {"not reproduced", [](const SeedOutcome& o) { return o.status == ExitStatus::kNotReproduced; }},
       {"not run", [](const SeedOutcome& o) { return o.status == ExitStatus::kUsage; }},
       {"ended by a bug in gyre", [](const SeedOutcome& o) { return o.status == ExitStatus::kBug; }},
-      {"with another program, whose digests cannot be compared",
+      {"with a changed program (digests not compared)",
        [](const SeedOutcome& o) { return o.reproduction == Reproduction::kChanged; }},
-      {"outdated by new rules of gyre", [](const SeedOutcome& o) { return o.outdated; }},
+      {"outdated by a change of gyre's rules", [](const SeedOutcome& o) { return o.outdated; }},
   };
   std::vector<std::string> parts;
   for (const Row& row : kRows) {
@@ -141,8 +141,8 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
             "{\"valid\": true, \"anomaly\": null}.\n";
   }
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.outdated; })) {
-    text += "An outdated seed need not fail any more, though the bug may still be there: look for another with `gyre "
-            "sweep`, and put it into the file with `gyre save DIR FILE --update`.\n";
+    text += "An outdated seed may pass even though the bug is still there. Find a new failing seed with `gyre sweep`, "
+            "and save it with `gyre save DIR FILE --update`.\n";
   }
   return text;
 }

@@ -36,11 +36,11 @@ struct RunCommandOptions {
   ReportOptions report;
   std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
                                                 .takes = "N",
-                                                .help = "Run this seed alone, and show its output as it comes"});
+                                                .help = "Run only this seed, and stream its output"});
   SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
-                                                  .help = "With --seed: run it twice, and compare the two runs"});
-  bool json = Option(&json, false, {.name = "json", .help = "Print the result as a JSON object, on the last line"});
+                                                  .help = "With --seed: run twice and compare the runs"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
 // Prints what the command writes, line by line, or keeps the end of it.
@@ -145,7 +145,8 @@ class CommandRuns {
   }
   void PrintLeak(const RunSummary& summary) const {
     if (summary.leak.empty()) return;
-    console_.Print(Concat("The run is leaky, and may differ next time: ", EscapeForTerminal(summary.leak), "\n"));
+    console_.Print(Concat("The run is leaky (nondeterministic) and may differ next time: ",
+                          EscapeForTerminal(summary.leak), "\n"));
   }
 
   absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
@@ -193,9 +194,10 @@ class CommandRuns {
       if (leaky == nullptr && !run.leak.empty()) leaky = &run;
     }
     const bool is_cut = passed <= options_.seeds.last - options_.seeds.first && !Interrupted();
-    console_.Print(absl::StrFormat("%d %s passed (%.1f s), with threads late by up to %s.\n", passed,
+    console_.Print(absl::StrFormat("%d %s passed (%.1f s), with thread pauses of up to %s.\n", passed,
                                    passed == 1 ? "seed" : "seeds", seconds(), LengthInWords(config_.late)));
-    if (is_cut) console_.Print("For more seeds raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
+    if (is_cut) console_.Print(
+        "To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
     if (leaky != nullptr) PrintLeak(*leaky);
     return ExitStatus::kValid;
   }
@@ -219,12 +221,12 @@ class CommandRuns {
     PrintEnd(*again);
     if (again->record.result.digest != first.digest && first.leak.empty()) {
       Count(first, ExitStatus::kNotReproduced);
-      console_.Print(Concat("NOT REPRODUCED: a second run of this seed went otherwise. Did a file change meanwhile? "
-                            "To compare two runs, add --doublecheck to:  ", ShellCommand(config), "\n"));
+      console_.Print(Concat("NOT REPRODUCED: a second run of this seed behaved differently. Did a file change between "
+                            "the runs?\nTo compare two runs, add --doublecheck to:  ", ShellCommand(config), "\n"));
       return ExitStatus::kNotReproduced;
     }
     Count(again->record.result.valid == Validity::kInvalid ? again->record.result : first, ExitStatus::kInvalid);
-    console_.Print(Concat(first.leak.empty() ? "It is the same each time:  " : "Run it again:  ", ShellCommand(config),
+    console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config),
                           "\n\n"));
     std::fflush(console_.out);
     const absl::StatusOr<Cause> cause =
@@ -252,7 +254,7 @@ absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
   }
   if (is_given("seed") && is_given("seeds")) return absl::InvalidArgumentError("Give --seed or --seeds, not both.");
   if (line.options.doublecheck && !is_given("seed")) {
-    return absl::InvalidArgumentError("--doublecheck needs --seed N; a seed that fails is always run twice.");
+    return absl::InvalidArgumentError("--doublecheck needs --seed N; a failing seed is always run twice.");
   }
   return absl::OkStatus();
 }
@@ -273,11 +275,12 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
 const Subcommand<RunCommandOptions> kRunUserCommand(
     {.name = "run",
      .words = "[options] -- COMMAND",
-     .summary = "Catch a test that sometimes fails, and say why",
-     .about = "Runs COMMAND in virtual time, with your directory and variables, under one seed after another. Each "
-              "seed makes some threads late. At the first failure it prints the output, the command that repeats it, "
-              "and the shortest pause by which it fails. Files that it writes are dropped. Threads of CPython also "
-              "change between bytecodes, on x86-64. The exit status is 0 if all seeds pass, 1 if one fails.",
+     .summary = "Reproduce a flaky test and find out why it fails",
+     .about = "Runs COMMAND in virtual time with one seed after another, using your working directory and environment "
+              "variables. Each seed pauses different threads. At the first failure, gyre prints the output, a command "
+              "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
+              "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
+              "and with 1 if a seed fails.",
      .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test -test.run TestFailover\n"
                 "gyre run -- pytest -x tests/test_pool.py",
      .takes_command = true,

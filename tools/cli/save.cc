@@ -14,7 +14,7 @@ namespace {
 struct SaveOptions {
   std::string story = Option(&story, "", {.name = "story",
                                           .takes = "TEXT",
-                                          .help = "What is worth knowing about the run"});
+                                          .help = "Description to save with the run"});
   bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, which must exist"});
 };
 
@@ -36,7 +36,7 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   }
   if (status.ok() && Exists(path) && !line.options.update) {
     status = absl::AlreadyExistsError(
-        Concat(EscapeForTerminal(path), " exists already: choose another name, or replace its run with --update."));
+        Concat(EscapeForTerminal(path), " already exists: choose another name, or replace its run with --update."));
   }
   SeedFile before;
   if (status.ok() && line.options.update) {
@@ -66,11 +66,11 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
 const Subcommand<SaveOptions> kSaveCommand(
     {.name = "save",
      .words = "DIR FILE",
-     .summary = "Save a stored run as a seed file, which can be replayed at any time",
+     .summary = "Save a stored run as a seed file to replay later",
      .about = "Saves the stored run in DIR as the seed file FILE: its configuration, faults, forced decisions and "
-              "digests, the verdict that it must have, and its story. Paths in FILE are relative to it. `gyre "
-              "replay FILE` runs it again. With --update, FILE must exist and gets this run; without --story it "
-              "keeps its story.",
+              "digests, its expected verdict and its description. Paths in FILE are relative to FILE. `gyre replay "
+              "FILE` replays the run. With --update, the run replaces the one in an existing FILE, which keeps its "
+              "description unless you give --story.",
      .example = "gyre save store/latest seeds/lost-after-heal.json --story 'The leader ...'",
      .least = 2,
      .most = 2,

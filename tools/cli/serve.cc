@@ -13,7 +13,7 @@ struct ServeOptions {
                                                  .help = "Address to listen on"});
   uint64_t port = Option(&port, 8080, {.name = "port",
                                        .takes = "N",
-                                       .help = "Port to listen on; 0 means any free one",
+                                       .help = "Port to listen on; 0 picks a free port",
                                        .max = 65535});
 };
 
@@ -28,7 +28,8 @@ ExitStatus Serve(CommandLine<ServeOptions>& line, const Console& console) {
     return ExitStatus::kUsage;
   }
   console.Print(
-      Concat("The runs in ", EscapeForTerminal(options.store), ": ", (*server)->address(), "\nCtrl-C ends it.\n"));
+      Concat("Serving the runs in ",
+             EscapeForTerminal(options.store), ": ", (*server)->address(), "\nPress Ctrl-C to stop.\n"));
   (*server)->Run();
   return ExitStatus::kValid;
 }
@@ -37,12 +38,12 @@ const Subcommand<ServeOptions> kServeCommand(
     {.name = "serve",
      .words = "[DIR]",
      .summary = "Show the runs of a store as a web page",
-     .about = "Shows the runs of the store in DIR (store, if it is not named) as a web page, until Ctrl-C: verdicts "
-              "and anomalies, messages over time, operations, latencies, rates and logs. It never writes to the "
-              "store. With another --host, whoever can reach this machine can read the store.",
+     .about = "Shows the runs of the store in DIR (default: store) as a web page, until Ctrl-C: verdicts and "
+              "anomalies, messages over time, operations, latencies, rates and logs. It never writes to the store. "
+              "With another --host, anyone who can reach this machine can read the store.",
      .example = "gyre serve --port 8080 store",
      .most = 1,
-     .question = "Which store? Name one directory: gyre serve store"},
+     .question = "Which store? Give one directory: gyre serve store"},
     Serve);
 
 }  // namespace

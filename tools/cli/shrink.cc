@@ -3,12 +3,14 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "tools/base/decimal.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/timeline.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
@@ -22,6 +24,30 @@ struct ShrinkOptions {
   SearchOptions search;
   StoreOptions place;
 };
+
+const char* StageName(ShrinkStage::Kind kind) {
+  switch (kind) {
+    case ShrinkStage::kTime: return "time";
+    case ShrinkStage::kFaults: return "faults";
+    case ShrinkStage::kOperations: return "operations";
+    case ShrinkStage::kNodes: return "nodes";
+    case ShrinkStage::kLosses: return "lost messages";
+    case ShrinkStage::kDuplicates: return "duplicates";
+    case ShrinkStage::kStaleReads: return "stale reads";
+    case ShrinkStage::kThreadSwitches: return "thread switches";
+    case ShrinkStage::kThreadPauses: return "thread pauses";
+    case ShrinkStage::kDiskLosses: return "disk losses";
+    case ShrinkStage::kDelays: return "delays";
+  }
+  return "";
+}
+
+std::string StageRow(const ShrinkStage& stage) {
+  const bool is_time = stage.kind == ShrinkStage::kTime;
+  const auto amount = [&](int64_t n) { return is_time ? FormatDuration(Duration(n), Seconds(1)) : Concat(n); };
+  return absl::StrFormat("%-16s %6s -> %s%s", StageName(stage.kind), amount(stage.before), amount(stage.after),
+                         is_time ? " s" : "");
+}
 
 class ShrinkRun {
  public:
@@ -40,13 +66,12 @@ class ShrinkRun {
     }
     // Under other rules a run need not fail as it did: the search is for today's failure.
     const bool same_rules = recorded->record.rules == kRules;
-    if (!same_rules) console_.Print(Concat(kOtherRules, ": it may do something else now.\n"));
+    if (!same_rules) console_.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
-    Shrinker shrinker(*config, &trials, [this](const std::string& text) {
-      progress_.Clear();
-      console_.Print(Concat(text, "\n"));
-    });
+    Shrinker shrinker(*config, &trials,
+                      {.shrank = [this](const ShrinkStage& stage) { PrintRow(StageRow(stage)); },
+                       .failed = [this](const absl::Status& why) { PrintRow(ToStd(why.message())); }});
     trials.progress = [&] {
       progress_.Show(Concat(ToString(shrinker.size()), "; ", trials.runs(), " runs"));
     };
@@ -54,7 +79,7 @@ class ShrinkRun {
     const absl::Status status = shrinker.Shrink(same_rules ? &recorded->record.result : nullptr);
     progress_.Clear();
     if (absl::IsAborted(status)) {
-      console_.Complain(Concat(status.message(), "\nWhat has changed since: ", ProgramName(), " replay ",
+      console_.Complain(Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ",
                                ShellWord(line_.positional[0])));
       return ExitStatus::kNotReproduced;
     }
@@ -64,9 +89,9 @@ class ShrinkRun {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "; this is the best so far."));
     } else if (trials.stopped()) {
       console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
-                                   : "The time budget is used up: this is the best so far.\n");
+                                   : "The time budget ran out: this is the best so far.\n");
     }
-    console_.Print(absl::StrFormat("%s\nof %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
+    console_.Print(absl::StrFormat("%s\nshrunk from %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
                                    ToString(shrinker.original_size()), trials.runs(), seconds));
     return Worst(Store(shrinker, recorded->store), StatusOf(trials.failure()));
   }
@@ -75,6 +100,11 @@ class ShrinkRun {
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+  }
+
+  void PrintRow(std::string_view row) {
+    progress_.Clear();
+    console_.Print(Concat("  ", row, "\n"));
   }
 
   // Asked before the search, which would be for nothing.
@@ -105,8 +135,8 @@ class ShrinkRun {
     if (!run->files.ok()) return Refuse(run->files);
     if (!FailsLike(shrinker.failure(), run->record.result)) {
       console_.Complain(
-          "The smaller run does not fail again: something that gyre does not control decides; try "
-          "gyre test --doublecheck.");
+          "The smaller run did not fail again, so it depends on something outside the simulation. Try "
+          "`gyre test --doublecheck`.");
       return ExitStatus::kNotReproduced;
     }
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
@@ -114,7 +144,7 @@ class ShrinkRun {
     if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
-    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Everything is in ",
+    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Stored in ",
                           ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
                           "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
     return ExitStatus::kInvalid;
@@ -134,14 +164,14 @@ const Subcommand<ShrinkOptions> kShrinkCommand(
     {.name = "shrink",
      .words = "[DIR|FILE]",
      .summary = "Find a smaller run that fails the same way, and explain it",
-     .about = "Searches for a smaller run that fails like the stored run in DIR (store/latest, if it is not named), "
-              "or the run of the seed file FILE: fewer faults, operations and nodes, less time, constant delays. "
-              "Stores that run and prints what happens in it. After --time-budget or Ctrl-C it keeps the smallest run "
-              "found so far.",
+     .about = "Searches for a smaller run with the same failure as the stored run in DIR (default: store/latest) or "
+              "the seed file FILE. A smaller run has fewer faults, operations and nodes, less time, and constant "
+              "delays. Stores that run and prints its timeline. After --time-budget or Ctrl-C it keeps the "
+              "smallest run found so far.",
      .example = "gyre shrink",
      .takes_run = true,
      .most = 1,
-     .question = "Which run? Name a directory of the store, or a seed file: gyre shrink store/latest"},
+     .question = "Which run? Give a run directory or a seed file: gyre shrink store/latest"},
     Shrink);
 
 }  // namespace

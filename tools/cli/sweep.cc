@@ -61,16 +61,19 @@ absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
     const char* text = std::getenv(name);
     uint64_t index = 0;
     if (text == nullptr) continue;
-    if (!absl::SimpleAtoi(text, &index)) return absl::InvalidArgumentError(Concat("--batch: ", name, " is no number."));
+    if (!absl::SimpleAtoi(text, &index)) {
+      return absl::InvalidArgumentError(Concat("--batch: ", name, " is not a number."));
+    }
     if (index > (seeds.last - seeds.first) / batch) {
       return absl::InvalidArgumentError(
-          Concat("--batch: there is no part ", index, " of seeds ", seeds.first, "-", seeds.last, " by ", batch, "."));
+          Concat("--batch: there is no part ", index, " of seeds ", seeds.first, "-", seeds.last, " in batches of ",
+                 batch, "."));
     }
     const uint64_t first = seeds.first + index * batch;
     return SeedRange{first, seeds.last - first < batch ? seeds.last : first + batch - 1};
   }
   return absl::InvalidArgumentError(
-      "--batch: neither JOB_COMPLETION_INDEX nor SLURM_ARRAY_TASK_ID says which part of the seeds this is.");
+      "--batch: set JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID to select a batch of seeds.");
 }
 
 constexpr size_t kMostHeldBack = 100;  // seeds that have ended before an earlier one
@@ -278,7 +281,7 @@ class Sweep {
       outcome.text =
           WIFSIGNALED(ended.wait_status)
               ? Concat("the simulation was killed by signal ", WTERMSIG(ended.wait_status))
-              : Concat("the simulation ended with status ", WEXITSTATUS(ended.wait_status), "; its message is above");
+              : Concat("the simulation exited with status ", WEXITSTATUS(ended.wait_status), "; see the message above");
     } else if (absl::Status status = ReadLine(ended.line, &outcome, place); !status.ok()) {
       return status;
     }
@@ -385,7 +388,7 @@ class Sweep {
     }
     if (IsNewFailure(outcome)) console_.Print(FormatFailure(outcome));
     WriteOut(outcome);
-    progress_.Show(absl::StrFormat("%d of %d seeds, %.0f an hour, %s", report_.count(),
+    progress_.Show(absl::StrFormat("%d of %d seeds, %.0f per hour, %s", report_.count(),
                                    options_.seeds->last - options_.seeds->first + 1, SeedsAnHour(),
                                    report_.Progress()));
   }
@@ -410,7 +413,7 @@ class Sweep {
     if (!PointLatest(store, first_stored_->second).ok()) return;
     const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
     const std::string seed = ToString(Seed{first_stored_->first, runs_.varies()});
-    console_.Print(Concat("\nWhat happened in seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
+    console_.Print(Concat("\nExplain seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
   }
 
   // `gyre bisect` makes these runs itself where the file is missing, so a full disk needs no word here.
@@ -431,19 +434,19 @@ class Sweep {
       status = Worst(status, ExitStatus::kUsage);
     }
     if (Interrupted()) {
-      console_.Complain("Interrupted: the summary covers the seeds that had ended.");
+      console_.Complain("Interrupted: the summary covers only the seeds that finished.");
       status = Worst(status, ExitStatus::kInterrupted);
     }
     console_.Print(report_.Summary());
     PointToFirstFailure();
     console_.Print(hint_);
     if (!known_.empty() && options_.engine == "local") {
-      console_.Print(Concat("\n", known_.size(), " of these were done before.\n"));
+      console_.Print(Concat("\n", known_.size(), " of these were already done.\n"));
     }
     if (report_.count() - known_.size() >= kManySeeds) {
-      console_.Print(absl::StrFormat("\n%.0f seeds an hour\n", SeedsAnHour()));
+      console_.Print(absl::StrFormat("\n%.0f seeds per hour\n", SeedsAnHour()));
     }
-    if (TimeIsOver()) console_.Print("\nThe time budget is used up.\n");
+    if (TimeIsOver()) console_.Print("\nThe time budget ran out.\n");
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
     if (!options_.report.junit.empty()) {
@@ -518,7 +521,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   }
   if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
   if (status.ok() && !options.seeds.has_value()) {
-    status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for instance --seeds 1-1000.");
+    status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");
   }
   if (!status.ok()) return Refuse(status, console);
   const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);

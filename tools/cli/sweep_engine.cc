@@ -45,12 +45,12 @@ class Elsewhere {
   absl::Status Do() {
     std::error_code error;
     std::filesystem::create_directories(directory_, error);
-    if (error) return absl::UnavailableError(Concat("cannot make ", directory_, ": ", error.message()));
+    if (error) return absl::UnavailableError(Concat("cannot create ", directory_, ": ", error.message()));
     if (absl::Status status = WriteScript(); !status.ok()) return status;
     absl::StatusOr<std::vector<uint64_t>> open = Gather();
     for (uint64_t attempt = 0; open.ok() && !open->empty() && attempt < kAttempts; ++attempt) {
       if (attempt > 0) {
-        console_.Complain(Concat(open->size(), " jobs did not finish all of their seeds; they run again."));
+        console_.Complain(Concat(open->size(), " jobs did not finish all of their seeds; retrying them."));
       }
       const absl::Status status = options_.engine == "slurm" ? RunBySlurm(*open) : RunByParallel(*open);
       open = Gather();
@@ -60,8 +60,8 @@ class Elsewhere {
     }
     if (!open.ok()) return open.status();
     if (open->empty()) return absl::OkStatus();
-    return absl::UnavailableError(Concat("Of ", open->size(), " jobs not all seeds have ended, in ", kAttempts,
-                                         " attempts; what they printed is in ", directory_, "."));
+    return absl::UnavailableError(Concat("Gave up on ", open->size(), " jobs with unfinished seeds after ", kAttempts,
+                                         " attempts; their output is in ", directory_, "."));
   }
 
  private:
@@ -97,7 +97,7 @@ class Elsewhere {
     if (!ended_before_.has_value()) ended_before_ = report.count();
     const double seconds = std::chrono::duration<double>(Clock::now() - start_).count();
     progress_.Show(absl::StrFormat(
-        "%d of %d seeds, %.0f an hour, %d jobs open, %s", report.count(), seeds_.last - seeds_.first + 1,
+        "%d of %d seeds, %.0f per hour, %d jobs left, %s", report.count(), seeds_.last - seeds_.first + 1,
         3600 * static_cast<double>(report.count() - *ended_before_) / seconds, open_jobs, report.Progress()));
   }
 
@@ -202,7 +202,7 @@ class Elsewhere {
     const ShellResult ended = RunShellCommand(command);
     // Up to 101 it is how many of the jobs failed, as those do that find something.
     if (ended.status > 101 && !Interrupted()) {
-      return absl::UnavailableError("GNU parallel could not run the jobs: its own words are above.");
+      return absl::UnavailableError("GNU parallel could not run the jobs: see its output above.");
     }
     return absl::OkStatus();
   }
@@ -225,7 +225,7 @@ class Elsewhere {
 absl::Status SweepElsewhere(const SweepOptions& options, const Words& words, const Console& console) {
   CHECK(options.seeds.has_value() && options.engine != "local");
   if (options.db.empty()) {
-    return absl::InvalidArgumentError("--engine: which file for the results? Name one with --db.");
+    return absl::InvalidArgumentError("--engine: a results file is required. Give one with --db.");
   }
   return Elsewhere(options, words, console).Do();
 }

@@ -13,13 +13,11 @@ namespace gyre {
 namespace {
 
 constexpr char kDbUsage[] =
-    "Usage: gyre sweep status FILE        Count the seeds by verdict; print coverage and groups of failures\n"
-    "       gyre sweep failures FILE      Print each seed that failed, and how to replay it\n"
-    "       gyre sweep coverage FILE      Count the seeds of each order of messages and each fault\n"
-    "       gyre sweep show FILE [SEED]   Print the result of each seed, or of one, as JSON\n\n"
-    "These read what `gyre sweep --db FILE` has written so far; the sweep may still be running. The exit\n"
-    "status of status and failures is that of the worst seed.\n\n"
-    "Example: gyre sweep status seeds.db\n";
+    "Usage: gyre sweep status FILE       Print verdicts, coverage and failure groups\n       gyre sweep failures FILE  "
+    "   Print failing seeds and how to replay them\n       gyre sweep coverage FILE     Count seeds per message order "
+    "and per fault\n       gyre sweep show FILE [SEED]  Print all results, or one seed's, as JSON\n\nThese commands "
+    "read the results of `gyre sweep --db FILE`, even while the sweep\nis running. `status` and `failures` exit with "
+    "the status of the worst seed.\n\nExample: gyre sweep status seeds.db\n";
 
 ExitStatus Refuse(const absl::Status& why, const Console& console) {
   console.Complain(why);
@@ -73,7 +71,8 @@ ExitStatus Failures(SweepDb& db, const Console& console) {
 ExitStatus Show(SweepDb& db, const std::vector<std::string>& words, const Console& console) {
   Seed seed;
   if (words.size() > 2 && !ReadOption({}, {words[2]}, &seed).ok()) {
-    return Refuse(absl::InvalidArgumentError(Concat("'", EscapeForTerminal(words[2]), "' is no seed.")), console);
+    return Refuse(absl::InvalidArgumentError(Concat("'", EscapeForTerminal(words[2]), "' is not a valid seed.")),
+                  console);
   }
   bool found = false;
   const absl::Status read = db.ForEach([&](const SweepOutcome& outcome) {
@@ -83,7 +82,7 @@ ExitStatus Show(SweepDb& db, const std::vector<std::string>& words, const Consol
   });
   if (!read.ok()) return Refuse(read, console);
   if (found || words.size() == 2) return ExitStatus::kValid;
-  return Refuse(absl::NotFoundError(Concat("Seed ", ToString(seed), " has not ended.")), console);
+  return Refuse(absl::NotFoundError(Concat("Seed ", ToString(seed), " has not finished.")), console);
 }
 
 }  // namespace

@@ -32,15 +32,15 @@ struct TestOptions {
   VariationOptions variation;
   std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
                                                 .takes = "N",
-                                                .help = "Seed, such as 7, or s7 from a sweep; by default random"});
+                                                .help = "Seed, such as 7 or s7 (default: random)"});
   uint64_t test_count = Option(&test_count, 1, {.name = "test-count",
                                                 .takes = "N",
                                                 .help = "Number of runs, with consecutive seeds",
                                                 .min = 1,
                                                 .max = kBillion});
-  bool json = Option(&json, false, {.name = "json", .help = "Print the result as a JSON object, on the last line"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
   bool keep_files = Option(&keep_files, false, {.name = "keep-files",
-                                                .help = "Keep the files that nodes wrote, in the store",
+                                                .help = "Store the files that nodes wrote",
                                                 .page = HelpPage::kReports});
   bool plots = Option(&plots, false, {.name = "plots",
                                       .help = "Draw the run, like `gyre plot`",
@@ -81,8 +81,8 @@ std::string HintOfHome(const RunConfig& config, const RunResult& result) {
   surroundings.interrupted = InterruptFlag();
   const absl::StatusOr<RunResult> again = Run(other, surroundings);
   if (!again.ok() || again->simulation.reason != EndReason::kCompleted) return "";
-  return "Hint: the program needs something in your home directory, and nodes have an empty one: with --env HOME they "
-         "start.\n";
+  return "Hint: the program needs something in your home directory, but nodes get an empty one. They start if "
+         "you add --env HOME.\n";
 }
 
 // A seed for a run that was given none: short enough to be typed.
@@ -196,14 +196,14 @@ class TestRuns {
     PlotOptions options;
     options.messages.wording = WordingOf(run.record.config);
     const auto drawn = DrawPlots(directory, run.result.simulation.history, options);
-    if (!drawn.ok()) console_.Complain(Concat("Not all pictures are drawn: ", drawn.status().message(), "."));
+    if (!drawn.ok()) console_.Complain(Concat("Could not draw all plots: ", drawn.status().message(), "."));
   }
 
   // Gives the run its place in the store, or says why it has none; the verdict is printed all the same.
   void Keep(StoreEntry& entry, StoredRun* run) {
     if (!run->files.ok()) {
-      console_.Complain(Concat("The run is not stored: ", run->files.message(),
-                               "; free some space or name another place with --store DIR."));
+      console_.Complain(Concat("The run was not stored: ", run->files.message(),
+                               "; free some space or choose another directory with --store DIR."));
       return;
     }
     const absl::StatusOr<std::string> path = entry.Commit(run->record.config.seed);
@@ -231,8 +231,8 @@ void NotePlainSeed(const TestOptions& options, const std::vector<std::string>& t
       notes->push_back(Concat("--", name, " has no effect: it needs --seed s", seed));
   }
   if (options.seed.has_value() && WasVariedBySweep(options.place.store, options.run.config)) {
-    notes->push_back(Concat("--seed ", seed, " is not the run of your sweep, which also drew load and delays. For that "
-                            "run: --seed s", seed));
+    notes->push_back(Concat("--seed ", seed, " differs from the run in your sweep, which also varied load and latency. "
+                            "To reproduce that run, use --seed s", seed));
   }
 }
 
@@ -260,9 +260,9 @@ const Subcommand<TestOptions> kTestCommand(
     {.name = "test",
      .words = "-w WORKLOAD --bin PROGRAM [options] [-- ARGUMENTS OF THE PROGRAM]",
      .summary = "Run a program as the nodes of a distributed system, and check it",
-     .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks what clients saw. "
-              "Times are decimals in the unit shown, or have their own: 50us, 10ms, 2s. `gyre test NAME` takes the "
-              "options from a test in gyre.toml (`gyre help gyre.toml`).",
+     .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks the clients' history. A "
+              "time is a decimal number in the unit shown, or has an explicit unit: 50us, 10ms, 2s. `gyre test NAME` "
+              "takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
      .example = "gyre test -w broadcast --bin ./flood --node-count 25 --time-limit 20 --rate 100 --latency 10",
      .checks_words = false},
     Test, [](const CommandLine<TestOptions>& line) { return WorkloadHelp("test", line.options.run.config.workload); });

@@ -34,7 +34,8 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   if (!entry.ok()) return entry.status();
   StatusLine progress(console);
   Trials trials(request.search);
-  trials.progress = [&] { progress.Show(Concat("Looking for the pause that matters: ", trials.runs(), " runs")); };
+  trials.progress = [&] { progress.Show(Concat("Looking for the pause that triggers the failure: ",
+                                               trials.runs(), " runs")); };
   const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials);
   progress.Clear();
   if (!found.ok()) return found.status();
@@ -44,7 +45,7 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   if (absl::Status stored = StoreWithCause(*found, request.store, &*entry); !stored.ok()) return stored;
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
-    console.Print(Concat("\nThe run with no other pause:  ", ProgramName(), " replay", run, "\n"));
+    console.Print(Concat("\nReplay with no other pauses:  ", ProgramName(), " replay", run, "\n"));
   }
   return found->cause;
 }

@@ -15,6 +15,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/describe.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/flip_words.h"
 #include "tools/run/seed_range.h"
@@ -33,12 +34,11 @@ struct ZooOptions {
   bool convict_only = Option(&convict_only, false, {.name = "convict-only", .help = "Do not shrink or bisect"});
   std::vector<std::string> measure = Option(&measure, {}, {.name = "measure",
                                                            .takes = "OPTIONS",
-                                                           .help = "Print each bug's chance per seed in sweeps with "
-                                                                   "these OPTIONS (repeatable)",
+                                                           .help = "Measure failure rates with OPTIONS (repeatable)",
                                                            .form = ListForm::kRepeated});
   uint64_t rounds = Option(&rounds, 1, {.name = "rounds",
                                         .takes = "N",
-                                        .help = "Ranges of seeds to try, each after the other",
+                                        .help = "Number of consecutive seed ranges to try",
                                         .min = 1,
                                         .max = 100});
   std::string save = Option(&save, "", {.name = "save",
@@ -46,7 +46,7 @@ struct ZooOptions {
                                         .help = "Save the shrunk runs as seed files in DIR"});
   SeedRange seeds = Option(&seeds, {1, 1000}, {.name = "seeds",
                                                .takes = "A-B",
-                                               .help = "Seeds to try, both ends included"});
+                                               .help = "Range of seeds to try (inclusive)"});
 };
 
 double Since(Trials::Clock::time_point start) {
@@ -78,7 +78,7 @@ class Zoo {
     for (const auto& [i, ratios] : ratios_) {
       double logarithms = 0;
       for (const double ratio : ratios) logarithms += std::log(ratio);
-      console_.Print(absl::StrFormat("\n%s needs %.2f times the processor time of %s (geometric mean of %d bugs)\n",
+      console_.Print(absl::StrFormat("\n%s needs %.2f times the CPU time of %s (geometric mean of %d bugs)\n",
                                      NameOfSet(i), std::exp(logarithms / static_cast<double>(ratios.size())),
                                      NameOfSet(0), ratios.size()));
     }
@@ -143,7 +143,7 @@ class Zoo {
     failed_ = failed_ || !acquitted;
     const std::string end = wrong.has_value()          ? Concat("FALSE ALARM at seed ", seeds_.first + *wrong)
                             : !trials.failure().ok() ? NoResult(trials)
-                            : all_ran                ? "right: no alarm"
+                            : all_ran                ? "correct: no alarm"
                                                      : "interrupted";
     console_.Print(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), end));
   }
@@ -172,7 +172,7 @@ class Zoo {
       if (!found.has_value()) {
         failed_ = true;
         const std::string why = trials.failure().ok()
-                                    ? Concat("NOT CONVICTED of ", absl::StrJoin(row.anomalies, " or "))
+                                    ? Concat("NOT DETECTED: ", absl::StrJoin(row.anomalies, " or "))
                                     : NoResult(trials);
         console_.Print(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), why));
         return;
@@ -192,10 +192,9 @@ class Zoo {
 
   // Shrinks and bisects the run; what came of it.
   std::string Search(const ZooRow& row, uint64_t seed) {
-    const auto quiet = [](const std::string&) {};
     Trials shrinking(options_.search);
     auto start = Trials::Clock::now();
-    Shrinker shrinker(Seeded(row, seed), &shrinking, quiet);
+    Shrinker shrinker(Seeded(row, seed), &shrinking);
     if (const absl::Status status = shrinker.Shrink(); !status.ok()) return Concat("not shrunk: ", status.message());
     if (!shrinking.failure().ok()) {
       failed_ = true;
@@ -242,7 +241,7 @@ class Zoo {
     SeedFile seed;
     seed.record = MakeRecord(config, *result);
     seed.expect = ExpectationOf(seed.record.result);
-    seed.story = Concat(row.name, ": ", row.what, ". What decides: ", flip, ".");
+    seed.story = Concat(row.name, ": ", row.what, ". Deciding event: ", flip, ".");
     std::string name = Concat(row.group, "-", row.name);
     for (char& c : name) {
       if (c == ' ' || c == '/') c = '-';
@@ -254,7 +253,7 @@ class Zoo {
 
   std::string Summary() const {
     std::string text =
-        Concat("\n", bugs_, " bugs, ", deep_, " of them of three events or more: ", convicted_, " convicted");
+        Concat("\n", bugs_, " bugs, ", deep_, " of which need three or more events: ", convicted_, " detected");
     if (convicted_ > 0) {
       text += Concat(", median ", Median(needed_), " and at worst ", *std::max_element(needed_.begin(), needed_.end()),
                      " seeds");
@@ -263,10 +262,10 @@ class Zoo {
       text +=
           Concat("\nshrunk to a median of ", Median(sizes_), " operations and faults, at worst ",
                  *std::max_element(sizes_.begin(), sizes_.end()), ", in a median of ", Median(shrink_seconds_), " s");
-      text += Concat("\nbisected to one decision ", single_ + near_, ", ", near_,
-                     " of them of a run near the one that failed; to nothing ", sizes_.size() - single_ - near_);
+      text += Concat("\nbisected to one decision: ", single_ + near_, ", ", near_,
+                     " of them in a nearby run; no decision found: ", sizes_.size() - single_ - near_);
     }
-    if (acquitted_ > 0) text += Concat("\nno false alarm in ", acquitted_, " runs of right nodes");
+    if (acquitted_ > 0) text += Concat("\nno false alarm in ", acquitted_, " runs of correct nodes");
     return text + "\n";
   }
 
@@ -300,21 +299,21 @@ ExitStatus RunZoo(CommandLine<ZooOptions>& line, const Console& console) {
   std::vector<std::string> missing;
   absl::StatusOr<std::vector<ZooRow>> rows = std::vector<ZooRow>();
   if (text.ok()) {
-    rows = ParseZoo(*text, &missing);
+    rows = ParseZoo(*text, EscapeForTerminal(path), &missing);
   } else {
     rows = text.status();
   }
   if (!rows.ok()) {
-    console.Complain(Concat(text.ok() ? Concat(EscapeForTerminal(path), ": ") : "", rows.status().message(), "."));
+    console.Complain(Concat(rows.status().message(), "."));
     return ExitStatus::kUsage;
   }
   std::erase_if(*rows, [&](const ZooRow& row) { return !Wanted(row, line.positional); });
   if (!missing.empty()) {
     console.Complain(Concat(
-        missing.size(), " rows are left out because their programs do not exist: ", absl::StrJoin(missing, ", "), "."));
+        missing.size(), " rows are skipped because their programs do not exist: ", absl::StrJoin(missing, ", "), "."));
   }
   if (rows->empty()) {
-    console.Complain("No row matches: name a word of its group or name.");
+    console.Complain("No row matches: give a word from a row's group or name.");
     return ExitStatus::kUsage;
   }
   CatchInterrupts();
@@ -325,12 +324,12 @@ ExitStatus RunZoo(CommandLine<ZooOptions>& line, const Console& console) {
 const Subcommand<ZooOptions> kZooCommand(
     {.name = "zoo",
      .words = "[FILE [WORD...]]",
-     .summary = "Check that gyre finds the bug of every wrong node in a table",
-     .about = "Tests the nodes of the table FILE (tests/zoo.tsv), each with the options of its group. For a wrong "
-              "node it tries seeds until a run fails with the expected anomaly, then shrinks and bisects that run. "
-              "A right node must be valid for all seeds. WORDs select rows by group or name. The exit status is 0 "
-              "if all is as expected, else 4. With --measure it runs the seeds as `gyre sweep` does, and prints how "
-              "many fail and what a failure costs: two sets of options are compared.",
+     .summary = "Check that gyre finds the bug of every buggy node in a table",
+     .about = "Tests the nodes of the table FILE (tests/zoo.tsv), each with the options of its group. For a buggy node "
+              "it tries seeds until a run fails with the expected anomaly, then shrinks and bisects that run. A "
+              "correct node must be valid for all seeds. WORDs select rows by group or name. Exits with 0 if all rows "
+              "are as expected, otherwise with 4. With --measure it runs the seeds as `gyre sweep` does, and prints "
+              "how many fail and the CPU time per failure. Give --measure twice to compare two sets of options.",
      .example = "gyre zoo tests/zoo.tsv raft --seeds 1-200 --rounds 5\n"
                 "gyre zoo tests/rare.tsv raft --measure '' --measure '--nemesis-interval 10'",
      .most = CommandForm::kAny},

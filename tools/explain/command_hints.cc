@@ -68,7 +68,7 @@ std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
   const int signal = static_cast<int>(run->status) - kStatusOfSignals;
   const char* name = signal > 0 ? sigabbrev_np(signal) : nullptr;
   const std::string headline = result.anomalies.empty() ? "" : FailureField(result.anomalies[0].witness, "headline");
-  return Concat(headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command ended with status ",
+  return Concat(headline.empty() ? "" : Concat("Failed: ", headline, "\n"), "The command exited with status ",
                 run->status, name == nullptr ? "" : Concat(" (SIG", name, ")"), ".");
 }
 
@@ -83,17 +83,17 @@ std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::str
 }
 
 std::string HintForCommand(const RunConfig& config, const RunResult& result) {
-  constexpr std::string_view kAdvice = "Start what it needs within the command, or let it out with --allow-network.\n";
+  constexpr std::string_view kAdvice = "Start the service from within the command, or use --allow-network.\n";
   for (const std::string& address : result.nodes[0].connects) {
     if (!IsServiceOfMachine(address)) continue;
-    return Concat("Hint: it tried to reach ", EscapeForTerminal(address),
-                  ", a service of this machine, which the simulation does not have. ",
+    return Concat("Hint: the command tried to reach ", EscapeForTerminal(address),
+                  ", a service on this machine that does not exist in the simulation. ",
                   address.starts_with('/') ? "Start that service within the command.\n" : kAdvice);
   }
   for (const RunFinding& finding : result.simulation.findings) {
     if (finding.kind != "network" || *finding.facts.Find("what") != Json("outside")) continue;
-    return Concat("Hint: it tried to reach ", EscapeForTerminal(finding.facts.Find("address")->AsString()),
-                  ", and the simulation has no other machine. ", kAdvice);
+    return Concat("Hint: the command tried to reach ", EscapeForTerminal(finding.facts.Find("address")->AsString()),
+                  ", but the simulation has no other hosts. ", kAdvice);
   }
   const Json* printed = result.anomalies.empty() ? nullptr : result.anomalies[0].witness.Find("printed");
   const auto is_printed = [&](std::string_view words) { return printed->AsString().find(words) != std::string::npos; };
@@ -101,7 +101,7 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   if (std::none_of(std::begin(kUnknownHost), std::end(kUnknownHost), is_printed)) {
     return HintOfWithheldSecrets(config.program.env, printed->AsString());
   }
-  return Concat("Hint: it did not find a host by its name, and the simulation has no other machine. ", kAdvice);
+  return Concat("Hint: the command could not resolve a host name, but the simulation has no other hosts. ", kAdvice);
 }
 
 }  // namespace gyre

@@ -27,7 +27,7 @@ std::string DifferentDigests(const ComparedRun& a, const ComparedRun& b) {
                   SideBySide(a, a.summary.digest, b, b.summary.digest));
   }
   if (!difference->has_value()) {
-    return Concat("The journals are equal, the histories differ:\n",
+    return Concat("The journals are identical, but the histories differ:\n",
                   SideBySide(a, a.summary.digest, b, b.summary.digest));
   }
   return Concat("The first difference is record ", (*difference)->record, " of the journal:\n",
@@ -35,7 +35,7 @@ std::string DifferentDigests(const ComparedRun& a, const ComparedRun& b) {
 }
 
 std::string CallAt(const std::vector<LoggedCall>& calls, size_t i) {
-  if (i >= calls.size()) return "no call any more";
+  if (i >= calls.size()) return "no more system calls";
   return Concat("at ", FormatSeconds(calls[i].time), " thread ", calls[i].thread, ": ", DescribeCall(calls[i]));
 }
 
@@ -55,7 +55,7 @@ std::string FirstDifferentCall(const ComparedRun& a, const ComparedRun& b, size_
   const auto [at, other] = std::mismatch(left.begin(), left.end(), right.begin(), right.end());
   if (at == left.end() && other == right.end()) return "";
   const size_t i = static_cast<size_t>(at - left.begin());
-  return Concat("The first of them that differs is number ", i + 1, ":\n",
+  return Concat("The first system call that differs is number ", i + 1, ":\n",
                 SideBySide(a, CallAt(left, i), b, CallAt(right, i)));
 }
 
@@ -88,8 +88,9 @@ Comparison Compare(const ComparedRun& a, const ComparedRun& b) {
   for (const ComparedRun* each : {&a, &b}) {
     if (!each->summary.digest.empty()) continue;
     comparison.comparable = false;
-    comparison.text += Concat("The ", each->label, " run has no digest, since it was cut short (", each->summary.reason,
-                              "): nothing is compared.\n");
+    comparison.text += Concat("The ", each->label, " run has no digest, because it was cut short (",
+                              each->summary.reason,
+                              "): the runs cannot be compared.\n");
     return comparison;
   }
   comparison.digest_equal = a.summary.digest == b.summary.digest;

@@ -12,7 +12,10 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kStartColumns = 48;  // of the first bytes
+// The first bytes get the rest of an 80-column line, within these limits.
+constexpr size_t kLineColumns = 80;
+constexpr size_t kMinStartColumns = 28;
+constexpr size_t kStartColumns = 48;
 
 std::string NameIn(const Roster& roster, NodeId node) { return node.value() < roster.size() ? roster.name(node) : "-"; }
 
@@ -31,8 +34,8 @@ std::string EndOfConnection(const Roster& roster, const TraceConnection& connect
 
 constexpr size_t kTableColumns = 9;
 using ConnectionRow = std::array<std::string, kTableColumns>;
-const ConnectionRow kTableHeading = {"began",        "ended", "",         "from",       "to",
-                                     "how it ended", "sent",  "received", "first bytes"};
+const ConnectionRow kTableHeading = {"began",   "ended", "",         "from", "to",
+                                     "outcome", "sent",  "received", "first bytes"};
 constexpr std::array<bool, kTableColumns> kIsNumber = {true, true, false, false, false, false, true, true, false};
 
 ConnectionRow RowOf(const Roster& roster, const TraceConnection& connection) {
@@ -67,10 +70,11 @@ void PrintRows(const std::vector<ConnectionRow>& rows, absl::FunctionRef<void(st
   }
   for (const ConnectionRow& row : rows) {
     std::string line;
-    for (size_t i = 0; i < kTableColumns; ++i) {
+    for (size_t i = 0; i + 1 < kTableColumns; ++i) {
       const std::string space(widths[i] - row[i].size(), ' ');
-      line += Concat(i == 0 ? "" : "  ", kIsNumber[i] ? space : "", row[i], kIsNumber[i] ? "" : space);
+      line += Concat(kIsNumber[i] ? space : "", row[i], kIsNumber[i] ? "" : space, "  ");
     }
+    line += Shortened(row.back(), std::max(kLineColumns, line.size() + kMinStartColumns) - line.size());
     line.erase(line.find_last_not_of(' ') + 1);
     print(line);
   }
@@ -88,7 +92,7 @@ absl::Status PrintConnections(const std::string& path, const ConnectionFilter& f
     if (Wants(filter, roster, connection)) rows.push_back(RowOf(roster, connection));
   }
   if (rows.size() == 1) {
-    print("The nodes made no such connection.");
+    print("No matching connections.");
   } else {
     PrintRows(rows, print);
   }

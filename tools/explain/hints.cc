@@ -37,7 +37,7 @@ std::string HintOfArguments(const NodeSpec& node) {
   for (const std::string& arg : node.program.args) {
     if (arg.empty() || arg[0] == '/' || arg[0] == '-' || !Exists(arg) || IsDirectory(arg)) continue;
     return Concat("the argument ", ShellWord(arg),
-                  " is a file here, but nodes begin in a directory of their own: give its whole path.");
+                  " is a file in this directory, but nodes start in their own directory. Use its absolute path.");
   }
   return "";
 }
@@ -62,8 +62,8 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   };
   if (!hint.empty() || !never_up) return hint;
   if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
-  return Concat("a node reads requests from stdin. A server that speaks HTTP or a protocol of its own needs an "
-                "adapter: `", ProgramName(), " new python ", config.workload,
+  return Concat("a node reads requests from stdin. A server that speaks HTTP or its own protocol needs an adapter: `",
+                ProgramName(), " new python ", config.workload,
                 " --server` writes one, and `gyre help servers` explains it.");
 }
 
@@ -77,9 +77,9 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
     return count > 0 && !FaultNames(NemesisOptions{.faults = {name}, .partition_kinds = {}}, count).empty();
   };
   if (std::none_of(config.nemesis.faults.begin(), config.nemesis.faults.end(), strikes)) return "";
-  return Concat("Hint: the test was over after ", took.ns() / 1'000'000, " ms, before the first fault. With "
+  return Concat("Hint: the test finished after ", took.ns() / 1'000'000, " ms, before the first fault. With "
                 "--nemesis-interval ", FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
-                " faults begin at once, and change while it runs.\n");
+                ", faults start immediately and change during the test.\n");
 }
 
 // Commands that began before the cluster was set up may have failed for that alone.
@@ -87,8 +87,8 @@ std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& sim
   const std::vector<Op>& ops = simulation.history.ops();
   const std::optional<Instant> complete = simulation.setup_complete_at;
   if (config.compose.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
-  return Concat("Hint: the test began at ", ToString(ops[0].time), ", and setup-complete was only reported at ",
-                ToString(*complete), ". With --setup-timeout 300 gyre waits for it.\n");
+  return Concat("Hint: the test began at ", ToString(ops[0].time), ", but setup-complete was not reported until ",
+                ToString(*complete), ". With --setup-timeout 300, gyre waits for it.\n");
 }
 
 // A run that is valid without its finally_ has not been checked to the end.
@@ -103,8 +103,8 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
                                  [](const Op& op) { return op.process != kNemesis; });
   if (last == history.ops().rend() || last->error != Json(kCommandStopped)) return "";
   if (std::none_of(config.nodes.begin(), config.nodes.end(), has_finally)) return "";
-  return Concat("Hint: no finally_ command ran, since ", EscapeForTerminal(last->value.AsString()),
-                " did not end by itself.\n");
+  return Concat("Hint: no finally_ command ran, because ", EscapeForTerminal(last->value.AsString()),
+                " did not exit on its own.\n");
 }
 
 // Causes of a failure that are gyre's doing, by what the nodes logged.

@@ -73,7 +73,7 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   judgement.text = Named(judgement.changed);
   if (recorded.rules != again.rules) {
     judgement.reproduction = Reproduction::kOtherRules;
-    judgement.text += Concat(kOtherRules, ": only the verdict counts, digests are not compared.\n");
+    judgement.text += Concat(kOtherRules, ": digests are not compared, so only the verdict counts.\n");
     return judgement;
   }
   const Comparison comparison =
@@ -87,10 +87,11 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   } else if (forced || again.program != recorded.program || HaveOtherWords(recorded.config, again.config) ||
              !judgement.changed.empty()) {
     judgement.reproduction = Reproduction::kChanged;
-    judgement.text += "The program or its decisions have changed: only the verdict counts, digests are not compared.\n";
+    judgement.text += "The program or its decisions have changed: digests are not compared, so only "
+                      "the verdict counts.\n";
   } else if (comparison.digest_equal) {
     judgement.reproduction = Reproduction::kOtherCalls;
-    judgement.text += Concat("Reproduced, with other system calls (a failure with --strict).\n", comparison.text);
+    judgement.text += Concat("Reproduced, with different system calls (a failure with --strict).\n", comparison.text);
   } else {
     judgement.reproduction = Reproduction::kNotReproduced;
     judgement.text += Concat("NOT REPRODUCED\n", comparison.text, NewlyRead(recorded, again));

@@ -46,7 +46,7 @@ std::string WorkflowData(std::string_view text, bool property) {
 
 // " with --p-loss 0.05, which the sweep drew"
 std::string With(const std::string& drawn) {
-  return drawn.empty() ? "" : Concat(" with ", drawn, ", which the sweep drew");
+  return drawn.empty() ? "" : Concat(" with ", drawn, " (chosen by the sweep)");
 }
 
 }  // namespace
@@ -98,21 +98,21 @@ std::string SweepReport::Summary() const {
     if (found != by_status_.end()) parts.push_back(Concat(found->second, " ", each.word));
   }
   std::string out = Concat(
-      "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none ended" : absl::StrJoin(parts, ", "),
+      "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
       "; ", doublechecked_, " run twice\n");
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
   if (const std::string unseen = coverage_.Unseen(); count_ > 0 && !unseen.empty()) {
-    out += Concat("faults that no run had: ", unseen, "\n");
+    out += Concat("faults never injected: ", unseen, "\n");
   }
   if (const std::vector<std::string> unmet = coverage_.UnmetAssertions(); !unmet.empty()) {
-    out += Concat("assertions that no run met:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
+    out += Concat("assertions never satisfied:\n  ", absl::StrJoin(unmet, "\n  "), "\n");
   }
   if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
     out += Concat("commands that never succeeded: ", useless, "\n");
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
-      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for instance seed %s%s: %s\n    %s\n", EscapeForTerminal(name),
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s:\n    %s\n    %s\n", EscapeForTerminal(name),
                             since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
                             With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
     }

@@ -21,7 +21,8 @@ namespace {
 constexpr size_t kMessagesShown = 16;
 constexpr size_t kOperationsShown = 32;
 constexpr size_t kOfOneShape = 4;
-constexpr size_t kTimelineColumns = 110;
+constexpr size_t kBodyColumns = 56;
+constexpr size_t kValueColumns = 36;
 
 struct TimedLine {
   Instant time;  // of the run
@@ -32,7 +33,7 @@ struct TimedLine {
 struct ShownMessage {
   uint64_t id = 0;
   Instant time;
-  std::string what;  // "n1 -> n2  {...}"
+  std::string what;  // "n1 -> n2  vote term=3"
   std::string type;
   std::string shape;  // its body but for numbers: heartbeats are alike
   std::string end;    // "arrives 1.2s", "dropped: partition"
@@ -44,6 +45,18 @@ std::string ShapeOf(std::string_view body) {
     if (c < '0' || c > '9') shape.push_back(c);
   }
   return shape;
+}
+
+// "vote term=3 granted=true". The type comes first, so that it survives when a long body is cut.
+std::string CompactBody(std::string_view body) {
+  const Json json = ParseJson(body).value_or(Json());
+  const Json* type = json.is_object() ? json.Find("type") : nullptr;
+  if (type == nullptr || !type->is_string()) return std::string(body);
+  std::string text = type->AsString();
+  for (const auto& [name, value] : json.AsObject()) {
+    if (name != "type") text += Concat(" ", name, "=", value.Dump());
+  }
+  return text;
 }
 
 // In the order in which they were sent; empty when the journal cannot be read.
@@ -62,7 +75,7 @@ std::vector<ShownMessage> MessagesIn(const std::string& path) {
                                                     : "";
     messages.push_back({m.id, Instant(m.sent),
                         Concat(trace.endpoints[m.from].name, " -> ", trace.endpoints[m.to].name, "  ",
-                               Shortened(EscapeForTerminal(body), kTimelineColumns - 40)),
+                               Shortened(EscapeForTerminal(CompactBody(body)), kBodyColumns)),
                         trace.types[m.type].empty() ? "?" : trace.types[m.type], ShapeOf(body), end});
   }
   return messages;
@@ -139,12 +152,11 @@ std::string OperationLine(const Operation& operation, const History& history) {
   const std::string at = Concat(" at ", ToString(operation.to));
   if (!operation.command.empty()) {
     return Concat(operation.node, " runs ", operation.command,
-                  operation.end == OpType::kOk ? Concat("  status ", operation.status, at) : "  does not end");
+                  operation.end == OpType::kOk ? Concat("  status ", operation.status, at) : "  never exits");
   }
-  const auto brief = [](const Json& value) { return Shortened(value.Dump(), kTimelineColumns / 3); };
-  const std::string text = Concat("process ", operation.process.value(), " at ", operation.node, "  ", operation.f, " ",
-                                  brief(*operation.asked));
-  if (operation.completion == History::kNone) return text + "  never ends";
+  const auto brief = [](const Json& value) { return Shortened(value.Dump(), kValueColumns); };
+  const std::string text = Concat(operation.Who(), "  ", operation.f, " ", brief(*operation.asked));
+  if (operation.completion == History::kNone) return text + "  never completes";
   const Json& error = history[operation.completion].error;
   return Concat(text, "  ", ToString(operation.end),
                 *operation.value == *operation.asked ? "" : Concat(" ", brief(*operation.value)),
@@ -190,11 +202,13 @@ std::string StoryTeller::Tell(const RunResult& result, const std::string& journa
   }
   std::stable_sort(lines.begin(), lines.end(), [](const TimedLine& a, const TimedLine& b) { return a.time < b.time; });
   std::string text;
-  for (const TimedLine& line : lines) absl::StrAppendFormat(&text, "%14s  %s\n", ToString(line.time), line.text);
+  int width = 0;
+  for (const TimedLine& line : lines) width = std::max(width, static_cast<int>(ToString(line.time).size()));
+  for (const TimedLine& line : lines) absl::StrAppendFormat(&text, "%*s  %s\n", width, ToString(line.time), line.text);
   text += RestOfOperations(result.simulation.history, operations);
   text += RestOfMessages(messages, chosen);
   if (std::any_of(chosen.begin(), chosen.end(), [&](const ShownMessage& sent) { return singled_.contains(sent.id); })) {
-    text += "* marks a message that kept its own delay, loss or duplication; all others travel alike.\n";
+    text += "* marks a message whose delay, loss or duplication matters. All other messages have the same delay.\n";
   }
   if (result.anomalies.empty()) return text;
   const Anomaly& first = result.anomalies[0];

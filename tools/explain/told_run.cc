@@ -60,7 +60,7 @@ absl::StatusOr<Cause> ReadCause(const std::string& directory, const NodeConfig* 
                                                        : CauseFromJson(*json);
   if (cause.ok()) return cause;
   return absl::DataLossError(
-      Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run gyre bisect again"));
+      Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run `gyre bisect` again"));
 }
 
 // The failure that has an explanation is the easiest to read, so it comes first.

@@ -116,8 +116,8 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   for (const char* name : {"bin", "node", "node-count", "nodes", "nodes-file"}) {
     if (!IsGiven(words->given, name)) continue;
     return absl::InvalidArgumentError(
-        Concat("--", name, " and --compose do not go together: the compose file says which nodes there are, and what "
-               "they run."));
+        Concat("--", name,
+               " and --compose cannot be combined: the compose file defines the nodes and their programs."));
   }
   if (!options->env.empty() && options->adapter.empty() && options->client.empty()) {
     return absl::InvalidArgumentError("--env applies to --client and --adapter. Services get their environment "
@@ -125,7 +125,7 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   }
   if (words->has_program_arguments) {
     return absl::InvalidArgumentError(
-        "Words after -- are arguments of --bin; a service has its own in the compose file.");
+        "Arguments after -- apply only to --bin. Set a service's arguments in the compose file.");
   }
   const UserNamespace ids = EnterUserNamespace();
   if (!ids.advice.empty()) words->notes.push_back(ids.advice);
@@ -145,8 +145,8 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
   if (options->adapter.empty() && options->client.empty() &&
       std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
-    words->notes.emplace_back("No container has test commands, so this is a smoke test: services must start, and not "
-                              "fail within --time-limit. --client runs a test of yours to its end.");
+    words->notes.emplace_back("No container has test commands, so this is a smoke test: services must start and must "
+                              "not fail within --time-limit. To run your own test, use --client.");
     for (const ContainerNode& node : cluster->nodes) {
       if (!LooksLikeTest(node, cluster->nodes)) continue;
       words->notes.push_back(Concat("If the service ", node.name, " is your test, add --client ", node.name,
@@ -160,8 +160,8 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
     return absl::InvalidArgumentError(
         options->adapter.empty()
             ? Concat("The containers do not speak gyre's protocol: -w ", run.workload,
-                     " also needs --adapter PROGRAM, which asks them.")
-            : "--adapter asks for the clients of a workload: name it with -w, such as -w lin-kv.");
+                     " also needs --adapter PROGRAM, which forwards requests to them.")
+            : "--adapter forwards a workload's requests: choose the workload with -w, such as -w lin-kv.");
   }
   return AddAdapters(*options, words, &run);
 }

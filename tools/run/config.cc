@@ -85,7 +85,7 @@ absl::Status ReadOption(const OptionSpec&, const Texts& texts, LatencyDistributi
     return absl::OkStatus();
   }
   return absl::InvalidArgumentError(
-      Concat("'", texts.back(), "' is none of ", absl::StrJoin(NamesOf(kDistributions), ", ")));
+      Concat("'", texts.back(), "' is not one of ", absl::StrJoin(NamesOf(kDistributions), ", ")));
 }
 
 Json ShowOption(const OptionSpec&, LatencyDistribution value) {

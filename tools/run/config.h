@@ -48,26 +48,26 @@ struct NetworkOptions : NetworkConfig {
     DescribeOption(&latency, {.name = "latency", .takes = "MS", .help = "Mean latency between nodes"});
     DescribeOption(&distribution, {.name = "latency-dist",
                                    .takes = "NAME",
-                                   .help = "Distribution: constant, exponential or uniform"});
+                                   .help = "constant, exponential or uniform"});
     DescribeOption(&jitter, {.name = "jitter",
                              .takes = "MS",
-                             .help = "Extra delay of each message, uniform from 0 to this"});
+                             .help = "Maximum random extra delay per message"});
     DescribeOption(&client_latency, {.name = "client-latency",
                                      .takes = "MS",
-                                     .help = "Latency added to messages from and to clients",
+                                     .help = "Extra latency of client messages",
                                      .page = HelpPage::kFaults});
     DescribeOption(&loss, {.name = "p-loss",
                            .takes = "P",
-                           .help = "Probability that a message between nodes is lost",
+                           .help = "Loss probability between nodes",
                            .max = 1});
     DescribeOption(&duplicate, {.name = "p-duplicate",
                                 .takes = "P",
-                                .help = "Probability that a message between nodes arrives twice",
+                                .help = "Duplication probability between nodes",
                                 .page = HelpPage::kFaults,
                                 .max = 1});
     DescribeOption(&reorder, {.name = "reorder",
                               .takes = "P",
-                              .help = "Probability that a message between nodes is held back up to 1 s",
+                              .help = "Chance of up to 1 s extra delay between nodes",
                               .page = HelpPage::kFaults,
                               .max = 1});
   }
@@ -82,30 +82,30 @@ struct FaultOptions : NemesisOptions {
                              .form = ListForm::kOneText});
     DescribeOption(&interval, {.name = "nemesis-interval",
                                .takes = "SECONDS",
-                               .help = "Mean time between start and end; else 50 ms to 5 s"});
+                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s)"});
     DescribeOption(&targets, {.name = "fault-targets",
                               .takes = "NAMES",
-                              .help = "any, leaders (nodes that say they lead), or names of nodes: n3,n4",
+                              .help = "any, leaders (self-reported), or names: n3,n4",
                               .page = HelpPage::kFaults,
                               .form = ListForm::kOneText});
     DescribeOption(&partition_kinds, {.name = "partition-kinds",
                                       .takes = "A,B,C",
-                                      .help = "Kinds to choose from (Maelstrom's four and one-way)",
+                                      .help = "Partition kinds (Maelstrom's four and one-way)",
                                       .page = HelpPage::kFaults,
                                       .choices = PartitionKindChoices});
     DescribeOption(&restart_files, {.name = "restart-files",
                                     .takes = "NAME",
-                                    .help = "Files that a killed node finds again: kept, wiped or either",
+                                    .help = "Files after a kill: kept, wiped or either",
                                     .page = HelpPage::kFaults,
                                     .choices = "either kept wiped"});
     DescribeOption(&crash_at, {.name = "crash-at",
                                .takes = "NAME",
-                               .help = "Where kill and power strike: between two steps, or at a call",
+                               .help = "Crash between steps, or at a system call",
                                .page = HelpPage::kFaults,
                                .choices = "call step"});
     DescribeOption(&disk_faults, {.name = "disk-faults",
                                   .takes = "A,B,C",
-                                  .help = "Kinds of disk faults to choose from (all)",
+                                  .help = "Kinds of disk faults to inject (all)",
                                   .page = HelpPage::kFaults,
                                   .choices = DiskFaultChoices});
   }
@@ -115,36 +115,36 @@ struct TransactionOptions : TxnLoad {
   TransactionOptions() {
     DescribeOption(&key_count, {.name = "key-count",
                                 .takes = "N",
-                                .help = "Keys in use at a time; by default 10, or 3 if uniform",
+                                .help = "Active keys (default: 10, or 3 if uniform)",
                                 .page = HelpPage::kWorkloads,
                                 .min = 1,
                                 .max = 1'000'000});
     DescribeOption(&key_dist, {.name = "key-dist",
                                .takes = "NAME",
-                               .help = "How keys are chosen: exponential or uniform",
+                               .help = "Key distribution: exponential or uniform",
                                .page = HelpPage::kWorkloads,
                                .choices = "exponential uniform"});
     DescribeOption(&key_dist_base, {.name = "key-dist-base",
                                     .takes = "N",
-                                    .help = "If exponential: odds of a key against the one before",
+                                    .help = "Base of the exponential key distribution",
                                     .page = HelpPage::kWorkloads,
                                     .min = 2,
                                     .max = kBillion});
     DescribeOption(&max_length, {.name = "max-txn-length",
                                  .takes = "N",
-                                 .help = "Most micro-operations in a transaction",
+                                 .help = "Maximum micro-operations per transaction",
                                  .page = HelpPage::kWorkloads,
                                  .min = 1,
                                  .max = 10'000});
     DescribeOption(&max_writes_per_key, {.name = "max-writes-per-key",
                                          .takes = "N",
-                                         .help = "Writes to a key before a new key replaces it",
+                                         .help = "Writes per key before it is retired",
                                          .page = HelpPage::kWorkloads,
                                          .min = 1,
                                          .max = kBillion});
     DescribeOption(&writes_dist, {.name = "writes-dist",
                                   .takes = "NAME",
-                                  .help = "Writes to a key: constant, or drawn by zipf",
+                                  .help = "Writes per key: constant or zipf",
                                   .page = HelpPage::kWorkloads,
                                   .choices = "constant zipf"});
   }
@@ -165,7 +165,7 @@ struct ProgramOptions : Program {
   ProgramOptions() {
     DescribeOption(&bin, {.name = "bin",
                           .takes = "PROGRAM",
-                          .help = "Program that each node runs: a path, or a name on PATH"});
+                          .help = "Node program: a path, or a name on PATH"});
     // What is typed is in run_options.h.
     DescribeOption(&env, {.name = "env", .form = ListForm::kRepeated, .typed = false});
   }
@@ -175,30 +175,30 @@ struct LimitOptions : NodeLimits {
   LimitOptions() {
     DescribeOption(&cpus, {.name = "cpus",
                            .takes = "N",
-                           .help = "Processors that each node sees, 1 to 64",
+                           .help = "CPUs that each node sees, 1 to 64",
                            .page = HelpPage::kLimits,
                            .min = 1,
                            .max = kMostCpus});
     DescribeOption(&max_threads, {.name = "max-threads",
                                   .takes = "N",
-                                  .help = "Threads and processes of each node",
+                                  .help = "Maximum threads and processes per node",
                                   .page = HelpPage::kLimits,
                                   .min = 1,
                                   .max = 1u << 22});  // process ids that Linux has
     DescribeOption(&memory_bytes, {.name = "max-memory",
                                    .takes = "MIB",
-                                   .help = "Writable memory of each process; 0 means no limit",
+                                   .help = "Writable memory per process; 0: no limit",
                                    .page = HelpPage::kLimits,
                                    .max = 1u << 24});
     DescribeOption(&output_bytes, {.name = "max-output",
                                    .takes = "MIB",
-                                   .help = "Output of one step, to stdout and to stderr",
+                                   .help = "Limit on stdout and stderr per step",
                                    .page = HelpPage::kLimits,
                                    .min = 1,
                                    .max = 1u << 20});
     DescribeOption(&file_bytes, {.name = "max-files",
                                  .takes = "MIB",
-                                 .help = "Disk space of each node",
+                                 .help = "Disk space per node",
                                  .page = HelpPage::kLimits,
                                  .min = 1,
                                  .max = 1u << 20});
@@ -243,32 +243,32 @@ struct RunConfig {
 
   std::optional<Date> date = Option(&date, {}, {.name = "date",
                                                 .takes = "DATE",
-                                                .help = "Start of the clocks in UTC, or now (default: 2030-01-01)",
+                                                .help = "UTC start date, or now (default: 2030-01-01)",
                                                 .page = HelpPage::kLimits});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
-                                            .help = "maelstrom: give the verdicts that Maelstrom gives",
+                                            .help = "maelstrom: match Maelstrom's verdicts",
                                             .choices = "maelstrom"});
   Duration time_limit = Option(&time_limit, Seconds(60), {.name = "time-limit",
                                                           .takes = "SECONDS",
-                                                          .help = "Virtual time of the main phase"});
+                                                          .help = "Length of the main phase, in virtual time"});
   Ratio rate = Option(&rate, {5, 1}, {.name = "rate",
                                       .takes = "HZ",
-                                      .help = "Operations per second, of all clients together",
+                                      .help = "Total operations per second",
                                       .max = 1'000'000});
   Duration rpc_timeout = Option(&rpc_timeout, Duration(),
                                 {.name = "rpc-timeout",
                                  .takes = "SECONDS",
-                                 .help = "Time that clients wait for a reply; 0 means the workload's own"});
+                                 .help = "Client timeout; 0: the workload's default"});
   Duration init_timeout = Option(&init_timeout, Seconds(10),
                                  {.name = "init-timeout",
                                   .takes = "SECONDS",
-                                  .help = "Time in which each node must answer init",
+                                  .help = "Timeout for a node's reply to init",
                                   .page = HelpPage::kLimits});
   std::optional<Duration> setup_timeout =
       Option(&setup_timeout, {}, {.name = "setup-timeout",
                                   .takes = "SECONDS",
-                                  .help = "Time for containers to report setup-complete; else 10 or 300",
+                                  .help = "Timeout for setup-complete (default: 10 or 300)",
                                   .page = HelpPage::kLimits});
   std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file; not recorded
   OptionsOfWorkloads of_workloads;
@@ -286,34 +286,34 @@ struct RunConfig {
                                                                  .choices = "exclusion fencing"});
   std::string queue_order = Option(&queue_order, "fifo", {.name = "queue-order",
                                                           .takes = "NAME",
-                                                          .help = "Order that a queue promises: fifo or any",
+                                                          .help = "Order that a queue guarantees: fifo or any",
                                                           .page = HelpPage::kWorkloads,
                                                           .choices = "fifo any"});
   // "", "total", or a fraction as it was written.
   std::string availability = Option(&availability, "",
                                     {.name = "availability",
                                      .takes = "FRACTION",
-                                     .help = "Fraction of operations that must succeed: total, or 0 to 1",
+                                     .help = "Required success rate: total, or 0 to 1",
                                      .check = CheckAvailabilityText});
 
   NetworkOptions network;
   uint64_t seq_kv_staleness = Option(&seq_kv_staleness, 32,
                                      {.name = "seq-kv-staleness",
                                       .takes = "N",
-                                      .help = "Latest states that the service seq-kv answers from",
+                                      .help = "Recent states that seq-kv may read from",
                                       .page = HelpPage::kFaults,
                                       .min = 1,
                                       .max = kBillion});
   uint64_t lww_kv_replicas = Option(&lww_kv_replicas, 2, {.name = "lww-kv-replicas",
                                                           .takes = "N",
-                                                          .help = "Replicas of the service lww-kv",
+                                                          .help = "Number of lww-kv replicas",
                                                           .page = HelpPage::kFaults,
                                                           .min = 1,
                                                           .max = 1000});
   FaultOptions nemesis;
   std::string disk = Option(&disk, "ext4", {.name = "disk",
                                             .takes = "NAME",
-                                            .help = "What a power failure may take: ext4, ordered or posix",
+                                            .help = "Power-loss model: ext4, ordered or posix",
                                             .page = HelpPage::kFaults,
                                             .choices = "ext4 ordered posix"});
   std::vector<Fault> faults;  // what the nemesis does: FaultsOf the rest, or less
@@ -323,33 +323,33 @@ struct RunConfig {
   Duration service_time = Option(&service_time, Microseconds(50),
                                  {.name = "service-time",
                                   .takes = "MS",
-                                  .help = "Time that a node needs for each line it reads"});
+                                  .help = "Processing time per input line"});
   std::string thread_schedule = Option(&thread_schedule, "fifo",
                                        {.name = "thread-schedule",
                                         .takes = "NAME",
-                                        .help = "fifo; random, pct or late explore thread interleavings",
+                                        .help = "Scheduler: fifo, random, pct or late",
                                         .choices = "fifo late pct random"});
   Duration late = Option(&late, kUsualLate, {.name = "late",
                                              .takes = "MS",
-                                             .help = "Longest pause of a thread, with --thread-schedule late",
+                                             .help = "Longest pause for --thread-schedule late",
                                              .page = HelpPage::kFaults});
   bool has_aimed_pauses = false;  // only overrides make long pauses (tools/search/aim.h)
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,
                                  {.name = "max-messages",
                                   .takes = "N",
-                                  .help = "End the run as unknown after this many messages",
+                                  .help = "End as unknown after this many messages",
                                   .page = HelpPage::kLimits,
                                   .min = 1,
                                   .max = 1000 * kBillion});
   Duration step_wall_limit = Option(&step_wall_limit, Seconds(10),
                                     {.name = "step-wall-limit",
                                      .takes = "SECONDS",
-                                     .help = "Give up on a node that computes for this much real time",
+                                     .help = "Real-time limit on one step of a node",
                                      .page = HelpPage::kLimits});
   LimitOptions limits;
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",
-                                                      .help = "Let nodes use the network; such a run is leaky",
+                                                      .help = "Allow real network access (nondeterministic)",
                                                       .page = HelpPage::kLimits});
   uint64_t max_line_bytes = Option(&max_line_bytes, 16u << 20, {.name = "max-line",
                                                                 .takes = "MIB",

@@ -34,18 +34,18 @@ bool IsNodeName(std::string_view name) {
 absl::Status CheckNodes(const RunConfig& run) {
   const size_t count = ServerNames(run.nodes).size();
   if (count == 0 || count > kMostNodes) {
-    return absl::InvalidArgumentError(Concat("A run has from 1 to ", kMostNodes, " nodes, not ", count, "."));
+    return absl::InvalidArgumentError(Concat("A run needs 1 to ", kMostNodes, " nodes, not ", count, "."));
   }
   std::set<std::string> seen;
   for (const std::string& name : NodeNames(run.nodes)) {
     if (!IsNodeName(name)) {
       return absl::InvalidArgumentError(
           Concat("'", EscapeForTerminal(name),
-                 "' cannot be a node's name: use up to 64 letters, digits, '.', '_' and '-', "
-                 "and no name of a client (c1) or a service (lin-kv)."));
+                 "' is not a valid node name: use up to 64 letters, digits, '.', '_' and '-', and avoid the name of a "
+                 "client (c1) or a service (lin-kv)."));
     }
     if (!seen.insert(name).second) {
-      return absl::InvalidArgumentError(Concat("Two nodes are called ", name, "; give each its own name."));
+      return absl::InvalidArgumentError(Concat("Two nodes are named ", name, "; give each its own name."));
     }
   }
   return absl::OkStatus();
@@ -53,7 +53,7 @@ absl::Status CheckNodes(const RunConfig& run) {
 
 absl::Status CheckClients(const RunConfig& run) {
   if (run.concurrency > 0 && run.concurrency <= kMaxClients) return absl::OkStatus();
-  return absl::InvalidArgumentError(Concat("--concurrency: a run has from 1 to ", kMaxClients, " clients."));
+  return absl::InvalidArgumentError(Concat("--concurrency: a run needs 1 to ", kMaxClients, " clients."));
 }
 
 // Rejects strings that the kernel would truncate, or read as another environment variable.
@@ -83,9 +83,9 @@ absl::Status CheckTimes(const RunConfig& run) {
       std::any_of(run.overrides.begin(), run.overrides.end(), is_slow)) {
     return absl::InvalidArgumentError("A fault or the delay of a message is more than a year away.");
   }
-  if (run.late > kYear) return absl::InvalidArgumentError("--late: the longest is a year.");
+  if (run.late > kYear) return absl::InvalidArgumentError("--late: the maximum is one year.");
   if (run.nemesis.interval.value_or(kShortestInterval) >= kShortestInterval) return absl::OkStatus();
-  return absl::InvalidArgumentError("--nemesis-interval: the shortest is 1ms.");
+  return absl::InvalidArgumentError("--nemesis-interval: the minimum is 1ms.");
 }
 
 absl::Status CheckPrograms(const RunConfig& run) {
@@ -95,7 +95,7 @@ absl::Status CheckPrograms(const RunConfig& run) {
   const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.is_client(); };
   const bool names_node = std::any_of(run.nodes.begin(), run.nodes.end(), has_own);
   const std::string which = names_node ? Concat("Which program does ", node->name, " run") : "Which program";
-  return absl::InvalidArgumentError(Concat(which, "? Name the program of a node with --bin PATH."));
+  return absl::InvalidArgumentError(Concat(which, "? Give the node's program with --bin PATH."));
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ absl::Status CheckRun(const RunConfig& run) {
   }
   const bool is_alone = run.nodes.size() == 1 && !run.nodes[0].container.has_value() && run.faults.empty();
   if (LoneTestOf(run) != nullptr && (!is_alone || run.workload != kCommandsWorkload)) {
-    return absl::InvalidArgumentError("A command runs alone, without faults, in the workload commands.");
+    return absl::InvalidArgumentError("A command must run alone, without faults, in the `commands` workload.");
   }
   return absl::OkStatus();
 }

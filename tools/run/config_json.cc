@@ -12,7 +12,7 @@ namespace gyre {
 namespace {
 
 absl::Status WrongConfig(std::string_view why) {
-  return absl::InvalidArgumentError(Concat("the config of run.json ", why));
+  return absl::InvalidArgumentError(Concat("the config in run.json ", why));
 }
 
 using FieldNames = std::vector<std::string_view>;
@@ -28,7 +28,9 @@ absl::Status ReadMembers(const Json& json, const std::vector<OptionEntry>& entri
     const auto is_this = [&name = name](const OptionEntry& entry) { return name == entry.spec.name; };
     const bool known = std::find(others.begin(), others.end(), name) != others.end() ||
                        std::any_of(entries.begin(), entries.end(), is_this);
-    if (!known) return WrongConfig(Concat("has '", EscapeForTerminal(name), "', which this gyre does not know"));
+    if (!known) {
+      return WrongConfig(Concat("has '", EscapeForTerminal(name), "', which this version of gyre does not support"));
+    }
   }
   // A missing option keeps its default, so a new option does not make old records unreadable.
   for (const OptionEntry& entry : entries) {
@@ -37,10 +39,10 @@ absl::Status ReadMembers(const Json& json, const std::vector<OptionEntry>& entri
     // The empty text is how "not given" is recorded.
     if (value == nullptr || (value->is_string() && value->AsString().empty())) continue;
     if (value->is_array() != entry.show().is_array()) {
-      return WrongConfig(Concat("has a wrong '", name, "': it is ", value->is_array() ? "a" : "not a", " list"));
+      return WrongConfig(Concat("has an invalid '", name, "': it is ", value->is_array() ? "a" : "not a", " list"));
     }
     if (absl::Status status = entry.read(TextsOf(*value)); !status.ok()) {
-      return WrongConfig(Concat("has a wrong '", name, "': ", status.message()));
+      return WrongConfig(Concat("has an invalid '", name, "': ", status.message()));
     }
   }
   return absl::OkStatus();
@@ -54,7 +56,7 @@ absl::StatusOr<std::vector<Fault>> FaultsFromJson(const Json& json, const std::v
     absl::StatusOr<Fault> fault = FaultFromJson(each, nodes);
     if (!fault.ok()) return fault.status();
     if (!faults.empty() && fault->at < faults.back().at) {
-      return absl::InvalidArgumentError("the faults are not in the order of their times");
+      return absl::InvalidArgumentError("the faults are not sorted by time");
     }
     faults.push_back(*std::move(fault));
   }
@@ -137,7 +139,7 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   ReadInputs(json, &config);
   if (const absl::Status nodes = ReadNodes(json, &config); !nodes.ok()) return WrongConfig(ToStd(nodes.message()));
   absl::StatusOr<std::vector<Decision>> decisions = OverridesFromJson(list("overrides"));
-  if (!decisions.ok()) return WrongConfig(Concat("has a wrong override: ", decisions.status().message()));
+  if (!decisions.ok()) return WrongConfig(Concat("has an invalid override: ", decisions.status().message()));
   config.overrides = *std::move(decisions);
   absl::StatusOr<std::vector<Fault>> plan = FaultsFromJson(list("faults"), NodeNames(config.nodes));
   if (!plan.ok()) return WrongConfig(ToStd(plan.status().message()));

@@ -80,7 +80,7 @@ Json ToJson(const ContainerNetwork& network) {
 class Reader {
  public:
   explicit Reader(const Json& json) : json_(json) {
-    if (!json.is_object()) wrong_ = "is no object";
+    if (!json.is_object()) wrong_ = "is not an object";
   }
 
   void Read(const char* name, std::string* value) {
@@ -137,7 +137,7 @@ class Reader {
     return nullptr;
   }
   void Blame(const char* name) {
-    if (wrong_.empty()) wrong_ = Concat("has a wrong '", name, "'");
+    if (wrong_.empty()) wrong_ = Concat("has an invalid '", name, "'");
   }
   const std::string& wrong() const { return wrong_; }
 

@@ -71,8 +71,8 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
     if (!image.ok()) return image.status();
     if (image->digest != node.container->digest) {
       return absl::FailedPreconditionError(absl::StrCat(
-          "The image ", node.container->image, " is another one now. The run had ", node.container->digest,
-          ": add its archive by `gyre images add FILE`."));
+          "The image ", node.container->image, " has changed. The run used ", node.container->digest,
+          ": add its archive with `gyre images add FILE`."));
     }
     node.container->root = image->root;
   }

@@ -37,7 +37,7 @@ absl::Status ReadOption(const OptionSpec& /*spec*/, const Texts& texts, Date* va
     return absl::OkStatus();
   }
   return absl::InvalidArgumentError(
-      Concat("'", typed, "' is not a date from 1970 to 2199, such as 2031-05-17, 2031-05-17T09:30 or now"));
+      Concat("'", typed, "' is not a valid date. Use YYYY-MM-DD, YYYY-MM-DDTHH:MM or now, between 1970 and 2199"));
 }
 
 Json ShowOption(const OptionSpec& /*spec*/, const Date& value) {

@@ -55,7 +55,7 @@ absl::StatusOr<Environment> WithGiven(std::map<std::string, std::string> variabl
     }
     if (equals == std::string::npos && std::getenv(name.c_str()) == nullptr) {
       return absl::InvalidArgumentError(
-          Concat("--env: ", EscapeForTerminal(name), " is not set here; write --env NAME=VALUE."));
+          Concat("--env: ", EscapeForTerminal(name), " is not set in your environment; use --env NAME=VALUE."));
     }
     variables[name] = equals == std::string::npos ? CallersVariable(name.c_str()) : each.substr(equals + 1);
   }

@@ -69,7 +69,8 @@ absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
   if (options->client.size() > 1) {
-    return absl::InvalidArgumentError("--client takes one test for a compose file; let a script start several.");
+    return absl::InvalidArgumentError(
+        "--client takes only one test with --compose; to run several, start them from a script.");
   }
   const std::string& typed = options->client[0];
   run.typed.clients = options->client;
@@ -83,7 +84,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
   if (!command.ok()) return command.status();
   if (command->nodes.size() > 1) {
-    return absl::InvalidArgumentError("--client: the test runs in one place; name one service.");
+    return absl::InvalidArgumentError("--client: the test can run in only one service.");
   }
   const OwnTest test{command->variables, command->words};
   if (NodeConfig* service = FindNode(run.nodes, command->nodes[0])) {

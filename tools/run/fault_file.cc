@@ -44,7 +44,7 @@ absl::Status ReadTime(std::string_view name, Json* time) {
   const absl::StatusOr<Duration> duration = ParseDuration(text, Nanoseconds(1));
   if (!has_unit || !duration.ok()) {
     return absl::InvalidArgumentError(
-        Concat("\"", name, "\": ", time->Dump(), " is no time such as \"2s\" or \"250ms\""));
+        Concat("\"", name, "\": ", time->Dump(), " is not a valid time; use a value such as \"2s\" or \"250ms\""));
   }
   *time = Json(is_negative ? -duration->ns() : duration->ns());
   return absl::OkStatus();
@@ -80,14 +80,14 @@ std::vector<const NemesisAct*> Acts() {
 // "the nearest is "files", of "start""; empty: no member of any fault has such a name.
 std::string WhatWasMeant(const NemesisAct& act, std::string_view name) {
   if (const std::vector<std::string> own = NearestNames(name, MembersOf(act)); !own.empty()) {
-    return Concat("the nearest is \"", own[0], "\"");
+    return Concat("the closest match is \"", own[0], "\"");
   }
   for (const bool exactly : {true, false}) {
     for (const NemesisAct* other : Acts()) {
       const std::vector<std::string> near = NearestNames(name, MembersOf(*other));
       if (near.empty() || (exactly && near[0] != name)) continue;
       return exactly ? Concat("it belongs to \"", other->f, "\"")
-                     : Concat("the nearest is \"", near[0], "\", of \"", other->f, "\"");
+                     : Concat("the closest match is \"", near[0], "\", of \"", other->f, "\"");
     }
   }
   return "";
@@ -111,14 +111,14 @@ absl::Status CheckMembers(const Json& fault) {
     for (const NemesisAct* each : Acts()) names.emplace_back(each->f);
     const std::vector<std::string> near = NearestNames(f->AsString(), names);
     if (near.empty()) return absl::OkStatus();
-    return absl::InvalidArgumentError(Concat("there is no fault ", f->Dump(), "; the nearest is \"", near[0], "\""));
+    return absl::InvalidArgumentError(Concat("unknown fault ", f->Dump(), "; the closest match is \"", near[0], "\""));
   }
   const std::vector<std::string> known = MembersOf(*act);
   for (const auto& [name, value] : fault.AsObject()) {
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
     const std::string meant = WhatWasMeant(*act, name);
     if (IsRemark(value, !meant.empty())) continue;
-    return absl::InvalidArgumentError(Concat("\"", act->f, "\" has no member ", Json(name).Dump(), "; ",
+    return absl::InvalidArgumentError(Concat("\"", act->f, "\" has no field ", Json(name).Dump(), "; ",
                                              meant.empty() ? Concat("expected ", act->example) : meant));
   }
   return absl::OkStatus();
@@ -135,17 +135,21 @@ absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<st
 
 }  // namespace
 
-absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, const std::vector<std::string>& nodes) {
+absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::string_view file,
+                                               const std::vector<std::string>& nodes) {
   std::vector<Fault> plan;
   for (JsonValues values(text); values.More();) {
     absl::StatusOr<Fault> fault = ParseFault(values.Take(), nodes);
-    if (!fault.ok()) return absl::InvalidArgumentError(Concat("line ", values.line(), ": ", fault.status().message()));
+    if (!fault.ok()) {
+      return absl::InvalidArgumentError(Concat(file, ":", values.line(), ": ", fault.status().message()));
+    }
     plan.push_back(*std::move(fault));
   }
   plan = Merged({}, plan);
   if (!plan.empty() && plan.back().at > Duration() && plan.back().at.ns() < kLeastPlanNs) {
-    return absl::InvalidArgumentError(Concat("all faults are in the first ", plan.back().at.ns(),
-                                             " ns, as whole numbers count nanoseconds; write \"2s\" for 2 seconds"));
+    return absl::InvalidArgumentError(Concat(file, ": all faults are in the first ", plan.back().at.ns(),
+                                             " ns, because plain integers are nanoseconds; "
+                                             "write \"2s\" for 2 seconds"));
   }
   return plan;
 }

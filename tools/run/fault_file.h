@@ -13,7 +13,8 @@ namespace gyre {
 
 // The faults, which may be in any order of time, by time. A time is a whole number of nanoseconds or has a unit: "2s",
 // "250ms". Refused are members that are misspelt or of another fault, and numbers that must have been meant in another
-// unit. Errors are clauses that begin with the line's number.
-absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, const std::vector<std::string>& nodes);
+// unit. Errors begin with "FILE:LINE: ", or with "FILE: " if they are about the whole file.
+absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::string_view file,
+                                               const std::vector<std::string>& nodes);
 
 }  // namespace gyre

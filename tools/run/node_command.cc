@@ -55,14 +55,14 @@ absl::StatusOr<NodeCommand> ParseNodeCommand(std::string_view option, const std:
   NodeCommand command;
   command.nodes = absl::StrSplit(text.substr(0, equals), ',');
   if (!SplitWords(std::string_view(text).substr(std::min(equals + 1, text.size())), &command.words)) {
-    return absl::InvalidArgumentError(Concat(option, ": a quote does not close in ", EscapeForTerminal(text), "."));
+    return absl::InvalidArgumentError(Concat(option, ": unterminated quote in ", EscapeForTerminal(text), "."));
   }
   const auto program = std::find_if_not(command.words.begin(), command.words.end(), IsVariable);
   command.variables.assign(command.words.begin(), program);
   command.words.erase(command.words.begin(), program);
   if (!command.words.empty() && !command.words[0].empty()) return command;
   return absl::InvalidArgumentError(Concat(option, ": '", EscapeForTerminal(text),
-                                           "' names no program; write for instance 'n3=./server --verbose'."));
+                                           "' names no program; write, for example, 'n3=./server --verbose'."));
 }
 
 std::string ShowNodeCommand(const std::vector<std::string>& nodes, const Program& program, const Environment& usual) {

@@ -19,7 +19,7 @@ std::string StringIn(const Json& json, const char* name) {
 bool IsTrueIn(const Json& json, const char* name) { return json.Find(name) != nullptr && *json.Find(name) == true; }
 
 absl::Status WrongField(std::string_view field, std::string_view why) {
-  return absl::InvalidArgumentError(Concat("has a wrong '", field, "': ", why));
+  return absl::InvalidArgumentError(Concat("has an invalid '", field, "': ", why));
 }
 
 // `env` is left out if it equals the environment of --bin, unless the node is a container.
@@ -66,7 +66,8 @@ absl::Status ReadHostProgram(const char* field, const Json& json, const RunConfi
   if (!status.ok()) return status;
   for (const auto& [name, value] : json.AsObject()) {
     if (name == "bin" || name == "env" || name == "args" || name == "interpreter") continue;
-    return absl::InvalidArgumentError(Concat("has '", EscapeForTerminal(name), "', which this gyre does not know"));
+    return absl::InvalidArgumentError(Concat("has '", EscapeForTerminal(name),
+                                             "', which this version of gyre does not support"));
   }
   return status;
 }
@@ -86,7 +87,7 @@ absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig*
   absl::StatusOr<Container> container = ContainerFromJson(json);
   if (!container.ok()) {
     return absl::InvalidArgumentError(
-        Concat("is wrong: the container ", EscapeForTerminal(name), " ", container.status().message()));
+        Concat("is invalid: the container ", EscapeForTerminal(name), " ", container.status().message()));
   }
   NodeConfig* node = FindNode(config->nodes, name);
   if (node == nullptr) {  // earlier releases kept the containers that the shrinker had removed

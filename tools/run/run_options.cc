@@ -72,7 +72,7 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
     run.nodes = ServersNamed(names);
     if (const std::string& only = names[0]; names.size() == 1 && ParseWhole(only, 1, kMostNodes).ok()) {
       words->notes.push_back(
-          Concat("There is one node, called ", only, ". For a number of nodes: --node-count ", only));
+          Concat("There is one node, called ", only, ". To set the number of nodes, use --node-count ", only));
     }
   }
   return absl::OkStatus();
@@ -87,18 +87,15 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
     const std::string first = options->faults.substr(0, options->faults.find(','));
     const bool is_nemesis = std::any_of(Nemeses().begin(), Nemeses().end(),
                                         [&](const Nemesis& nemesis) { return first == nemesis.name; });
-    const std::string hint = Concat("; for faults by chance: --nemesis ", EscapeForTerminal(options->faults));
+    const std::string hint = Concat("; for random faults, use --nemesis ", EscapeForTerminal(options->faults));
     return absl::Status(text.status().code(), Concat("--faults: ", text.status().message(), is_nemesis ? hint : ""));
   }
-  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, NodeNames(run.nodes));
-  if (!faults.ok()) {
-    return absl::InvalidArgumentError(Concat("--faults: ", EscapeForTerminal(options->faults), ", ",
-                                             EscapeForTerminal(ToStd(faults.status().message())), "."));
-  }
+  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, options->faults, NodeNames(run.nodes));
+  if (!faults.ok()) return absl::InvalidArgumentError(Concat(EscapeForTerminal(ToStd(faults.status().message())), "."));
   if (faults->empty()) words->notes.push_back("--faults has no effect: the file has no faults.");
   if (!faults->empty() && faults->back().at >= run.time_limit) {
-    words->notes.push_back(Concat("--faults: those from ", ToString(run.time_limit),
-                                  " on do not happen, as the main phase ends then (--time-limit)."));
+    words->notes.push_back(Concat("--faults: faults at or after ", ToString(run.time_limit),
+                                  " are not injected, because the main phase ends then (--time-limit)."));
   }
   run.faults = run.faults_by_hand = *std::move(faults);
   run.faults_file = options->faults;
@@ -118,9 +115,10 @@ absl::Status ResolveFiles(RunOptions* options) {
     if (!path.has_filename()) path = path.parent_path();
     // The store is there, which changes with each run.
     if ((fs::current_path(ignored) / "").string().starts_with((path / "").string())) {
-      return wrong("holds all of this directory; name the files and folders in it that nodes need");
+      return wrong("contains the whole current directory; list only the files and directories that nodes need");
     }
-    if (!names.insert(path.filename()).second) return wrong("has the name of another one; name their folders instead");
+    if (!names.insert(path.filename()).second) return wrong(
+        "has the same name as another file; list their directories instead");
     options->config.files.push_back(path);
   }
   return absl::OkStatus();
@@ -196,7 +194,7 @@ void NoteOptionsOfOtherWorkloads(const RunConfig& run, OtherWords* words) {
   for (const std::string& name : words->given) {
     const std::vector<std::string> workloads = WorkloadsWithOption(name);
     if (workloads.empty() || std::find(workloads.begin(), workloads.end(), run.workload) != workloads.end()) continue;
-    words->notes.push_back(Concat("--", name, " has no effect: it belongs to the workload",
+    words->notes.push_back(Concat("--", name, " has no effect: it applies only to the workload",
                                   workloads.size() == 1 ? " " : "s ", absl::StrJoin(workloads, ", "), "."));
   }
 }
@@ -207,20 +205,20 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
     return std::find(nemesis.faults.begin(), nemesis.faults.end(), name) != nemesis.faults.end();
   };
   if (!nemesis.partition_kinds.empty() && !asked_for("partition")) {
-    words->notes.push_back("--partition-kinds has no effect: it belongs to --nemesis partition.");
+    words->notes.push_back("--partition-kinds has no effect: it needs --nemesis partition.");
   }
   for (const std::string& name : nemesis.faults) {
     if (!StruckBy(name, run).empty()) continue;
-    words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service holds tests or is spared by a "
-                                  "label; name one with --fault-targets."));
+    words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service contains tests or is excluded by a "
+                                  "label; choose a service with --fault-targets."));
   }
   const std::vector<std::string> parted = StruckBy("partition", run);
   const size_t count = parted.size();
   if (asked_for("partition") && count == 1) {
     words->notes.push_back(
-        ServerNames(run.nodes).size() == 1 ? "--nemesis partition has no effect: a single node cannot be cut off."
-                              : Concat("--nemesis partition has no effect: faults strike only ", parted[0],
-                                       "; to cut it off from a client, name both with --fault-targets."));
+        ServerNames(run.nodes).size() == 1 ? "--nemesis partition has no effect: a single node cannot be partitioned."
+                              : Concat("--nemesis partition has no effect: faults target only ", parted[0],
+                                       "; to partition it from a client, name both with --fault-targets."));
   }
   for (const std::string& name : nemesis.partition_kinds) {
     const PartitionKind& kind = *FindPartitionKind(name);
@@ -231,22 +229,22 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   const auto aims = [](const std::string& name) { return name != "partition"; };
   if (run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
       std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
-    words->notes.push_back("--fault-targets has no effect: it belongs to --nemesis with other faults than partition.");
+    words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
   }
   if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for("kill")) {
-    words->notes.push_back("--restart-files has no effect: it belongs to --nemesis kill.");
+    words->notes.push_back("--restart-files has no effect: it needs --nemesis kill.");
   }
   if (nemesis.crash_at != NemesisOptions().crash_at && !asked_for("kill") && !asked_for("power")) {
-    words->notes.push_back("--crash-at has no effect: it belongs to --nemesis kill and --nemesis power.");
+    words->notes.push_back("--crash-at has no effect: it needs --nemesis kill or --nemesis power.");
   }
   if (!nemesis.disk_faults.empty() && !asked_for("disk")) {
-    words->notes.push_back("--disk-faults has no effect: it belongs to --nemesis disk.");
+    words->notes.push_back("--disk-faults has no effect: it needs --nemesis disk.");
   }
   if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
-    words->notes.push_back("--late has no effect: it belongs to --thread-schedule late.");
+    words->notes.push_back("--late has no effect: it needs --thread-schedule late.");
   }
   if (run.disk != RunConfig().disk && !asked_for("power")) {
-    words->notes.push_back("--disk has no effect: it belongs to --nemesis power.");
+    words->notes.push_back("--disk has no effect: it needs --nemesis power.");
   }
 }
 
@@ -319,14 +317,14 @@ absl::StatusOr<std::string> ResolveBin(const std::string& bin, std::string_view 
   const bool found = absl::IsPermissionDenied(path.status());
   return absl::Status(path.status().code(),
                       Concat(option, ": ", EscapeForTerminal(ToStd(path.status().message())),
-                             found ? "." : "; name the program of a node by its path, or by its name on PATH."));
+                             found ? "." : "; give the program's path, or a name on PATH."));
 }
 
 absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::string& store) {
   RunConfig& run = options->config;
   if (!words->positional.empty()) {
     return absl::InvalidArgumentError(Concat("Unexpected '", EscapeForTerminal(words->positional[0]),
-                                             "': arguments of the program go after --, at the end."));
+                                             "': the program's arguments go after --, at the end."));
   }
   run.program.args = words->program_arguments;
   // In one order, so that equal runs have equal records.
@@ -339,7 +337,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
   if (!nodes.ok()) return nodes;
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
-    return absl::InvalidArgumentError("--adapter and --images belong to --compose FILE.");
+    return absl::InvalidArgumentError("--adapter and --images need --compose FILE.");
   }
   const uint64_t clients = ClientsOf(options->concurrency, CountedNodes(run));
   run.concurrency = static_cast<uint32_t>(std::min<uint64_t>(clients, UINT32_MAX));

@@ -18,7 +18,8 @@ absl::Status CheckConcurrencyText(const std::string& text);
 
 // Options of Maelstrom that mean nothing here. Its scripts may use them.
 struct MaelstromOptions {
-  static constexpr char kNoMachines[] = "gyre runs all nodes on this machine and logs in nowhere; leave it out";
+  static constexpr char kNoMachines[] = "gyre runs all nodes on this machine and never logs in to "
+                                        "another; remove this option";
 
   Refused leave_db_running =
       Option(&leave_db_running, {}, {.name = "leave-db-running",
@@ -40,39 +41,39 @@ struct RunOptions {
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",
                             .takes = "[NAMES=]COMMAND",
-                            .help = "Program that asks a container for the workload's clients (repeatable)",
+                            .help = "Program that forwards requests to a container (repeatable)",
                             .form = ListForm::kRepeated});
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
-                                                        .help = "Number of clients: 10, or 4n for four per node",
+                                                        .help = "Clients: 10, or 4n for four per node",
                                                         .check = CheckConcurrencyText});
   std::vector<std::string> client =
       Option(&client, {}, {.name = "client",
                            .takes = "[NAME=]COMMAND",
-                           .help = "Run a program in the cluster as a client; with --compose, your test",
+                           .help = "Run your own client or test in the cluster",
                            .form = ListForm::kRepeated});
   std::vector<std::string> compose =
       Option(&compose, {}, {.name = "compose",
                             .takes = "FILE",
-                            .help = "Run the containers of a compose file (repeatable, as with docker compose -f)",
+                            .help = "Compose file to run (repeatable)",
                             .form = ListForm::kRepeated});
   std::vector<std::string> env = Option(&env, {}, {.name = "env",
                                                    .takes = "K[=V]",
-                                                   .help = "Set a variable of the nodes, or copy yours (repeatable)",
+                                                   .help = "Set or pass an environment variable (repeatable)",
                                                    .form = ListForm::kRepeated});
   std::string faults = Option(&faults, "", {.name = "faults",
                                             .takes = "FILE",
-                                            .help = "File with faults to inject, one JSON object per line"});
+                                            .help = "Faults to inject, one JSON object per line"});
   std::vector<std::string> files =
       Option(&files, {}, {.name = "files",
                           .takes = "A,B",
-                          .help = "Files and folders to copy into the working directory of each node"});
+                          .help = "Files to copy to each node's working directory"});
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
-                                                         .help = "Archives of images (docker save) for --compose"});
+                                                         .help = "Image archives (docker save) for --compose"});
   std::vector<std::string> node = Option(&node, {}, {.name = "node",
                                                      .takes = "NAME[=COMMAND]",
-                                                     .help = "Name a node, or say what it runs (repeatable)",
+                                                     .help = "Name a node or set its program (repeatable)",
                                                      .letter = 'n',
                                                      .form = ListForm::kRepeated});
   std::optional<uint64_t> node_count = Option(&node_count, {}, {.name = "node-count",
@@ -82,10 +83,10 @@ struct RunOptions {
                                                                 .max = kMostNodes});
   std::vector<std::string> nodes = Option(&nodes, {}, {.name = "nodes",
                                                        .takes = "A,B,C",
-                                                       .help = "Names of the nodes; by default n1 to n5"});
+                                                       .help = "Node names (default: n1 to n5)"});
   std::string nodes_file = Option(&nodes_file, "", {.name = "nodes-file",
                                                     .takes = "FILE",
-                                                    .help = "File with the names of the nodes, one per line"});
+                                                    .help = "File with node names, one per line"});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;

@@ -17,7 +17,7 @@ absl::Status ReadOption(const OptionSpec&, const Texts& texts, Seed* value) {
   const absl::StatusOr<uint64_t> number = ParseWhole(text.substr(is_varied ? 1 : 0), 0, UINT64_MAX);
   if (number.ok()) *value = {*number, is_varied};
   if (number.ok() || !is_varied) return number.status();
-  return absl::InvalidArgumentError(Concat("'", text, "' is not a seed such as 7 or s7"));
+  return absl::InvalidArgumentError(Concat("'", text, "' is not a valid seed; use a value such as 7 or s7"));
 }
 
 Json ShowOption(const OptionSpec&, const Seed& value) { return ToString(value); }
@@ -27,7 +27,8 @@ absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, SeedRange* v
   Seed first, last;
   if (!ReadOption(spec, {ends.first}, &first).ok() ||
       !ReadOption(spec, {ends.second.empty() ? ends.first : ends.second}, &last).ok() || first.number > last.number) {
-    return absl::InvalidArgumentError(Concat("'", texts.back(), "' is not a range of seeds such as 1-1000"));
+    return absl::InvalidArgumentError(Concat("'", texts.back(),
+                                             "' is not a valid seed range; use a range such as 1-1000"));
   }
   *value = {first.number, last.number};
   return absl::OkStatus();

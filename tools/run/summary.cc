@@ -239,11 +239,12 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
       !Read(json, "leak", &summary.leak) ||
       !Read(json, "doublecheck", &summary.doublecheck) || !Read(json, "anomaly", &summary.anomaly) ||
       !Read(json, "text", &summary.text) || (json.Find("site") != nullptr && !Read(json, "site", &summary.site))) {
-    return absl::InvalidArgumentError("not the result of a run of this version of gyre");
+    return absl::InvalidArgumentError("not the result of a run from this version of gyre");
   }
   summary.is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
   constexpr double kLongest = 1e9;
-  if (virtual_seconds < 0 || virtual_seconds > kLongest) return absl::InvalidArgumentError("its virtual time is wrong");
+  if (virtual_seconds < 0 || virtual_seconds > kLongest) return absl::InvalidArgumentError(
+      "its virtual time is out of range");
   summary.virtual_time = Duration(static_cast<int64_t>(virtual_seconds * 1e9 + 0.5));
   if (const Json* member = json.Find("coverage"); member != nullptr) {
     absl::StatusOr<Coverage> coverage = CoverageFromJson(*member);

@@ -46,10 +46,10 @@ absl::StatusOr<std::string> FindCommand(const std::string& name, const Environme
   absl::StatusOr<std::string> bin = ResolveProgram(name, path, directory);
   if (bin.ok()) return bin;
   const std::string advice = name.find(' ') != std::string::npos
-                                 ? Concat("; for a line of the shell write: -- sh -c ", ShellWord(name))
+                                 ? Concat("; for a shell command line, use -- sh -c ", ShellWord(name))
                              : absl::IsPermissionDenied(bin.status())
                                  ? "."
-                                 : "; name the command by its path, or by its name on PATH.";
+                                 : "; give the command's path, or a name on PATH.";
   return absl::Status(bin.status().code(),
                       Concat("The command cannot be run: ", EscapeForTerminal(ToStd(bin.status().message())), advice));
 }
@@ -62,7 +62,7 @@ absl::Status Prepare(const UserCommandOptions& options) {
   const int status = std::system(options.prepare.c_str());  // NOLINT(cert-env33-c): the user's own line
   if (status == 0) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      Concat("--prepare: ", ShellWord(options.prepare), " ended with ", WIFEXITED(status) ? "status " : "signal ",
+      Concat("--prepare: ", ShellWord(options.prepare), " failed with ", WIFEXITED(status) ? "status " : "signal ",
              WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), ", so nothing was run."));
 }
 

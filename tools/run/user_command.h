@@ -15,36 +15,36 @@ namespace gyre {
 // The options that decide such a run, beside its seed.
 struct UserCommandOptions {
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",
-                                                      .help = "Let the command use the network; such a run is leaky"});
+                                                      .help = "Allow real network access (nondeterministic)"});
   uint32_t cpus = Option(&cpus, NodeLimits().cpus, {.name = "cpus",
                                                     .takes = "N",
-                                                    .help = "Processors that the command sees",
+                                                    .help = "CPUs that the command sees",
                                                     .min = 1,
                                                     .max = kMostCpus});
   std::optional<Date> date = Option(&date, {}, {.name = "date",
                                                 .takes = "DATE",
-                                                .help = "Start of its clock, in UTC; by default the next full hour"});
+                                                .help = "UTC start date (default: the next full hour)"});
   std::vector<std::string> env = Option(&env, {}, {.name = "env",
                                                    .takes = "K[=V]",
-                                                   .help = "Set a variable, or pass on a secret one (repeatable)",
+                                                   .help = "Set or pass an environment variable (repeatable)",
                                                    .form = ListForm::kRepeated});
   Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause of a thread"});
   uint64_t max_files = Option(&max_files, uint64_t{4} << 30, {.name = "max-files",
                                                               .takes = "MIB",
-                                                              .help = "Memory for the files that it writes",
+                                                              .help = "Memory for files that the command writes",
                                                               .min = 1,
                                                               .max = 1U << 20});
   std::string prepare = Option(&prepare, "", {.name = "prepare",
                                               .takes = "COMMAND",
-                                              .help = "Run this shell command once before, outside of the simulation"});
+                                              .help = "Shell command to run first, outside the simulation"});
   Duration step_wall_limit = Option(&step_wall_limit, Seconds(30),
                                     {.name = "step-wall-limit",
                                      .takes = "SECONDS",
-                                     .help = "Give up when it computes for this much real time"});
+                                     .help = "Real-time limit on one step"});
   // A minute more than `go test` allows, whose own report says more.
   Duration time_limit = Option(&time_limit, Seconds(660), {.name = "time-limit",
                                                            .takes = "SECONDS",
-                                                           .help = "Virtual time after which it has failed"});
+                                                           .help = "Timeout, in virtual time"});
 };
 
 // Does what --prepare says, in the caller's shell and directory.

@@ -84,7 +84,7 @@ absl::Status WorkerPool::Start(uint64_t job) {
   CHECK(!full());
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
-    return absl::ResourceExhaustedError(Concat("cannot make a pipe to a simulation: ", std::strerror(errno)));
+    return absl::ResourceExhaustedError(Concat("cannot create a pipe to a simulation: ", std::strerror(errno)));
   }
   const int core = FreeCore();
   const pid_t parent = getpid();

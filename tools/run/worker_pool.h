@@ -19,7 +19,7 @@ namespace gyre {
 struct JobOptions {
   std::optional<uint64_t> jobs = Option(&jobs, {}, {.name = "jobs",
                                                     .takes = "N",
-                                                    .help = "Simulations at a time; by default one per core",
+                                                    .help = "Parallel simulations (default: one per core)",
                                                     .letter = 'j',
                                                     .min = 1,
                                                     .max = 10'000});

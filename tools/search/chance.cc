@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "absl/strings/str_format.h"
 #include "tools/search/sweep/varied_runs.h"
 
 namespace gyre {
@@ -51,14 +50,6 @@ absl::StatusOr<Chance> MeasureChance(const ZooRow& row, const Words& options, co
   if (!trials->failure().ok()) return trials->failure();
   chance.cpu_seconds = trials->cpu_seconds();
   return chance;
-}
-
-std::string ToString(const Chance& chance) {
-  const double cost = chance.cpu_seconds / static_cast<double>(std::max<uint64_t>(1, chance.failures));
-  // Two digits, but 100 and not 1e+02.
-  const auto percent = [](double share) { return share >= 0.995 ? "100" : absl::StrFormat("%.2g", 100 * share); };
-  return absl::StrFormat("%d of %d seeds (%s to %s%%), %s%.3g CPU seconds each", chance.failures, chance.runs,
-                         percent(chance.low()), percent(chance.high()), chance.failures == 0 ? "more than " : "", cost);
 }
 
 }  // namespace gyre

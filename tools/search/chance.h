@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "absl/status/statusor.h"
 #include "tools/run/seed_range.h"
@@ -26,8 +25,5 @@ struct Chance {
 // Runs the seeds as `gyre sweep` does with the row's options and `options`, until there have been enough failures to
 // know the chance. Errors are one sentence, also those of a run without result.
 absl::StatusOr<Chance> MeasureChance(const ZooRow& row, const Words& options, const SeedRange& seeds, Trials* trials);
-
-// "3 of 500 seeds (0.2 to 1.7%), 812 s each"
-std::string ToString(const Chance& chance);
 
 }  // namespace gyre

@@ -29,10 +29,8 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "tools/base/decimal.h"
 #include "tools/search/changes.h"
 
 namespace gyre {
@@ -198,23 +196,10 @@ std::vector<std::vector<Decision>> Guesses(const Trial& trial, const std::vector
   return guesses;
 }
 
-std::string Count(size_t number, std::string_view noun) { return Concat(number, " ", noun, number == 1 ? "" : "s"); }
-
 }  // namespace
 
-std::string ToString(const RunSize& size) {
-  std::string text =
-      Concat(Count(size.operations, "operation"), ", ", Count(size.faults, "fault"), ", ", Count(size.nodes, "node"));
-  if (size.losses > 0) text += Concat(", ", size.losses, size.losses == 1 ? " message lost" : " messages lost");
-  if (size.duplicates > 0) text += Concat(", ", Count(size.duplicates, "duplicate"));
-  if (size.delays > 0) text += Concat(", ", size.delays, size.delays == 1 ? " delay" : " delays");
-  if (size.switches > 0)
-    text += Concat(", ", size.switches, size.switches == 1 ? " thread switch" : " thread switches");
-  return Concat(text, ", ", FormatDuration(size.time, Seconds(1)), " s");
-}
-
-Shrinker::Shrinker(RunConfig config, Trials* trials, std::function<void(const std::string& line)> print)
-    : best_(std::move(config)), trials_(trials), print_(std::move(print)) {}
+Shrinker::Shrinker(RunConfig config, Trials* trials, ShrinkListener listener)
+    : best_(std::move(config)), trials_(trials), listener_(std::move(listener)) {}
 
 absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   if (absl::Status status = Measure(); !status.ok()) return status;
@@ -250,12 +235,12 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   trials_->BeginPhase(1);
   ShrinkNodes();
   ShortenTime();
-  ShrinkKind({"loss", "lost messages", 0});
-  ShrinkKind({"duplicate", "duplicates", 0});
-  ShrinkKind({"service", "old answers", 0});
-  ShrinkKind({"thread", "thread switches", 0});
-  ShrinkKind({"late", "pauses of threads", 0});
-  ShrinkKind({"disk", "losses of disks", 0});
+  ShrinkKind({"loss", ShrinkStage::kLosses, 0});
+  ShrinkKind({"duplicate", ShrinkStage::kDuplicates, 0});
+  ShrinkKind({"service", ShrinkStage::kStaleReads, 0});
+  ShrinkKind({"thread", ShrinkStage::kThreadSwitches, 0});
+  ShrinkKind({"late", ShrinkStage::kThreadPauses, 0});
+  ShrinkKind({"disk", ShrinkStage::kDiskLosses, 0});
   ShrinkDelays();
   if (!trials_->stopped()) {
     ShrinkFaults(1);
@@ -289,12 +274,12 @@ bool Shrinker::Take(size_t count, const std::function<RunConfig(size_t)>& make) 
       trials_->First(count, make, [&](const RunSummary& run) { return FailsLike(failure_, run); });
   if (!found.has_value()) return false;
   best_ = make(*found);
-  if (const absl::Status status = Measure(); !status.ok()) print_(Concat("  ", std::string(status.message())));
+  if (const absl::Status status = Measure(); !status.ok()) listener_.failed(status);
   return true;
 }
 
-void Shrinker::Print(const std::string& what, size_t before, size_t after) const {
-  if (before != after) print_(absl::StrFormat("  %-16s %6d -> %d", what, before, after));
+void Shrinker::Report(ShrinkStage::Kind kind, size_t before, size_t after) const {
+  if (before != after) listener_.shrank({kind, static_cast<int64_t>(before), static_cast<int64_t>(after)});
 }
 
 void Shrinker::ShortenTime() {
@@ -321,8 +306,7 @@ void Shrinker::ShortenTime() {
   const Duration least = ends_with_failure ? seen : Duration();
   std::erase_if(limits, [&](Duration limit) { return limit >= whole || limit < least; });
   if (limits.empty() || !Take(limits.size(), [&](size_t i) { return WithTime(best_, limits[i]); })) return;
-  print_(absl::StrFormat("  %-16s %6s -> %s s", "time", FormatDuration(whole, Seconds(1)),
-                        FormatDuration(best_.time_limit, Seconds(1))));
+  listener_.shrank({ShrinkStage::kTime, whole.ns(), best_.time_limit.ns()});
 }
 
 // Of `count` things few with which the run fails; `make` makes the run with those that remain. Where it does not, it
@@ -358,7 +342,7 @@ void Shrinker::ShrinkFaults(size_t variations) {
     config.faults = FaultsAt(before, kept);
     return config;
   });
-  Print("faults", before.faults.size(), best_.faults.size());
+  Report(ShrinkStage::kFaults, before.faults.size(), best_.faults.size());
 }
 
 // Each guess without faults and with them, over and over with other chance, as long as one of them fails.
@@ -392,16 +376,16 @@ void Shrinker::GuessOperations(bool thoroughly) {
     drawn_anew_ += variations;
     thoroughly = false;
   }
-  Print("faults", faults_before, size_.faults);
-  Print("operations", before, size_.operations);
+  Report(ShrinkStage::kFaults, faults_before, size_.faults);
+  Report(ShrinkStage::kOperations, before, size_.operations);
 }
 
 void Shrinker::ShrinkOperations(size_t variations) {
   const size_t before = size_.operations;
   std::vector<Decision> decisions;
   for (const TakenDecision& each : ItemsOf(best_, trial_, kOperation)) decisions.push_back(each.decision);
-  MinimizeItems({kOperation, "operations", 0}, decisions, variations);
-  Print("operations", before, size_.operations);
+  MinimizeItems({kOperation, ShrinkStage::kOperations, 0}, decisions, variations);
+  Report(ShrinkStage::kOperations, before, size_.operations);
 }
 
 void Shrinker::MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations) {
@@ -417,14 +401,14 @@ void Shrinker::ShrinkNodes() {
     const size_t count = best_.nodes.size();
     if (!Take(count, [&](size_t i) { return WithoutNode(best_, best_.nodes[count - 1 - i].name); })) break;
   }
-  Print("nodes", before, best_.nodes.size());
+  Report(ShrinkStage::kNodes, before, best_.nodes.size());
 }
 
 void Shrinker::ShrinkKind(const Kind& kind) {
   std::vector<Decision> items;
   for (const TakenDecision& each : ItemsOf(best_, trial_, kind.kind)) items.push_back(each.decision);
   MinimizeItems(kind, items, 1);
-  Print(kind.nouns, items.size(), ItemsOf(best_, trial_, kind.kind).size());
+  Report(kind.stage, items.size(), ItemsOf(best_, trial_, kind.kind).size());
 }
 
 void Shrinker::ShrinkDelays() {
@@ -435,9 +419,9 @@ void Shrinker::ShrinkDelays() {
   if (constants.empty()) return;
   const size_t before = ItemsOf(best_, trial_, kDelay).size();
   const auto constant = [&](size_t i) { return WithOverrides(best_, kDelay, {{kDelay, kAny, constants[i], 0}}); };
-  if (!Take(constants.size(), constant)) ShrinkKind({kDelay, "delays", constants[0]});
+  if (!Take(constants.size(), constant)) ShrinkKind({kDelay, ShrinkStage::kDelays, constants[0]});
   const size_t after = ItemsOf(best_, trial_, kDelay).size();
-  if (after == 0) Print("delays", before, after);
+  if (after == 0) Report(ShrinkStage::kDelays, before, after);
 }
 
 }  // namespace gyre

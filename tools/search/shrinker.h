@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -24,12 +23,37 @@ struct RunSize {
   size_t switches = 0;  // thread switches out of turn
   Duration time;        // of the main phase
 };
-std::string ToString(const RunSize& size);  // "3 operations, 1 fault, 2 nodes, 0.9 s"
+
+// A stage of the search that changed the size of the run.
+struct ShrinkStage {
+  enum Kind {
+    kTime,
+    kFaults,
+    kOperations,
+    kNodes,
+    kLosses,
+    kDuplicates,
+    kStaleReads,
+    kThreadSwitches,
+    kThreadPauses,
+    kDiskLosses,
+    kDelays
+  };
+  Kind kind;
+  int64_t before;  // a count, or nanoseconds for kTime
+  int64_t after;
+};
+
+struct ShrinkListener {
+  std::function<void(const ShrinkStage&)> shrank = [](const ShrinkStage&) {};
+  // A smaller run could not be measured. The search continues.
+  std::function<void(const absl::Status&)> failed = [](const absl::Status&) {};
+};
 
 class Shrinker {
  public:
-  // `trials` is borrowed; `print` gets a line at the end of each stage.
-  Shrinker(RunConfig config, Trials* trials, std::function<void(const std::string& line)> print);
+  // `trials` is borrowed.
+  Shrinker(RunConfig config, Trials* trials, ShrinkListener listener = {});
 
   // An error when the run cannot be done, or does not fail. That time is over is none: the best so far is kept.
   // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
@@ -44,7 +68,7 @@ class Shrinker {
   // What can be taken from a run one by one: decisions of a kind, which else are `otherwise`.
   struct Kind {
     const char* kind;
-    const char* nouns;
+    ShrinkStage::Kind stage;
     int64_t otherwise;
   };
 
@@ -62,11 +86,11 @@ class Shrinker {
   void ShrinkKind(const Kind& kind);
   // All decisions of the kind `otherwise`, but as few of `items` as it takes.
   void MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations);
-  void Print(const std::string& what, size_t before, size_t after) const;
+  void Report(ShrinkStage::Kind kind, size_t before, size_t after) const;
 
   RunConfig best_;
   Trials* const trials_;
-  const std::function<void(const std::string& line)> print_;
+  const ShrinkListener listener_;
   RunSummary failure_;
   Trial trial_;  // of best_
   RunSize original_;

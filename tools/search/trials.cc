@@ -122,7 +122,7 @@ std::string RunAndSend(const RunConfig& config, int core, bool named,
 
 absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   absl::StatusOr<Json> json = ParseJson(ended.line);
-  if (!json.ok()) return absl::InternalError("a run of the search was ended by a bug in gyre; its message is above");
+  if (!json.ok()) return absl::InternalError("a trial run hit a bug in gyre; see the message above");
   if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
   absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
   if (!summary.ok()) return summary.status();
@@ -172,13 +172,13 @@ bool FailsLike(const RunSummary& failure, const RunSummary& run) {
 absl::Status CheckFailsAsRecorded(const RunSummary& recorded, const RunSummary& now) {
   if (recorded.valid != Validity::kInvalid) return absl::OkStatus();
   if (now.valid != Validity::kInvalid) {
-    return absl::AbortedError(Concat("The run does not fail any more: it was ", NameOfFailure(recorded), ", and is ",
+    return absl::AbortedError(Concat("The run no longer fails: it was ", NameOfFailure(recorded), ", and is ",
                                      ToString(now.valid), " now."));
   }
   // Seed files do not keep the site.
   const bool same_site = recorded.site.empty() || recorded.site == now.site || recorded.site == now.site_by_last_line;
   if (recorded.anomaly == now.anomaly && same_site) return absl::OkStatus();
-  return absl::AbortedError(Concat("The run fails otherwise now: it was ", NameOfFailure(recorded), ", and is ",
+  return absl::AbortedError(Concat("The run now fails differently: it was ", NameOfFailure(recorded), ", and is ",
                                    NameOfFailure(now), " now."));
 }
 

@@ -96,7 +96,7 @@ struct SearchOptions {
   JobOptions pool;
   Duration time_budget = Option(&time_budget, Seconds(60), {.name = "time-budget",
                                                             .takes = "SECONDS",
-                                                            .help = "Real time for the search"});
+                                                            .help = "Real-time limit for the search"});
 };
 
 class Trials {

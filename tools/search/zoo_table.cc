@@ -16,10 +16,10 @@ using Fields = std::vector<std::string>;
 
 std::vector<std::string> WordsOf(const std::string& text) { return absl::StrSplit(text, ' ', absl::SkipEmpty()); }
 
-absl::Status Wrong(int line, std::string_view why) {
-  return absl::InvalidArgumentError(Concat("line ", line, ": ", why,
-                                           "; rows are, between tabs: options GROUP OPTIONS; right GROUP COMMAND; bug "
-                                           "GROUP COMMAND ANOMALY|ANOMALY DEPTH WHAT"));
+absl::Status Wrong(std::string_view file, int line, std::string_view why) {
+  return absl::InvalidArgumentError(Concat(file, ":", line, ": ", why,
+                                           "; expected tab-separated fields: options GROUP OPTIONS; right GROUP "
+                                           "COMMAND; bug GROUP COMMAND ANOMALY|ANOMALY DEPTH WHAT"));
 }
 
 // What tests `command`, a program and its arguments.
@@ -59,7 +59,8 @@ bool IsExpected(const ZooRow& row, const RunSummary& run) {
          std::find(row.anomalies.begin(), row.anomalies.end(), run.anomaly) != row.anomalies.end();
 }
 
-absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::vector<std::string>* missing) {
+absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::string_view file,
+                                             std::vector<std::string>* missing) {
   std::vector<ZooRow> rows;
   std::map<std::string, std::string> options;  // by group
   int number = 0;
@@ -74,25 +75,25 @@ absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::vector<
     }
     const bool is_bug = kind == "bug";
     if (!(kind == "right" && fields.size() == 3) && !(is_bug && fields.size() == 6)) {
-      return Wrong(number, "neither options, a right node nor a bug");
+      return Wrong(file, number, "the row is not a valid options, right or bug row");
     }
-    if (!options.contains(fields[1])) return Wrong(number, Concat("no options of ", fields[1], " above"));
+    if (!options.contains(fields[1])) return Wrong(file, number, Concat("no options row for ", fields[1], " above"));
     ZooRow row;
     row.group = fields[1];
     row.name = NameOf(fields[2]);
     if (is_bug) {
       row.anomalies = absl::StrSplit(fields[3], '|');
-      if (!absl::SimpleAtoi(fields[4], &row.depth)) return Wrong(number, "the depth is no number");
+      if (!absl::SimpleAtoi(fields[4], &row.depth)) return Wrong(file, number, "the depth is not a number");
       row.what = fields[5];
     }
-    if (row.name.empty()) return Wrong(number, "no program");
+    if (row.name.empty()) return Wrong(file, number, "no program");
     row.words = TestOf(options[row.group], fields[2]);
     absl::StatusOr<RunConfig> config = ConfigOf(row.words);
     if (config.status().code() == absl::StatusCode::kNotFound) {
       missing->push_back(row.name);
       continue;
     }
-    if (!config.ok()) return Wrong(number, ToStd(config.status().message()));
+    if (!config.ok()) return Wrong(file, number, ToStd(config.status().message()));
     row.config = *std::move(config);
     rows.push_back(std::move(row));
   }

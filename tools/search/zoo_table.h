@@ -1,5 +1,5 @@
 // The zoo: wrong nodes with what they must be convicted of, and right ones that must not be, as a table in a file.
-// Grammar in tests/README.md. Plain values.
+// Grammar in docs/internals/demo-nodes.md. Plain values.
 #pragma once
 
 #include <string>
@@ -26,8 +26,9 @@ struct ZooRow {
 // Whether the run has failed as the row says.
 bool IsExpected(const ZooRow& row, const RunSummary& run);
 
-// Errors name the line. Programs are looked for as --bin does; rows of programs that are not there are left out and
+// Errors begin with "FILE:LINE: ". Programs are looked up as for --bin; rows whose program is missing are skipped and
 // named in `missing`.
-absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::vector<std::string>* missing);
+absl::StatusOr<std::vector<ZooRow>> ParseZoo(std::string_view text, std::string_view file,
+                                             std::vector<std::string>* missing);
 
 }  // namespace gyre

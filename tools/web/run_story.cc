@@ -32,9 +32,9 @@ Json Member(const std::string& directory, std::string_view name, Json::Array* pr
   const absl::StatusOr<std::string> text = ReadFile(Concat(directory, "/", name));
   absl::StatusOr<Json> json = text.ok() ? ParseJson(*text) : text.status();
   if (json.ok() && json->is_object()) return *std::move(json);
-  problems->push_back(Concat(name, !text.ok() ? " is missing: the run is not whole, or not one of gyre's"
-                                   : json.ok() ? " is not whole: no object"
-                                               : Concat(" is not whole: ", json.status().message())));
+  problems->push_back(Concat(name, !text.ok() ? " is missing: the run is incomplete, or was not stored by gyre"
+                                   : json.ok() ? " is damaged: not a JSON object"
+                                               : Concat(" is damaged: ", json.status().message())));
   return Json();
 }
 

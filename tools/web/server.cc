@@ -153,7 +153,7 @@ struct Server::State {
 bool Server::State::Refused(const Request& request, Response& response) const {
   // Another site's page that has its name point here must not read the store.
   if (!IsLoopback(options.host) || IsLoopback(HostName(request.get_header_value("Host")))) return false;
-  Fail(response, 403, "This server answers to localhost only.");
+  Fail(response, 403, "This server only accepts requests for localhost.");
   return true;
 }
 
@@ -226,12 +226,14 @@ void Server::State::SendAnomaly(const Request& request, Response& response, cons
   const Json& told = all->AsArray()[place];
   const Json* kind = told.Find("kind");
   const Json* witness = told.Find("witness");
-  if (kind == nullptr || !kind->is_string() || witness == nullptr) return Fail(response, 404, "It has no picture.");
+  if (kind == nullptr || !kind->is_string() || witness == nullptr) {
+    return Fail(response, 404, "This anomaly has no picture.");
+  }
   const Anomaly anomaly{kind->AsString(), *witness};
-  if (!NamesOperations(anomaly)) return Fail(response, 404, "It has no picture.");
+  if (!NamesOperations(anomaly)) return Fail(response, 404, "This anomaly has no picture.");
   for (const NamedOperation& named : OperationsOf(*witness)) {
     if (named.position >= 0 && static_cast<uint64_t>(named.position) < history.size()) continue;
-    return Fail(response, 422, "It names operations that are not in the history.");
+    return Fail(response, 422, "This anomaly refers to operations that are not in the history.");
   }
   const bool cycle = HasPicture(anomaly);
   response.set_content(cycle ? CyclePicture(history, anomaly) : WitnessPicture(history, anomaly), "image/svg+xml");
@@ -243,7 +245,7 @@ void Server::State::SendWindow(const Request& request, Response& response, const
   window.types = NumberList(request, "types");
   if (!Parameter(request, "from", &window.from) || !Parameter(request, "to", &window.to) ||
       window.from < -kLongest || window.to > kLongest || window.from >= window.to) {
-    return Fail(response, 422, "A window has from and to, in nanoseconds, from before to.");
+    return Fail(response, 422, "A window needs from and to, in nanoseconds, with from before to.");
   }
   response.set_content(WindowJson(trace, window), kJson);
 }
@@ -263,7 +265,7 @@ void Server::State::SendOperation(const Request& request, Response& response, Op
 void Server::State::SendMoment(const Request& request, Response& response, const Trace& trace) {
   int64_t time = 0;
   if (!Parameter(request, "t", &time) || time < -kLongest || time > kLongest) {
-    return Fail(response, 422, "A moment has t, in nanoseconds.");
+    return Fail(response, 422, "A moment needs t, in nanoseconds.");
   }
   const absl::StatusOr<std::string> directory = list.RunDirectory(IdOf(request));
   if (!directory.ok()) return Fail(response, directory.status());
@@ -377,7 +379,7 @@ Server::~Server() = default;
 absl::StatusOr<std::unique_ptr<Server>> Server::Listen(const ServerOptions& options) {
   if (!IsDirectory(options.store)) {
     return absl::NotFoundError(Concat("There is no store at ", options.store,
-                                      ": name the directory that `gyre test --store` wrote, store if none was named."));
+                                      ": give the directory that `gyre test --store` wrote (default: store)."));
   }
   std::unique_ptr<State> state = std::make_unique<State>(options);
   state->AddRoutes();
@@ -391,8 +393,8 @@ absl::StatusOr<std::unique_ptr<Server>> Server::Listen(const ServerOptions& opti
   state->port = any ? state->http.bind_to_any_port(options.host) : options.port;
   if (any ? state->port <= 0 : !state->http.bind_to_port(options.host, options.port)) {
     return absl::UnavailableError(Concat("Cannot listen on ", options.host, ":", options.port, ": ",
-                                         errno == 0 ? "no such address here" : std::strerror(errno),
-                                         "; name another with --port, or --port 0 for any that is free."));
+                                         errno == 0 ? "not an address of this machine" : std::strerror(errno),
+                                         "; choose another port with --port, or use --port 0 for any free port."));
   }
   return std::unique_ptr<Server>(new Server(std::move(state)));
 }

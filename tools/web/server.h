@@ -1,4 +1,5 @@
-// Server: a store as a web page, over HTTP. README.md of this folder has its addresses. It only reads the store.
+// Server: a store as a web page, over HTTP. It only reads the store.
+// The routes are listed in docs/reference/web-page.md.
 // Nothing that a node printed leaves it but as JSON strings, or as files that a browser may not run anything of.
 #pragma once
 

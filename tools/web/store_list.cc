@@ -21,7 +21,7 @@ constexpr std::string_view kPartial = ".partial-";
 
 // Members of run.json's result that a list shows.
 constexpr const char* kResultMembers[] = {"valid",    "seed",   "grade",   "virtual_s", "wall_s", "operations",
-                                          "messages", "reason", "anomaly", "text",      "doublecheck"};
+                                          "messages", "reason", "anomaly", "text",      "doublecheck", "varied"};
 
 // The row of a list, without its id.
 gyre::Json RowOf(const std::string& path) {
@@ -31,7 +31,7 @@ gyre::Json RowOf(const std::string& path) {
   const gyre::Json* result = json.ok() ? json->Find("result") : nullptr;
   const gyre::Json* config = json.ok() ? json->Find("config") : nullptr;
   if (result == nullptr || !result->is_object() || config == nullptr || !config->is_object()) {
-    return gyre::Json::ObjectOf({{"error", "run.json is not whole, or not one of this version of gyre"}});
+    return gyre::Json::ObjectOf({{"error", "run.json is incomplete, or from another version of gyre"}});
   }
   gyre::Json row{gyre::Json::Object{}};
   for (const char* name : kResultMembers) {

@@ -42,6 +42,7 @@ void SweepList::ReadLine(std::string_view line, Known* known) {
   facts.program = TextOf(*json, "program");
   facts.settings = TextOf(*json, "settings");
   facts.command = TextOf(*json, "command");
+  facts.varied = !TextOf(*json, "varies").empty();
 }
 
 void SweepList::AddSeed(const gyre::Json& outcome, Known* known) {

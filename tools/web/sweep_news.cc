@@ -149,7 +149,8 @@ std::pair<int, std::string> ProgramNews(const std::vector<const SweepFacts*>& sw
   for (const SweepFacts* sweep : drawn) {
     rows += Concat(rows.empty() ? "" : ",", "{\"name\":", Json(sweep->name).Dump(), ",\"command\":",
                    Json(sweep->command).Dump(), ",\"comparable\":", sweep->settings == now.settings ? "true" : "false",
-                   ",\"tried\":", sweep->seeds.size(), ",\"failing\":", FailuresOf(*sweep), ",\"columns\":",
+                   ",\"varied\":", sweep->varied ? "true" : "false", ",\"tried\":", sweep->seeds.size(),
+                   ",\"failing\":", FailuresOf(*sweep), ",\"columns\":",
                    ColumnsJson(*sweep, all, stride, numbers), "}");
   }
   Json json = Json::ObjectOf({{"program", now.program},

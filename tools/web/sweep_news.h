@@ -34,6 +34,7 @@ struct SweepFacts {
   std::string program;
   std::string settings;
   std::string command;
+  bool varied = false;           // each seed also chose load and latency options
   std::vector<SweptSeed> seeds;  // ascending
   std::vector<SweptBug> bugs;
 };

@@ -90,7 +90,7 @@ absl::StatusOr<std::vector<NodeCalls>> ReadCalls(const std::string& path) {
   if (!text.ok()) return text.status();
   std::string_view bytes = *text;
   if (bytes.substr(0, kHead.size()) != kHead) {
-    return absl::InvalidArgumentError(Concat(path, " is not a file of system calls of this version of gyre."));
+    return absl::InvalidArgumentError(Concat(path, " is not a system call file from this version of gyre."));
   }
   bytes.remove_prefix(kHead.size());
   std::vector<NodeCalls> nodes;

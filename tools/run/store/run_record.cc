@@ -16,7 +16,7 @@ namespace {
 
 absl::Status NotARecord(const std::string& path, std::string_view why) {
   return absl::InvalidArgumentError(
-      Concat(path, " cannot be read: ", why, "; name the directory of a run that gyre ", kVersion, " stored."));
+      Concat(path, " cannot be read: ", why, "; give the directory of a run that gyre ", kVersion, " stored."));
 }
 
 absl::Status Wrong(std::string_view why) { return absl::InvalidArgumentError(ToAbsl(why)); }
@@ -93,19 +93,19 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   const Json* format = MemberOfKind(json, "format", Json::Kind::kInt);
   if (format == nullptr) return Wrong("it has no format number");
   if (format->AsInt() < 1 || format->AsInt() > kRunRecordFormat) {
-    return Wrong(Concat("its format is ", format->AsInt(), ", this gyre reads 1 to ", kRunRecordFormat));
+    return Wrong(Concat("its format is ", format->AsInt(), ", but this version of gyre reads 1 to ", kRunRecordFormat));
   }
   const Json* version = MemberOfKind(json, "version", Json::Kind::kString);
   const Json* program = MemberOfKind(json, "program", Json::Kind::kString);
   const Json* config = MemberOfKind(json, "config", Json::Kind::kObject);
   const Json* result = MemberOfKind(json, "result", Json::Kind::kObject);
   if (version == nullptr || program == nullptr || config == nullptr || result == nullptr) {
-    return Wrong("a member is missing");
+    return Wrong("a field is missing");
   }
   RunRecord record;
   // Runs from before rules had numbers: each format had its own.
   const Json* rules = json.Find("rules");
-  if (rules != nullptr && !rules->is_int()) return Wrong("its rules are no number");
+  if (rules != nullptr && !rules->is_int()) return Wrong("its rules version is not a number");
   record.rules = (rules == nullptr ? format : rules)->AsInt();
   record.version = version->AsString();
   record.program = program->AsString();
@@ -116,7 +116,7 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   if (!summary.ok()) return summary.status();
   record.result = *std::move(summary);
   if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
-    return Wrong("its nodes or its manifest are wrong");
+    return Wrong("its nodes or its manifest are invalid");
   }
   return record;
 }

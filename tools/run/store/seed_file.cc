@@ -61,7 +61,7 @@ Json WithoutDefaults(const Json& config) {
 
 absl::Status NotASeed(const std::string& path, std::string_view why) {
   return absl::InvalidArgumentError(Concat(EscapeForTerminal(path), " cannot be read: ", why,
-                                           "; name a file that `gyre save` of gyre ", kVersion, " wrote."));
+                                           "; give a file that `gyre save` of gyre ", kVersion, " wrote."));
 }
 
 bool ReadExpectation(const Json* json, SeedExpectation* expect) {
@@ -111,7 +111,7 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
 
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadTextFile(path);
-  if (!text.ok()) return absl::NotFoundError(Concat(text.status().message(), "; name a file that `gyre save` wrote."));
+  if (!text.ok()) return absl::NotFoundError(Concat(text.status().message(), "; give a file that `gyre save` wrote."));
   const absl::StatusOr<Json> json = ParseJson(*text);
   if (!json.ok()) return NotASeed(path, ToStd(json.status().message()));
   SeedFile seed;
@@ -144,7 +144,7 @@ absl::StatusOr<std::vector<std::string>> SeedFilesIn(const std::string& director
   }
   if (!paths.empty()) return paths;
   return absl::NotFoundError(Concat("There is neither a stored run nor a seed file in ", EscapeForTerminal(directory),
-                                    ": name a directory of the store, or one with files that `gyre save` wrote."));
+                                    ": give a run directory, or a directory of files that `gyre save` wrote."));
 }
 
 }  // namespace gyre

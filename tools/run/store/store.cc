@@ -24,7 +24,7 @@ constexpr char kOtherStore[] = "gyre-store";
 
 // Patterns of gyre's own files alone: git must go on seeing whatever else is put there.
 constexpr std::string_view kGitignore =
-    "# Runs of gyre. `gyre save` makes a file of one that is to be kept.\n"
+    "# Runs stored by gyre. To keep a run, use `gyre save`.\n"
     "/.gitignore\n/latest\n/.latest-*\n/*/.partial-*\n/*/[0-9]*T[0-9][0-9][0-9][0-9][0-9][0-9]-*\n";
 
 // Local time, as in 20300101T120000.
@@ -38,7 +38,7 @@ std::string TimeName() {
 
 absl::Status CannotStore(const absl::Status& why) {
   return absl::Status(why.code(), Concat("The run cannot be stored: ", why.message(),
-                                         "; free some space or name another place with --store DIR."));
+                                         "; free some space or choose another directory with --store DIR."));
 }
 
 // Whether the name is that of a run or a sweep, which begins with a TimeName.

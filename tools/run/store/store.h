@@ -21,7 +21,7 @@ std::string DefaultStore();
 // The option of commands that store runs.
 struct StoreOptions {
   std::string store =
-      Option(&store, DefaultStore(), {.name = "store", .takes = "DIR", .help = "Directory of the results"});
+      Option(&store, DefaultStore(), {.name = "store", .takes = "DIR", .help = "Directory for stored runs"});
 };
 
 // A run's directory while it is written. Removed with all in it unless committed. One thread.

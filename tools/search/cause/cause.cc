@@ -113,7 +113,7 @@ absl::StatusOr<Cause> CauseFromJson(const Json& json) {
   }
   Cause cause;
   std::string wrong;
-  if (!Decode(json, &cause, &wrong)) return absl::DataLossError(Concat("its member \"", wrong, "\" is damaged"));
+  if (!Decode(json, &cause, &wrong)) return absl::DataLossError(Concat("its field \"", wrong, "\" is damaged"));
   return cause;
 }
 

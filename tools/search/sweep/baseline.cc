@@ -63,7 +63,7 @@ std::string ChangedSeeds::Summary() const {
   }
   if (SayNothing()) return text + "No seed is valid with either program, so it is unknown whether anything broke.\n";
   if (!rows_.contains(SeedChange::kBroke) && !rows_.contains(SeedChange::kStaysValid)) {
-    text += Concat("The old program is valid with no seed: ", EscapeForTerminal(*old_groups_.begin()),
+    text += Concat("The old program is not valid for any seed: ", EscapeForTerminal(*old_groups_.begin()),
                    old_groups_.size() > 1 ? ", and other failures" : "", ".\n");
   }
   const bool broke = rows_.contains(SeedChange::kBroke) || rows_.contains(SeedChange::kFailsOtherwise);

@@ -25,7 +25,7 @@ std::string Told(const Json& value) {
 
 void Compare(std::string_view name, const Json& there, const Json& here, std::vector<std::string>* differences) {
   if (there == here) return;
-  differences->push_back(Concat(name, " is ", Told(there), " there and ", Told(here), " here"));
+  differences->push_back(Concat(name, " is ", Told(there), " in the file but ", Told(here), " now"));
 }
 
 // The first release had fewer options: later ones always write this one down.
@@ -85,7 +85,7 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     for (const std::string& variable : TextsOf(MemberOf(MemberOf(here, "stack"), "variables"))) {
       if (std::find(was.begin(), was.end(), variable) != was.end()) continue;
       const bool is_set = variable.find('=') != std::string::npos;
-      differences->push_back(Concat(Told(variable), is_set ? " is set" : " is unset", " only here"));
+      differences->push_back(Concat(Told(variable), is_set ? " is set" : " is unset", " only in this sweep"));
     }
     Compare("secrets", MemberOf(there, "secrets"), MemberOf(here, "secrets"), differences);
   }

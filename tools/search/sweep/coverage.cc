@@ -136,7 +136,7 @@ std::string SweepCoverage::Table() const {
   }
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return a.first.seeds < b.first.seeds; });
-  std::string text = "   seeds  for instance\n";
+  std::string text = "   seeds   for example\n";
   for (const auto& [seen, what] : rows) {
     const std::string instance = seen.seeds == 0 ? "none" : Concat(seen.least_seed);
     absl::StrAppendFormat(&text, "%8d  %12s  %s\n", seen.seeds, instance, what);

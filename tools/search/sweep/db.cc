@@ -115,7 +115,7 @@ absl::StatusOr<std::unique_ptr<SweepDb>> SweepDb::OpenExisting(const std::string
 
 absl::Status SweepDb::NotOurs() const {
   return absl::InvalidArgumentError(
-      Concat(EscapeForTerminal(path_), " is not what `gyre sweep --db` wrote; name another file."));
+      Concat(EscapeForTerminal(path_), " was not written by `gyre sweep --db`; use another file."));
 }
 
 absl::StatusOr<bool> SweepDb::HasAnything() {
@@ -132,9 +132,9 @@ absl::Status SweepDb::CheckFormat() {
   Statement statement(db_, "SELECT value FROM about WHERE name = 'format'");
   if (statement.Step() != SQLITE_ROW) return NotOurs();
   if (statement.Text(0) == kDbFormat) return absl::OkStatus();
-  return absl::InvalidArgumentError(Concat(EscapeForTerminal(path_), " is of another version of gyre: its format is ",
-                                           EscapeForTerminal(statement.Text(0)), ", and this one knows ", kDbFormat,
-                                           "; name another file."));
+  return absl::InvalidArgumentError(Concat(EscapeForTerminal(path_), " is from another version of gyre: its format is ",
+                                           EscapeForTerminal(statement.Text(0)), ", but this version reads ", kDbFormat,
+                                           "; use another file."));
 }
 
 SweepDb::~SweepDb() { sqlite3_close(db_); }
@@ -161,14 +161,14 @@ absl::Status SweepDb::Claim(const std::string& config) {
   if (!there->is_object() || !here->is_object()) return NotOurs();
   const std::vector<std::string> differences = DifferencesOf(*there, *here);
   if (!differences.empty()) {
-    return absl::FailedPreconditionError(Concat(EscapeForTerminal(path_), " holds the seeds of another sweep: ",
-                                                absl::StrJoin(differences, ", "), "; name another file."));
+    return absl::FailedPreconditionError(Concat(EscapeForTerminal(path_), " has results from a different sweep: ",
+                                                absl::StrJoin(differences, ", "), "; use another file."));
   }
   if (AreOfOneProgram(*there, *here)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       Concat(EscapeForTerminal(path_),
-             " holds the seeds of another program: its file has changed since, or the script that it is given, or an "
-             "image; name another file."));
+             " has results for a different program: the executable, its script or an image has "
+             "changed; use another file."));
 }
 
 absl::StatusOr<bool> SweepDb::Add(const SweepOutcome& outcome) {

@@ -29,8 +29,8 @@ absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& con
   }
   const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
   if (!bin.ok() && text.starts_with("HEAD")) {
-    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: `git worktree add /tmp/old ",
-                                             ShellWord(text), "`, build it there, and name its program."));
+    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: run `git worktree add /tmp/old ",
+                                             ShellWord(text), "`, build it there, and give the program's path."));
   }
   if (!bin.ok()) return bin.status();
   Program old = config.program;
@@ -50,7 +50,7 @@ absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunC
   for (const std::string& part : std::vector<std::string>(absl::StrSplit(text, ','))) {
     const fs::path path = fs::absolute(part, ignored).lexically_normal();
     if (part.empty() || !Exists(path)) {
-      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part), ". Name the directory of the old "
+      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part), ". Give the directory of the old "
                                         "checkout, its compose file, or an archive of its images."));
     }
     if (!IsDirectory(path)) {

@@ -17,7 +17,7 @@ namespace gyre {
 struct ReportOptions {
   std::string ci = Option(&ci, "", {.name = "ci",
                                     .takes = "NAME",
-                                    .help = "github: print failures as its annotations",
+                                    .help = "github: print failures as GitHub annotations",
                                     .page = HelpPage::kReports,
                                     .choices = "github"});
   std::string junit = Option(&junit, "", {.name = "junit",

@@ -66,8 +66,8 @@ absl::Status ProgramFiles::Unchanged() const {
     if (now.empty() || now == stamp) continue;
     return absl::FailedPreconditionError(Concat(
         EscapeForTerminal(path),
-        " was written to while the sweep ran, and the seeds of two programs do not go together. What had ended "
-        "is kept; sweep the new program from the beginning."));
+        " changed during the sweep, and results for two programs cannot be mixed. The finished seeds are kept; start a "
+        "new sweep for the new program."));
   }
   return absl::OkStatus();
 }

@@ -39,8 +39,9 @@ absl::Status ReadFiles::CheckUnchanged(const std::string& db) const {
   for (auto file = hashes_.rbegin(); file != hashes_.rend(); ++file) {
     if (HashOfInput(file->first) == file->second) continue;
     return absl::FailedPreconditionError(Concat(EscapeForTerminal(db),
-                                                " holds the seeds of another program: ", EscapeForTerminal(file->first),
-                                                " has changed since; name another file."));
+                                                " has results for a different program: ",
+                                                EscapeForTerminal(file->first),
+                                                " has changed; use another file."));
   }
   return absl::OkStatus();
 }

@@ -60,7 +60,7 @@ absl::StatusOr<std::string> SubmitSlurmArray(const std::string& script, std::spa
   std::string id(absl::StripAsciiWhitespace(submitted.out.substr(0, submitted.out.find(';'))));
   uint64_t number = 0;
   if (submitted.status == 0 && absl::SimpleAtoi(id, &number)) return id;
-  return absl::UnavailableError("Slurm did not take the job array: sbatch's own words are above.");
+  return absl::UnavailableError("Slurm rejected the job array: see sbatch's output above.");
 }
 
 absl::StatusOr<bool> IsSlurmArrayQueued(const std::string& id) {
@@ -78,7 +78,7 @@ absl::StatusOr<bool> IsSlurmArrayQueued(const std::string& id) {
 absl::Status CancelSlurmArray(const std::string& id) {
   // After Ctrl-C, RunShellCommand would terminate scancel at once.
   if (std::system(Concat("scancel ", id).c_str()) == 0) return absl::OkStatus();
-  return absl::UnavailableError(Concat("Interrupted, but scancel ", id, " failed: the jobs may go on."));
+  return absl::UnavailableError(Concat("Interrupted, but scancel ", id, " failed: the jobs may still be running."));
 }
 
 }  // namespace gyre

@@ -24,15 +24,15 @@ struct SweepOptions {
   VariationOptions variation;
   std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
                                                 .takes = "N",
-                                                .help = "Run this seed alone",
+                                                .help = "Run only this seed",
                                                 .page = HelpPage::kSweeps});
   std::optional<SeedRange> seeds = Option(&seeds, {}, {.name = "seeds",
                                                        .takes = "A-B",
-                                                       .help = "Seeds to run, both ends included"});
+                                                       .help = "Range of seeds to run (inclusive)"});
   std::optional<std::string> against =
       Option(&against, {}, {.name = "against",
                             .takes = "OLD",
-                            .help = "Run each seed with this older program or stack too; fail on what broke"});
+                            .help = "Old program or stack; fail only on regressions"});
   std::string out = Option(&out, "", {.name = "out",
                                       .takes = "FILE",
                                       .help = "Write a JSON line for each seed",
@@ -40,7 +40,7 @@ struct SweepOptions {
                                       .page = HelpPage::kReports});
   uint64_t keep = Option(&keep, 100, {.name = "keep",
                                       .takes = "N",
-                                      .help = "Failing runs to store in each group of failures",
+                                      .help = "Runs to store per failure group",
                                       .page = HelpPage::kReports,
                                       .max = kBillion});
   std::optional<uint64_t> stop_after = Option(&stop_after, {}, {.name = "stop-after",
@@ -51,11 +51,11 @@ struct SweepOptions {
                                                                 .max = kBillion});
   std::string db = Option(&db, "", {.name = "db",
                                     .takes = "FILE",
-                                    .help = "Keep the results in FILE, and resume from there",
+                                    .help = "Save results to FILE, and resume from it",
                                     .page = HelpPage::kSweeps});
   std::optional<Duration> time_budget = Option(&time_budget, {}, {.name = "time-budget",
                                                                   .takes = "SECONDS",
-                                                                  .help = "Start no seed after this much real time",
+                                                                  .help = "Stop starting seeds after this real time",
                                                                   .page = HelpPage::kSweeps});
   Ratio doublecheck_ratio = Option(&doublecheck_ratio, {5, 100}, {.name = "doublecheck-ratio",
                                                                   .takes = "RATIO",
@@ -64,7 +64,7 @@ struct SweepOptions {
                                                                   .max = 1});
   std::string engine = Option(&engine, "local", {.name = "engine",
                                                  .takes = "NAME",
-                                                 .help = "Where to run: local, parallel (GNU parallel) or slurm",
+                                                 .help = "local, parallel (GNU parallel) or slurm",
                                                  .page = HelpPage::kSweeps,
                                                  .choices = "local parallel slurm"});
   std::string hosts = Option(&hosts, "", {.name = "hosts",
@@ -73,7 +73,7 @@ struct SweepOptions {
                                           .page = HelpPage::kSweeps});
   std::optional<uint64_t> batch = Option(&batch, {}, {.name = "batch",
                                                       .takes = "N",
-                                                      .help = "Seeds per job; in a job of an array, run only its part",
+                                                      .help = "Seeds per job; an array job runs only its batch",
                                                       .page = HelpPage::kSweeps,
                                                       .min = 1,
                                                       .max = kBillion});

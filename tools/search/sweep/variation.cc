@@ -59,7 +59,7 @@ absl::StatusOr<std::vector<OptionRange>> ParseRanges(const std::vector<std::stri
     const std::pair<std::string, std::string> ends = absl::StrSplit(sides.second, absl::MaxSplits("..", 1));
     if (std::find(std::begin(kVaried), std::end(kVaried), sides.first) == std::end(kVaried)) {
       return absl::InvalidArgumentError(
-          Concat("'", EscapeForTerminal(sides.first), "' is none of ", absl::StrJoin(kVaried, ", ")));
+          Concat("'", EscapeForTerminal(sides.first), "' is not one of ", absl::StrJoin(kVaried, ", ")));
     }
     OptionRange range;
     range.name = sides.first;

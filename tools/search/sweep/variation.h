@@ -28,14 +28,14 @@ absl::Status CheckRange(const std::string& text);
 struct VariationOptions {
   std::vector<std::string> vary = Option(&vary, {}, {.name = "vary",
                                                      .takes = "RANGES",
-                                                     .help = "Draw options by seed: node-count=1..7,latency=0..200",
+                                                     .help = "Vary by seed: node-count=1..7,latency=0..200",
                                                      .page = HelpPage::kSweeps,
                                                      .check = CheckRange});
   bool fixed = Option(&fixed, false, {.name = "fixed",
-                                      .help = "Do not vary rate, clients, delays and losses by seed",
+                                      .help = "Do not vary rate, clients, delays and losses",
                                       .page = HelpPage::kSweeps});
   bool swarm = Option(&swarm, false, {.name = "swarm",
-                                      .help = "Disable a random subset of faults and delays in each run",
+                                      .help = "Disable random faults and delays in each run",
                                       .page = HelpPage::kSweeps});
 };
 

@@ -54,7 +54,7 @@ RunConfig VariedRuns::At(uint64_t seed) const {
     CHECK(SetOptions(drawn, &config).ok());
   } else {
     absl::StatusOr<RunConfig> varied = resolve_(drawn);
-    CHECK_THAT(varied.ok(), "a range whose ends are fine has a value that is not");
+    CHECK_THAT(varied.ok(), "a range with valid ends contains an invalid value");
     config = *std::move(varied);
   }
   config.seed = seed;

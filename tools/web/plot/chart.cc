@@ -87,7 +87,7 @@ void Chart::DrawTimes() {
     svg_.Text("dim", x, kTop + kPlotHeight + 18, absl::StrFormat("%g", i * step), "middle");
   }
   svg_.Line("axis", kLeft, kTop + kPlotHeight, kLeft + kPlotWidth, kTop + kPlotHeight);
-  svg_.Text("dim", kLeft + kPlotWidth / 2, kHeight - 12, "virtual time, s", "middle");
+  svg_.Text("dim", kLeft + kPlotWidth / 2, kHeight - 12, "virtual time (s)", "middle");
 }
 
 void Chart::DrawValues() {

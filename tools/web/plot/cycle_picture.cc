@@ -151,7 +151,7 @@ class Picture {
     const size_t others = boxes_.size() - edges_.size();
     const std::string count =
         Concat("a cycle of ", edges_.size(), edges_.size() == 1 ? " transaction" : " transactions",
-               others == 0 ? "" : Concat(", and ", others, " that it follows from"), "; time goes down");
+               others == 0 ? "" : Concat(", and ", others, " that imply its edges"), "; time goes down");
     width = std::max({width, 2 * kMargin + Width(count), 2 * kMargin + Width(kind_) * 3 / 2});
     return Concat("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"", width, "\" height=\"", bottom_,
                   "\" viewBox=\"0 0 ", width, " ", bottom_, "\">\n<title>", XmlText(kind_), "</title>\n", kStyle,

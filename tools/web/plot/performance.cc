@@ -140,7 +140,7 @@ std::string Rate(const History& history) {
                         Concat(key.first, " ", ToString(key.second)));
     for (const uint64_t count : line) most = std::max(most, static_cast<double>(count) / width);
   }
-  Chart chart("rate", EndOf(history), {"completions a second", Scale::kLinear, 0, RoundUp(std::max(most, 1.0))},
+  Chart chart("rate", EndOf(history), {"completions per second", Scale::kLinear, 0, RoundUp(std::max(most, 1.0))},
               FaultWindowsOf(history), legend, kStyle);
   for (const auto& [key, line] : counts) {
     const size_t f = function_of(key.first);

@@ -127,9 +127,9 @@ class Diagram {
     const double height = Y(times_.size()) + 40;
     Svg svg(width, height, "messages", kStyle);
     svg.Text("title", 16, 30, "messages");
-    std::string words = "Time goes down; a row for each record of the journal.";
+    std::string words = "Time goes down, one row per journal record.";
     if (cut_) words += Concat(" Only the first ", options_.messages, " messages: `gyre plot --messages N` draws more.");
-    if (!trace_.damage.empty()) words += Concat(" The journal is not whole: ", trace_.damage);
+    if (!trace_.damage.empty()) words += Concat(" The journal is incomplete: ", trace_.damage);
     svg.Text("dim", 16, 50, words);
     DrawLanes(svg);
     for (const Mark& mark : marks_) DrawMark(svg, mark, width);
@@ -261,7 +261,7 @@ class Diagram {
   void DrawFold(Svg& svg, const Fold& fold, double width) const {
     svg.Line("fold", kLeft, Y(fold.row), width, Y(fold.row));
     svg.Text("dim", kLeft + 4, Y(fold.row) - 3,
-             Concat(fold.packets, fold.packets == 1 ? " packet" : " packets", " like earlier ones",
+             Concat(fold.packets, fold.packets == 1 ? " packet" : " packets", " similar to earlier ones",
                     fold.lost == 0 ? "" : Concat(", ", fold.lost, " of them lost")));
   }
 
@@ -275,8 +275,8 @@ class Diagram {
     svg.BeginGroup(Concat("m ", open ? "open" : arrow.style),
                    Concat("#", arrow.id.value(), " ", NameOf(arrow.from), " to ", NameOf(arrow.to), ", sent at ",
                           ToString(arrow.at), ", ",
-                          open                 ? "under way where this picture ends"
-                          : arrow.fate.empty() ? Concat("taken at ", ToString(times_[arrow.ended]))
+                          open                 ? "still in flight at the end of the plot"
+                          : arrow.fate.empty() ? Concat("delivered at ", ToString(times_[arrow.ended]))
                                                : Concat("lost at ", ToString(times_[arrow.ended]), ": ", arrow.fate),
                           arrow.held.empty() ? "" : Concat(", lost at first: ", arrow.held), " ", arrow.body));
     svg.Line("s", x1, y1, x2, y2);

@@ -35,8 +35,8 @@ constexpr std::string_view kHead =
     ".fault { left: 0; background: var(--fault); opacity: 0.16; }\n"
     ".name { left: 4px; color: var(--fault); white-space: nowrap; }\n"
     "p { margin: 8px; }\n</style></head><body>\n"
-    "<p>Time goes down, a row for each entry of the history; a column for each thread. Blue: ok. Orange: info, it may\n"
-    "have happened. Pink: fail, it did not. Red: a fault. Rest the pointer on a call for its details.</p>\n";
+    "<p>Time goes down, with a row per history entry and a column per thread. Blue: ok. Orange: info, may\n"
+    "have happened. Pink: fail, did not happen. Red: a fault. Hover over a call for details.</p>\n";
 
 // A process stays in the column it began in; one that follows a process that crashed takes over its column.
 class ThreadColumns {

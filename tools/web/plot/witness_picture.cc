@@ -134,7 +134,7 @@ class WitnessDrawing {
     Svg svg(width, lanes + life + table + 16, title_, kStyle);
     svg.Text("title", 16, 32, title_);
     svg.Text("dim", 16, 52,
-             Concat("a lane for each process; time to the right, a step for each event of these operations",
+             Concat("one lane per process; time goes right, one step per event of these operations",
                     left_out_ == 0 ? "" : Concat("; ", left_out_, " more operations are not drawn")));
     DrawLanes(svg, width);
     if (!reads_.empty()) DrawLife(svg, lanes);
@@ -242,7 +242,7 @@ class WitnessDrawing {
     for (; at != seen.end() && rows.size() < kMostOffsets; ++at) {
       for (const auto& [text, who] : at->second) {
         const std::string polled = Concat(who.second, who.second == 1 ? " time" : " times");
-        rows.push_back({Concat(at->first), Cut(text, kLabel), who.first.empty() ? "not known" : who.first, polled,
+        rows.push_back({Concat(at->first), Cut(text, kLabel), who.first.empty() ? "unknown" : who.first, polled,
                         text == about ? "  <- this one" : ""});
       }
     }

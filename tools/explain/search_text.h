@@ -1,0 +1,17 @@
+// Text for the sizes and failure rates that searches return. Pure functions.
+#pragma once
+
+#include <string>
+
+#include "tools/search/chance.h"
+#include "tools/search/shrinker.h"
+
+namespace gyre {
+
+// "3 operations, 1 fault, 2 nodes, 0.9 s"
+std::string ToString(const RunSize& size);
+
+// "3 of 500 seeds (0.2 to 1.7%), 812 CPU seconds each"
+std::string ToString(const Chance& chance);
+
+}  // namespace gyre

@@ -13,7 +13,7 @@ namespace gyre {
 namespace {
 
 // The first bytes get the rest of an 80-column line, within these limits.
-constexpr size_t kLineColumns = 80;
+constexpr size_t kTableWidth = 80;
 constexpr size_t kMinStartColumns = 28;
 constexpr size_t kStartColumns = 48;
 
@@ -74,7 +74,7 @@ void PrintRows(const std::vector<ConnectionRow>& rows, absl::FunctionRef<void(st
       const std::string space(widths[i] - row[i].size(), ' ');
       line += Concat(kIsNumber[i] ? space : "", row[i], kIsNumber[i] ? "" : space, "  ");
     }
-    line += Shortened(row.back(), std::max(kLineColumns, line.size() + kMinStartColumns) - line.size());
+    line += Shortened(row.back(), std::max(kTableWidth, line.size() + kMinStartColumns) - line.size());
     line.erase(line.find_last_not_of(' ') + 1);
     print(line);
   }

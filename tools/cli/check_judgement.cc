@@ -24,7 +24,7 @@ bool Says(const Json& opts, std::string_view name, const Json& value) {
   return opts.Find(name) != nullptr && *opts.Find(name) == value;
 }
 
-// Calls get, put and set by a register's names, unless the history is of the kind kv, whose values are all texts.
+// Renames get, put and set to a register's operations, except in a kv history, whose values are all strings.
 void RenameToRegister(std::string_view kind, History* history) {
   const Atom cas("cas"), get("get"), put("put"), set("set");
   bool has_others = false;
@@ -45,7 +45,7 @@ void RenameToRegister(std::string_view kind, History* history) {
   *history = *History::Make(std::move(ops), Overlap::kLeavesOpen);
 }
 
-// One history on its way to a verdict.
+// Checks one history.
 class HistoryCheck {
  public:
   HistoryCheck(const JudgementRequest& request, const HistorySource& source, const LabelledHistory& labelled,
@@ -57,7 +57,7 @@ class HistoryCheck {
         form_(history_),
         opts_(labelled.opts.is_object() ? labelled.opts : Json(Json::Object())),
         out_(*out) {
-    // Testers of weak isolation have no stronger level than causal, and the order of sessions in all of them.
+    // Weak-isolation testers have no level above causal, and include session order in every level.
     if (labelled.notation == Notation::kAwdit || labelled.notation == Notation::kPlume) {
       opts_.Set("sessions", true);
       opts_.Set("consistency-models", Json::Array{"causal"});
@@ -86,7 +86,7 @@ class HistoryCheck {
   }
 
  private:
-  // The first option of the command line that the judge lacks; nullptr: none.
+  // Returns the first command-line option that the checker does not support, or nullptr.
   const std::string* ForeignOption(const Judge& judge) const {
     for (const auto& [name, value] : request_.opts.AsObject()) {
       if (!HasOption(judge, name)) return &name;
@@ -134,7 +134,7 @@ class HistoryCheck {
                                 ". Is part of the history missing?"));
   }
 
-  // Names what gyre chose by itself, and what a system that promises less would need instead.
+  // Adds notes on the defaults that gyre chose, and on the options for a system with weaker guarantees.
   void NoteAssumptions() {
     constexpr std::pair<std::string_view, const char*> kWeaker[] = {
         {"bank", "gyre assumes that the most common total is correct and that no balance may be negative. To change "
@@ -163,7 +163,8 @@ class HistoryCheck {
     });
   }
 
-  // Judges a second time, but only where our rules can convict: of lists and logs they add what makes Jepsen give up.
+  // Checks again with gyre's rules, where those can detect more. For lists and logs they only add cases in which Jepsen
+  // gives up.
   void NoteStricterRules(Validity valid) {
     constexpr std::string_view kStricter[] = {"broadcast", "g-set", "lin-kv", "rw-register", "set-full",
                                               "txn-rw-register"};
@@ -209,7 +210,7 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
     RenameToRegister(out.kind, &*labelled->history);
     verdict = HistoryCheck(request, source, *labelled, &out).Run();
   } else {
-    // A file in no known notation is taken for EDN, and may not be text at all.
+    // A file in an unknown format is parsed as EDN, and may not be text at all.
     absl::Status status = labelled->notation == Notation::kEdn ? CheckText(source.text) : absl::OkStatus();
     status.Update(labelled->history.status());
     verdict = status;

@@ -1,4 +1,4 @@
-// Judges a history from a file: chooses its kind, rules and options, and says what the verdict depends on. Any thread.
+// Checks a history from a file: chooses its kind, rules and options, and notes the verdict's assumptions. Any thread.
 #pragma once
 
 #include <optional>
@@ -20,17 +20,17 @@ struct JudgementRequest {
 };
 
 struct CheckOutcome {
-  absl::Status status;  // why the history could not be read, or the request not be met; the verdict is then unknown
+  absl::Status status;  // why the history could not be read or checked as requested; the verdict is then unknown
   std::string kind;
   bool kind_was_found = false;  // from the operations
   bool keyed = false;
   CheckOptions options;
   Verdict verdict;
-  Validity as_others = Validity::kUnknown;  // where other tools call valid what nobody has checked
+  Validity as_others = Validity::kUnknown;  // the verdict of tools that report unchecked histories as valid
   std::vector<std::string> notes;           // sentences
 };
 
-// May rename operations of the history to those of its kind; positions stay.
+// May rename the history's operations to the names that its kind uses. Positions do not change.
 CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource& source, LabelledHistory* labelled);
 
 }  // namespace gyre

@@ -16,7 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The most exact first. A run that was interrupted has only its log.
+// In order of precision. An interrupted run has only its log.
 constexpr const char* kHistoryFiles[] = {"history.jsonl", "history.edn", "history.json", "history.txt", "jepsen.log"};
 
 std::vector<std::string> NamesIn(const fs::path& folder) {
@@ -50,7 +50,7 @@ void AddRuns(const fs::path& folder, int depth, std::vector<std::string>* runs) 
   }
 }
 
-// Finds broken JSON here, where its file is still known.
+// Detects invalid JSON here, while the file name is still known.
 absl::StatusOr<std::string> JoinClientFiles(const std::vector<std::string>& files) {
   std::string all;
   for (const std::string& file : files) {
@@ -65,7 +65,7 @@ absl::StatusOr<std::string> JoinClientFiles(const std::vector<std::string>& file
   return all;
 }
 
-// Takes off the ``` around a text that was copied from a bug report. Lines keep their numbers.
+// Strips the ``` fences from text that was copied from a bug report. Line numbers do not change.
 std::string WithoutFence(std::string text) {
   if (!text.starts_with("```")) return text;
   text.erase(0, text.find('\n'));

@@ -1,5 +1,5 @@
-// Finds the text of the histories that a path stands for: a file, "-", or the folder of a run of gyre, Jepsen,
-// Maelstrom or etcd's robustness tests. Any thread.
+// Reads the histories at a path: a file, "-", or a run directory of gyre, Jepsen, Maelstrom or etcd's robustness tests.
+// Any thread.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@
 namespace gyre {
 
 struct HistorySource {
-  std::string name;       // for people
+  std::string name;       // shown to the user
   std::string text;       // normalized (sim/base/text_file.h)
   std::string kind;       // of a stored run
-  std::string test_name;  // the folder above a run's in a store, which may be named after its kind
+  std::string test_name;  // the run's parent directory in a store, which may be named after its kind
   CheckOptions options;
 };
 
-// The folders of all runs in a store, or in its folder for one test, by name. Any other path stands for itself.
+// The run directories in a store or in one of its test directories, sorted by name. Any other path is returned as is.
 std::vector<std::string> HistoryPathsIn(const std::string& path);
 
 // Errors name the path.

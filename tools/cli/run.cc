@@ -43,7 +43,7 @@ struct RunCommandOptions {
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
-// Prints what the command writes, line by line, or keeps the end of it.
+// Prints the command's output line by line, or keeps only its tail.
 class CommandOutput {
  public:
   CommandOutput(const Console& console, bool is_live) : console_(console), is_live_(is_live) {}
@@ -115,7 +115,7 @@ class CommandRuns {
     last_ = summary;
   }
 
-  // Does the run here, prints its output, and stores it.
+  // Runs the command in this process, prints its output, and stores the run.
   absl::StatusOr<StoredRun> Show(const RunConfig& config, bool is_live) {
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(options_.place.store, config.workload);
     if (!entry.ok()) return entry.status();
@@ -136,7 +136,7 @@ class CommandRuns {
     return run;
   }
 
-  // How the command ended, and what makes that less sure.
+  // Prints how the command exited, and any caveats.
   void PrintEnd(const StoredRun& run) const {
     const RunSummary& summary = run.record.result;
     console_.Print(Concat("\n", EscapeLines(EndOfCommand(config_, run.result)), "\n"));
@@ -162,7 +162,7 @@ class CommandRuns {
     return run->status;
   }
 
-  // The seeds in order, up to the first that does not pass. One that has begun may end after the time budget.
+  // Runs the seeds in order, up to the first that does not pass. A running seed may finish after the time budget.
   absl::StatusOr<std::map<uint64_t, RunSummary>> TrySeeds() {
     StatusLine progress(console_);
     progress.Show(Concat("Running seed ", options_.seeds.first));
@@ -262,7 +262,7 @@ absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
 ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& console) {
   const RunCommandOptions& options = line.options;
   absl::Status status = CheckRunWords(line);
-  // Before the first seed, so that all find the same directory.
+  // Runs before the first seed, so that all seeds see the same directory.
   if (status.ok()) status = StoreEntry::Create(options.place.store, kCommandsWorkload).status();
   if (status.ok()) status = Prepare(options.command);
   if (!status.ok()) return Refuse(status, console);

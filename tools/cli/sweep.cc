@@ -216,7 +216,7 @@ class Sweep {
     options.doublecheck = RunsTwice(options_, seed);
     options.write_valid = false;
     const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
-    TraceRecorder recorder(kMostCountedEvents);
+    TraceRecorder recorder(kMaxCountedEvents);
     if (is_counted) RecordWith(&recorder, &options.surroundings);
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();

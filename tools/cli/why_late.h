@@ -1,4 +1,4 @@
-// The answer to why a user's command failed, for `gyre run`, `bisect` and `shrink`. One thread.
+// Explains why a user's command failed, for `gyre run`, `bisect` and `shrink`. One thread.
 #pragma once
 
 #include <string>
@@ -16,7 +16,7 @@ struct WhyLateRequest {
   bool others_pass = false;  // a run of another seed is known to pass
 };
 
-// Finds the pauses that matter, prints them, and stores the run that has no others as the latest.
+// Finds and prints the pauses that trigger the failure. Stores a run with only those pauses as the latest run.
 // REQUIRES: LoneTestOf(config).
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 

@@ -21,10 +21,10 @@
 namespace gyre {
 namespace {
 
-// Sockets that libraries try at each start, and do without.
+// Optional sockets that libraries probe at startup.
 constexpr std::string_view kOptionalServices[] = {"/dbus/", "/dev/log", "/nscd/", "/sss/", "/systemd/"};
 
-// How runtimes say that a name was not found. The host does not see the name: it is looked for in /etc/hosts.
+// Runtimes' messages for a failed name lookup. The host cannot see the lookup, which only reads /etc/hosts.
 constexpr std::string_view kUnknownHost[] = {"Could not resolve host", "ENOTFOUND", "Name or service not known",
                                              "UnknownHostException", "failure in name resolution", "no such host"};
 

@@ -1,4 +1,4 @@
-// How a user's command ended, and what it may have missed in the simulation. Texts for people. One thread.
+// Describes how a user's command exited, and what it may have needed that the simulation lacks. One thread.
 #pragma once
 
 #include <optional>
@@ -9,14 +9,16 @@
 
 namespace gyre {
 
-// "./test ended with status 1.", or why it did not end, in several lines. Not escaped. REQUIRES: LoneTestOf(config).
+// "The command exited with status 1.", or why it did not exit, in several lines. Not escaped. REQUIRES:
+// LoneTestOf(config).
 std::string EndOfCommand(const RunConfig& config, const RunResult& result);
 
-// A line "Hint: ..." if it tried to reach another machine, or a service that this machine has now; else nothing.
+// A "Hint: ..." line if the command tried to reach another host, or a service now running on this machine. Otherwise
+// empty.
 std::string HintForCommand(const RunConfig& config, const RunResult& result);
 
-// Names the caller's secrets that a command with this environment did not get; empty if there are none. With `output`,
-// only those that it mentions.
+// A hint that names the secret environment variables withheld from the command, or empty if there are none. With
+// `output`, names only the variables that the output mentions.
 std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::string_view> output = std::nullopt);
 
 }  // namespace gyre

@@ -23,7 +23,7 @@ std::string LogOfNode(const NodeSpec& node, const std::string& directory) {
   return directory.empty() ? "" : ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
 }
 
-// What operations were refused with, if none succeeded.
+// The errors of the operations, if none succeeded.
 std::string RefusalIn(const RunResult& result) {
   for (const Anomaly& anomaly : result.anomalies) {
     const Json* failed = anomaly.kind == "no-success" ? anomaly.witness.Find("failed") : nullptr;
@@ -32,7 +32,7 @@ std::string RefusalIn(const RunResult& result) {
   return "";
 }
 
-// An argument that names a file from here, and from where nodes begin does not.
+// Detects an argument that is a relative path, which does not resolve in a node's working directory.
 std::string HintOfArguments(const NodeSpec& node) {
   for (const std::string& arg : node.program.args) {
     if (arg.empty() || arg[0] == '/' || arg[0] == '-' || !Exists(arg) || IsDirectory(arg)) continue;
@@ -49,7 +49,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
                        [&](const RunFinding& finding) { return finding.node == node.name && finding.kind == kind; });
   };
   const bool never_up = simulation.reason == EndReason::kSetupFailed;
-  // After a fault, a refused connection or a missing file is what the test is about.
+  // After a fault, a refused connection or a missing file is expected.
   const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
   std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
   if (hint.empty() && (never_up || died)) {
@@ -67,7 +67,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
                 " --server` writes one, and `gyre help servers` explains it.");
 }
 
-// A run that passed has shown nothing about faults if it was over before the first.
+// A passing run shows nothing about faults if it ended before the first fault.
 std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simulation) {
   const Duration took = std::min(simulation.end - simulation.main_start, config.time_limit);
   const bool has_begun = !config.faults.empty() && config.faults[0].at <= took;
@@ -82,7 +82,7 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
                 ", faults start immediately and change during the test.\n");
 }
 
-// Commands that began before the cluster was set up may have failed for that alone.
+// Commands that started before setup was complete may have failed for that reason alone.
 std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
   const std::vector<Op>& ops = simulation.history.ops();
   const std::optional<Instant> complete = simulation.setup_complete_at;
@@ -91,7 +91,7 @@ std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& sim
                 ToString(*complete), ". With --setup-timeout 300, gyre waits for it.\n");
 }
 
-// A run that is valid without its finally_ has not been checked to the end.
+// A valid run whose finally_ command did not run was not fully checked.
 std::string HintOfSkippedEnding(const RunConfig& config, const History& history) {
   const auto has_finally = [](const NodeConfig& node) {
     if (!node.container.has_value()) return false;
@@ -107,7 +107,7 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
                 " did not exit on its own.\n");
 }
 
-// Causes of a failure that are gyre's doing, by what the nodes logged.
+// Searches the nodes' logs for failures that the simulation itself causes.
 std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
   for (const NodeSpec& node : NodesOf(config)) {
     const std::string log = LogOfNode(node, directory);

@@ -1,5 +1,5 @@
-// Hints for a run whose program does not work as a node, though it may in a shell. They depend on the caller's files
-// and variables, so they are printed and not stored. One thread.
+// Hints for a program that may work in a shell but not as a node. Hints depend on the caller's files and environment
+// variables, so they are printed but not stored. One thread.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace gyre {
 
-// A line "Hint: ...", or nothing. `directory` has the logs of the run's nodes; empty: they were not kept.
+// Returns a "Hint: ..." line, or "". `directory` has the nodes' logs, and is empty if they were not kept.
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory);
 
 }  // namespace gyre

@@ -23,9 +23,9 @@
 namespace gyre {
 namespace {
 
-// Containers have more to do before they are ready than a node, and databases need more room.
+// Containers take longer to start than a node, and databases need more disk space.
 constexpr Duration kTimeToStart = Seconds(300);
-// Where nothing shows that setup-complete will be reported. Each run of such a cluster pays for the wait.
+// The timeout if nothing suggests that setup-complete will be reported. It is short because every run waits for it.
 constexpr Duration kShortSetup = Seconds(10);
 constexpr uint64_t kFileBytes = uint64_t{4} << 30;
 
@@ -33,7 +33,7 @@ bool IsGiven(const std::vector<std::string>& given, std::string_view name) {
   return std::find(given.begin(), given.end(), name) != given.end();
 }
 
-// The containers that an adapter is for: those that it names or, without names, all that are under test.
+// The containers that an adapter serves: the ones that it names, or by default all containers under test.
 std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) {
   const size_t equals = adapter->find('=');
   std::vector<std::string> names = absl::StrSplit(adapter->substr(0, equals), ',');
@@ -49,7 +49,7 @@ std::vector<std::string> ServicesOf(const RunConfig& run, std::string* adapter) 
   return names;
 }
 
-// A node for each container that is asked, which runs the adapter.
+// Adds an adapter node for each container that receives requests.
 absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig* run) {
   for (std::string adapter : options.adapter) {
     const std::vector<std::string> services = ServicesOf(*run, &adapter);

@@ -9,7 +9,7 @@
 
 namespace gyre {
 
-// Sets what has another default in a run of containers, but for the options that were given.
+// Applies the defaults that differ for containers, except to options that the user gave.
 void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* run);
 
 // Sets the nodes, their programs and containers, and the defaults of such a run. Unpacks the images of

@@ -76,7 +76,7 @@ Json ToJson(const ContainerNetwork& network) {
                          {"isolated", network.is_isolated}});
 }
 
-// Reads members of an object, and remembers the first that is wrong.
+// Reads the fields of an object, and remembers the first invalid one.
 class Reader {
  public:
   explicit Reader(const Json& json) : json_(json) {

@@ -1,4 +1,4 @@
-// Containers in run.json: what they are, without the place of their files on this machine.
+// Containers in run.json, without the paths of their files on this machine.
 #pragma once
 
 #include "absl/status/statusor.h"
@@ -7,9 +7,9 @@
 
 namespace gyre {
 
-// Members that are at their defaults are left out.
+// Fields with default values are omitted.
 Json ToJson(const Container& container);
-// Errors say which member is wrong, to follow on "the container of n1 ".
+// An error is a clause that names the invalid field, and follows "the container n1 ".
 absl::StatusOr<Container> ContainerFromJson(const Json& json);
 
 }  // namespace gyre

@@ -12,10 +12,10 @@
 namespace gyre {
 namespace {
 
-// The places of a container's requests in the setup.
+// The indexes of a container's requests in the setup.
 struct Places {
   size_t started = 0;
-  size_t ready = 0;  // healthy or, if another container waits for its end, completed
+  size_t ready = 0;  // healthy, or completed if another container waits for it to exit
 };
 
 Json Await(const char* until) { return Json::ObjectOf({{"type", "await"}, {"until", until}}); }
@@ -28,7 +28,7 @@ std::vector<std::pair<std::string, const Container*>> ContainersOf(const RunConf
   return containers;
 }
 
-// Whether the node does a job, such as a migration, for whose end another one waits.
+// Whether the node is a job, such as a migration, that another node waits for.
 bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
   const Dependency end{node, Dependency::Until::kCompleted};
   return std::any_of(config.nodes.begin(), config.nodes.end(), [&](const NodeConfig& other) {
@@ -38,7 +38,7 @@ bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
   });
 }
 
-// Words of the label com.antithesis.exclude_from_faults, with the nemeses that each keeps away.
+// The values of the label com.antithesis.exclude_from_faults, and the nemeses that each value excludes.
 constexpr std::pair<std::string_view, std::string_view> kSpares[] = {
     {"clock", "clock"},       {"disk", "disk"},   {"kill", "kill"},   {"kill", "power"},    {"network", "lag"},
     {"network", "partition"}, {"pause", "pause"}, {"stop", "member"}, {"throttle", "slow"},
@@ -48,7 +48,7 @@ bool Has(const std::vector<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// Antithesis knows these four words; who writes them all means all faults.
+// Antithesis defines only these four values, so a label with all four excludes every fault.
 bool SparesFromAll(const std::vector<std::string>& label) {
   const auto has = [&](std::string_view word) { return Has(label, word); };
   return has("all") || (has("network") && has("pause") && has("stop") && has("kill"));
@@ -121,7 +121,7 @@ std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vect
 void DisableTestCommands(RunConfig* config) {
   for (NodeConfig& node : config->nodes) {
     if (!node.container.has_value()) continue;
-    // Faults exclude a container that holds test commands, also while these do not run.
+    // A container with test commands is excluded from faults, even while no command runs.
     if (!node.container->test_commands.empty()) node.container->spared_from = {"all"};
     node.container->test_commands.clear();
   }

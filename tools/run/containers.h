@@ -11,20 +11,19 @@
 
 namespace gyre {
 
-// Finds the files of each container's image on this machine. The error names the first image that is missing, and what
-// helps. Puts the process into a user namespace, in which it can have the image's users. REQUIRES: one thread.
+// Finds the files of each container's image on this machine. An error names the first missing image and the fix. Moves
+// the process into a user namespace that can map the image's users. REQUIRES: one thread.
 absl::Status FindImages(std::vector<NodeSpec>* nodes);
 
-// Starts each container when those that it depends on are so far, and all other nodes when each container is ready.
-// Then comes the workload's own setup.
+// Starts each container once its dependencies are met, and all other nodes once every container is ready. The
+// workload's own setup follows.
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload);
 
-// Whether the node is one of those under test: it is no client and no job that ends before others start, holds no
-// tests, and is not spared from all faults.
+// Whether the node is under test. Clients, setup jobs, containers with tests, and containers excluded from all faults
+// are not.
 bool IsTested(const RunConfig& config, const NodeConfig& node);
 
-// The nodes that a nemesis may befall: those under test whose labels do not spare them from it, and those that
-// --fault-targets names.
+// The nodes that a nemesis may target: nodes under test that no label excludes, and nodes named by --fault-targets.
 std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config);
 
 // For a run whose only client is the test of --client.

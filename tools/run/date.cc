@@ -32,7 +32,7 @@ absl::Status ReadOption(const OptionSpec& /*spec*/, const Texts& texts, Date* va
   std::tm parts{};
   const char* end = strptime(text.c_str(), kDateFormat, &parts);
   const int day = parts.tm_mday;
-  value->seconds = timegm(&parts);  // makes March 3 of February 31
+  value->seconds = timegm(&parts);  // normalizes February 31 to March 3
   if (end != nullptr && *end == '\0' && parts.tm_mday == day && value->seconds >= 0 && value->seconds < kLatestDate) {
     return absl::OkStatus();
   }

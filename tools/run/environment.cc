@@ -15,12 +15,12 @@
 namespace gyre {
 namespace {
 
-// What root has on Debian. The caller's would differ by terminal and user, and tools that extend it would change what a
+// Root's PATH on Debian. The caller's PATH differs by terminal and user, and a tool that extends it would change what a
 // seed does.
 constexpr char kNodePath[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-// Beginnings of the names of variables that differ between two terminals or two jobs of CI, or that name services of
-// the machine. With them a seed would do something else in each. "=" ends a name.
+// Prefixes of environment variables that differ between terminals or CI jobs, or that point to services on this
+// machine. Passing them on would make a seed behave differently in each place. A trailing "=" matches a whole name.
 constexpr std::string_view kOfSession[] = {
     "_=", "ACTIONS_", "CI_", "COLORTERM=", "COLUMNS=", "DBUS_", "DISPLAY=", "GITHUB_", "GNOME_", "GPG_TTY=",
     "INVOCATION_ID=", "JOURNAL_STREAM=", "LINES=", "LS_COLORS=", "OLDPWD=", "RUNNER_", "SHLVL=", "SSH_", "STY=",
@@ -44,7 +44,7 @@ std::map<std::string, std::string> CallersVariables() {
   return variables;
 }
 
-// `given`: the texts of --env.
+// `given` has the values of --env.
 absl::StatusOr<Environment> WithGiven(std::map<std::string, std::string> variables,
                                       const std::vector<std::string>& given) {
   for (const std::string& each : given) {
@@ -83,7 +83,7 @@ absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& g
   // Every replay would need all of them, whether or not the command reads them.
   std::erase_if(variables, [](const auto& variable) { return LooksSecret(variable.first, variable.second); });
   variables["PWD"] = directory;
-  // `go test` would print the result that it has cached, and run nothing. Other commands of Go ignore the flag.
+  // Otherwise `go test` would print a cached result and run nothing. Other Go commands ignore the flag.
   std::string& go_flags = variables["GOFLAGS"];
   go_flags.insert(0, go_flags.empty() ? "-count=1" : "-count=1 ");
   return WithGiven(std::move(variables), given);

@@ -9,12 +9,12 @@
 
 namespace gyre {
 
-// A variable of gyre's own; "" if it is not set.
+// Reads gyre's own environment. Returns "" if the variable is not set.
 std::string CallersVariable(const char* name);
 
-// What every run has, then `given` ("K=V", or "K" for the caller's own value). Errors are one sentence.
+// The base environment of every run, plus `given` ("K=V", or "K" for the caller's value). Errors are one sentence.
 absl::StatusOr<Environment> NodeEnvironment(const std::vector<std::string>& given);
-// That of a user's command in `directory`: the caller's, without secrets and without what belongs to the terminal.
+// The environment of a user's command in `directory`: the caller's, without secrets and terminal-specific variables.
 absl::StatusOr<Environment> CommandEnvironment(const std::vector<std::string>& given, const std::string& directory);
 
 // The names of the caller's secrets that a command with the environment `passed` does not get.

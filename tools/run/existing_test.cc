@@ -50,7 +50,7 @@ absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store) {
   return UserCommand{directory, {std::filesystem::absolute(store, error).lexically_normal()}};
 }
 
-// `variables`: texts of --env, to which those in front of the command are added.
+// `variables` has the values of --env. Assignments in front of the command are added to it.
 absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<std::string> variables,
                                         const std::string& directory, OtherWords* words) {
   variables.insert(variables.begin(), Concat(kAssertionsVariable, "=", kAssertionsFile));

@@ -1,4 +1,4 @@
-// `--compose FILE --client [NAME=]COMMAND`: a test that the user has, as the only client of the containers. One thread.
+// `--compose FILE --client [NAME=]COMMAND`: the user's existing test as the containers' only client. One thread.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace gyre {
 
-// Makes `--client` the run's only test command: in the container of the service NAME, else on a node of its own that
-// has the current directory. There it finds `store` empty, so that earlier seeds do not change what it does.
+// Makes `--client` the run's only test command. It runs in the container of the service NAME, or otherwise on its own
+// node with a copy of the current directory. `store` looks empty there, so earlier seeds cannot affect the test.
 // REQUIRES: the containers are resolved, and --client was given.
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options);
 // Adds the clients of --client to a run that has a workload. Errors are one sentence.

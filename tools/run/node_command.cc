@@ -11,7 +11,7 @@
 namespace gyre {
 namespace {
 
-// False: a quote does not close.
+// Returns false for an unterminated quote.
 bool SplitWords(std::string_view text, std::vector<std::string>* words) {
   bool in_word = false;
   char quote = 0;
@@ -45,7 +45,7 @@ bool IsVariable(const std::string& word) {
                      [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); });
 }
 
-// As SplitWords reads it. What ShellWord would escape is for the shell around the whole.
+// Quotes a word for SplitWords. The caller quotes the whole command for the shell.
 std::string Quoted(const std::string& word) { return ShellWord(word) == word ? word : SingleQuoted(word); }
 
 }  // namespace

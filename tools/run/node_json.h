@@ -12,7 +12,7 @@ void WriteArguments(const Program& program, Json* json);
 void ReadArguments(const Json& json, Program* program);
 
 void WriteNodes(const RunConfig& config, Json* json);
-// REQUIRES: `config` has the options of `json`, so its nodes are plain servers. An error is a clause: "has a wrong
+// REQUIRES: `config` has the options of `json`, so its nodes are plain servers. An error is a clause: "has an invalid
 // ...".
 absl::Status ReadNodes(const Json& json, RunConfig* config);
 

@@ -78,7 +78,7 @@ bool IsSecretAt(const std::string& text, size_t at, const std::string& value) {
 std::string WithPlaceholders(const std::string& text, const std::vector<Secret>& secrets) {
   std::string hidden;
   for (size_t at = 0; at < text.size();) {
-    // The longest wins, since a URL may contain a password. Among equal values, the one that NAME= announces.
+    // The longest value wins, because a URL may contain a password. Among equal values, a preceding NAME= decides.
     const Secret* found = nullptr;
     for (const Secret& secret : secrets) {
       if (!IsSecretAt(text, at, secret.value)) continue;

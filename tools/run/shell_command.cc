@@ -1,4 +1,4 @@
-// The way back from a RunConfig to a command line (run_options.h).
+// Converts a RunConfig back to a command line (run_options.h).
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -160,7 +160,7 @@ std::string RelativeShellCommand(RunConfig config) {
   for (std::string& path : config.files) shorten(path);
   shorten(config.faults_file);
   if (!config.compose.empty() || config.program.args.empty()) return ShellCommand(config);
-  // Nodes begin elsewhere, so the shell must make the paths among their arguments whole again.
+  // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;
   for (const std::string& arg : config.program.args) {
     arguments += arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size())))

@@ -128,7 +128,7 @@ absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVer
   return ReadCompose(version.compose, [&](const std::string& reference) -> absl::StatusOr<Image> {
     if (const auto found = of_archives.find(WholeName(reference)); found != of_archives.end()) return found->second;
     absl::StatusOr<Image> image = store.Find(reference);
-    // A copy of the project in another directory has other names for its built images, which nobody may have built.
+    // A copy of the project in another directory names its built images differently, and those images may not exist.
     for (const NodeConfig& node : config.nodes) {
       const std::string name = node.container.has_value() ? node.container->image : "";
       const std::string ending = Concat("-", node.name);

@@ -1,4 +1,4 @@
-// The run of a user's command (`gyre run`): from options and words to a RunConfig, and back. One thread.
+// Converts the options and arguments of `gyre run` to a RunConfig, and back. One thread.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace gyre {
 
-// The options that decide such a run, beside its seed.
+// The options that determine such a run, together with its seed.
 struct UserCommandOptions {
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",
                                                       .help = "Allow real network access (nondeterministic)"});
@@ -41,21 +41,21 @@ struct UserCommandOptions {
                                     {.name = "step-wall-limit",
                                      .takes = "SECONDS",
                                      .help = "Real-time limit on one step"});
-  // A minute more than `go test` allows, whose own report says more.
+  // One minute more than the timeout of `go test`, whose own timeout report is more useful.
   Duration time_limit = Option(&time_limit, Seconds(660), {.name = "time-limit",
                                                            .takes = "SECONDS",
                                                            .help = "Timeout, in virtual time"});
 };
 
-// Does what --prepare says, in the caller's shell and directory.
+// Runs the --prepare command in the caller's shell and directory.
 absl::Status Prepare(const UserCommandOptions& options);
 
-// The run of `command` in the current directory. It finds `store` empty: what earlier seeds stored must not change what
-// it does. REQUIRES: `command` is not empty.
+// The run of `command` in the current directory. `store` looks empty to the command, so earlier seeds cannot affect it.
+// REQUIRES: `command` is not empty.
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
                                              const std::string& store);
 
-// The shell line that does the run again. REQUIRES: LoneTestOf(config).
+// The shell command that reproduces the run. REQUIRES: LoneTestOf(config).
 std::string ShellLineOfCommand(const RunConfig& config);
 
 }  // namespace gyre

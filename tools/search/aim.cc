@@ -1,9 +1,9 @@
-// A process can afford few long pauses, and one that draws them as it goes has spent them on the start of its runtime.
-// A first run shows where they are worth spending. Its points come in bursts, between which all threads wait for a
-// time; a test that sleeps trusts the work at the end of the burst before. The last burst ends with the test itself.
-// So a burst is drawn, by its size, and a point in it, the later the likelier.
+// A process can afford only a few long pauses. Chosen at random as it runs, they would all be spent on runtime startup,
+// so a first run finds better places. Its scheduling points come in bursts, between which all threads sleep. A test
+// that sleeps assumes that the work at the end of the previous burst is done, and the last burst ends with the test
+// itself. So this code picks a burst, weighted by size, and then a point in it, favoring later points.
 //
-// Where threads of Python ran, a third of the pauses go to one of their bytecodes instead, all alike.
+// If Python threads ran, a third of the pauses go to a uniformly chosen bytecode instead.
 #include "tools/search/aim.h"
 
 #include <algorithm>
@@ -20,15 +20,15 @@ namespace gyre {
 namespace {
 
 constexpr Duration kBetweenBursts = Milliseconds(2);
-// Beyond the first few, one pause for each span of so many times its length.
+// After the first few pauses, allow one pause per interval of this many times the pause's length.
 constexpr int64_t kTimeForPause = 10;
 constexpr uint64_t kFirstPauses = 4;
-// A burst counts with the square of its size up to this one: runtimes wake for a few points again and again.
+// A burst's weight is its size squared, up to this size. Runtimes often wake up for just a few points.
 constexpr uint64_t kLargeBurst = 32;
 
 using Burst = std::vector<uint64_t>;  // keys of its points
 
-// Things to draw from, each with a weight of its own.
+// A set of items for weighted random choice.
 template <typename Thing>
 class Weighted {
  public:
@@ -49,7 +49,7 @@ class Weighted {
   std::vector<uint64_t> sums_;
 };
 
-// The places where pauses may matter, as a first run has shown them.
+// The places in a first run where a pause may matter.
 class Targets {
  public:
   void Add(const PassedPoint& point) {
@@ -69,13 +69,13 @@ class Targets {
 
   // At most `count` pauses of single threads at the last points of the largest bursts before a wait, the last first.
   std::vector<Pause> AtEnds(Duration span, size_t count) const {
-    constexpr size_t kMostBursts = 2;
+    constexpr size_t kMaxBursts = 2;
     std::vector<const Burst*> largest;
     for (size_t i = 0; i + 1 < bursts_.size(); ++i) largest.push_back(&bursts_.all()[i]);
     std::stable_sort(largest.begin(), largest.end(), [](auto* a, auto* b) { return a->size() > b->size(); });
-    largest.resize(std::min(largest.size(), kMostBursts));
+    largest.resize(std::min(largest.size(), kMaxBursts));
     std::vector<Pause> pauses;
-    for (size_t back = 1; back <= count / kMostBursts; ++back) {
+    for (size_t back = 1; back <= count / kMaxBursts; ++back) {
       for (const Burst* burst : largest) {
         if (back <= burst->size()) pauses.push_back(PauseOf((*burst)[burst->size() - back], {span.ns(), 0, 0, 0, 0}));
       }
@@ -96,7 +96,7 @@ class Targets {
   }
 
  private:
-  // From 0 to below `bound`, each power of two as likely as any other.
+  // A log-uniform random number in [0, bound).
   static uint64_t DrawSmall(Draw& draw, uint64_t bound) {
     return draw.Below(std::min(bound, uint64_t{2} << draw.Below(static_cast<uint64_t>(std::bit_width(bound)))));
   }
@@ -115,7 +115,7 @@ class Targets {
   Instant last_;
 };
 
-// Without any burst if the run does not pass.
+// Has no bursts if the run does not pass.
 Targets TargetsOf(const RunConfig& config) {
   Targets targets;
   RunSurroundings surroundings;

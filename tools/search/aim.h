@@ -1,4 +1,4 @@
-// Aims the long pauses of a user's command, by what a first run shows of it. One thread.
+// Chooses where to put the long pauses of a user's command, based on a first run. One thread.
 #pragma once
 
 #include <cstddef>
@@ -8,15 +8,15 @@
 
 namespace gyre {
 
-// The decisions that make a pause: its length first. They have one key.
+// The kinds of decisions that make up a pause, starting with its length. They share one key.
 using Pause = std::vector<Decision>;
 
-// Does the run here, and returns `count` long pauses of which one alone may make it fail, the likeliest first. None if
-// it does not pass. REQUIRES: LoneTestOf(config).
+// Runs the config in this process, and returns `count` long pauses that might each trigger a failure, the most likely
+// first. Returns none if the run does not pass. REQUIRES: LoneTestOf(config).
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count);
 
-// The run that `gyre run` makes of config.seed. That of an even seed draws brief pauses alone, and has a few aimed ones
-// as overrides, unless it fails without them. REQUIRES: LoneTestOf(config).
+// The run that `gyre run` uses for config.seed. An even seed picks only short pauses at random, and gets a few targeted
+// long pauses as overrides, unless it fails without them. REQUIRES: LoneTestOf(config).
 RunConfig Aimed(RunConfig config);
 
 }  // namespace gyre

@@ -15,9 +15,9 @@ namespace {
 // A round has another seed, a mild run, two nearest ones and one at the turning point.
 constexpr int64_t kRunsARound = 5;
 constexpr int64_t kFewestRounds = 2;
-constexpr int64_t kMostRounds = 8;
-constexpr uint64_t kLeastToCompare = 24;  // runs for which there is time
-constexpr size_t kMostExperiments = 32;
+constexpr int64_t kMaxRounds = 8;
+constexpr uint64_t kMinToCompare = 24;  // runs that fit in the time budget
+constexpr size_t kMaxExperiments = 32;
 constexpr size_t kControls = 8;
 // The work of an inquiry for each minute of its time budget, and what a run and each start of a node add to it, in
 // events of a trace. With nodes in C++ an event takes 20 to 30 us.
@@ -25,15 +25,15 @@ constexpr int64_t kWorkAMinute = 440'000;
 constexpr int64_t kWorkOfRun = 1'500;
 constexpr int64_t kWorkOfStart = 600;
 constexpr int64_t kFewestRuns = 22;
-constexpr int64_t kMostMinutes = 60;
-constexpr size_t kMostRefuted = 4;  // experiments that pass and prove nothing
-constexpr size_t kMostFlukes = 2;   // suspects whose remedy mends the run to no purpose
+constexpr int64_t kMaxMinutes = 60;
+constexpr size_t kMaxRefuted = 4;  // experiments that pass and prove nothing
+constexpr size_t kMaxFlukes = 2;   // suspects whose remedy works by accident
 constexpr size_t kCalmRuns = 4;
-constexpr Duration kLeastOfOtherSeed = Seconds(3);  // another seed rarely fails as early as this one
+constexpr Duration kMinOfOtherSeed = Seconds(3);  // another seed rarely fails as early as this one
 constexpr Duration kMildLatency = Milliseconds(2);
 
-// All groups in turn, so that each has some runs if time is short. Half of the nearest runs branch off evenly, and half
-// ever closer to the failure.
+// Interleaves the groups, so that each gets some runs if time is short. Half of the nearest runs branch off at even
+// intervals, and half progressively closer to the failure.
 std::vector<Peer> FirstPeers(Instant from, Instant to, int64_t rounds) {
   std::vector<Peer> peers;
   Duration before = (to - from) / rounds;
@@ -74,15 +74,15 @@ void MakeMild(uint64_t number, RunConfig* config) {
   std::erase_if(config->faults, [&](const Fault& fault) { return begins(fault) && seen++ != kept; });
 }
 
-// How many runs like this one an inquiry may make, beside the controls of its last experiment.
+// The number of such runs that an inquiry may do, in addition to the controls of its last experiment.
 int64_t RunsAllowed(const Trace& trace, int64_t minutes) {
   const auto is_start = [](const TraceEvent& event) { return event.kind == TraceEvent::Kind::kStart; };
   const int64_t starts = std::count_if(trace.events.begin(), trace.events.end(), is_start);
-  const int64_t work = kWorkAMinute * std::clamp<int64_t>(minutes, 1, kMostMinutes);
+  const int64_t work = kWorkAMinute * std::clamp<int64_t>(minutes, 1, kMaxMinutes);
   return std::max(work / (kWorkOfRun + starts * kWorkOfStart + trace.size()), kFewestRuns);
 }
 
-// A run in which nobody gets an answer passes, too.
+// A run in which no client gets a response also passes.
 bool AnswersAsWell(const Trace& passing, const RunFacts& failing) {
   const std::vector<EventId>& requests = failing.symptom().requests;
   return std::all_of(requests.begin(), requests.end(), [&](EventId request) {
@@ -92,13 +92,13 @@ bool AnswersAsWell(const Trace& passing, const RunFacts& failing) {
   });
 }
 
-// The suspects so far whose remedies mended the run, and which were refuted all the same.
+// The suspects whose remedies made the run pass, but that were still refuted.
 class Flukes {
  public:
-  // Counts one more whose remedy mends the run. False if that means nothing after those before it.
+  // Counts another suspect whose remedy makes the run pass. Returns false if earlier flukes make that meaningless.
   bool Admit(const Suspect& suspect, const Trace& trace) {
-    // Where so many changes mend the run by chance, the next one may well pass all checks by chance.
-    const bool is_noise = count_++ >= kMostFlukes && suspect.is_plain();
+    // If this many changes make the run pass by accident, the next one may pass all checks by accident too.
+    const bool is_noise = count_++ >= kMaxFlukes && suspect.is_plain();
     if (!suspect.pattern->is_last_first) return !is_noise;
     // The remedy of an earlier restart includes that of a later one, and only repeats its effect.
     const Instant time = trace[suspect.fact.event].time;
@@ -124,13 +124,13 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
   if (symptom.wrong == kNoEvent) return cause;
   RunFacts facts(*trace, symptom);
   trials_->BeginPhase(0.4);
-  // Little is left to chance while the system recovers.
+  // Little is random while the system recovers.
   const Instant calm = trace->main_start + config_.time_limit + Seconds(1);
   runs_left_ = RunsAllowed(*trace, trials_->minutes());
-  const int64_t rounds = std::clamp(runs_left_ / 2 / kRunsARound, kFewestRounds, kMostRounds);
+  const int64_t rounds = std::clamp(runs_left_ / 2 / kRunsARound, kFewestRounds, kMaxRounds);
   auto known = static_cast<int64_t>(Adopt(facts, swept, options));
   // A handful of runs shows no contrast, and the experiments need the time more.
-  if (trials_->runs_left() >= kLeastToCompare) {
+  if (trials_->runs_left() >= kMinToCompare) {
     std::vector<Peer> wanted =
         FirstPeers(std::min(trace->main_start, symptom.shown), std::min(symptom.shown, calm), rounds);
     std::erase_if(wanted, [&](const Peer& peer) { return peer.group == Peer::Group::kOtherSeed && known-- > 0; });
@@ -140,7 +140,7 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
   cause.turning_point = TurningPointOf(peers_);
   if (cause.turning_point.has_value()) FindRacesWithin(cause.turning_point->from, cause.turning_point->to, &facts);
   trials_->BeginPhase(0.8);
-  const bool has_time = trials_->runs_left() >= kLeastToCompare;
+  const bool has_time = trials_->runs_left() >= kMinToCompare;
   if (has_time) cause.calm = RunCalmly();
   runs_left_ -= static_cast<int64_t>(kCalmRuns);
   cause.blame = Experiment(facts, cause.calm);
@@ -152,15 +152,15 @@ bool Inquiry::FailsAlike(const RunSummary& run) const {
   return IsSameFailure(trial_.summary, run);
 }
 
-// Whether the run passes, or at least lacks this failure. Keys are few, so a run that is merely stirred up often fails
-// at other ones instead: that does not count.
+// Whether the run passes, or at least lacks this failure. There are few keys, so a run that is only perturbed often
+// fails on a different key. That does not count as passing.
 bool Inquiry::IsMended(const Trial& run) const {
   if (Passes(run.summary)) return true;
   const Json& object = trial_.first.object;
   const auto has = [](const Json::Array& all, const Json& one) { return std::count(all.begin(), all.end(), one) > 0; };
   if (object.is_null() || trial_.objects.size() < 2 || run.summary.valid != Validity::kInvalid) return false;
   if (run.objects.empty() || has(run.objects, object)) return false;
-  // A full list of anomalies proves the absence only of what it would have named before its last.
+  // A truncated list of anomalies only rules out anomalies that would sort before its last entry.
   if (object.Find("element") != nullptr) {
     return run.objects.size() < kMaxAnomaliesOfAKind || Json::Compare(object, run.objects.back()) < 0;
   }
@@ -225,7 +225,7 @@ RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
   if (peer.group == Peer::Group::kNearest) return Reseeded(config_, trial_, peer.branch, seed);
   RunConfig config = config_;
   config.seed = seed;
-  config.time_limit = std::max(config.time_limit, std::min(whole_, kLeastOfOtherSeed));
+  config.time_limit = std::max(config.time_limit, std::min(whole_, kMinOfOtherSeed));
   config.overrides.clear();  // they are about the messages and operations of another seed
   if (peer.group == Peer::Group::kMild) MakeMild(number, &config);
   return config;
@@ -237,7 +237,7 @@ size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, c
   for (const Census& census : swept) {
     const bool fails = census.anomaly == trial_.summary.anomaly && census.site == trial_.summary.site;
     if (census.seed == config_.seed || fails == census.passes) continue;
-    // A run that is cut short has had less time for its mishaps.
+    // A shortened run has had less time for faults.
     const bool is_alike = census.options == options && 2 * config_.time_limit.ns() >= whole_.ns();
     peers_.push_back({is_alike ? Peer::Group::kOtherSeed : Peer::Group::kVaried, Instant(), fails,
                       TalliesFor(facts, census)});
@@ -249,7 +249,7 @@ size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, c
 void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
   const auto tally = [&](Trace recorded) {
     const Trace trace = Linked(std::move(recorded));
-    const Duration longest = std::max(config_.time_limit, kLeastOfOtherSeed);
+    const Duration longest = std::max(config_.time_limit, kMinOfOtherSeed);
     const Symptom none{{}, kNoEvent, std::max(facts.symptom().shown, trace.main_start + longest)};
     Json::Array counts;
     for (const Tally& each : TalliesFor(facts, RunFacts(trace, none))) {
@@ -286,12 +286,12 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
   std::vector<Remedy> experiments;
   std::vector<const Suspect*> of;  // of each experiment
   for (const Suspect& suspect : suspects) {
-    if (experiments.size() >= kMostExperiments) break;
+    if (experiments.size() >= kMaxExperiments) break;
     if (suspect.pattern->proof == Pattern::Proof::kCalm && calm.count == 0) continue;
     Remedies remedies(config_, facts.trace());
     suspect.pattern->remedy(suspect.fact, &remedies);
     for (const Remedy& remedy : remedies.all()) {
-      // A program that also fails without bad luck is wrong in something else than how it takes that.
+      // If a program also fails without faults, its bug is not in fault handling.
       if (calm.count > 0 && suspect.pattern->sort == Pattern::Sort::kMishap && remedy.UndoesBadLuck()) continue;
       if (!planned.insert(remedy.Identity()).second) continue;
       experiments.push_back(remedy);
@@ -300,7 +300,7 @@ std::optional<Blame> Inquiry::Experiment(const RunFacts& facts, const Share& cal
   }
   size_t next = 0;
   Flukes flukes;
-  for (size_t refuted = 0; refuted < kMostRefuted && runs_left_ > 0;) {
+  for (size_t refuted = 0; refuted < kMaxRefuted && runs_left_ > 0;) {
     const std::optional<size_t> found =
         FirstToMend(absl::MakeConstSpan(experiments).subspan(next, static_cast<size_t>(runs_left_)));
     if (!found.has_value()) break;

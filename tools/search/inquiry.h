@@ -15,12 +15,13 @@ namespace gyre {
 
 class Inquiry {
  public:
-  // All are borrowed. `trial` is that of the config's run, which fails; `whole` its time limit before it was cut short.
+  // All arguments are borrowed. `trial` is the config's failing run, and `whole` is its time limit before it was
+  // shortened.
   Inquiry(const RunConfig& config, const Trial& trial, Duration whole, Trials* trials)
       : config_(config), trial_(trial), whole_(whole), trials_(trials) {}
 
-  // As much as is known when the search ends, or its time does.
-  // `swept`: runs that a sweep has counted. `options`: of the given run, as a census has them.
+  // Returns what is known when the search ends or runs out of time. `swept` has the runs that a sweep counted.
+  // `options` has the given run's options, in the form that a census uses.
   Cause Find(const std::vector<Census>& swept, const std::string& options);
   // The run with the remedy. REQUIRES: the cause has a blame.
   const RunConfig& passing() const { return *passing_; }
@@ -44,8 +45,8 @@ class Inquiry {
   const Trial& trial_;
   const Duration whole_;
   Trials* const trials_;
-  int64_t runs_left_ = 0;  // counted as if they were made one by one, so that the number of jobs changes nothing
-  uint64_t compared_ = 0;  // runs, also those that neither pass nor fail alike
+  int64_t runs_left_ = 0;  // counted as if run one at a time, so that --jobs does not affect the result
+  uint64_t compared_ = 0;  // runs, including those that fail differently
   std::vector<Peer> peers_;
   std::optional<RunConfig> passing_;
 };

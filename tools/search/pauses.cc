@@ -1,6 +1,6 @@
-// Delta debugging takes pauses out; if several remain, each is tried alone at the greatest length, since a time-out
-// often needs their sum and no certain one, and then other single pauses are. Bisection shortens what is left, to two
-// digits. A last run watches the threads around it.
+// Delta debugging removes pauses. If several remain, each is tried alone at the maximum length, because a timeout often
+// depends on their sum and not on a specific pause. Other single pauses are tried next. Bisection then shortens the
+// remaining pauses, to two significant digits. A final run records what the threads do around them.
 #include "tools/search/pauses.h"
 
 #include <algorithm>
@@ -14,7 +14,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostShortened = 12;    // pauses
+constexpr size_t kMaxShortened = 12;    // pauses
 constexpr size_t kOtherPausesTried = 72;
 constexpr size_t kSeedsWithoutPauses = 12;
 constexpr size_t kSeedsWithPauses = 20;
@@ -39,7 +39,7 @@ RunConfig WithPauses(RunConfig config, const Pauses& pauses) {
   return config;
 }
 
-// 1 us, and the lengths of two digits from 10 us up to `length`, which is left out.
+// 1 us, and all lengths with two significant digits from 10 us up to but excluding `length`.
 std::vector<int64_t> LengthsBelow(int64_t length) {
   std::vector<int64_t> lengths = {1'000};
   for (int64_t next = 10'000, step = 1'000; next < length; next += step) {
@@ -71,7 +71,7 @@ class PauseSearch {
     return found.has_value() ? alone(*found) : fewest;
   }
 
-  // A single pause by which the run fails alike, in place of several: it is easier to understand.
+  // Replaces several pauses with a single one that causes the same failure, which is easier to understand.
   std::optional<Pause> Single() {
     const Pauses others = LikelyPauses(WithPauses(config_, {}), kOtherPausesTried);
     const std::optional<size_t> found = FirstFailing(others.size(), [&](size_t i) { return Pauses{others[i]}; });
@@ -79,13 +79,13 @@ class PauseSearch {
   }
 
   Pauses Shortest(Pauses pauses) {
-    for (size_t i = 0; i < pauses.size() && pauses.size() <= kMostShortened; ++i) {
+    for (size_t i = 0; i < pauses.size() && pauses.size() <= kMaxShortened; ++i) {
       Pauses simpler = pauses;
       std::erase_if(simpler[i], [](const Decision& each) { return each.kind == kPauseProcessKind; });
       const bool was_of_process = simpler[i].size() < pauses[i].size();
       if (was_of_process && FirstFailing(1, [&](size_t) { return simpler; }).has_value()) pauses = simpler;
       const std::vector<int64_t> lengths = LengthsBelow(pauses[i][0].value);
-      // Most races need no length at all, so the shortest is tried first.
+      // Most races need only a minimal pause, so the shortest is tried first.
       for (size_t low = 0, high = lengths.size(), next = 0; low < high; next = (low + high) / 2) {
         Pauses shorter = WithLength(pauses, i, lengths[next]);
         if (FirstFailing(1, [&](size_t) { return shorter; }).has_value()) {
@@ -143,7 +143,7 @@ class PauseSearch {
   Trials& trials_;
 };
 
-// None if the run goes otherwise when it is watched: a program can notice single steps.
+// Returns none if the run behaves differently when traced: a program can detect single-stepping.
 std::vector<ThreadEvent> Watch(const RunConfig& config, const RunSummary& failure) {
   std::vector<ThreadEvent> events;
   RunSurroundings surroundings;
@@ -151,7 +151,7 @@ std::vector<ThreadEvent> Watch(const RunConfig& config, const RunSummary& failur
   surroundings.watch = [&](const ThreadEvent& event) { events.push_back(event); };
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok() || !FailsLike(failure, Summarize(config, *result))) return {};
-  // A thread that stood still within a runtime was on its way to the line that it runs next.
+  // A thread that was paused inside a runtime is attributed to the line that it runs next.
   for (auto event = events.begin(); event != events.end(); ++event) {
     if (!event->is_pause() || !event->line.file.empty()) continue;
     const auto next = std::find_if(event, events.end(), [&](const ThreadEvent& later) {
@@ -171,7 +171,7 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
   FoundPauses found{config, given->summary, {}};
   found.cause.pauses.emplace().directory = LoneTestOf(config)->workspace->directory;
   PauseSearch search(config, found.failure, trials);
-  // Whatever time is left: without this run nothing can be said.
+  // This run ignores the time budget, because there is no result without it.
   const absl::StatusOr<Trial> plain = trials->Once(WithPauses(config, {}));
   if (!plain.ok()) return plain.status();
   if (FailsLike(found.failure, plain->summary)) {
@@ -186,13 +186,13 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
     if (const std::optional<Pause> single = search.Single()) pauses = {*single};
   }
   pauses = search.Shortest(pauses);
-  // Shorter pauses may make others needless.
+  // Shorter pauses may make other pauses unnecessary.
   if (pauses.size() > 1) {
     const Pauses fewer = search.Fewest(pauses);
     if (fewer.size() < pauses.size()) pauses = search.Shortest(fewer);
   }
   found.smallest = WithPauses(config, pauses);
-  found.cause.pauses->is_smallest = !trials->stopped() && pauses.size() <= kMostShortened;
+  found.cause.pauses->is_smallest = !trials->stopped() && pauses.size() <= kMaxShortened;
   found.cause.pauses->events = Watch(found.smallest, found.failure);
   return found;
 }

@@ -1,4 +1,4 @@
-// The search for the pauses by which a user's command fails: as few and as short as will do. One thread.
+// Searches for the fewest and shortest pauses that make a user's command fail. One thread.
 #pragma once
 
 #include "absl/status/statusor.h"
@@ -13,8 +13,8 @@ struct FoundPauses {
   Cause cause;         // with pauses
 };
 
-// `others_pass`: a run of another seed is known to pass. An error (failed precondition) if the run does not fail.
-// Where `trials` stops, the result is the best so far. REQUIRES: LoneTestOf(config).
+// `others_pass`: a run of another seed is known to pass. Returns FailedPrecondition if the run does not fail. If
+// `trials` stops, the result is the best so far. REQUIRES: LoneTestOf(config).
 absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials);
 
 }  // namespace gyre

@@ -12,8 +12,8 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostRefusals = 16;      // the last ones; each costs a check
-constexpr size_t kMostEntries = 100'000;  // of a history that is checked so often
+constexpr size_t kMaxRefusals = 16;      // the last ones; each costs a check
+constexpr size_t kMostEntries = 100'000;  // longer histories are too slow to recheck
 
 // Operations on a register have the value [key, value].
 bool IsOfOtherKey(const Op& op, const Anomaly& anomaly) {
@@ -49,10 +49,10 @@ int64_t RefusedThatExplains(const RunConfig& config, const History& history, con
   const int64_t last = ShownAt(anomaly);
   if (last < 0 || history.size() > kMostEntries) return -1;
   std::vector<uint32_t> refusals;  // completions, the latest first
-  for (auto position = static_cast<uint32_t>(last); position-- > 0 && refusals.size() < kMostRefusals;) {
+  for (auto position = static_cast<uint32_t>(last); position-- > 0 && refusals.size() < kMaxRefusals;) {
     const Op& op = history[position];
     const uint32_t end = history.pair(position);
-    // The last operation is the one that shows the anomaly: to doubt it explains nothing.
+    // The last operation is the one that shows the anomaly, so doubting its outcome explains nothing.
     if (op.type != OpType::kInvoke || end == History::kNone || end == last) continue;
     if (history[end].type != OpType::kFail || op.f == Atom("read") || IsOfOtherKey(op, anomaly)) continue;
     refusals.push_back(end);

@@ -9,8 +9,8 @@
 
 namespace gyre {
 
-// The position of the invocation of the last failed operation without whose certain failure the history would not have
-// the anomaly; -1 if there is none. Few values are drawn, so this may be a coincidence: only a run can tell.
+// The invocation's position for the last failed operation whose definite failure the anomaly depends on, or -1 if there
+// is none. Workloads use few distinct values, so this may be a coincidence that only a rerun can rule out.
 int64_t RefusedThatExplains(const RunConfig& config, const History& history, const Anomaly& anomaly);
 
 }  // namespace gyre

@@ -13,9 +13,9 @@ namespace gyre {
 namespace {
 
 constexpr size_t kWordsColumns = 40;
-constexpr int kStepsToAgree = 4;  // to a leader, to the others, back, and that it is agreed on
+constexpr int kStepsToAgree = 4;  // to the leader, to the followers, back, and the commit
 constexpr int64_t kLatestNews = 1'000'000'000;  // ns
-constexpr size_t kMostPackets = 20'000;  // that are looked at
+constexpr size_t kMaxPackets = 20'000;  // to examine
 
 // Follows the connections of one command.
 class RequestReader {
@@ -50,7 +50,7 @@ class RequestReader {
     return own_.contains(connect.read) || (command_.alone && connect.read == kNoMessageNumber);
   }
 
-  // The first bytes after an answer are another request. `open`: the connection's last one.
+  // The first bytes after a response start a new request. `open` is the connection's latest request.
   void OnAsked(const PacketSummary& packet, uint32_t number, size_t* open) {
     const std::string_view bytes = packet.kind == Packet::Kind::kData ? ContentOf(packet).start : std::string_view();
     if (bytes.empty()) return;
@@ -85,7 +85,7 @@ class RequestReader {
 std::vector<CommandRequest> RequestsOf(const Trace& trace, const CommandSpan& command) {
   RequestReader reader(trace, command);
   size_t packets = 0;
-  for (uint32_t i = command.order + 1; i < trace.messages.size() && packets < kMostPackets; ++i) {
+  for (uint32_t i = command.order + 1; i < trace.messages.size() && packets < kMaxPackets; ++i) {
     const TraceMessage& m = trace.messages[i];
     if (m.sent > command.to) break;
     if (!m.is_packet || (m.from != command.node && m.to != command.node)) continue;
@@ -98,7 +98,7 @@ std::vector<CommandRequest> RequestsOf(const Trace& trace, const CommandSpan& co
 News NewsOf(const Trace& trace, uint32_t request, uint32_t node, int64_t time) {
   News news;
   const std::vector<TraceMessage>& messages = trace.messages;
-  // How many steps from the request a node was that took news at a time. Looked up only.
+  // The distance in hops from the request, by node and time of delivery. Never iterated.
   absl::flat_hash_map<std::pair<uint32_t, int64_t>, int> steps;
   steps[{messages[request].to, messages[request].ended}] = 1;
   for (uint32_t i = request + 1; i < messages.size(); ++i) {
@@ -107,7 +107,7 @@ News NewsOf(const Trace& trace, uint32_t request, uint32_t node, int64_t time) {
     if (!m.is_packet || m.read == kNoMessageNumber) continue;
     const auto known = steps.find({m.from, messages[m.read].ended});
     if (known == steps.end() || known->second > kStepsToAgree) continue;
-    const int step = known->second + 1;  // inserting moves what `known` points to
+    const int step = known->second + 1;  // inserting invalidates `known`
     steps.try_emplace({m.to, m.ended}, step);
     if (m.to != node || m.size == 0) continue;
     const bool has_arrived = m.fate == Fate::kTaken && m.ended <= time;

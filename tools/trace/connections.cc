@@ -19,7 +19,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kProtocolOffset = 9;  // in the header of IP
+constexpr size_t kProtocolOffset = 9;  // in the IP header
 
 // Builds the connections from the records, in their order.
 class ConnectionList {
@@ -91,7 +91,7 @@ class ConnectionList {
       connection.closed[record.peer == connection.from.node ? 0 : 1] = true;
       if (connection.closed[0] && connection.closed[1]) End(connection, Ending::kClosed, record);
     }
-    // What has arrived may still time out, if its sender does not hear of it.
+    // Delivered data may still time out if its acknowledgement is lost.
     if (!connection.is_tcp()) under_way_.erase(found);
   }
 
@@ -105,7 +105,7 @@ class ConnectionList {
     under_way_.erase(found);
   }
 
-  // The kernel of a node that is killed closes its connections in front of this record.
+  // A killed node's kernel closes its connections before this record.
   void OnDeath(const JournalRecord& record) {
     for (TraceConnection& connection : connections_) {
       if (connection.from.node != record.node && connection.to.node != record.node) continue;
@@ -131,7 +131,7 @@ class ConnectionList {
   }
 
   std::vector<TraceConnection> connections_;
-  std::map<ConnectionId, size_t> by_id_;           // places in `connections_`, from 1
+  std::map<ConnectionId, size_t> by_id_;           // 1-based indexes into `connections_`
   std::map<std::pair<NodePort, NodePort>, size_t> flows_;  // the same, of datagrams
   absl::flat_hash_map<uint64_t, UnderWay> under_way_;  // looked up only
 };

@@ -19,7 +19,7 @@ struct NodePort {
   auto operator<=>(const NodePort&) const = default;
 };
 
-// A TCP connection, or the datagrams between two ports. Who began it is "from".
+// A TCP connection, or the datagrams between two ports. "from" is the side that started it.
 struct TraceConnection {
   enum class End : uint8_t { kOpen, kClosed, kRefused, kReset, kTimedOut, kUnreachable, kDeath };
 
@@ -30,14 +30,14 @@ struct TraceConnection {
   End end = End::kOpen;
   NodeId ender;       // of kReset and kDeath
   std::string death;  // how that node died
-  Instant ended;    // or, of datagrams, the last one
+  Instant ended;    // for datagrams, the time of the last one
   uint64_t bytes_from = 0;
   uint64_t bytes_to = 0;
   uint64_t datagrams = 0;
   uint64_t lost = 0;                // of the datagrams
-  std::string start;                // the first bytes, whoever sent them
-  std::array<bool, 2> closed = {};  // by from, by to: the other one knows it
-  // Who closed or reset it last, and when, as far as it sent that.
+  std::string start;                // the first bytes in either direction
+  std::array<bool, 2> closed = {};  // by from, by to; set once the peer has received the close
+  // The side that last sent a close or a reset, and when.
   NodeId closer;
   Instant closer_at = Instant::Max();
 

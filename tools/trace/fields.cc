@@ -12,14 +12,14 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostFields = 12;
-constexpr size_t kMostMembers = 8;  // a larger object is a table, of which only the size counts
-constexpr int kMostDepth = 3;
-constexpr size_t kMostWordBytes = 40;
-constexpr size_t kMostLineBytes = 400;
+constexpr size_t kMaxFields = 12;
+constexpr size_t kMaxMembers = 8;  // a larger object is a table, of which only the size counts
+constexpr int kMaxDepth = 3;
+constexpr size_t kMaxWordBytes = 40;
+constexpr size_t kMaxLineBytes = 400;
 
 void AddField(std::string name, Json value, Utterance* utterance) {
-  if (utterance->fields.size() == kMostFields) return;
+  if (utterance->fields.size() == kMaxFields) return;
   const uint64_t id = Hash64(name);
   utterance->fields.push_back({std::move(name), id, std::move(value)});
 }
@@ -27,13 +27,13 @@ void AddField(std::string name, Json value, Utterance* utterance) {
 void Flatten(const std::string& name, const Json& value, int depth, Utterance* utterance) {
   if (value.is_array()) {
     AddField(Concat("#", name), uint64_t{value.AsArray().size()}, utterance);
-  } else if (value.is_object() && (value.AsObject().size() > kMostMembers || depth == kMostDepth)) {
+  } else if (value.is_object() && (value.AsObject().size() > kMaxMembers || depth == kMaxDepth)) {
     AddField(Concat("#", name), uint64_t{value.AsObject().size()}, utterance);
   } else if (value.is_object()) {
     for (const auto& [member, inner] : value.AsObject()) {
       Flatten(Concat(name, ".", member), inner, depth + 1, utterance);
     }
-  } else if (value.is_int() || value.is_bool() || (value.is_string() && value.AsString().size() <= kMostWordBytes)) {
+  } else if (value.is_int() || value.is_bool() || (value.is_string() && value.AsString().size() <= kMaxWordBytes)) {
     AddField(name, value, utterance);
   }
 }
@@ -56,7 +56,7 @@ Utterance UtteranceOfBody(std::string_view body) {
   Utterance utterance;
   const absl::StatusOr<Json> json = ParseJson(body);
   if (!json.ok() || !json->is_object()) return utterance;
-  // Plain members first, so that a large nested one cannot crowd them out.
+  // Scalar fields come first, so that a large nested field cannot crowd them out.
   for (const bool nested : {false, true}) {
     for (const auto& [name, value] : json->AsObject()) {
       if (value.is_object() != nested) continue;
@@ -66,7 +66,7 @@ Utterance UtteranceOfBody(std::string_view body) {
       }
       utterance.content += (Hash64(name) | 1) * value.Hash();
       if (name == "type" && value.is_string()) {
-        utterance.type = value.AsString().substr(0, kMostWordBytes);
+        utterance.type = value.AsString().substr(0, kMaxWordBytes);
       } else if (name != "text") {
         Flatten(name, value, 1, &utterance);
       }
@@ -77,7 +77,7 @@ Utterance UtteranceOfBody(std::string_view body) {
 
 Utterance UtteranceOfLine(std::string_view line) {
   Utterance utterance;
-  line = line.substr(0, kMostLineBytes);
+  line = line.substr(0, kMaxLineBytes);
   utterance.content = Hash64(line);
   std::string_view before;  // the last word, if it had no digit
   for (absl::string_view word : absl::StrSplit(ToAbsl(line), absl::ByAnyChar(" \t=,;()[]{}\"'"), absl::SkipEmpty())) {
@@ -87,10 +87,10 @@ Utterance UtteranceOfLine(std::string_view line) {
       before = ToStd(word);
       continue;
     }
-    if (!utterance.type.ends_with("# ")) utterance.type += "# ";  // a list of any length is one blank
+    if (!utterance.type.ends_with("# ")) utterance.type += "# ";  // a list of any length is one placeholder
     if (int64_t number = 0; !before.empty() && absl::SimpleAtoi(word, &number)) {
       AddField(UnusedName(before, utterance), number, &utterance);
-    } else if (!before.empty() && absl::ascii_isalpha(word.front()) && word.size() <= kMostWordBytes) {
+    } else if (!before.empty() && absl::ascii_isalpha(word.front()) && word.size() <= kMaxWordBytes) {
       AddField(UnusedName(before, utterance), ToStd(word), &utterance);
     }
     before = {};

@@ -13,7 +13,7 @@ namespace gyre {
 
 // A field.
 struct NamedValue {
-  std::string name;  // "term"; of a nested member "counts.n2", of a list's length "#entries"
+  std::string name;  // "term"; "counts.n2" for a nested field; "#entries" for a list's length
   uint64_t id = 0;   // hash of the name
   Json value;        // an integer, a short string or a boolean
 };
@@ -21,7 +21,7 @@ struct NamedValue {
 struct Utterance {
   std::string type;  // a message's type, or a log line with its numbers left out
   std::vector<NamedValue> fields;
-  uint64_t content = 0;  // hash of all but msg_id and in_reply_to: equal for a request that is sent again
+  uint64_t content = 0;  // hash of all fields except msg_id and in_reply_to, so equal for a retry
   int64_t msg_id = -1;
 
   // nullptr if it has no such field.
@@ -29,7 +29,7 @@ struct Utterance {
 };
 
 Utterance UtteranceOfBody(std::string_view body);
-// A number is named by the word before it: "leads term 3" has the field term. Dates, addresses and ids are no fields.
+// A number is named by the word before it: "leads term 3" has the field term. Dates, addresses and IDs are not fields.
 Utterance UtteranceOfLine(std::string_view line);
 
 }  // namespace gyre

@@ -9,7 +9,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostOpenLine = 4096;  // bytes
+constexpr size_t kMaxOpenLine = 4096;  // bytes
 
 }  // namespace
 
@@ -54,7 +54,7 @@ void TraceRecorder::Log(size_t node, Instant time, std::string_view bytes) {
   if (open_lines_.size() <= node) open_lines_.resize(node + 1);
   std::string& line = open_lines_[node];
   for (const char c : bytes) {
-    if (c != '\n' && line.size() < kMostOpenLine) line.push_back(c);
+    if (c != '\n' && line.size() < kMaxOpenLine) line.push_back(c);
     if (c != '\n' || line.empty()) continue;
     Add({.kind = TraceEvent::Kind::kLog,
          .time = time,

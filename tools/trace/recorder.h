@@ -38,7 +38,7 @@ class TraceRecorder {
 // Adds the messages and all links to a recorded trace. Decisions become fields of the messages that they are about.
 Trace Linked(Trace recorded);
 
-// A recorded trace, for the way from a child process to its parent.
+// Serializes a recorded trace, to pass it from a child process to its parent.
 Json ToJson(const Trace& recorded);
 // REQUIRES: ToJson wrote it.
 Trace TraceFromJson(const Json& json);

@@ -82,7 +82,7 @@ EventId Trace::RequestOf(const std::string& operation) const {
 }
 
 size_t Trace::FirstUnderWay(int64_t from) const {
-  // The blocks' latest ends never fall.
+  // The blocks' latest ends never decrease.
   const auto block = std::lower_bound(latest_ends.begin(), latest_ends.end(), from);
   size_t at = static_cast<size_t>(block - latest_ends.begin()) * kBlock;
   while (at < messages.size() && messages[at].ended < from) ++at;

@@ -85,7 +85,7 @@ struct TraceEvent {
   EventId repeats = kNoEvent;  // of a message: the last one with the same content, if it is sent again
   EventId trigger = kNoEvent;  // the delivery that the node had just read
   EventId root = kNoEvent;     // the client's request that it followed from
-  bool is_overtaken = false;   // of a delivery: a later message of the same sender was there first
+  bool is_overtaken = false;   // of a delivery: a later message from the same sender arrived first
 
   bool is_sent() const { return kind == Kind::kSend || kind == Kind::kPacket; }
   bool is_output() const { return is_sent() || kind == Kind::kLog; }
@@ -121,10 +121,10 @@ struct Trace {
   bool IsBetweenNodes(const TraceEvent& event) const { return !IsClient(event.node) && !IsClient(event.peer); }
   // The request of the operation with that key, or kNoEvent.
   EventId RequestOf(const std::string& operation) const;
-  // The place of a node, client or service, or kNoEndpoint.
+  // The index of a node, client or service, or kNoEndpoint.
   uint32_t EndpointOf(std::string_view name) const;
 
-  // The first message that may be under way at `from` or later: all before it have ended by then.
+  // The first message that may be in flight at `from` or later. All earlier messages have ended by then.
   size_t FirstUnderWay(int64_t from) const;
   // The first that was sent at `time` or later.
   size_t FirstSent(int64_t time) const;
@@ -139,8 +139,8 @@ struct TraceProgress {
   std::atomic<bool> cancelled{false};
 };
 
-// A torn or damaged journal is read up to there, and `damage` says why; a file that is no journal of this version is an
-// error.
+// A truncated or damaged journal is read up to the damage, and `damage` says why. A file that is not a journal of this
+// version is an error.
 absl::StatusOr<std::unique_ptr<Trace>> ReadTrace(const std::string& path, TraceProgress* progress = nullptr);
 
 // Reads many bodies of one trace. In ascending order they cost one pass over the file. One thread.

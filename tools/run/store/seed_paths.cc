@@ -23,8 +23,8 @@ namespace fs = std::filesystem;
 constexpr std::string_view kHere = "{here}/";
 constexpr std::string_view kHome = "{home}";
 constexpr std::string_view kSystem[] = {"/bin/", "/etc/", "/lib", "/opt/", "/proc/", "/sys/", "/usr/"};
-// A node has it from its caller (docs/concepts/how-it-works.md), and another machine's would not work. The first
-// release left out PATH too.
+// A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
+// first release also omitted PATH.
 constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
 constexpr char kPath[] = "PATH";
 

@@ -1,5 +1,5 @@
-// Facts about what a node told a client without knowing: that an operation was done though a request for it had got no
-// answer, or that it had failed though it took effect.
+// Facts about responses that a node could not justify: it reported success although one of its own requests got no
+// response, or it reported failure although the operation took effect.
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -10,7 +10,7 @@
 namespace gyre {
 namespace {
 
-constexpr Duration kLeastSilence = Milliseconds(150);  // that a timeout ends, rather than a slow answer
+constexpr Duration kMinSilence = Milliseconds(150);  // a longer wait suggests a timeout, not a slow response
 
 // The end of the request, or of its answer if it got one.
 EventId FateOf(const Trace& trace, EventId request) {
@@ -35,7 +35,7 @@ void BreakSilence(const Fact& fact, Remedies* remedies) {
 
 void LeaveOut(const Fact& fact, Remedies* remedies) { remedies->LeftOut(remedies->trace()[fact.earlier].root); }
 
-// The end of a partition mends all operations that it has struck, so this one must be the one that matters.
+// Healing a partition fixes every operation that it affected, so this operation must be the relevant one.
 void CheckSilence(const Fact& fact, CrossCheck* check) {
   if (!check->facts.symptom().Involves(check->facts.trace()[fact.earlier])) LeaveOut(fact, &check->alike);
 }
@@ -48,13 +48,13 @@ constexpr Pattern kAskedAnother{"asked-another", Pattern::Sort::kMishap, 7, Brea
 // event: the error for the symptom's refused operation; earlier: its request; third: a request that the node had made
 // for it, and that got no answer.
 constexpr Pattern kRefused{"refused", Pattern::Sort::kMishap, 13, LeaveOut, nullptr, Pattern::Proof::kDirect};
-// The same, where the failure says so itself: a mishap that made the node refuse tells more.
+// The same, if the anomaly itself shows it. An injected fault that caused the error is then a better explanation.
 constexpr Pattern kRefusedOpenly{"refused", Pattern::Sort::kMishap, 2, LeaveOut};
 
-// A request with its repetitions.
+// A request and its retries.
 struct Attempts {
   EventId first = kNoEvent;
-  EventId fate = kNoEvent;  // of the attempt that came furthest
+  EventId fate = kNoEvent;  // of the attempt that got furthest
   int64_t count = 0;
   bool was_taken = false;
   bool was_lost = false;  // that attempt, or its answer
@@ -83,7 +83,7 @@ class Exchange {
       if (!attempts.has_value()) continue;
       const auto next = std::upper_bound(heard_.begin(), heard_.end(), attempts->first);
       const EventId end = next == heard_.end() ? trace_[operation_].answer : *next;
-      if (trace_[end].time - trace_[attempts->first].time >= kLeastSilence) return attempts;
+      if (trace_[end].time - trace_[attempts->first].time >= kMinSilence) return attempts;
     }
     return std::nullopt;
   }
@@ -107,7 +107,7 @@ class Exchange {
   const Trace& trace_;
   const EventId operation_;
   std::vector<EventId> asked_;  // the node's own requests for the operation
-  std::vector<EventId> heard_;  // its deliveries for it
+  std::vector<EventId> heard_;  // deliveries to the node for the operation
 };
 
 // The same request to another node, before the client had its answer; or kNoEvent.
@@ -117,14 +117,14 @@ EventId ToAnother(const Trace& trace, EventId request, EventId answer) {
     const TraceEvent& event = trace[id];
     if (event.kind != TraceEvent::Kind::kSend || event.node != first.node) continue;
     if (event.said.content != first.said.content || event.peer == first.peer) continue;
-    const bool went_to_all = event.time - first.time < kLeastSilence || event.repeats != kNoEvent;
+    const bool went_to_all = event.time - first.time < kMinSilence || event.repeats != kNoEvent;
     return went_to_all ? kNoEvent : id;
   }
   return kNoEvent;
 }
 
-// Whether the node may have learned in another way what became of the request: by asking a service about the same key,
-// by hearing from the silent peer, or from whatever set off its answer.
+// Whether the node could have learned the request's outcome another way: by querying a service for the same key, from a
+// message of the silent peer, or from the event that triggered its response.
 bool HasFoundOut(const Trace& trace, EventId request, EventId answer) {
   const TraceEvent& asked = trace[request];
   const NamedValue* key = asked.said.Find("key");
@@ -141,8 +141,8 @@ bool HasFoundOut(const Trace& trace, EventId request, EventId answer) {
   });
 }
 
-// A node that refuses at once has done nothing. An error about the key's state is in doubt only where the request was
-// carried out again.
+// A node that rejects a request immediately has done nothing. An error about the key's state is suspect only if the
+// request was executed twice.
 bool IsInDoubt(const Trace& trace, EventId operation) {
   constexpr int64_t kKeyIsAbsent = 20;
   constexpr int64_t kPreconditionFailed = 22;
@@ -168,7 +168,7 @@ void FindOfOperation(EventId operation, const std::set<uint64_t>& answerable, Ru
   // A node whose request was only slow may have moved on for good reasons.
   if (silent->fate != kNoEvent && !silent->was_lost && silent->fate > answer) return;
   const TraceEvent& request = trace[silent->first];
-  // A request that arrived at once and was just not answered has no fate to tell.
+  // A request that arrived promptly and simply got no response has no delivery worth reporting.
   const bool is_plain = silent->was_taken && silent->fate == request.end && silent->fate < answer;
   Fact fact{answer, silent->first, is_plain ? kNoEvent : silent->fate, {}, {}, silent->count > 1 ? silent->count : 0};
   const EventId again = ToAnother(trace, silent->first, answer);
@@ -188,7 +188,7 @@ void FindAnswers(RunFacts* facts) {
   for (const TraceEvent& event : trace.events) {
     if (event.kind == TraceEvent::Kind::kSend && event.answer != kNoEvent) answerable.insert(event.shape);
   }
-  // Runs for comparison have no failure that a refusal could explain.
+  // Comparison runs have no failure that a rejected request could explain.
   for (const Pattern* pattern : {&kRefused, &kRefusedOpenly}) ++facts->TraitOf(*pattern, {}).tally.hits;
   for (EventId id = 0; id < facts->horizon(); ++id) {
     if (trace[id].root == id && trace[id].answer != kNoEvent) FindOfOperation(id, answerable, facts);

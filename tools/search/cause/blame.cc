@@ -8,15 +8,15 @@ namespace gyre {
 namespace {
 
 constexpr size_t kQuotedMembers = 3;
-constexpr size_t kQuotedBytes = 56;  // of one member
-constexpr size_t kMostLaneValues = 200;
+constexpr size_t kQuotedBytes = 56;  // per field
+constexpr size_t kMaxLaneValues = 200;
 constexpr size_t kControlStride = 4;  // neighbouring messages often take part in the same race
 
 const TraceEvent& MessageOf(const Trace& trace, EventId id) {
   return trace[id].send != kNoEvent ? trace[trace[id].send] : trace[id];
 }
 
-// The body without members that tell a reader nothing, also in a body that is passed on within it.
+// The body without uninformative fields. Also strips them from a forwarded body nested in it.
 Json WithoutPlumbing(Json body) {
   if (!body.is_object()) return body;
   std::erase_if(body.AsObject(), [](const Json::Member& member) {
@@ -27,7 +27,7 @@ Json WithoutPlumbing(Json body) {
   return body;
 }
 
-// The fields that the fact is about, or else the first short members.
+// The fields that the fact is about, or otherwise the first short fields.
 Json QuotedOf(const TraceEvent& message, const std::vector<std::string>& fields) {
   Json quoted = Json::Object();
   for (const NamedValue& field : message.said.fields) {
@@ -70,7 +70,7 @@ std::optional<EventSummary> SightingOf(const Trace& trace, EventId id, const std
   return seen;
 }
 
-// The fact's own fields; for two messages of one type the numbers in which they differ.
+// The fact's own fields. For two messages of the same type, the numbers in which they differ.
 std::vector<std::string> FieldsOf(const Trace& trace, const Fact& fact) {
   if (!fact.fields.empty() || fact.earlier == kNoEvent) return fact.fields;
   const TraceEvent& one = MessageOf(trace, fact.event);
@@ -84,8 +84,8 @@ std::vector<std::string> FieldsOf(const Trace& trace, const Fact& fact) {
   return fields;
 }
 
-// The values under that name from `from` to `to`, of the key that `about` has: as nodes said them, or as they heard
-// them in messages like `about`.
+// The values of the named field between `from` and `to`, for the key of `about`: as nodes sent them, or as nodes
+// received them in messages like `about`.
 std::vector<ValueLane> LanesOf(const Trace& trace, const std::string& name, const TraceEvent& about, bool heard,
                                Instant from, Instant to) {
   const NamedValue* key = about.said.Find("key");
@@ -102,7 +102,7 @@ std::vector<ValueLane> LanesOf(const Trace& trace, const std::string& name, cons
     lanes[event.node].node = trace.endpoints[event.node].name;
     if (!values.empty() && values.back().second == field->value.AsInt()) continue;
     if (event.time < from) values.clear();
-    if (values.size() == kMostLaneValues) values.erase(values.begin());
+    if (values.size() == kMaxLaneValues) values.erase(values.begin());
     values.emplace_back(event.time, field->value.AsInt());
   }
   std::erase_if(lanes, [](const ValueLane& lane) { return lane.values.empty(); });
@@ -136,7 +136,7 @@ Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& fail
     const EventId start = LastAtNode(trace, last, TraceEvent::Kind::kStart);
     if (start > first) blame.restart = SightingOf(trace, start, fields);
   }
-  // The damage of a disk's fault often shows only when the node reads its files again.
+  // Damage from a disk fault often shows only when the node rereads its files.
   if (blame.event.kind == TraceEvent::Kind::kFinding && !blame.restart.has_value() && !blame.third.has_value()) {
     blame.restart = SightingOf(trace, NextStart(failing, fact.event), fields);
   }
@@ -189,9 +189,9 @@ std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, co
 }
 
 uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls) {
-  // Even in a fragile run a trait that no passing run has is worth naming.
+  // Even in a fragile run, a trait that no passing run has is worth reporting.
   if (suspect.stands_out && suspect.passing.count == 0) return controls;
-  // The last restart before a fragile failure is tried first, and would mostly be blamed.
+  // The last restart before a fragile failure is tried first, and would usually be blamed.
   if (suspect.pattern->is_last_first) return suspect.tells_apart ? controls / 4 : controls / 8;
   const bool is_in_failures = 5 * suspect.failing.count >= 4 * suspect.failing.of;
   switch (suspect.pattern->proof) {

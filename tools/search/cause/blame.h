@@ -1,4 +1,4 @@
-// From a suspect, which points into a trace, to a blame, which stands by itself. Pure functions, any thread.
+// Converts a Suspect, which points into a trace, to a self-contained Blame. Pure functions, any thread.
 #pragma once
 
 #include <vector>
@@ -8,15 +8,15 @@
 
 namespace gyre {
 
-// `passing`: the trace of the run with the remedy. The control is left to the caller.
+// `passing` is the trace of the run with the remedy. The caller fills in the control.
 Blame BlameOf(const Suspect& suspect, const Remedy& remedy, const RunFacts& failing, const Trace& passing);
 
-// Up to `most` changes of deliveries around the remedy's that have nothing to do with the suspect. If they mend the run
-// too, it is fragile, and the experiment shows nothing.
+// Up to `most` changes to deliveries that are near the remedy's but unrelated to the suspect. If these controls also
+// make the run pass, the failure is fragile and the experiment shows nothing.
 std::vector<Remedy> ControlsFor(const Suspect& suspect, const Remedy& remedy, const RunFacts& failing,
                                 const RunConfig& config, size_t most);
 
-// How many of so many controls may mend the run, too, before the experiment proves nothing.
+// How many of the controls may also pass before the experiment is inconclusive.
 uint64_t ToleratedControls(const Suspect& suspect, uint64_t controls);
 
 }  // namespace gyre

@@ -1,4 +1,4 @@
-// The reader and the writer of cause.json. Each struct lists its members once, for both.
+// Reads and writes cause.json. Each struct lists its fields once, for both directions.
 #include "tools/search/cause/cause.h"
 
 #include <algorithm>
@@ -64,7 +64,7 @@ Json Encode(const T& value) {
   }
 }
 
-// False if the JSON has another type; `wrong` then names the innermost member. Missing members keep their defaults.
+// Returns false on a type mismatch, and sets `wrong` to the innermost field. Missing fields keep their defaults.
 template <typename T>
 bool Decode(const Json& json, T* value, std::string* wrong) {
   if constexpr (std::is_same_v<T, Json>) {

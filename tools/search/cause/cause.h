@@ -15,30 +15,30 @@
 
 namespace gyre {
 
-// An event, as far as a sentence or a picture needs it.
+// The parts of an event that a sentence or a picture needs.
 struct EventSummary {
   TraceEvent::Kind kind = TraceEvent::Kind::kSend;
   Instant time;
   std::string node;
   std::string text;  // the type of a message, a log line, the reason for a death
-  Json details;      // the members of a message that are worth quoting, the facts of a finding, a fault
+  Json details;      // a message's relevant fields, a finding's facts, or a fault
   // Set for messages, deliveries and drops only.
   std::string peer;
   uint64_t message = 0;
   Instant sent;
   bool is_packet = false;
   std::string dropped;  // the reason
-  std::string client;   // whose request it followed from; may be empty
+  std::string client;   // the client whose request led to it; may be empty
 };
 
-// So many runs of so many.
+// A number of runs out of a total.
 struct Share {
   uint64_t count = 0;
   uint64_t of = 0;
 };
 
-// The stretch of time in which chance decided: reruns with new random numbers from before it on mostly pass, and from
-// after it on mostly fail.
+// The time window in which the failure was decided. Reruns that diverge before it mostly pass, and reruns that diverge
+// after it mostly fail.
 struct TurningPoint {
   Instant from;
   Instant to;
@@ -46,7 +46,7 @@ struct TurningPoint {
   Share fail_after;
 };
 
-// The values that one node gave to a number, each from its time on.
+// One node's values for a numeric field, each with the time at which it was set.
 struct ValueLane {
   std::string node;
   std::vector<std::pair<Instant, int64_t>> values;
@@ -67,11 +67,11 @@ struct Blame {
   Share failing;
   std::string remedy;
   EventSummary changed;    // by the remedy
-  std::string spared;  // the node, if the remedy spares one
-  bool others_remain = false;  // the remedy takes this failure away, but not all of the run's
+  std::string spared;  // the node that the remedy excludes from a fault, if any
+  bool others_remain = false;  // the remedy removes this failure, but the run has others
   Share control;       // runs that pass when another delivery is changed instead
 
-  std::string number;  // that the lanes show; empty: there are none
+  std::string number;  // the field that the lanes show; empty if there are no lanes
   std::vector<ValueLane> lanes;
   std::vector<ValueLane> passing_lanes;
 };
@@ -83,10 +83,10 @@ struct DecisionOutcome {
   bool is_sent = true;   // false: the run does not have that message
 };
 
-// One thing that can be decided otherwise in a run.
+// One decision that could have gone differently in a run.
 struct Change {
-  std::vector<Decision> overrides;  // that decide it otherwise
-  std::optional<size_t> fault;      // instead of them: the fault, by its place in the plan, that does not happen
+  std::vector<Decision> overrides;  // these force the other outcome
+  std::optional<size_t> fault;      // alternatively, the plan index of a fault to skip
   Instant at;                       // of virtual time
   std::string kind = {};            // of the decision; "delay" also for a loss; "fault"
   // "n1 -> n2 {...}" for a message, or {process, node, f, value, command} for an operation.
@@ -97,24 +97,24 @@ struct Change {
   Fault left_out = {};  // with `fault`
 };
 
-// The rest of the run from an instant on, with fresh randomness: how often it failed all the same. None were tried
-// where nothing is left to chance from there on.
+// How often the run still failed when rerun with fresh randomness from an instant on. There are no reruns if nothing
+// after that instant is random.
 struct Reruns {
   Instant from;  // true virtual time
   size_t failed = 0;
   size_t tried = 0;
 };
 
-// One decision in which two runs differ: one fails as the run does that was given, one passes.
+// The one decision in which two runs differ. One run fails like the given run, and the other passes.
 struct Flip {
   Change decision;
-  // In how many decisions the run that fails differs from the one that was given. 0: it is that one.
+  // The number of decisions in which the failing run differs from the given run. 0 means that it is the given run.
   size_t away = 0;
-  bool nothing_seen = false;  // what passes does so because it has no operation any more that shows anything
-  // Reruns with new random numbers after the decision, for each of its outcomes: they show how sure the result is.
+  bool nothing_seen = false;  // the run passes only because no remaining operation observes the failure
+  // Reruns with fresh randomness after the decision, for each outcome. They measure confidence in the result.
   Reruns after_failing = {};
   Reruns after_passing = {};
-  bool cut_short = false;  // both end soon after the failure was seen, and not when the given run does
+  bool cut_short = false;  // both runs end soon after the failure, earlier than the given run
 };
 
 enum class NoFlip : uint8_t { kNoTime, kRunWithoutResult, kNothingToChange, kFailsAnyway, kOtherFailure };
@@ -146,20 +146,20 @@ struct PauseCause {
   };
   Kind kind = Kind::kPauses;
   uint64_t seeds = 0;               // that were tried, for kAlways
-  bool is_smallest = false;         // no pause can go, and none can be shorter
+  bool is_smallest = false;         // no pause can be removed or shortened
   std::vector<ThreadEvent> events;  // the pauses, and what threads did around them
   std::string directory;            // of the test; reports name files from there. Not in pauses.json
 };
 
 Json ToJson(const PauseCause& cause);
 
-// The result of every search for the reason of a failure. Each search sets the parts that it found.
+// The result of all root-cause searches for a failure. Each search sets the parts that it found.
 struct Cause {
   std::string anomaly;  // the failure that is explained: the kind and the subject of its story
   std::string subject;
   // The end of the main phase in the runs of the experiment, if the whole run has further failures.
   std::optional<Instant> cut_short;
-  bool is_elsewhere = false;  // the failure or its cause is only to be seen in the run that is cut short
+  bool is_elsewhere = false;  // the failure or its cause appears only in the shortened run
   std::optional<Blame> blame;
   std::optional<TurningPoint> turning_point;
   // These are not in cause.json. A run keeps `pauses` in pauses.json, and `gap` as a sentence in its results.
@@ -179,7 +179,7 @@ struct Cause {
 inline constexpr char kCauseFile[] = "cause.json";
 
 Json ToJson(const Cause& cause);
-// Errors name the member that is wrong.
+// Errors name the invalid field.
 absl::StatusOr<Cause> CauseFromJson(const Json& json);
 // Reads pauses.json, of a test in `directory`. An error is a clause.
 absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& directory);

@@ -9,7 +9,7 @@
 namespace gyre {
 namespace {
 
-// Raised when a pattern is added or counts something else.
+// Increment this when a pattern is added or changes what it counts.
 constexpr int kCensusFormat = 1;
 constexpr size_t kNumbersOfTrait = 4;  // its id and its tally
 

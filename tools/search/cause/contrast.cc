@@ -1,12 +1,12 @@
 // The score of a fact is a sum:
 //
 // - the weight of its pattern;
-// - the contrast of its trait: log2 of how much likelier failing runs show it than passing ones. Only runs count that
-//   branched off before the trait first showed, since the others have it by inheritance. A program with a bug often
-//   misbehaves in runs that pass, too, so the mild runs have a say of their own in what is normal;
+// - the contrast of its trait: log2 of how much more often failing runs show it than passing runs. A run counts only
+//   if it branched off before the trait first appeared, because later branches inherit the trait. A buggy program often
+//   misbehaves in passing runs too, so the mild runs are a separate baseline for what is normal;
 // - its ties to the failure: it followed from one of the operations that show it, happened at the node that gave the
 //   wrong answer, or happened at the turning point;
-// - less for each fact of the same trait that has a better claim.
+// - a penalty for each fact of the same trait that ranks higher.
 //
 // This is statistical debugging (Liblit and others, "Scalable statistical bug isolation", 2005), with the difference
 // that a score only decides the order of experiments.
@@ -20,13 +20,13 @@
 namespace gyre {
 namespace {
 
-constexpr double kLeastScore = 3.5;
+constexpr double kMinScore = 3.5;
 constexpr double kTellingWeight = 4;
-constexpr double kLeastContrast = 1.8;  // of a trait that stands out
-constexpr uint64_t kLeastFailing = 5;   // runs: any single run has traits that no other has
-constexpr uint64_t kLeastTested = 4;    // passing runs
-constexpr size_t kTriedOfConduct = 2;   // facts of one trait
-constexpr size_t kTriedOfPlain = 4;     // facts of one pattern
+constexpr double kMinContrast = 1.8;  // for a trait to stand out
+constexpr uint64_t kMinFailing = 5;   // runs: any single run has traits that no other has
+constexpr uint64_t kMinTested = 4;    // passing runs
+constexpr size_t kTriedOfConduct = 2;   // facts per trait
+constexpr size_t kTriedOfPlain = 4;     // facts per pattern
 
 constexpr double kOfOperation = 3;
 constexpr double kOfSecondOperation = 2;
@@ -45,7 +45,7 @@ double ChanceOf(const Share& share) {
   return (static_cast<double>(share.count) + 0.5) / (static_cast<double>(share.of) + 1);
 }
 
-// When a fact was decided: a message's fate at its sending.
+// The time at which a fact was decided. A message's fate is decided when it is sent.
 Instant OriginOf(const Trace& trace, const Fact& fact) {
   const TraceEvent& event = trace[fact.event];
   const EventId delivery = event.trigger != kNoEvent ? event.trigger : fact.event;
@@ -71,7 +71,7 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
   uint64_t failing_strangers = 0;  // other seeds with the trait
   uint64_t passing_siblings = 0;   // nearest runs without it
   for (const Peer& peer : peers) {
-    // How often mishaps happen depends on the options.
+    // The rate of injected faults depends on the options.
     if (peer.group == Peer::Group::kVaried && sort == Pattern::Sort::kMishap) continue;
     const Tally& tally = peer.tallies[place];
     Count(tally.hits > 0, peer.fails ? &standing.failing : &standing.passing);
@@ -81,24 +81,24 @@ Standing StandingOf(const Trait& trait, size_t place, Instant first, const std::
     passing_siblings += is_nearest && !peer.fails && tally.hits == 0 ? 1 : 0;
     if (peer.fails) Count(tally.hits > 0, &failing);
     if (peer.fails || (tally.tests == 0 && sort != Pattern::Sort::kMishap)) continue;
-    // Mild runs are spared mishaps by design.
+    // Mild runs have few injected faults by design.
     if (peer.group == Peer::Group::kMild && sort == Pattern::Sort::kMishap) continue;
     Count(tally.hits > 0, &passing);
     if (peer.group == Peer::Group::kMild) Count(tally.hits > 0, &mild);
     usual = {usual.tests + tally.tests, usual.level + tally.level, usual.hits + tally.hits};
   }
-  // Without either of the two, the trait may be a peculiarity of this seed. Telling conduct counts all the same.
+  // Without either of the two, the trait may be specific to this seed. Highly informative node behavior still counts.
   const bool is_telling = sort != Pattern::Sort::kMishap && trait.pattern->weight >= kTellingWeight;
-  if (passing.of < kLeastTested || (failing_strangers + passing_siblings < 2 && !is_telling)) return standing;
-  const double normal = mild.of < kLeastTested ? ChanceOf(passing) : std::min(ChanceOf(passing), ChanceOf(mild));
-  // A cause is in all runs that fail, so its absence from them weighs double.
+  if (passing.of < kMinTested || (failing_strangers + passing_siblings < 2 && !is_telling)) return standing;
+  const double normal = mild.of < kMinTested ? ChanceOf(passing) : std::min(ChanceOf(passing), ChanceOf(mild));
+  // A cause is present in every failing run, so its absence from one counts double.
   standing.contrast = std::log2(ChanceOf(failing) * ChanceOf(failing) / std::sqrt(ChanceOf(passing) * normal));
   const bool is_level = 2 * usual.level >= usual.tests;
   const bool is_rare = 4 * passing.count <= passing.of;
-  const bool is_rule = sort == Pattern::Sort::kRepeat ? 10 * passing.count + kLeastTested < passing.of
+  const bool is_rule = sort == Pattern::Sort::kRepeat ? 10 * passing.count + kMinTested < passing.of
                        : sort == Pattern::Sort::kLag  ? is_level && is_rare
                                                       : sort == Pattern::Sort::kMishap || is_telling || is_rare;
-  standing.stands_out = is_rule && standing.contrast >= kLeastContrast && standing.failing.count >= kLeastFailing &&
+  standing.stands_out = is_rule && standing.contrast >= kMinContrast && standing.failing.count >= kMinFailing &&
                         5 * standing.failing.count >= 4 * standing.failing.of;
   return standing;
 }
@@ -131,10 +131,10 @@ bool IsClose(const Fact& fact, const RunFacts& failing, const std::optional<Turn
   return is_close(fact.event) || is_close(fact.earlier);
 }
 
-// Whether the fact was over while reruns still passed. It is then at most one of several that had to meet, and a change
-// to it mends the run by disturbing the others.
+// Whether the fact ended while reruns still passed. If so, it is at most one of several necessary events, and changing
+// it makes the run pass only by disturbing the others.
 bool IsTooEarly(const Fact& fact, const Trace& trace, const std::optional<TurningPoint>& turn) {
-  if (!turn.has_value() || turn->fail_before.of < kLeastTested) return false;
+  if (!turn.has_value() || turn->fail_before.of < kMinTested) return false;
   const auto is_before = [&](EventId id) { return id == kNoEvent || trace[id].time < turn->from; };
   return is_before(fact.event) && is_before(fact.earlier) && is_before(fact.third);
 }
@@ -165,7 +165,7 @@ void ByScore(std::vector<Suspect>* suspects) {
                    [](const Suspect& a, const Suspect& b) { return a.score > b.score; });
 }
 
-// Whether the runs for comparison leave a trait in question.
+// Whether a trait is still a candidate after the comparison runs.
 bool IsSuspect(const Pattern& pattern, const Standing& standing) {
   if (pattern.sort != Pattern::Sort::kMishap) return standing.stands_out;
   const Share& passing = standing.passing;
@@ -181,15 +181,15 @@ bool IsSuspect(const Pattern& pattern, const Standing& standing) {
       if (5 * passing.count > 2 * passing.of) return false;
       break;
     case Pattern::Proof::kRepeated:
-      if (passing.of >= 2 * kLeastTested && passing.count == passing.of) return false;
+      if (passing.of >= 2 * kMinTested && passing.count == passing.of) return false;
       break;
     case Pattern::Proof::kUsual:
     case Pattern::Proof::kStrict:
     case Pattern::Proof::kCalm:
       break;
   }
-  // A mishap that many failing runs do without is not what the program fails to handle.
-  return standing.failing.of < kLeastFailing || 3 * standing.failing.count >= 2 * standing.failing.of;
+  // An injected fault that many failing runs lack is not the one that the program mishandles.
+  return standing.failing.of < kMinFailing || 3 * standing.failing.count >= 2 * standing.failing.of;
 }
 
 // The facts of one trait that are worth an experiment.
@@ -210,8 +210,8 @@ std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, co
     own.push_back({&pattern, fact, base + ties, standing.passing, standing.failing, standing.stands_out,
                    standing.tells_apart(), is_close});
   }
-  // Among equals the last mishap has the best claim, as the run was right until then; and the first misconduct, as the
-  // later ones follow from it.
+  // On a tie, prefer the last injected fault, because the run was correct until then. For node behavior prefer the
+  // first instance, because later instances follow from it.
   if (is_mishap) {
     std::stable_sort(own.begin(), own.end(),
                      [](const Suspect& a, const Suspect& b) { return a.fact.event > b.fact.event; });
@@ -221,13 +221,13 @@ std::vector<Suspect> SuspectsOf(const Trait& trait, const Standing& standing, co
   for (size_t rank = 0; rank < own.size(); ++rank) {
     // Restarts are tried from the last one back, so none may drop out by its score.
     const double lower = own[rank].score - 0.6 * std::log2(static_cast<double>(1 + rank));
-    own[rank].score = pattern.is_last_first ? kLeastScore + 1 : lower;
+    own[rank].score = pattern.is_last_first ? kMinScore + 1 : lower;
   }
-  std::erase_if(own, [](const Suspect& each) { return each.score < kLeastScore; });
+  std::erase_if(own, [](const Suspect& each) { return each.score < kMinScore; });
   return own;
 }
 
-// Sorts the restarts among their own places, the last first. A single node comes before the group that it ended with.
+// Reorders only the restarts, last first. A single node comes before the group that died with it.
 void PutLastFirst(const Trace& trace, std::vector<Suspect>* suspects) {
   std::vector<Suspect> moved;
   const auto moves = [](const Suspect& suspect) { return suspect.pattern->is_last_first; };

@@ -1,5 +1,5 @@
-// Contrast: which facts of a failing run are worth an experiment, judged by other runs that fail and pass. Pure
-// functions, any thread.
+// Contrast: ranks the facts of a failing run by comparing it with other failing and passing runs. Pure functions, any
+// thread.
 #pragma once
 
 #include <optional>
@@ -15,14 +15,14 @@ namespace gyre {
 struct Peer {
   enum class Group : uint8_t {
     kOtherSeed,
-    kVaried,   // another seed with other options, as a sweep has drawn them
-    kMild,     // another seed, with few faults and a kind network
+    kVaried,   // another seed with other options, as chosen by a sweep
+    kMild,     // another seed, with few faults and a reliable network
     kNearest,  // the failing run up to `branch`, and new random numbers from there on
   };
   Group group = Group::kOtherSeed;
   Instant branch;
-  bool fails = false;          // in the same way; else it passes
-  std::vector<Tally> tallies;  // as of TalliesFor
+  bool fails = false;          // in the same way; false means that it passes
+  std::vector<Tally> tallies;  // the result of TalliesFor
 };
 
 // The tallies of `other` for each trait that `failing` shows, in order.
@@ -39,14 +39,14 @@ struct Suspect {
   Share passing;     // peers with the trait
   Share failing;     // the same, and the failing run itself
   bool stands_out = false;  // the peers alone make the trait remarkable
-  bool tells_apart = false;  // less: they show it clearly more often when they fail
+  bool tells_apart = false;  // weaker: failing peers show the trait clearly more often
   bool is_close = false;     // it belongs to an operation that shows the failure, or lies at the turning point
 
-  // Whether nothing but an experiment speaks for it.
+  // Whether an experiment is the only evidence for the suspect.
   bool is_plain() const { return !is_close && !tells_apart && pattern->proof != Pattern::Proof::kDirect; }
 };
 
-// The facts that score high enough to be named if an experiment agrees, the best first.
+// The facts that score high enough to be reported if an experiment confirms them, best first.
 std::vector<Suspect> Suspects(const RunFacts& failing, const std::vector<Peer>& peers);
 
 }  // namespace gyre

@@ -1,4 +1,4 @@
-// Facts about the fate of messages: overtaken, delivered twice, lost, late.
+// Facts about the fate of messages: reordered, duplicated, lost or delayed.
 #include <algorithm>
 #include <map>
 
@@ -7,11 +7,11 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostOvertakers = 6;  // of one message
-constexpr size_t kLookBack = 64;       // deliveries among which they are sought
-// A message is late if it takes this many times as long as the fastest quarter, and at least kLeastLate.
+constexpr size_t kMaxOvertakers = 6;  // of one message
+constexpr size_t kLookBack = 64;       // deliveries to search for them
+// A message is late if it takes this many times as long as the fastest quarter, and at least kMinLate.
 constexpr int64_t kTimesLate = 12;
-constexpr Duration kLeastLate = Milliseconds(20);
+constexpr Duration kMinLate = Milliseconds(20);
 
 void PutInOrder(const Fact& fact, Remedies* remedies) { remedies->InOrder(fact.event, fact.earlier); }
 void CheckOrder(const Fact& fact, CrossCheck* check) {
@@ -21,7 +21,7 @@ void CheckOrder(const Fact& fact, CrossCheck* check) {
 }
 void DeliverInTime(const Fact& fact, Remedies* remedies) { remedies->InTime(fact.event); }
 
-// An answer at once would move all later operations of its client, so it comes as late as it may.
+// An immediate response would shift all later operations of its client, so it is delivered as late as possible.
 void AskOnce(const Fact& fact, Remedies* remedies) {
   const size_t before = remedies->all().size();
   remedies->JustInTime(fact.third, remedies->trace()[fact.event].send);
@@ -87,10 +87,10 @@ Duration LeastLate(const Trace& trace) {
     if (event.kind != TraceEvent::Kind::kReceive || !trace.IsBetweenNodes(event)) continue;
     delays.push_back(event.time - trace[event.send].time);
   }
-  if (delays.empty()) return kLeastLate;
+  if (delays.empty()) return kMinLate;
   const auto quarter = delays.begin() + static_cast<std::ptrdiff_t>(delays.size() / 4);
   std::nth_element(delays.begin(), quarter, delays.end());
-  return std::max(*quarter * kTimesLate, kLeastLate);
+  return std::max(*quarter * kTimesLate, kMinLate);
 }
 
 // `taken`: the node's deliveries before this one.
@@ -101,12 +101,12 @@ void FindOvertakers(EventId id, const std::vector<EventId>& taken, RunFacts* fac
   for (size_t i = taken.size(); i-- > 0 && taken[i] > late.send && taken.size() - i <= kLookBack;) {
     const TraceEvent& other = trace[taken[i]];
     if (other.peer != late.peer || other.send <= late.send) continue;
-    if (++found > kMostOvertakers && !facts->symptom().Involves(other)) continue;
+    if (++found > kMaxOvertakers && !facts->symptom().Involves(other)) continue;
     facts->Note(kOvertaken, {late.shape, other.shape}, {id, taken[i]});
   }
 }
 
-// A message that arrives only when it is sent again comes after those that followed its first attempt.
+// A message that arrives only on a retry comes after the messages that followed its first attempt.
 void FindSkipped(EventId id, const std::vector<EventId>& taken, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const TraceEvent& late = trace[id];
@@ -128,7 +128,7 @@ void FindSkipped(EventId id, const std::vector<EventId>& taken, RunFacts* facts)
 void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const EventId send = trace[id].send;
-  // Two reads of a key are two questions.
+  // Two reads of a key are separate requests, not a retry.
   if (trace[send].repeats == kNoEvent || trace[send].said.type == "read") return;
   EventId before = trace[send].repeats;
   const auto was_taken = [&](EventId each) {
@@ -144,13 +144,13 @@ void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
   }
   if (is_unanswered) return;
   const EventId answered = trace[first.answer].end;
-  // A heartbeat is repeated though it was answered.
+  // A heartbeat repeats even though it got a response.
   if (answered < send && trace[answered].kind == TraceEvent::Kind::kReceive) return;
   facts->Note(kAskedAgain, {first.shape}, {id, first.end, answered});
 }
 
-// The shape of messages that brought a node the element of another drop like this one; 0 if there is none. Where there
-// is one, the program does not rely on the dropped message.
+// The shape of the messages that later delivered the element of a similar drop, or 0 if there are none. If there are,
+// the program does not rely on the dropped message.
 uint64_t ShapeThatMakesUp(EventId drop, const RunFacts& facts) {
   const Trace& trace = facts.trace();
   const TraceEvent& lost = trace[trace[drop].send];
@@ -212,10 +212,10 @@ void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts)
   if (answer >= send.end || trace[answer].said.type == "error") return;
   const EventId wrong = facts->symptom().wrong;
   if (wrong != kNoEvent && !facts->symptom().Involves(send)) return;
-  // The news matters where the wrong answer came from.
+  // The update matters only at the node that gave the wrong response.
   if (wrong != kNoEvent && trace.IsServer(send.peer) && send.peer != trace[wrong].node) return;
   if (!facts->symptom().carriers.empty()) return;  // an element may be passed on after the answer
-  // A node that asks again has waited.
+  // A node that retries has waited.
   if (is_repeated || send.repeats != kNoEvent || HasQuorum(trace, id, answer)) return;
   facts->Note(kAnsweredEarly, {send.shape, trace[answer].shape}, {send.end, answer});
 }

@@ -8,8 +8,8 @@
 namespace gyre {
 namespace {
 
-// Whether `element` is anywhere in the JSON but in the numbers of requests; `text` is how it reads there, as a name or
-// within a string.
+// Whether `element` is anywhere in the JSON, other than in request IDs. `text` is its form as a field name or inside a
+// string.
 bool Contains(const Json& json, const Json& element, const std::string& text) {
   if (json == element) return true;
   if (json.is_string()) return json.AsString().find(text) != std::string::npos;
@@ -26,7 +26,7 @@ bool Contains(const Json& json, const Json& element, const std::string& text) {
 }
 
 bool Carries(std::string_view body, const Json& element, const std::string& text) {
-  if (body.find(text) == std::string_view::npos) return false;  // most of them, which need not be parsed
+  if (body.find(text) == std::string_view::npos) return false;  // avoids parsing most bodies
   const absl::StatusOr<Json> json = ParseJson(body);
   return json.ok() && Contains(*json, element, text);
 }
@@ -41,7 +41,7 @@ std::string WhoMissedIt(const Json& witness, const RunConfig& config, const Hist
 std::optional<DeliveryGap> WhyLost(const Json& witness, const RunConfig& config, const History& history,
                                    const Trace& trace) {
   const Json* element = witness.Find("element");
-  if (element == nullptr || trace.has_packets) return std::nullopt;  // whose bytes are the nodes' own matter
+  if (element == nullptr || trace.has_packets) return std::nullopt;  // packet contents are opaque
   const std::string text = element->Dump();
   const uint32_t reader = trace.EndpointOf(WhoMissedIt(witness, config, history));
   const auto rank = [&](const TraceMessage& m) { return std::pair(m.to != reader, m.end_position); };

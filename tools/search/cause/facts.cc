@@ -10,8 +10,8 @@ namespace {
 
 // Facts that a trait keeps, apart from those that involve the failure's operations.
 constexpr size_t kFirstFacts = 2;
-constexpr size_t kMostOfConduct = 6;
-constexpr size_t kMostMishaps = 64;
+constexpr size_t kMaxOfConduct = 6;
+constexpr size_t kMaxMishaps = 64;
 
 // Whether an object within the JSON has all the fields.
 bool Quotes(const Json& json, const std::vector<NamedValue>& fields) {
@@ -65,7 +65,7 @@ void RunFacts::Note(Trait& trait, Fact fact) {
   ++trait.tally.hits;
   if (symptom_.wrong == kNoEvent) return;  // a run for comparison needs only the tally
   std::vector<Fact>& facts = trait.facts;
-  if (facts.size() >= (trait.pattern->sort == Pattern::Sort::kMishap ? kMostMishaps : kMostOfConduct)) {
+  if (facts.size() >= (trait.pattern->sort == Pattern::Sort::kMishap ? kMaxMishaps : kMaxOfConduct)) {
     const auto oldest = std::find_if(facts.begin() + kFirstFacts, facts.end() - 1,
                                      [&](const Fact& each) { return !symptom_.Involves(trace_[each.event]); });
     facts.erase(oldest);

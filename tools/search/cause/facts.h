@@ -1,6 +1,6 @@
-// Facts: the things that happened in a run and might explain a failure. A fact is one instance of a trait, such as "a
-// read_ok arrives after a write_ok that was sent later"; traits are the same from run to run, so that runs can be
-// compared by them. Plain values.
+// Facts: events in a run that might explain a failure. A fact is one instance of a trait, such as "a read_ok arrives
+// after a write_ok that was sent later". Traits are the same across runs, so runs can be compared by their traits.
+// Plain values.
 #pragma once
 
 #include <cstdint>
@@ -17,42 +17,42 @@ namespace gyre {
 struct Fact;
 class RunFacts;
 
-// Experiments that tell whether a remedy has mended the run by undoing the fact, or merely by stirring things up.
+// Experiments that show whether a remedy worked by undoing the fact, or only by perturbing the run.
 struct CrossCheck {
   const RunFacts& facts;
-  Remedies alike;  // undo the fact in another way: one of them must mend the run, too
-  Remedies shams;  // change as much and leave the fact: none of them may
+  Remedies alike;  // undo the fact in another way: at least one must also make the run pass
+  Remedies shams;  // controls that change as much but keep the fact: none may make the run pass
 };
 
-// A sort of facts. tools/explain/story/cause_words.cc has a sentence for each.
+// A class of facts. tools/explain/story/cause_words.cc has a sentence for each.
 struct Pattern {
   enum class Sort : uint8_t {
-    kMishap,   // done to the nodes, so that an experiment can undo it
-    kConduct,  // done by a node, and only remarkable if nodes rarely do it in runs that pass
-    kRepeat,   // conduct, of which so many kinds are guessed that runs that pass must be all but free of it
-    kLag,      // conduct, of a number that usually keeps up with another one
+    kMishap,   // injected by gyre, so an experiment can undo it
+    kConduct,  // node behavior, notable only if it is rare in passing runs
+    kRepeat,   // node behavior with so many guessed variants that passing runs must almost never show it
+    kLag,      // node behavior: a number falls behind another that it usually tracks
   };
-  // The evidence that a mishap needs to be named, beside a remedy that mends the run.
+  // The evidence needed to blame an injected event, in addition to a remedy that makes the run pass.
   enum class Proof : uint8_t {
-    kDirect,    // little: its remedy or its cross-check changes nothing for a program that takes it right
+    kDirect,    // little: the remedy or its cross-check has no effect on a correct program
     kUsual,
-    kRepeated,  // the same, and some passing runs must be free of it: else the program is used to it
-    kStrict,    // no less for being close to the failure: right programs show it all the time
-    kUnusual,   // the same, and most passing runs must be free of it: else the program makes up for it
-    kTied,      // also to tell failing runs from passing ones, if there are runs to compare with
-    kCalm,      // that runs without bad luck fail, too: its remedy changes too much to tell a race from a mishap
-    kContrast,  // also to stand out, as conduct does: its remedy mends almost any race
+    kRepeated,  // the same, and some passing runs must lack it; otherwise the program tolerates it
+    kStrict,    // no discount for being near the failure, because correct programs show it all the time
+    kUnusual,   // the same, and most passing runs must lack it; otherwise the program compensates for it
+    kTied,      // it must also separate failing from passing runs, if there are comparison runs
+    kCalm,      // fault-free runs must fail too: the remedy changes too much to separate a race from a fault
+    kContrast,  // it must also stand out, like node behavior: its remedy removes almost any race
   };
-  const char* name;  // a stable word
+  const char* name;  // a stable identifier
   Sort sort;
-  double weight;  // how much such a fact tells a reader, on the scale of scores (contrast.h)
+  double weight;  // how informative such a fact is, on the scale of scores (contrast.h)
   void (*remedy)(const Fact& fact, Remedies* remedies);
   void (*cross_check)(const Fact& fact, CrossCheck* check) = nullptr;
   Proof proof = Proof::kUsual;
-  bool is_last_first = false;  // an earlier one changes all that follows, so the last one that is needed is to blame
+  bool is_last_first = false;  // an earlier instance changes everything after it, so blame the last necessary one
 };
 
-// The meaning of the events is the pattern's.
+// The pattern defines what each event means.
 struct Fact {
   EventId event = kNoEvent;
   EventId earlier = kNoEvent;
@@ -62,7 +62,7 @@ struct Fact {
   int64_t amount = 0;
 };
 
-// How often a run put a trait to the test, and how often it showed it.
+// How often a run could have shown a trait, and how often it did.
 struct Tally {
   uint64_t tests = 0;
   uint64_t level = 0;  // tests of a lag in which the two numbers were close
@@ -72,7 +72,7 @@ struct Tally {
 struct Trait {
   const Pattern* pattern = nullptr;
   Tally tally;
-  std::vector<Fact> facts;  // in order; of many the first and the last ones
+  std::vector<Fact> facts;  // in order; if there are many, only the first and last few
 };
 
 // The failure that is to be explained.
@@ -96,10 +96,10 @@ class RunFacts {
   const Trace& trace() const { return trace_; }
   const Symptom& symptom() const { return symptom_; }
   const std::map<uint64_t, Trait>& traits() const { return traits_; }
-  // One behind the last event that can have caused the failure.
+  // One past the last event that could have caused the failure.
   EventId horizon() const { return horizon_; }
 
-  // The trait that the hashes name within the pattern. It stays where it is.
+  // The trait that the hashes identify within the pattern. The reference stays valid.
   Trait& TraitOf(const Pattern& pattern, std::initializer_list<uint64_t> parts);
   void Note(Trait& trait, Fact fact);
   void Note(const Pattern& pattern, std::initializer_list<uint64_t> parts, Fact fact);
@@ -117,7 +117,7 @@ void FindDeliveries(RunFacts* facts);
 void FindFaults(RunFacts* facts);
 void FindNumbers(RunFacts* facts);
 void FindRaces(RunFacts* facts);
-// The races of the operations that were open in that time, beside those of the failure's own.
+// Also finds races among the operations in flight during that time, not only the failure's own operations.
 void FindRacesWithin(Instant from, Instant to, RunFacts* facts);
 
 // Whether the value is an element of a list anywhere in the JSON.
@@ -125,8 +125,8 @@ bool HoldsInList(const Json& json, const Json& value);
 
 // The ids of the messages between nodes that hold the value in a list, from the event `from` on; ascending.
 std::vector<uint64_t> CarriersOf(const Trace& trace, const Json& value, EventId from);
-// The ids of the messages between nodes that quote one of these requests while it is open, ascending. A node that
-// collects requests sends them by a timer, so no link leads from them to the message.
+// The IDs of the messages between nodes that quote one of these requests while it is in flight, ascending. A node that
+// batches requests sends them on a timer, so the trace has no link from the requests to the message.
 std::vector<uint64_t> BatchesOf(const Trace& trace, const std::vector<EventId>& requests);
 // The first delivery at the same node that overtook this one on its link, or kNoEvent.
 EventId OvertakerOf(const Trace& trace, EventId delivery);

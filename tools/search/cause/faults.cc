@@ -1,5 +1,5 @@
-// Facts about faults: what a node had just done when it was ended, what its disk and its clock did to it, and what it
-// answered while it was cut off.
+// Facts about faults: what a node had just done when it was killed, disk and clock faults that affected it, and
+// responses that it sent while partitioned.
 #include <algorithm>
 #include <cstdlib>
 
@@ -13,7 +13,7 @@ constexpr Duration kSoon = Milliseconds(250);
 constexpr Duration kStarting = Milliseconds(5);  // real servers take longer, and begin with their banner
 static_assert(kSoon < kPostponed);
 
-// Spares the node, or else all: the others that a fault strikes may fail in the same way.
+// Excludes the node from the fault, or otherwise all nodes, because the other targets may fail in the same way.
 void Spare(EventId fault, uint32_t node, Remedies* remedies) {
   remedies->Spares(fault, node);
   remedies->Without(fault);
@@ -23,14 +23,16 @@ void SpareDeath(const Fact& fact, Remedies* remedies) {
   Spare(FaultOfDeath(remedies->trace(), fact.event), remedies->trace()[fact.event].node, remedies);
 }
 
-// Only a later death shows that its closeness to a message matters. One near the end of the run cannot come later.
+// Only postponing the kill shows that its timing relative to a message matters. A kill near the end of the run cannot
+// be postponed.
 void PostponeDeath(const Fact& fact, Remedies* remedies) {
   const size_t before = remedies->all().size();
   remedies->Later(FaultOfDeath(remedies->trace(), fact.event));
   if (remedies->all().size() == before) SpareDeath(fact, remedies);
 }
 
-// A node that is merely away for as long forgets nothing. Later restarts may do the same harm, so they go too.
+// A node that is only paused for the same time loses no state. Later restarts may do the same harm, so they are removed
+// too.
 void PauseInstead(const Fact& fact, Remedies* remedies) {
   remedies->Paused(fact.event, remedies->trace()[fact.event].node);
 }
@@ -39,7 +41,7 @@ void PauseAll(const Fact& fact, Remedies* remedies) { remedies->Paused(fact.even
 void CheckDeath(const Fact& fact, CrossCheck* check) {
   SpareDeath(fact, &check->alike);
   check->alike.NoMoreDeaths(fact.event);
-  // If another of the nodes that ended with it will do as well, nothing singles this one out.
+  // If excluding another node that died with it works equally well, this node is not special.
   for (const uint32_t other : fact.nodes) check->shams.Paused(fact.event, other);
 }
 
@@ -146,7 +148,7 @@ class FaultFinder {
     EventId pause = kNoEvent;
     Instant resumed = Instant::Max();
     std::vector<uint32_t> out_of_reach;
-    Fact replaced;  // without its event; nothing once the node has logged a role
+    Fact replaced;  // has no event; cleared once the node has logged a role
   };
 
   void Log(EventId id, Life* life) {
@@ -156,7 +158,7 @@ class FaultFinder {
     for (const uint32_t other : life->out_of_reach) lives_[other].replaced = {kNoEvent, id, partition_};
   }
 
-  // An adapter passes on the answer of whichever server it has asked.
+  // An adapter forwards the response of whichever server it contacted.
   void FindReplaced(EventId answer) {
     const EventId read = trace_[answer].trigger;
     for (const EventId id : {answer, read == kNoEvent ? kNoEvent : trace_[read].send}) {
@@ -185,7 +187,7 @@ class FaultFinder {
     FindCutOff(id, *life);
   }
 
-  // Lifting a partition mends all that it has stirred up, so the answer itself must be a risk.
+  // Removing a partition removes all its effects, so the response itself must be unsafe.
   void FindCutOff(EventId id, const Life& life) {
     const TraceEvent& event = trace_[id];
     if (2 * life.out_of_reach.size() < lives_.size() || event.root < partition_) return;
@@ -198,7 +200,7 @@ class FaultFinder {
     if (is_read && std::none_of(life.out_of_reach.begin(), life.out_of_reach.end(), has_moved_on)) return;
     Trait& trait = facts_->TraitOf(kCutOff, {event.shape});
     if (!facts_->symptom().Involves(event)) {
-      ++trait.tally.hits;  // no suspect: lifting the partition would not show that this answer matters
+      ++trait.tally.hits;  // not a suspect: removing the partition would not show that this response matters
     } else {
       facts_->Note(trait, {.event = id, .third = partition_, .nodes = life.out_of_reach});
     }

@@ -1,7 +1,7 @@
-// Facts about what nodes say to each other and log: a number falls below what was said before, or something is said
-// twice that is otherwise said once. Every such rule is guessed for every number; the contrast with runs that pass
-// leaves the few that the program means to keep. The idea is that of Ernst and others, "Dynamically discovering likely
-// program invariants" (2001), confined to numbers that move in step, since the order of unrelated ones is noise.
+// Facts about the numbers in messages and logs: a number falls below an earlier value, or a value that is normally sent
+// once is sent twice. Every such invariant is guessed for every number, and comparison with passing runs leaves the few
+// that the program intends. The idea is from Ernst and others, "Dynamically discovering likely program invariants"
+// (2001). It is limited here to numbers that move together, because the order of unrelated numbers is noise.
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -14,11 +14,11 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostSeries = 96;
+constexpr size_t kMaxSeries = 96;
 // Outputs that are rarer than this are compared with numbers of other names, too.
 constexpr uint32_t kRareOutputs = 150;
-constexpr int64_t kLeastOfOtherName = 4;  // all small numbers are close to each other
-constexpr int64_t kLeastRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
+constexpr int64_t kMinOfOtherName = 4;  // all small numbers are close to each other
+constexpr int64_t kMinRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
 
 void Prevent(const Fact& fact, Remedies* remedies) {
   const Trace& trace = remedies->trace();
@@ -67,16 +67,16 @@ class NumberFinder {
       if (!field.value.is_bool() && !IsPayload(field, event)) own.push_back(&field);
     }
     for (const NamedValue* field : own) {
-      // The length of a list says how much there is to send, not what the node has.
+      // The length of a list shows how much there is to send, not the node's state.
       if (!field->value.is_int() || field->name[0] == '#') continue;
-      if (field->value.AsInt() < kLeastRandom) {
+      if (field->value.AsInt() < kMinRandom) {
         CheckOrder(id, *field);
         CheckTrigger(id, *field);
       }
       CheckOnce(id, *field);
     }
     for (const NamedValue* field : own) {
-      if (field->value.is_int() && field->value.AsInt() < kLeastRandom) Raise(id, *field);
+      if (field->value.is_int() && field->value.AsInt() < kMinRandom) Raise(id, *field);
     }
   }
 
@@ -93,7 +93,7 @@ class NumberFinder {
   using Peaks = std::vector<Peak>;  // by series
   static constexpr uint32_t kAnyNode = UINT32_MAX;
 
-  // The values of clients are the workload's chance, and obey no rule.
+  // Client values are chosen at random by the workload, and follow no invariant.
   bool IsPayload(const NamedValue& field, const TraceEvent& event) const {
     if (event.kind == TraceEvent::Kind::kLog) return field.name == "key" || field.name == "value";
     const std::string last = field.name.substr(field.name.rfind('.') + 1);
@@ -105,7 +105,7 @@ class NumberFinder {
     return event.shape + (reacts ? 3 * trace_[event.trigger].shape : 0);
   }
 
-  // Numbers that come with a key, such as versions, count for each key apart.
+  // Numbers that come with a key, such as versions, are tracked per key.
   static uint64_t ScopeOf(const TraceEvent& event) {
     const NamedValue* key = event.said.Find("key");
     return key == nullptr ? 0 : key->value.Hash();
@@ -137,7 +137,7 @@ class NumberFinder {
 
   void CheckOrder(EventId id, const NamedValue& field) {
     const TraceEvent& event = trace_[id];
-    // The answer to an old question has old numbers.
+    // A response to an old request has old numbers.
     if (event.is_sent() && event.trigger != kNoEvent && trace_[event.trigger].is_overtaken) return;
     const NamedValue* asked = event.request == kNoEvent ? nullptr : trace_[event.request].said.Find(field.name);
     const bool is_echo = asked != nullptr && asked->value == field.value;
@@ -149,21 +149,21 @@ class NumberFinder {
     for (size_t i = 0; i < peaks.size(); ++i) {
       const NamedValue& other = *series_[i].field;
       const bool is_namesake = other.id == field.id;
-      if (peaks[i].value < (is_namesake ? 1 : kLeastOfOtherName)) continue;
+      if (peaks[i].value < (is_namesake ? 1 : kMinOfOtherName)) continue;
       if (!is_namesake && (!is_rare || other.name[0] == '#')) continue;
       const bool is_same = is_namesake && trace_[peaks[i].event].shape == event.shape;
       const bool is_forgotten = peaks[i].event < starts_[event.node];
       const Pattern& pattern = !is_same ? kBelowOwn : is_forgotten ? kForgets : kFalls;
-      // A number that falls anyway is not forgotten.
+      // A number that also decreases without a restart is not lost state.
       if (is_same && is_forgotten && Cached(kFalls, event.shape, field.id, series_[i].id).tally.hits > 0) continue;
       // Runs without a restart show that the number does not fall, too.
       if (is_same && !is_forgotten) ++Cached(kForgets, event.shape, field.id, series_[i].id).tally.tests;
       // Answers to different nodes count different things.
       if (is_same && event.request != kNoEvent && trace_[peaks[i].event].peer != event.peer) continue;
-      if (is_echo && !is_forgotten) continue;  // the number is the asker's
+      if (is_echo && !is_forgotten) continue;  // the number comes from the requester
       Trait& trait = Cached(pattern, is_same ? event.shape : occasion, field.id, series_[i].id);
       if (!IsBelow(field.value.AsInt(), peaks[i].value, &trait)) continue;
-      // Operations that run side by side each have their numbers, and so has a message that is sent again.
+      // Concurrent operations each have their own numbers, and so does a retried message.
       if (&pattern == &kFalls && (event.root != kNoEvent || event.repeats != kNoEvent)) {
         ++trait.tally.hits;
       } else {
@@ -202,7 +202,7 @@ class NumberFinder {
   void CheckAnswer(EventId id) {
     const TraceEvent& event = trace_[id];
     if (event.root == kNoEvent || event.said.type == "error") return;
-    // A node that has asked others first may know less than they do.
+    // A node that queried other nodes first may have older state than they do.
     if (event.trigger == kNoEvent || trace_[event.trigger].send != event.root) return;
     const Peaks own = PeaksOf(0, event.node);
     const Peaks& all = PeaksOf(0, kAnyNode);
@@ -224,7 +224,7 @@ class NumberFinder {
     const uint64_t series = SeriesOf(event, field);
     size_t place = 0;
     while (place < series_.size() && series_[place].id != series) ++place;
-    if (place == kMostSeries) return;
+    if (place == kMaxSeries) return;
     if (place == series_.size()) series_.push_back({series, &field});
     for (const uint32_t whose : {event.node, kAnyNode}) {
       Peak& peak = PeaksOf(ScopeOf(event), whose)[place];

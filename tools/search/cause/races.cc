@@ -1,4 +1,4 @@
-// Facts about things that happen at once: operations, threads, and services that answer from an old state.
+// Facts about concurrency: overlapping operations, thread switches, and services that respond from a stale state.
 #include <algorithm>
 
 #include "absl/functional/function_ref.h"
@@ -7,9 +7,9 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMostRivals = 8;  // of one operation
-constexpr size_t kMostSteps = 2;   // interleavings of one pair of operations
-constexpr size_t kMostWithin = 6;  // operations at the turning point
+constexpr size_t kMaxRivals = 8;  // of one operation
+constexpr size_t kMaxSteps = 2;   // interleavings of one pair of operations
+constexpr size_t kMaxWithin = 6;  // operations at the turning point
 
 void Separate(const Fact& fact, Remedies* remedies) {
   const auto [first, second] = std::minmax(remedies->trace()[fact.event].root, remedies->trace()[fact.earlier].root);
@@ -17,7 +17,7 @@ void Separate(const Fact& fact, Remedies* remedies) {
   remedies->After(first, second);
 }
 
-// The one message moves, so the experiment is about these very steps.
+// Only this message moves, so the experiment tests exactly these steps.
 void HoldBack(const Fact& fact, Remedies* remedies) { remedies->HeldBack(fact.event, fact.third); }
 
 void CheckRace(const Fact& fact, CrossCheck* check) {
@@ -53,8 +53,8 @@ bool MayConflict(const TraceEvent& one, const TraceEvent& other) {
   return key == nullptr || other_key == nullptr || key->value == other_key->value;
 }
 
-// The deliveries of requests for either operation, without repetitions. Who is asked holds the state; who gets the
-// answers only passes them on.
+// The deliveries of requests for either operation, without retries. The node that receives a request holds the state.
+// The node that receives the responses only forwards them.
 std::vector<EventId> StepsOf(const Trace& trace, EventId first, EventId second) {
   std::vector<EventId> steps;
   for (EventId id = first; id < std::max(trace[first].answer, trace[second].answer); ++id) {
@@ -66,12 +66,12 @@ std::vector<EventId> StepsOf(const Trace& trace, EventId first, EventId second) 
   return steps;
 }
 
-// Notes the last places at which a step of one operation meets those of the other at a node.
+// Records the last places at which the steps of two operations interleave at a node.
 void FindRace(EventId first, EventId second, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const std::vector<EventId> steps = StepsOf(trace, first, second);
   size_t found = 0;
-  for (auto step = steps.rbegin(); step != steps.rend() && found < kMostSteps; ++step) {
+  for (auto step = steps.rbegin(); step != steps.rend() && found < kMaxSteps; ++step) {
     const TraceEvent& intruder = trace[*step];
     const auto meets = [&](EventId other) {
       return trace[other].node == intruder.node && trace[other].root != intruder.root &&
@@ -95,7 +95,7 @@ void FindRace(EventId first, EventId second, RunFacts* facts) {
   }
 }
 
-// `is_covered`: whether the rivals of another request are sought too.
+// `is_covered`: whether another request's concurrent operations are searched too.
 void FindRivals(EventId request, absl::FunctionRef<bool(EventId)> is_covered, RunFacts* facts) {
   const Trace& trace = facts->trace();
   if (trace[request].answer == kNoEvent) return;
@@ -106,7 +106,7 @@ void FindRivals(EventId request, absl::FunctionRef<bool(EventId)> is_covered, Ru
     const auto [first, second] = std::minmax(id, request);
     if (trace[first].answer < trace[second].end || trace[second].answer < trace[first].end) continue;
     if (is_covered(id)) continue;
-    if (facts->symptom().Involves(rival) || ++rivals <= kMostRivals) FindRace(first, second, facts);
+    if (facts->symptom().Involves(rival) || ++rivals <= kMaxRivals) FindRace(first, second, facts);
   }
 }
 
@@ -137,7 +137,7 @@ void FindRaces(RunFacts* facts) {
     const auto is_covered = [&](EventId other) { return other > request && facts->symptom().Involves(trace[other]); };
     FindRivals(request, is_covered, facts);
   }
-  // Operations overlap in every run; those for comparison have no failure whose rivals could be sought.
+  // Operations overlap in every run. Comparison runs have no failure to search around.
   for (const Pattern* pattern : {&kInterleaved, &kConflict, &kOverlap}) ++facts->TraitOf(*pattern, {}).tally.hits;
   for (EventId id = 0; id < facts->horizon(); ++id) {
     const TraceEvent& event = trace[id];
@@ -156,7 +156,7 @@ void FindRacesWithin(Instant from, Instant to, RunFacts* facts) {
     if (request.root != id || request.answer == kNoEvent || facts->symptom().Involves(request)) continue;
     if (trace[request.answer].time >= from) open.push_back(id);
   }
-  if (open.size() > kMostWithin) return;
+  if (open.size() > kMaxWithin) return;
   for (const EventId request : open) {
     const auto is_covered = [&](EventId other) {
       const bool is_later = other > request && std::binary_search(open.begin(), open.end(), other);

@@ -87,7 +87,7 @@ void Remedies::InTime(EventId end) {
   }
   const std::optional<size_t> place = PlaceInPlan(LastFault(trace_, end, "start-partition"));
   if (event.text != "partition" || !place.has_value()) return;
-  // Partitions are judged on arrival, so one that opens for a nanosecond lets this message through.
+  // Partitions are checked on arrival, so healing one for a nanosecond lets this message through.
   const Duration at = event.time - trace_.main_start;
   Fault again = config_.faults[*place];
   again.at = at + Nanoseconds(1);
@@ -197,14 +197,14 @@ void Remedies::Spares(EventId fault, uint32_t node) {
 
 void Remedies::Later(EventId fault) {
   const std::optional<size_t> place = PlaceInPlan(fault);
-  // Faults behind the time limit do not happen at all.
+  // Faults after the time limit are never injected.
   if (!place.has_value() || config_.faults[*place].at + kPostponed >= config_.time_limit) return;
   std::vector<Fault> faults = config_.faults;
   for (size_t i = *place; i < faults.size(); ++i) faults[i].at = faults[i].at + kPostponed;
   all_.push_back({"later", fault, {}, std::move(faults)});
 }
 
-// A fault that found its node dead would find it alive now, so all of them go.
+// A fault that targeted a dead node would now hit a live one, so all such faults are removed.
 std::vector<Fault> Remedies::WithoutDeaths(EventId from, std::optional<uint32_t> node) const {
   std::vector<Fault> faults;
   for (const Fault& fault : config_.faults) {
@@ -217,7 +217,7 @@ std::vector<Fault> Remedies::WithoutDeaths(EventId from, std::optional<uint32_t>
   return faults;
 }
 
-// A `resume` ends all pauses, so of nodes that start again one by one the first ends them.
+// A `resume` ends all pauses, so if nodes restart one by one, the first restart ends them.
 std::vector<Fault> Remedies::WithPauses(EventId from, std::optional<uint32_t> node) const {
   std::vector<Fault> faults = WithoutDeaths(from, node);
   for (EventId id = from; id < trace_.size(); ++id) {
@@ -237,11 +237,11 @@ std::vector<Fault> Remedies::WithPauses(EventId from, std::optional<uint32_t> no
 void Remedies::Paused(EventId death, std::optional<uint32_t> node) {
   const EventId fault = FaultOfDeath(trace_, death);
   const std::optional<size_t> place = PlaceInPlan(fault);
-  // A fault behind the time limit only strikes a run that waits for its last operations.
+  // A fault after the time limit only affects a run that waits for its last operations.
   if (!place.has_value() || config_.faults[*place].at >= config_.time_limit) return;
   const std::string name = node.has_value() ? trace_.endpoints[*node].name : "";
   Remedy remedy{node.has_value() ? "paused" : "all-paused", fault, {}, WithPauses(fault, node), name};
-  // A paused node would read later what a dead one misses.
+  // A paused node would later read the messages that a dead node misses.
   for (EventId id = fault; id < trace_.size(); ++id) {
     const TraceEvent& drop = trace_[id];
     if (drop.kind != TraceEvent::Kind::kDrop || (drop.text != "node-down" && drop.text != "node-restarted")) continue;

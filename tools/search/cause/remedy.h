@@ -1,4 +1,4 @@
-// Remedy: one small change to a run, to see whether it then passes. Plain values.
+// Remedy: an intervention, that is, one small change to a run to test whether the run then passes. Plain values.
 #pragma once
 
 #include <optional>
@@ -12,21 +12,20 @@
 namespace gyre {
 
 struct Remedy {
-  std::string how;           // a stable word: "in-order", "once", ...
+  std::string how;           // a stable identifier: "in-order", "once", ...
   EventId about = kNoEvent;  // the message, fault or decision that is changed
   std::vector<Decision> overrides = {};
-  std::optional<std::vector<Fault>> faults = {};  // in place of the run's
-  std::string node = {};                          // that a fault spares
+  std::optional<std::vector<Fault>> faults = {};  // replaces the run's faults
+  std::string node = {};                          // excluded from a fault
 
   RunConfig AppliedTo(RunConfig config) const;
-  // True if the remedy undoes a fault, a loss, a duplicate or an overtaking, of which a calm run has none.
+  // True if the remedy undoes a fault, a loss, a duplicate or a reordering. A calm run has none of these.
   bool UndoesBadLuck() const;
   // Equal for remedies that make the same run.
   std::string Identity() const;
 };
 
-// Collects the remedies for one fact, those first that change least. A remedy that cannot be had is left out, as is one
-// for kNoEvent.
+// Collects the remedies for one fact, smallest change first. Skips a remedy that is impossible, or is for kNoEvent.
 class Remedies {
  public:
   // Both are borrowed; the trace is that of the config's run.
@@ -36,7 +35,7 @@ class Remedies {
   void InOrder(EventId delivery, EventId other);
   // The message of `end` arrives: at once if it was delivered, after the usual time if it was dropped.
   void InTime(EventId end);
-  // The same, or else without the lag that held it up.
+  // The same, or otherwise without the lag that delayed it.
   void Hurried(EventId end);
   // The answer of `end`, which was lost or late, arrives just before the request `again` would be sent.
   void JustInTime(EventId end, EventId again);
@@ -56,7 +55,7 @@ class Remedies {
   void Lost(EventId delivery);
   // A request that was sent again arrives only in this delivery.
   void OnlyThis(EventId delivery);
-  // The decisions take their defaults: no preemption, the newest state, nothing lost from a disk.
+  // The decisions take their defaults: no preemption, the newest state, no data lost from a disk.
   void Default(const char* how, const std::vector<EventId>& decisions);
   // A client's request reaches its node only when the operation of `other` has been answered. Invoking it later would
   // hold up all operations after it.
@@ -67,9 +66,9 @@ class Remedies {
   void Spares(EventId fault, uint32_t node);
   // The fault, and all later ones, come kPostponed later.
   void Later(EventId fault);
-  // From `death` on, that node or every node is paused where a fault would end it.
+  // From `death` on, that node or every node is paused instead of killed.
   void Paused(EventId death, std::optional<uint32_t> node);
-  // From `death` on, no fault ends a node.
+  // From `death` on, no fault kills a node.
   void NoMoreDeaths(EventId death);
 
   const Trace& trace() const { return trace_; }
@@ -78,7 +77,7 @@ class Remedies {
  private:
   void Delay(const char* how, EventId about, const TraceEvent& send, Duration delay);
   std::optional<size_t> PlaceInPlan(EventId fault) const;
-  // The run's faults, in which from the fault `from` on none ends that node, or any node.
+  // The run's faults, changed so that from the fault `from` on, none kills that node, or any node.
   std::vector<Fault> WithoutDeaths(EventId from, std::optional<uint32_t> node) const;
   std::vector<Fault> WithPauses(EventId from, std::optional<uint32_t> node) const;
 

@@ -40,13 +40,13 @@ const char* NameOf(SeedChange change) {
 }
 
 void ChangedSeeds::Add(Seed seed, const SeedEnd& old_end, const SeedEnd& new_end) {
-  constexpr size_t kMostNamed = 10;
+  constexpr size_t kMaxNamed = 10;
   if (old_end.status != ExitStatus::kValid) old_groups_.insert(old_end.group);
   Row& row = rows_[ChangeBetween(old_end, new_end)];
   ++row.count;
   is_varied_ = seed.is_varied;
   row.first_seeds.insert(seed.number);
-  if (row.first_seeds.size() > kMostNamed) row.first_seeds.erase(std::prev(row.first_seeds.end()));
+  if (row.first_seeds.size() > kMaxNamed) row.first_seeds.erase(std::prev(row.first_seeds.end()));
 }
 
 std::string ChangedSeeds::Summary() const {

@@ -22,7 +22,7 @@ struct SeedEnd {
 };
 
 Json ToJson(const SeedEnd& end);
-// Nothing, if `json` is null or something else.
+// Returns nothing if `json` is null or malformed.
 std::optional<SeedEnd> SeedEndFromJson(const Json* json);
 
 // In the order of the summary.
@@ -33,9 +33,9 @@ const char* NameOf(SeedChange change);
 class ChangedSeeds {
  public:
   void Add(Seed seed, const SeedEnd& old_end, const SeedEnd& new_end);
-  // Whether there are seeds, and each fails alike with both programs, as when neither can start.
+  // Whether there are seeds, and each fails the same way with both programs, as when neither program can start.
   bool SayNothing() const { return rows_.size() == 1 && rows_.contains(SeedChange::kFailsAlike); }
-  // A line for each sort of change; empty without seeds.
+  // One line per kind of change. Empty if there are no seeds.
   std::string Summary() const;
 
  private:

@@ -34,7 +34,7 @@ absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& con
   }
   if (!bin.ok()) return bin.status();
   Program old = config.program;
-  std::vector<std::string> notes;  // which --bin has had, too
+  std::vector<std::string> notes;  // --bin already produced the same notes
   old.bin = BehindShim(*bin, &notes);
   old.interpreter = InterpreterOf(old.bin, &notes);
   if (words.size() > 1) old.args.assign(words.begin() + 1, words.end());

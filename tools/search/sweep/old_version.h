@@ -16,7 +16,7 @@ class OldVersion {
   // `text` is the value of --against, and `config` the run of the new version. Errors are one sentence.
   static absl::StatusOr<OldVersion> Of(const std::string& text, const RunConfig& config);
 
-  // The same run with the old version. REQUIRES: it differs from that of Of() only in what a seed draws.
+  // The same run with the old version. REQUIRES: it differs from the run given to Of() only in options that seeds vary.
   RunConfig In(RunConfig config) const;
 
  private:

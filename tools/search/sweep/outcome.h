@@ -29,15 +29,15 @@ struct ReportOptions {
 struct SweepOutcome {
   uint64_t seed = 0;
   ExitStatus status = ExitStatus::kUnknown;
-  RunSummary summary;  // of a run that ended; only its seed is meant for kBug
-  std::string text;    // in a line: what is wrong; empty when nothing is
-  std::string replay;  // the command that does it again
-  std::string command;  // the same without the store, which a job of CI takes with it
-  std::string drawn;   // faults that the sweep drew by itself: "--p-loss 0.05"
-  bool killed = false;  // from outside: it says nothing of the seed, which is still to be done
-  int64_t rules = kRules;  // by which the run was done
+  RunSummary summary;  // of a finished run; for kBug only its seed is set
+  std::string text;    // a one-line description of the failure, or empty
+  std::string replay;  // the command that replays the run
+  std::string command;  // the same without the store, which is gone after a CI job
+  std::string drawn;   // faults that the sweep chose: "--p-loss 0.05"
+  bool killed = false;  // by an outside process, so the seed must be run again
+  int64_t rules = kRules;  // the rules version of the run
   std::optional<SeedEnd> against;  // with the old program
-  Json files = {};                 // that no earlier seed has read (read_files.h), or null
+  Json files = {};                 // files that no earlier seed read (read_files.h), or null
 };
 inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.summary.is_varied}; }
 
@@ -46,7 +46,7 @@ inline Seed SeedOf(const SweepOutcome& outcome) { return {outcome.seed, outcome.
 std::string GroupOf(const SweepOutcome& outcome);
 inline bool IsFailure(const SweepOutcome& outcome) { return outcome.status != ExitStatus::kValid; }
 SeedEnd EndOf(const SweepOutcome& outcome);
-// Whether it is a failure, and not the one that the old program has in this seed.
+// Whether the seed fails, and differently from the old program.
 bool IsNewFailure(const SweepOutcome& outcome);
 
 // The line of --out.

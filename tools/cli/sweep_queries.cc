@@ -5,6 +5,7 @@
 #include <string>
 
 #include "sim/base/concat.h"
+#include "tools/cli/command.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/config.h"
 #include "tools/search/sweep/db.h"
@@ -13,16 +14,13 @@ namespace gyre {
 namespace {
 
 constexpr char kDbUsage[] =
-    "Usage: gyre sweep status FILE       Print verdicts, coverage and failure groups\n       gyre sweep failures FILE  "
-    "   Print failing seeds and how to replay them\n       gyre sweep coverage FILE     Count seeds per message order "
-    "and per fault\n       gyre sweep show FILE [SEED]  Print all results, or one seed's, as JSON\n\nThese commands "
-    "read the results of `gyre sweep --db FILE`, even while the sweep\nis running. `status` and `failures` exit with "
-    "the status of the worst seed.\n\nExample: gyre sweep status seeds.db\n";
-
-ExitStatus Refuse(const absl::Status& why, const Console& console) {
-  console.Complain(why);
-  return ExitStatus::kUsage;
-}
+    "Usage: gyre sweep status FILE       Print verdicts, coverage and failure groups\n"
+    "       gyre sweep failures FILE     Print failing seeds and how to replay them\n"
+    "       gyre sweep coverage FILE     Count seeds per message order and per fault\n"
+    "       gyre sweep show FILE [SEED]  Print all results, or one seed's, as JSON\n\n"
+    "These commands read the results of `gyre sweep --db FILE`, even while the sweep\n"
+    "is running. `status` and `failures` exit with the status of the worst seed.\n\n"
+    "Example: gyre sweep status seeds.db\n";
 
 // The faults that the sweep of the file may have had; nothing if the file does not say what was swept.
 std::optional<std::vector<std::string>> FaultsAskedFor(SweepDb& db) {

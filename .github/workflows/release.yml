@@ -23,7 +23,7 @@ jobs:
         working-directory: ${{ runner.temp }}
         run: |
           tar -xf "$GITHUB_WORKSPACE"/dist/gyre-*.tar.gz --strip-components 1
-          [ "$GITHUB_REF_TYPE" != tag ] || [ "$(bin/gyre version)" = "gyre ${GITHUB_REF_NAME#v}" ]
+          [ "$GITHUB_REF_TYPE" != tag ] || [ "$(bin/gyre --version)" = "gyre ${GITHUB_REF_NAME#v}" ]
           bin/gyre new python lin-kv --server
           bin/gyre test -w lin-kv --bin lin-kv/lin-kv-adapter.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
           bin/gyre check share/doc/gyre/docs/guides/checking-histories/history.edn --consistency-models snapshot-isolation

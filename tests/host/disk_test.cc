@@ -348,7 +348,7 @@ const Rule kRules[] = {
     {"what was synced stays, and an fsync commits earlier names", DiskModel::kExt4, kAll,
      {"create a", "create b", "write b 0 3 x", "fsync b", "write b 3 2 y"}, "a= b=3x", "@lost-only-unsynced-write"},
     {"an fsync of a file commits no names where they need their directory's", DiskModel::kPosix, kAll,
-     {"create a", "write a 0 3 x", "@fsync"}, "", "@lost-creation"},
+     {"create a", "write a 0 3 x", "fsync a"}, "", "@lost-creation"},
     {"the directory's fsync does", DiskModel::kPosix, kAll,
      {"create a", "write a 0 3 x", "fsync a", "fsync ."}, "a=3x", ""},
     {"an fdatasync commits names only if the size has changed", DiskModel::kExt4, kAll,

@@ -139,7 +139,7 @@ class Verdicts(runs.RunsTestCase):
                 (runs.built("cpp-unique-ids"), (), 0, None),
                 (runs.node("python/unique-ids.py"), (), 0, None),
                 (wrong, ("--nodes", "n1"), 0, None),
-                (wrong, (), 1, r"duplicate")]:
+                (wrong, (), 1, Message("duplicated-id"))]:
             with self.subTest(f"{program} {options}"):
                 self.check((*UNIQUE_IDS, program, *options), status, first)
 

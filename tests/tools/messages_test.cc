@@ -38,7 +38,7 @@ TEST_CASE("help") {
 }
 
 TEST_CASE("doc tells of every workload") {
-  const std::string text = Transcript({"doc"});
+  const std::string text = Transcript({"doc", "all"});
   for (const WorkloadRow& row : Workloads()) {
     CHECK(text.find(Concat("\n### ", row.name(), "\n")) != std::string::npos);
   }

@@ -115,17 +115,17 @@ TEST_CASE("results on a terminal: the verdict, what to look at first, and where 
   CHECK(Shown(Result(Validity::kUnknown), "", true).find("\x1b[1;38;5;208mUNKNOWN\x1b[0m") == 1);
 }
 
-TEST_CASE("the picture of the first anomaly that has one is named") {
-  const Json cycle = Json::ObjectOf({{"cycle", Json::Array{Json::Array{1}, Json::Array{3}}}});
+TEST_CASE("the results name the picture, if there is one") {
   RunResult result = Result(Validity::kInvalid);
-  result.anomalies = {Saying("T1 read what it did not write"), {"G-single item", cycle}, {"G-single item", cycle}};
-  const std::string shown = Shown(result, "my store/x");
-  CHECK(shown.find(" 'my store/x/anomalies/G-single-item-1.svg'\n") != std::string::npos);
+  result.anomalies = {Saying("T1 read what it did not write")};
   RunSummary summary = Summarize(Config(), result);
+  summary.store = "my store/x";
+  RunNames names = {"", "", "", "/anomalies/G-single-item-1.svg"};
+  const auto shown = [&] { return FormatResults(Config(), result, summary, Comparison(), false, names); };
+  CHECK(shown().find(" 'my store/x/anomalies/G-single-item-1.svg'\n") != std::string::npos);
   summary.store = "store/broadcast/x";
-  const std::string latest = FormatResults(Config(), result, summary, Comparison(), false, {"store/latest", ""});
-  CHECK(latest == GoldenExcerpt("@everything-store-latest-results"));
-  result.anomalies.resize(1);
+  names.latest = "store/latest";
+  CHECK(shown() == GoldenExcerpt("@everything-store-latest-results"));
   CHECK(Shown(result, "my store/x").find("Picture") == std::string::npos);
 }
 
@@ -141,7 +141,7 @@ TEST_CASE("the summary names what to look at first") {
   result.simulation.findings = {{Instant(), "n1", "exit", Said("exited with status 3;\nlast lines"), true}};
   RunSummary summary = Summarize(Config(), result);
   CHECK(summary.anomaly == "exit");
-  CHECK(summary.text == "n1: exited with status 3;");
+  CHECK(LineOfResult(result) == "n1: exited with status 3;");
   CHECK(summary.operations == 3);
   const Json step = Json::ObjectOf({{"why", "same-process"}, {"from", 1}, {"to", 1}, {"process", 0}});
   result.anomalies = {
@@ -150,6 +150,7 @@ TEST_CASE("the summary names what to look at first") {
         "a cycle of 1 transactions. Let: T1 = c1 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
         "However, T1 < T1, because c1 executed T1 before T1: a contradiction!");
   result.anomalies = {Saying("Element 5")};
+  Describe(Config(), "", &result);
   summary = Summarize(Config(), result);
   CHECK(summary.anomaly == "not-of-the-model");
   CHECK(SummaryFromJson(ToJson(summary)).ok());

@@ -263,7 +263,7 @@ TEST_CASE("logs are merged, and common lines known as such") {
   write("n1.times", "100 0\n300 7\n");
   write("n2.log", "tick 7\n\nno end");
   write("n2.times", "200 0\n");
-  const std::vector<LogLine> lines = ReadNodeLogs(directory, {"n1", "n2", "n3"});
+  const std::vector<LogLine> lines = ReadNodeLogs(logs, {"n1", "n2", "n3"});
   std::string told;
   for (const LogLine& line : lines) {
     told += Concat(line.time.ns(), " ", line.node, " ", line.text, " ", line.alike, "|");

@@ -74,24 +74,14 @@ CLI::Option* AddTo(CLI::App& app, const OptionSpec& spec) {
 void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::string* out) {
   std::string left = spec.letter == 0 ? "    " : Concat("-", std::string(1, spec.letter), ", ");
   left += Concat("--", spec.name, spec.takes == nullptr ? "" : " ", spec.takes == nullptr ? "" : spec.takes);
-  absl::StrAppendFormat(out, "  %-29s  %s%s\n", left, HelpOf(spec),
-                        otherwise.empty() ? "" : Concat(" (", otherwise, ")"));
+  const std::string help = Concat(HelpOf(spec), otherwise.empty() ? "" : Concat(" (", otherwise, ")"));
+  *out += Concat(Hanging(absl::StrFormat("  %-29s  ", left), help), "\n");
 }
 
 // Names of options, filled into lines below a heading; nothing if there are none.
 void AppendNames(std::string_view heading, const std::vector<std::string>& names, std::string* out) {
   if (names.empty()) return;
-  *out += Concat(heading, "\n");
-  constexpr size_t kWidth = 100;
-  std::string line = "     ";
-  for (const std::string& name : names) {
-    if (line.size() + 1 + name.size() > kWidth) {
-      *out += Concat(line, "\n");
-      line = "     ";
-    }
-    line += Concat(" ", name);
-  }
-  *out += Concat(line, "\n");
+  *out += Concat(heading, "\n", Hanging("      ", absl::StrJoin(names, " ")), "\n");
 }
 
 }  // namespace

@@ -64,7 +64,9 @@ std::string WithoutWorkflowCommands(std::string_view text) {
   return out;
 }
 
-void Console::Print(std::string_view text) const { PrintRaw(WithoutWorkflowCommands(text)); }
+void Console::Print(std::string_view text) const { PrintLines(WrapProse(text, columns)); }
+
+void Console::PrintLines(std::string_view text) const { PrintRaw(WithoutWorkflowCommands(text)); }
 
 void Console::PrintRaw(std::string_view text) const {
   std::fwrite(text.data(), 1, text.size(), out);
@@ -72,7 +74,8 @@ void Console::PrintRaw(std::string_view text) const {
 }
 
 void Console::Complain(std::string_view sentence) const {
-  const std::string line = WithoutWorkflowCommands(Concat("gyre: ", sentence, "\n"));
+  const std::string text = Concat("gyre: ", sentence, "\n");
+  const std::string line = WithoutWorkflowCommands(error_columns == 0 ? text : WrapProse(text, error_columns));
   std::fwrite(line.data(), 1, line.size(), err);
   std::fflush(err);
 }
@@ -87,18 +90,6 @@ std::string Painted(Paint paint, std::string_view text, bool colour) {
 std::string EscapeForTerminal(std::string_view text) { return Escape(text, false); }
 
 std::string EscapeLines(std::string_view text) { return Escape(text, true); }
-
-std::string Wrapped(std::string_view text) {
-  constexpr size_t kWidth = 100;
-  std::string wrapped;
-  size_t column = 0;
-  for (const absl::string_view word : absl::StrSplit(ToAbsl(text), ' ')) {
-    if (column > 0) wrapped += column + 1 + word.size() > kWidth ? "\n" : " ";
-    column = !wrapped.empty() && wrapped.back() == '\n' ? word.size() : column + (column > 0 ? 1 : 0) + word.size();
-    wrapped.append(word.data(), word.size());
-  }
-  return wrapped;
-}
 
 std::string ShellWord(std::string_view text) {
   constexpr std::string_view kPlain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%_+=:,./-";

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "sim/base/concat.h"
+#include "tools/base/wrap.h"
 
 namespace gyre {
 
@@ -17,9 +18,13 @@ struct Console {
   FILE* err = stderr;
   bool terminal = false;
   bool colour = false;  // out is a terminal that shows colours
+  size_t columns = kDefaultColumns;  // of out
+  size_t error_columns = 0;          // of err; 0: one line for each message, for logs and grep
 
-  // Print and Complain apply WithoutWorkflowCommands.
+  // Wraps prose (WrapProse). Print, PrintLines and Complain apply WithoutWorkflowCommands.
   void Print(std::string_view text) const;
+  // For data and for the output of programs: keeps the lines as they are.
+  void PrintLines(std::string_view text) const;
   void PrintRaw(std::string_view text) const;
   // "gyre: <the sentence>" on err.
   void Complain(std::string_view sentence) const;
@@ -44,8 +49,6 @@ std::string WithoutWorkflowCommands(std::string_view text);
 // `text` as one word of a shell, to be printed: quoted only where it must be, control characters and bytes that are not
 // UTF-8 as $'\012', which bash, zsh and POSIX know.
 std::string ShellWord(std::string_view text);
-// `text` in lines of up to 100 columns, broken between words.
-std::string Wrapped(std::string_view text);
 // `text` as one word of any sh, to be run and not printed.
 std::string SingleQuoted(std::string_view text);
 

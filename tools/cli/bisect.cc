@@ -57,6 +57,7 @@ class BisectRun {
     if (!same_rules) console_.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
+    trials.describe = Describe;
     Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };

@@ -262,7 +262,7 @@ bool CheckSource(const CheckRequest& request, const HistorySource& source, const
     }
     Count(judged, counts);
     if (request.flags.json) {
-      console.Print(Concat(ToJson(judged).Dump(), "\n"));
+      console.PrintLines(Concat(ToJson(judged).Dump(), "\n"));
     } else if (judged.status.ok()) {
       console.Print(ToText(judged));
     }

@@ -10,6 +10,7 @@
 #include "sim/base/spelling.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/store.h"
+#include "tools/run/version.h"
 
 namespace gyre {
 namespace {
@@ -49,7 +50,7 @@ std::string AnyCommand::Help() const {
   Describe([&](const std::vector<OptionEntry>& entries) { options = CommandOptionsHelp(entries); });
   std::string usage = Concat("gyre ", form_.name, form_.words[0] == '\0' ? "" : " ", form_.words);
   if (!absl::StrContains(usage, "[options]")) usage += " [options]";
-  std::string text = Concat("Usage: ", usage, "\n\n", Wrapped(form_.about), "\n\n", options);
+  std::string text = Concat("Usage: ", usage, "\n\n", form_.about, "\n\n", options);
   if (form_.more != nullptr) text += Concat("\n", form_.more(), "\n");
   if (form_.example[0] != '\0') {
     text += Concat("\nExample: ", absl::StrReplaceAll(form_.example, {{"\n", "\n         "}}), "\n");
@@ -100,7 +101,7 @@ bool AnyCommand::Begins(OtherWords* words, const Console& console, ExitStatus* s
   if (form_.takes_run && words->positional.empty()) {
     const std::string latest = LatestFor(words->typed);
     if (!Exists(latest)) {
-      console.Complain(Concat("Which run? There is no ", latest, " here: name one, as in gyre ", form_.name, " DIR"));
+      console.Complain(Concat("No run found: ", latest, " does not exist. Name a run: gyre ", form_.name, " DIR"));
       return false;
     }
     words->positional.push_back(latest);
@@ -124,14 +125,17 @@ ExitStatus RunCommand(const Words& words, const Console& console) {
   }
   std::string name = words[0];
   if (name == "--help" || name == "-h") name = "help";
-  if (name == "--version") name = "version";
+  if (name == "--version") {  // one line, for scripts
+    console.Print(Concat("gyre ", kVersion, "\n"));
+    return ExitStatus::kValid;
+  }
   for (const AnyCommand* command : Commands()) {
     if (name == command->form().name) return command->Run(Words(words.begin() + 1, words.end()), console);
   }
   std::vector<std::string> names;
   for (const AnyCommand* command : Commands()) names.push_back(command->form().name);
   const std::vector<std::string> near = NearestNames(name, names);
-  console.Complain(Concat("There is no command '", EscapeForTerminal(name), "'; ",
+  console.Complain(Concat("Unknown command '", EscapeForTerminal(name), "'; ",
                           near.empty() ? "`gyre help` lists the commands."
                                        : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
   return ExitStatus::kUsage;

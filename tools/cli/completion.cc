@@ -98,7 +98,7 @@ ExitStatus Completion(CommandLine<NoOptions>& line, const Console& console) {
   if (line.positional[0] != "bash") {
     return Refuse(absl::InvalidArgumentError("gyre completes words in bash only: gyre completion bash"), console);
   }
-  console.Print(BashCompletion());
+  console.PrintLines(BashCompletion());
   return ExitStatus::kValid;
 }
 

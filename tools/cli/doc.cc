@@ -12,6 +12,7 @@ namespace {
 
 // What there is to say of a word; empty: nothing.
 std::string DocOf(const std::string& word) {
+  if (word == "all") return MakeProtocolDoc(Protocols());
   std::string chapter(AnomalyChapter(word));
   if (const WorkloadRow* const workload = FindWorkload(word)) {
     return Concat(chapter, chapter.empty() ? "" : "\n\n", MakeProtocolDoc({workload->protocol}));  // long-fork is both
@@ -21,21 +22,26 @@ std::string DocOf(const std::string& word) {
   return chapter.empty() ? "" : Concat(chapter, "\n");
 }
 
+std::string Topics() {
+  const auto list = [](const std::vector<std::string>& names) { return Hanging("  ", absl::StrJoin(names, ", ")); };
+  return Concat("`gyre doc NAME` describes one of these.\n\nWorkloads, with their requests and responses:\n",
+                list(WorkloadNames()), "\n\nAnomalies and findings that a result can name:\n", list(AnomalyNames()),
+                "\n\nOther topics:\n  errors    the error codes of responses\n  services  the key-value stores that "
+                "nodes can use\n  all       all workloads, errors and services\n");
+}
+
 absl::Status NoDocOf(const std::string& word) {
   std::vector<std::string> names = WorkloadNames();
   names.insert(names.end(), {"errors", "services"});
-  const std::vector<std::string> workloads = names;
   for (std::string& anomaly : AnomalyNames()) names.push_back(std::move(anomaly));
   const std::vector<std::string> near = NearestNames(word, names);
   return absl::NotFoundError(Concat(
-      "There is no workload or anomaly '", EscapeForTerminal(word), "'; ",
-      near.empty() ? Concat("choose one of ", absl::StrJoin(workloads, ", "), ", or an anomaly that a verdict names.")
-                   : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
+      "Unknown workload or anomaly '", EscapeForTerminal(word), "'; ",
+      near.empty() ? "`gyre doc` lists them." : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
 }
 
 ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
-  const std::string text =
-      line.positional.empty() ? MakeProtocolDoc(Protocols()) : DocOf(line.positional[0]);
+  const std::string text = line.positional.empty() ? Topics() : DocOf(line.positional[0]);
   if (text.empty()) return Refuse(NoDocOf(line.positional[0]), console);
   console.Print(text);
   return ExitStatus::kValid;
@@ -43,14 +49,13 @@ ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
 
 const Subcommand<NoOptions> kDoc(
     {.name = "doc",
-     .words = "[WORKLOAD|ANOMALY|errors|services]",
-     .summary = "Describe the requests of a workload, or what an anomaly is",
-     .about = "Describes the requests that nodes get in a workload and the replies that they must give, or explains an "
-              "anomaly by the name that a verdict has for it. Without a word it describes all workloads, the services "
-              "that nodes may use, and the error codes.",
+     .words = "[WORKLOAD|ANOMALY|errors|services|all]",
+     .summary = "Describe a workload's protocol, or an anomaly",
+     .about = "Describes the requests and responses of a workload, or explains an anomaly that a result names. Without "
+              "an argument, it lists the topics.",
      .example = "gyre doc broadcast\ngyre doc G-single",
      .most = 1,
-     .question = "gyre doc takes one workload or anomaly, or nothing for all workloads."},
+     .question = "gyre doc takes one workload or anomaly, or no argument for a list."},
     Doc);
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/wrap.h"
 #include "tools/cli/text_files.h"
 #include "workloads/registry.h"
 
@@ -104,6 +105,9 @@ std::string Capitalized(std::string text) {
   return text;
 }
 
+// Breaks `text` into lines that fit a source file after indentation and a comment marker.
+std::string AsComment(std::string_view text) { return Hanging("", text, 100); }
+
 // "lin-kv" as the name of a class: "LinKv".
 std::string ClassName(std::string_view workload) {
   const Lines words = absl::StrSplit(ToAbsl(workload), '-');
@@ -139,8 +143,8 @@ class ProgramWriter {
 
  private:
   std::string About() const {
-    return Concat(Wrapped(protocol_.meaning), "\n\n",
-                  Wrapped(Concat("This node serves requests from its own memory, which is correct only for a single "
+    return Concat(AsComment(protocol_.meaning), "\n\n",
+                  AsComment(Concat("This node serves requests from its own memory, which is correct only for a single "
                                  "node. To support several nodes, replicate the state between them or keep it in a "
                                  "service. The library next to this file supports both. Messages between two nodes may "
                                  "be reordered. `gyre doc ",
@@ -178,7 +182,7 @@ class ProgramWriter {
     const std::string handler = Section(
         "handler", {{"$request", rpc.request.type}, {"$reply", rpc.reply.type}, {"$fields", fields},
                     {"$arguments", ForFields("argument", rpc.request)}, {"$results", ForFields("result", rpc.reply)}});
-    const std::string described = WithBlock(handler, "$meaning", Wrapped(Capitalized(rpc.meaning)));
+    const std::string described = WithBlock(handler, "$meaning", AsComment(Capitalized(rpc.meaning)));
     return WithConditions(WithBlock(described, "$steps", absl::StrJoin(steps, "\n")));
   }
 

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/cli/all_options.h"
 #include "tools/cli/command.h"
@@ -18,23 +18,37 @@ struct PageRow {
 };
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
-     "How faults are chosen, beside --nemesis, --nemesis-interval, --faults and --p-loss of `gyre test --help`."},
-    {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run that reaches one reports it."},
-    {"reports", HelpPage::kReports, "What to print during a run, and what to keep beside its results."},
+     "Options for fault injection. The basic ones are in `gyre test --help`: --nemesis, --nemesis-interval, --faults "
+     "and --p-loss."},
+    {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
+    {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},
     {"sweeps", HelpPage::kSweeps,
-     "Sweeps that take long, are resumed, or run on many machines. `gyre sweep status FILE`,\n"
-     "`gyre sweep failures FILE`, `gyre sweep coverage FILE` and `gyre sweep show FILE [SEED]`\n"
-     "print what --db FILE holds; `gyre merge` joins the parts of a sweep.\n\n"
-     "After 100 seeds a sweep also prints in how many orders nodes received messages: how many pairs\n"
-     "of types came directly one after the other. While there are new ones, more seeds are worth\n"
-     "running. When there are none, change the faults, the latency or the rate."},
+     "Options for long sweeps, for resuming a sweep, and for sweeps on many machines.\n\n"
+     "To query a --db FILE, use `gyre sweep status FILE`, `gyre sweep failures FILE`, `gyre sweep coverage FILE` or "
+     "`gyre sweep show FILE [SEED]`. `gyre merge` joins the parts of a sweep.\n\n"
+     "After 100 seeds, a sweep also counts message orders: pairs of message types that a node received one after the "
+     "other. More seeds are useful while that number grows. When it stops growing, change the faults, the latency or "
+     "the rate."},
 };
 
-constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory has named tests. Its keys are the options' names.
+struct CommandGroup {
+  const char* heading;
+  const char* names;
+};
+// `gyre zoo` is left out: it tests gyre itself.
+constexpr CommandGroup kGroups[] = {
+    {"Find bugs", "run test sweep check"},
+    {"Understand a failure", "explain shrink bisect replay serve journal diff plot"},
+    {"Keep results", "save merge"},
+    {"Other", "new images doc doctor completion version help"},
+};
 
-  workload = "lin-kv"             # above the first test: for all of them
+constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory defines named tests. Its keys are the names
+of options.
+
+  workload = "lin-kv"        # keys above the first test apply to all tests
   bin = "./server"
-  args = ["--level", "3"]         # what follows -- on a command line
+  args = ["--level", "3"]    # the arguments after -- on a command line
   env = { LOG = "debug" }
   node-count = 3
 
@@ -43,29 +57,37 @@ constexpr char kTestFileHelp[] = R"(gyre.toml in the current directory has named
 
   [crashes]
   nemesis = ["kill", "partition"]
-  seeds = "1-100"                 # `gyre test` leaves out what only a sweep has
+  seeds = "1-100"            # for `gyre sweep` only
 
-`gyre test` lists them. `gyre test calm` and `gyre sweep crashes` run one. Options that you type
-replace those of the file, but variables add up.
+`gyre test` lists the tests. `gyre test calm` and `gyre sweep crashes` run one.
+An option on the command line overrides the file. Environment variables from
+both places are combined.
 )";
 
-constexpr char kServersHelp[] =
-    R"(gyre's clients write requests to the stdin of a node. A server that speaks HTTP or a protocol of
-its own needs an adapter: a short program that starts the server, waits until it works, and passes
-each request on. This writes one, with a small server to try it on:
+constexpr char kServersHelp[] = R"(gyre's clients write their requests to a node's stdin. A server that speaks HTTP
+or its own protocol needs an adapter. That is a short program that starts the
+server, waits until it is ready, and forwards each request. This command writes
+an adapter and a small sample server:
 
   gyre new python lin-kv --server
 
-Each node is a machine of its own:
+Each node behaves like a separate machine:
 
-  network    localhost is the node itself, so all servers may use the same port. Other nodes are
-             reached by their names (n0:8080), if they listen on 0.0.0.0. Nothing else is.
-  files      The working directory is private, empty at first, and outlives a kill. --files copies
-             files into it. Whole paths lead to this machine's files, but for /tmp, /run and /var.
-  variables  None of yours: --env NAME passes one on, --env NAME=VALUE sets one.
+  network      localhost is the node itself, so all servers can use the same
+               port. Other nodes are reachable by name (n0:8080) if they listen
+               on 0.0.0.0. No other host is reachable.
+  files        The working directory is private, starts empty, and survives a
+               kill. --files copies files into it. Absolute paths lead to this
+               machine's files, except in /tmp, /run and /var.
+  environment  Nodes do not inherit your environment variables. --env NAME
+               passes one on, and --env NAME=VALUE sets one.
 
-Containers need no adapter: gyre test --compose docker-compose.yaml
-Adapters for etcd, PostgreSQL, Redis and others are in share/gyre/systems, where gyre is installed.
+Containers with their own tests need no adapter:
+
+  gyre test --compose compose.yaml
+
+Adapters for etcd, PostgreSQL, Redis and others are installed in
+share/gyre/systems.
 )";
 
 // The options of a page, of all commands together.
@@ -84,16 +106,26 @@ std::string OptionsOf(HelpPage page) {
 }
 
 std::string Overview() {
-  std::string text =
-      "gyre runs your program as the nodes of a distributed system in a deterministic simulation: real,\n"
-      "unmodified processes in virtual time. It checks what clients saw, and replays any run from its seed.\n\n";
-  for (const AnyCommand* command : Commands()) {
-    absl::StrAppendFormat(&text, "  gyre %-10s  %s\n", command->form().name, command->form().summary);
+  std::string text = R"(gyre runs unmodified programs in a deterministic simulation, injects faults, and
+replays any failure from its seed.
+
+Start with what you have:
+  a flaky test      gyre run -- pytest tests/
+  a compose file    gyre test --compose compose.yaml --nemesis partition,kill
+  a node or server  gyre test -w echo --bin ./node    (or see gyre help servers)
+)";
+  for (const CommandGroup& group : kGroups) {
+    text += Concat("\n", group.heading, ":\n");
+    for (const absl::string_view name : absl::StrSplit(group.names, ' ')) {
+      for (const AnyCommand* command : Commands()) {
+        if (name != command->form().name) continue;
+        text += Concat(Hanging(absl::StrFormat("  %-10s  ", name), command->form().summary), "\n");
+      }
+    }
   }
-  return text +
-         "\nStart with:  gyre test -w echo --bin ./your-program\n"
-         "More:        gyre COMMAND --help, gyre help faults, or limits, reports, servers, sweeps, gyre.toml\n\n" +
-         Concat("Exit status: ", absl::StrReplaceAll(kExitStatuses, {{" 254", "\n             254"}}), "\n");
+  return Concat(text,
+                "\nMore help:\n  gyre COMMAND --help\n  gyre help faults|limits|reports|servers|sweeps|gyre.toml\n\n",
+                "Exit statuses:\n", Hanging("  ", kExitStatuses), "\n");
 }
 
 ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
@@ -109,7 +141,7 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
     return ExitStatus::kValid;
   }
   if (topic == "man") {
-    console.Print(ManPage());
+    console.PrintLines(ManPage());
     return ExitStatus::kValid;
   }
   if (topic != "help") return RunCommand({topic, "--help"}, console);
@@ -117,15 +149,16 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
   return ExitStatus::kValid;
 }
 
-const Subcommand<NoOptions> kHelp({.name = "help",
-                                .words = "[COMMAND|faults|limits|reports|servers|sweeps|gyre.toml|man]",
-                                .summary = "List the commands, or describe one",
-                                .about = "Lists the commands, or describes one of them or a group of options. To read "
-                                         "all of it as a manual page: gyre help man | man -l -",
-                                .example = "gyre help sweep",
-                                .most = 1,
-                                .question = "gyre help takes one command, or none."},
-                               Help);
+const Subcommand<NoOptions> kHelp(
+    {.name = "help",
+     .words = "[COMMAND|TOPIC]",
+     .summary = "List the commands, or describe one",
+     .about = "Lists the commands, or describes one command or topic. The topics are faults, limits, reports, servers, "
+              "sweeps and gyre.toml. `gyre help man` prints everything as a man page.",
+     .example = "gyre help sweep\ngyre help man | man -l -",
+     .most = 1,
+     .question = "gyre help takes one command or topic, or no argument."},
+    Help);
 
 }  // namespace
 }  // namespace gyre

@@ -56,7 +56,7 @@ ExitStatus Images(CommandLine<NoOptions>& line, const Console& console) {
     const absl::StatusOr<std::vector<StoredImage>> images = store.Add(line.positional[i]);
     if (!images.ok()) return Refuse(images.status(), console);
     for (const StoredImage& image : *images) {
-      console.Print(LineOf(image));
+      console.PrintLines(LineOf(image));
       lacks_owners = lacks_owners || image.record.ids != 0;
     }
   }

@@ -1,7 +1,9 @@
+#include <sys/ioctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <string_view>
@@ -28,6 +30,14 @@ bool HasLostOutput() {
          !S_ISFIFO(status.st_mode) && !S_ISSOCK(status.st_mode);
 }
 
+// Returns `otherwise` if `fd` is not a terminal. Very wide lines are hard to read, and very narrow ones cannot hold a
+// table.
+size_t ColumnsOf(int fd, size_t otherwise) {
+  winsize size = {};
+  if (ioctl(fd, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return otherwise;
+  return std::clamp<size_t>(size.ws_col, 40, 120);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -36,6 +46,8 @@ int main(int argc, char** argv) {
   gyre::SetProgramName(argc > 0 ? argv[0] : "");
   gyre::Console console;
   console.terminal = isatty(STDERR_FILENO) != 0;
+  console.columns = ColumnsOf(STDOUT_FILENO, gyre::kDefaultColumns);
+  console.error_columns = ColumnsOf(STDERR_FILENO, 0);
   const char* terminal = std::getenv("TERM");
   const bool dumb = terminal == nullptr || std::string_view(terminal) == "dumb";
   console.colour = isatty(STDOUT_FILENO) != 0 && !dumb && std::getenv("NO_COLOR") == nullptr;

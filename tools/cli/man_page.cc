@@ -35,15 +35,15 @@ std::string OptionText(const CommandOption& row) {
 
 std::string ManPage() {
   constexpr char kDescription[] =
-      "gyre runs a program as the nodes of a distributed system: real, unmodified processes in virtual time. It checks "
-      "what clients saw, and replays any run from its seed. Start with `gyre new python echo`, or with `gyre test -w "
-      "echo --bin ./your-program`.";
+      "gyre runs unmodified programs in a deterministic simulation, injects faults, and replays any failure from its "
+      "seed. Start with `gyre run -- COMMAND` for a flaky test, `gyre test --compose FILE` for containers, or "
+      "`gyre new python echo` for a node.";
   std::string page = Concat(".TH GYRE 1 \"\" \"gyre ", kVersion, "\" \"User Commands\"\n.SH NAME\ngyre \\- ",
                             "deterministic simulation testing for distributed systems\n.SH SYNOPSIS\n",
                             "\\fBgyre\\fR COMMAND [options] [\\-\\- ARGUMENTS OF THE PROGRAM]\n.SH DESCRIPTION\n",
                             ManText(kDescription), "\n.SH COMMANDS\n");
   for (const AnyCommand* command : Commands()) page += CommandText(*command);
-  page += ".SH OPTIONS\nIn parentheses are the commands that have an option.\n";
+  page += ".SH OPTIONS\nThe commands that accept an option are in parentheses.\n";
   for (const CommandOption& row : AllOptions()) page += OptionText(row);
   return Concat(page, ".SH EXIT STATUS\n", kExitStatuses, ".\n");
 }

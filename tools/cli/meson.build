@@ -1,6 +1,9 @@
 text_source = custom_target('text_files', output: 'text_files.cc',
   input: [files('../../docs/reference/anomalies.md', '../../docs/reference/findings.md'), sdk_files],
   command: [find_program('python3'), files('embed.py'), '@OUTPUT@', '@INPUT@'])
+# A library of its own, so that a new commit recompiles one line.
+commit_lib = static_library('commit', vcs_tag(input: 'commit.cc.in', output: 'commit.cc', fallback: 'unknown',
+  command: ['git', 'describe', '--always', '--dirty', '--abbrev=12', '--exclude=*']))
 cli_lib = static_library('cli',
   'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc', 'command.cc',
   'completion.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc', 'help.cc', 'images.cc',
@@ -9,4 +12,4 @@ cli_lib = static_library('cli',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
   text_source, include_directories: root, dependencies: [web])
 # Whole, as each command registers itself.
-cli = declare_dependency(link_whole: cli_lib, dependencies: [web, workloads])
+cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [web, workloads])

@@ -67,9 +67,9 @@ absl::Status CheckSetting(const TestSetting& setting) {
   const std::vector<std::string> nearest = NearestNames(setting.key, names);
   if (meant.empty() && !nearest.empty()) meant = nearest[0];
   return TestFileError(setting.line,
-                       Concat("there is no option '", setting.key, "'; ",
-                              meant.empty() ? "a test is a line [NAME], and below it options of `gyre sweep --help`"
-                                            : Concat("the nearest is ", meant)));
+                       Concat("unknown option '", setting.key, "'; ",
+                              meant.empty() ? "a test is a [NAME] line followed by options from `gyre sweep --help`"
+                                            : Concat("the closest match is ", meant)));
 }
 
 absl::StatusOr<std::vector<NamedTest>> ReadNamedTests() {
@@ -80,7 +80,8 @@ absl::StatusOr<std::vector<NamedTest>> ReadNamedTests() {
   absl::StatusOr<std::vector<NamedTest>> tests = ParseTestFile(*text);
   if (!tests.ok()) return tests;
   if (tests->empty()) {
-    return absl::InvalidArgumentError(Concat(kTestFile, " has no test; each begins with a line such as [partitions]."));
+    return absl::InvalidArgumentError(
+        Concat(kTestFile, " defines no test. Begin a test with a line such as [partitions]."));
   }
   for (const NamedTest& test : *tests) {
     for (const TestSetting& setting : test.settings) {
@@ -162,14 +163,16 @@ bool AsksForNamedTest(const OtherWords& words) {
   return !names_program || Exists(kTestFile);
 }
 
-absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWords& words) {
+absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWords& words,
+                                       std::vector<std::string>* notes) {
   const std::string name = words.positional.empty() ? "" : words.positional[0];
   const std::string missing = Concat("There is no test '", EscapeForTerminal(name), "'");
   if (!Exists(kTestFile)) {
     const std::string above = DirectoryAboveWithTests();
-    return absl::NotFoundError(Concat(missing, ", as this directory has no ", kTestFile, "; ",
-                                      above.empty() ? "a program is named with --bin PATH."
-                                                    : Concat("run it in ", EscapeForTerminal(above), ", which has.")));
+    return absl::NotFoundError(
+        Concat(missing, ", because this directory has no ", kTestFile, "; ",
+               above.empty() ? "to test a program, use --bin PATH."
+                             : Concat("run the command in ", EscapeForTerminal(above), ", which has one.")));
   }
   const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
   if (!tests.ok()) return tests.status();
@@ -177,6 +180,12 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
   std::vector<std::string> names;
   for (const NamedTest& test : *tests) {
     if (test.name == name) {
+      const auto is_seeds = [](const TestSetting& setting) { return setting.key == "seeds"; };
+      const bool has_seed = std::find(words.given.begin(), words.given.end(), "seed") != words.given.end();
+      if (!specs.contains("seeds") && !has_seed && std::any_of(test.settings.begin(), test.settings.end(), is_seeds)) {
+        notes->push_back(Concat("`gyre test` runs one seed, and ignores `seeds` in ", kTestFile, ". To run them all: ",
+                                ProgramName(), " sweep ", ShellWord(name)));
+      }
       return AppendOptions(CommandLineOf(test, specs, words), WithoutTestName(words.typed, name, specs));
     }
     names.push_back(EscapeForTerminal(test.name));

@@ -107,8 +107,8 @@ const Subcommand<NewOptions> kNewCommand(
      .most = 3,
      .question = "Which language, and which workload? gyre new python echo",
      .more = [] {
-       return Wrapped(Concat("Languages: ", absl::StrJoin(ProgramLanguages(), ", "), ". Workloads: ",
-                             absl::StrJoin(ProgramWorkloads(), ", "), "."));
+       return Concat("Languages: ", absl::StrJoin(ProgramLanguages(), ", "), ". Workloads: ",
+                     absl::StrJoin(ProgramWorkloads(), ", "), ".");
      }},
     New);
 

@@ -43,7 +43,7 @@ ExitStatus Plot(CommandLine<PlotCommandOptions>& line, const Console& console) {
     const absl::StatusOr<std::vector<std::string>> paths = DrawPlots(directory, *history, options);
     status = paths.status();
     if (paths.ok()) {
-      for (const std::string& path : *paths) console.Print(Concat(EscapeForTerminal(path), "\n"));
+      for (const std::string& path : *paths) console.PrintLines(Concat(EscapeForTerminal(path), "\n"));
     }
   }
   if (status.ok()) return ExitStatus::kValid;

@@ -243,7 +243,7 @@ class Replay {
     options.surroundings.log_stderr = flags_.log_stderr;
     options.surroundings.console = [this](std::string_view told) {
       progress_.Clear();
-      console_.Print(Concat(EscapeForTerminal(std::string(told)), "\n"));
+      console_.PrintLines(Concat(EscapeForTerminal(std::string(told)), "\n"));
     };
     if (flags_.until.has_value()) {
       options.surroundings.until = Instant() + *flags_.until;

@@ -39,7 +39,7 @@ std::string ChangedNames(const std::vector<std::string>& changed) {
   return text;
 }
 
-std::string Describe(const ReplayJudgement& judgement) {
+std::string JudgementInWords(const ReplayJudgement& judgement) {
   switch (judgement.reproduction) {
     case Reproduction::kReproduced:
       return "reproduced";
@@ -83,7 +83,7 @@ SeedOutcome Replayed(const std::string& path, int core, bool strict, const Stack
   const bool as_expected = got == seed->expect;
   outcome.outdated = !as_expected && !MustHold(seed->expect, seed->record);
   const std::string other = Concat(outcome.outdated ? ", formerly " : ", NOT AS EXPECTED: ", ToString(seed->expect));
-  outcome.text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", Describe(judgement));
+  outcome.text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", JudgementInWords(judgement));
   for (const std::string& note : notes) outcome.text += Concat(". ", note);
   if (judgement.reproduction == Reproduction::kNotReproduced ||
       (judgement.reproduction == Reproduction::kOtherCalls && strict)) {
@@ -171,7 +171,7 @@ ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, boo
     if (!pool.WaitOne(&ended)) continue;
     outcomes[ended.job] = Receive(ended.line);
     for (; outcomes.contains(told); ++told) {
-      console.Print(Concat(EscapeForTerminal((*paths)[told]), "  ", outcomes[told].text, "\n"));
+      console.PrintLines(Concat(EscapeForTerminal((*paths)[told]), "  ", outcomes[told].text, "\n"));
     }
   }
   pool.KillAll();

@@ -15,6 +15,7 @@
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/command_hints.h"
+#include "tools/explain/describe.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/run_options.h"
@@ -70,7 +71,7 @@ class CommandOutput {
 
  private:
   void PrintUpTo(size_t end) {
-    console_.Print(EscapeLines(std::string_view(text_).substr(0, end)));
+    console_.PrintLines(EscapeLines(std::string_view(text_).substr(0, end)));
     std::fflush(console_.out);
     text_.erase(0, end);
   }
@@ -91,7 +92,7 @@ class CommandRuns {
     if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
     const std::string name = config_.program.bin.substr(config_.program.bin.rfind('/') + 1);
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(name));
-    if (options_.json && last_.has_value()) console_.Print(Concat(ToJson(*last_).Dump(), "\n"));
+    if (options_.json && last_.has_value()) console_.PrintLines(Concat(ToJson(*last_).Dump(), "\n"));
     if (!options_.report.junit.empty()) {
       const absl::Status written = WriteFileAtomically(options_.report.junit, report_.JUnit(name));
       if (!written.ok()) return Refuse(written, console_);
@@ -167,6 +168,7 @@ class CommandRuns {
     StatusLine progress(console_);
     progress.Show(Concat("Running seed ", options_.seeds.first));
     Trials trials(options_.search.pool, Clock::time_point::max());
+    trials.describe = Describe;
     std::map<uint64_t, RunSummary> runs;
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
     const std::optional<size_t> last = trials.First(

@@ -10,6 +10,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
+#include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/timeline.h"
 #include "tools/run/run_files.h"
@@ -69,6 +70,7 @@ class ShrinkRun {
     if (!same_rules) console_.Print(Concat(kOtherRules, ", so it may behave differently now.\n"));
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
+    trials.describe = Describe;
     Shrinker shrinker(*config, &trials,
                       {.shrank = [this](const ShrinkStage& stage) { PrintRow(StageRow(stage)); },
                        .failed = [this](const absl::Status& why) { PrintRow(ToStd(why.message())); }});

@@ -510,7 +510,7 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& optio
 ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   // A query names a file; without one its word may be the name of a test.
   if (!line.positional.empty() && IsQuery(line.positional[0]) &&
-      (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line).ok())) {
+      (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line, &line.notes).ok())) {
     return QueryResults(line.positional, console);
   }
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;

@@ -46,7 +46,7 @@ absl::StatusOr<SweepReport> ReportOf(SweepDb& db) {
 ExitStatus CoverageTable(SweepDb& db, const Console& console) {
   absl::StatusOr<SweepReport> report = ReportOf(db);
   if (!report.ok()) return Refuse(report.status(), console);
-  console.Print(report->coverage().Table());
+  console.PrintLines(report->coverage().Table());
   return ExitStatus::kValid;
 }
 
@@ -61,7 +61,7 @@ ExitStatus Failures(SweepDb& db, const Console& console) {
   ExitStatus worst = ExitStatus::kValid;
   const absl::Status read = db.ForEach([&](const SweepOutcome& outcome) {
     worst = Worst(worst, outcome.status);
-    if (IsFailure(outcome)) console.Print(FormatFailure(outcome));
+    if (IsFailure(outcome)) console.PrintLines(FormatFailure(outcome));
   });
   return read.ok() ? worst : Refuse(read, console);
 }
@@ -76,7 +76,7 @@ ExitStatus Show(SweepDb& db, const std::vector<std::string>& words, const Consol
   const absl::Status read = db.ForEach([&](const SweepOutcome& outcome) {
     if (words.size() > 2 && outcome.seed != seed.number) return;
     found = true;
-    console.Print(ToJsonLine(outcome));
+    console.PrintLines(ToJsonLine(outcome));
   });
   if (!read.ok()) return Refuse(read, console);
   if (found || words.size() == 2) return ExitStatus::kValid;

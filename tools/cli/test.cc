@@ -126,7 +126,7 @@ class TestRuns {
       if (run->status == ExitStatus::kInterrupted) break;
     }
     status = Worst(status, Report(report));
-    if (options_.json && shown.has_value()) console_.Print(Concat(ToJson(*shown).Dump(), "\n"));
+    if (options_.json && shown.has_value()) console_.PrintLines(Concat(ToJson(*shown).Dump(), "\n"));
     return status;
   }
 

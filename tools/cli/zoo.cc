@@ -68,7 +68,7 @@ class Zoo {
   ExitStatus MeasureAll() {
     for (const ZooRow& row : rows_) {
       if (Interrupted()) break;
-      console_.Print(Concat(Label(row), "\n"));
+      console_.PrintLines(Concat(Label(row), "\n"));
       std::vector<double> costs;
       for (const std::string& options : options_.measure) costs.push_back(Measure(row, options));
       for (size_t i = 1; i < costs.size(); ++i) {
@@ -78,7 +78,7 @@ class Zoo {
     for (const auto& [i, ratios] : ratios_) {
       double logarithms = 0;
       for (const double ratio : ratios) logarithms += std::log(ratio);
-      console_.Print(absl::StrFormat("\n%s needs %.2f times the CPU time of %s (geometric mean of %d bugs)\n",
+      console_.PrintLines(absl::StrFormat("\n%s needs %.2f times the CPU time of %s (geometric mean of %d bugs)\n",
                                      NameOfSet(i), std::exp(logarithms / static_cast<double>(ratios.size())),
                                      NameOfSet(0), ratios.size()));
     }
@@ -87,7 +87,7 @@ class Zoo {
   }
 
   ExitStatus RunAll() {
-    console_.Print(absl::StrFormat("%-42s %6s %7s  %-34s %s\n", "bug", "seeds", "seconds", "shrunk", "bisected"));
+    console_.PrintLines(absl::StrFormat("%-42s %6s %7s  %-34s %s\n", "bug", "seeds", "seconds", "shrunk", "bisected"));
     for (const ZooRow& row : rows_) {
       if (Interrupted()) break;
       if (row.anomalies.empty()) {
@@ -96,7 +96,7 @@ class Zoo {
         Convict(row);
       }
     }
-    console_.Print(Summary());
+    console_.PrintLines(Summary());
     if (Interrupted()) return ExitStatus::kInterrupted;
     return failed_ ? ExitStatus::kDisagrees : ExitStatus::kValid;
   }
@@ -119,13 +119,13 @@ class Zoo {
     const std::string name = options.empty() ? "(defaults)" : options;
     if (!chance.ok()) {
       failed_ = true;
-      console_.Print(absl::StrFormat("  %-40s %s\n", name, EscapeForTerminal(ToStd(chance.status().message()))));
+      console_.PrintLines(absl::StrFormat("  %-40s %s\n", name, EscapeForTerminal(ToStd(chance.status().message()))));
       return 0;
     }
     const bool is_right = row.anomalies.empty();
     const std::string first = chance->failures > 0 ? Concat(", first seed ", chance->first_failure) : "";
     failed_ = failed_ || (is_right && chance->failures > 0);
-    console_.Print(absl::StrFormat("  %-40s %s%s%s\n", name, is_right && !first.empty() ? "FALSE ALARMS: " : "",
+    console_.PrintLines(absl::StrFormat("  %-40s %s%s%s\n", name, is_right && !first.empty() ? "FALSE ALARMS: " : "",
                                    ToString(*chance), first));
     return is_right || chance->failures == 0 ? 0 : chance->cpu_seconds / static_cast<double>(chance->failures);
   }
@@ -145,7 +145,7 @@ class Zoo {
                             : !trials.failure().ok() ? NoResult(trials)
                             : all_ran                ? "correct: no alarm"
                                                      : "interrupted";
-    console_.Print(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), end));
+    console_.PrintLines(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), end));
   }
 
   static std::string NoResult(const Trials& trials) {
@@ -174,7 +174,7 @@ class Zoo {
         const std::string why = trials.failure().ok()
                                     ? Concat("NOT DETECTED: ", absl::StrJoin(row.anomalies, " or "))
                                     : NoResult(trials);
-        console_.Print(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), why));
+        console_.PrintLines(absl::StrFormat("%-42s %6d %7.1f  %s\n", Label(row), trials.runs(), Since(start), why));
         return;
       }
       needed.push_back(*found + 1);
@@ -187,7 +187,7 @@ class Zoo {
                                   ? Concat(needed[0])
                                   : Concat(Median(needed), "/", *std::max_element(needed.begin(), needed.end()));
     const std::string searched = options_.convict_only ? "" : Search(row, *first);
-    console_.Print(absl::StrFormat("%-42s %6s %7.1f  %s\n", Label(row), seeds, seconds, searched));
+    console_.PrintLines(absl::StrFormat("%-42s %6s %7.1f  %s\n", Label(row), seeds, seconds, searched));
   }
 
   // Shrinks and bisects the run; what came of it.

@@ -1,14 +1,15 @@
 #include "tools/explain/results.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "checkers/stats.h"
 #include "sim/base/concat.h"
+#include "sim/faults/nemesis.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
 #include "tools/base/program_name.h"
@@ -136,10 +137,10 @@ std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup
     if (group.more == 0) continue;
     out +=
         Concat("    and ", group.more, " more like it in results.json",
-               group.nodes.size() == 1 ? "" : Concat(", of ", NameNodes(ServerNames(config.nodes), group.nodes)), "\n");
+               group.nodes.size() == 1 ? "" : Concat(", on ", NameNodes(ServerNames(config.nodes), group.nodes)), "\n");
   }
   if (groups.size() > kFindingsShown) {
-    out += Concat("  and ", groups.size() - kFindingsShown, " of other kinds or nodes in results.json\n");
+    out += Concat("  and ", groups.size() - kFindingsShown, " other findings in results.json\n");
   }
   return out;
 }
@@ -149,10 +150,10 @@ std::string WhatWentWrong(const RunConfig& config, const RunResult& result, bool
   constexpr std::string_view kFirst = "Look at this first:";
   const std::vector<FindingGroup> groups = GroupsOf(result);
   if (result.anomalies.empty() || groups.empty() || !IsCause(*groups[0].first)) {
-    return Concat(Anomalies(config, result, kFirst, colour), WhatNodesDid(config, groups, "What the nodes did:"));
+    return Concat(Anomalies(config, result, kFirst, colour), WhatNodesDid(config, groups, "Problems of nodes:"));
   }
   return Concat(WhatNodesDid(config, groups, Painted(Paint::kStrong, kFirst, colour)),
-                Anomalies(config, result, "What clients saw:", colour));
+                Anomalies(config, result, "Anomalies that clients saw:", colour));
 }
 
 // Why the workload's checker could not judge what clients saw, where neither an anomaly nor the run's end says it.
@@ -183,9 +184,9 @@ std::string Exceptions(const RunResult& result) {
     const Instant time(example->Find("time")->AsInt());
     out += Concat("  ", ToString(time), " ",
                   message == nullptr ? group.Find("class")->Dump() : Indented(message->AsString()), "\n");
-    if (more > 0) out += Concat("    and ", more, " more like it, from then on\n");
+    if (more > 0) out += Concat("    and ", more, " more like it later\n");
   }
-  return out.empty() ? out : "\nWhat clients could not make sense of:\n" + out;
+  return out.empty() ? out : "\nResponses that clients could not parse:\n" + out;
 }
 
 // "996 (990 ok, 2 fail, 4 info)", from the history itself.
@@ -214,30 +215,49 @@ std::string StableLatencies(const RunResult& result) {
   const Json* latencies = workload == nullptr ? nullptr : workload->Find("stable-latencies");
   if (latencies == nullptr) return "";
   const auto ms = [&](const char* quantile) { return Concat(latencies->Find(quantile)->AsInt(), " ms"); };
-  return Concat("after ", ms("0.5"), " (median), ", ms("0.95"), " (95%), ", ms("1"), " (greatest)");
+  return Concat("after ", ms("0.5"), " (median), ", ms("0.95"), " (95%), ", ms("1"), " (maximum)");
 }
 
-// "3; this run did not meet: sometimes "a leader is deposed" (raft.py:88)"
+// "3; not reached in this run: sometimes "a leader is deposed" (raft.py:88)"
 std::string AssertionsText(const RunResult& result) {
   const std::vector<AssertionSeen>& all = result.simulation.coverage.assertions;
   std::string unmet;
   for (const AssertionSeen& seen : all) {
     if (seen.met || !MustBeMet(seen)) continue;
-    unmet += Concat(unmet.empty() ? "; this run did not meet: " : ", ", NameOf(seen));
+    unmet += Concat(unmet.empty() ? "; not reached in this run: " : ", ", NameOf(seen));
   }
   return all.empty() ? "" : Concat(all.size(), EscapeForTerminal(unmet));
 }
 
 std::string Messages(const RunResult& result, const RunSummary& summary) {
   std::string out =
-      absl::StrFormat("%d, of them %d between nodes", summary.messages, result.simulation.net.servers.messages);
+      absl::StrFormat("%d in total, %d between nodes", summary.messages, result.simulation.net.servers.messages);
   if (summary.operations > 0) {
     absl::StrAppendFormat(
-        &out, " (%.2f an operation)",
+        &out, " (%.2f per operation)",
         static_cast<double>(result.simulation.net.servers.messages) / static_cast<double>(summary.operations));
   }
   if (result.simulation.packets > 0) absl::StrAppendFormat(&out, "; %d packets", result.simulation.packets);
   return out;
+}
+
+// "injected: 3 partition, 1 kill", and whether any of them changed the run.
+std::string FaultCounts(const RunConfig& config, const SimulationResult& simulation) {
+  std::vector<std::string> counts;
+  for (const Nemesis& nemesis : Nemeses()) {
+    // The history has two entries for each act.
+    const auto begins = [&](const Op& op) { return op.process == kNemesis && op.f.text() == nemesis.begin.f; };
+    const auto count = std::count_if(simulation.history.ops().begin(), simulation.history.ops().end(), begins) / 2;
+    if (count > 0) counts.push_back(Concat(nemesis.name, " x", count));
+  }
+  const NetworkConfig& network = config.network;
+  for (const auto& [name, ratio] :
+       {std::pair("message loss", network.loss), std::pair("duplication", network.duplicate),
+        std::pair("reordering", network.reorder)}) {
+    if (ratio.num > 0) counts.push_back(Concat(name, " (p=", FormatDecimal(ratio), ")"));
+  }
+  if (counts.empty()) return "none injected";
+  return Concat(absl::StrJoin(counts, ", "), simulation.coverage.faults.empty() ? "; none took effect" : "");
 }
 
 std::string Time(const RunSummary& summary) {
@@ -249,14 +269,14 @@ std::string Time(const RunSummary& summary) {
 }
 
 std::string Grade(const RunSummary& summary) {
-  if (summary.digest.empty()) return Concat("none: the run was cut short (", summary.reason, ")");
+  if (summary.digest.empty()) return Concat("no digest: the run ended early (", summary.reason, ")");
   std::string out = Concat(summary.grade, ", digest ", summary.digest);
-  if (!summary.leak.empty()) out += Concat("\n  first leak  ", EscapeForTerminal(summary.leak));
+  if (!summary.leak.empty()) out += Concat("\n", Hanging("  first leak  ", EscapeForTerminal(summary.leak)));
   return out;
 }
 
 // Where a run is, and the commands that look into it: `place` is its directory or the link to it.
-std::string WhereToLook(const RunConfig& config, const RunResult& result, const std::string& place,
+std::string WhereToLook(const RunResult& result, const std::string& place,
                         const RunNames& names, bool colour) {
   const std::string store = StoreOptions().store;
   // Commands take the last run of this directory's store where none is named.
@@ -264,17 +284,14 @@ std::string WhereToLook(const RunConfig& config, const RunResult& result, const 
   const auto line = [&](const char* what, const char* command, const std::string& word) {
     return Concat(what, ": ", ProgramName(), " ", command, EscapeForTerminal(word), "\n");
   };
-  std::string out = Concat("Everything is in ", Painted(Paint::kStrong, EscapeForTerminal(ShellWord(place)), colour),
-                           ": results.json, history.txt, node-logs/\n");
+  std::string out =
+      Concat("Results and node logs: ", Painted(Paint::kStrong, EscapeForTerminal(ShellWord(place)), colour), "\n");
   if (!names.picture.empty()) out += Concat("Picture: ", EscapeForTerminal(ShellWord(place + names.picture)), "\n");
-  out += line("Every message", "journal", run);
   // Before a node has answered init, nothing happens that needs more words, or could be less.
-  if (result.valid != Validity::kInvalid || result.simulation.reason == EndReason::kSetupFailed) return out;
-  std::filesystem::path home = std::filesystem::path(place).parent_path();
-  if (home.filename() == config.workload) home = home.parent_path();  // and not store/latest
-  return Concat(out, line("What happened", "explain", run), line("Why", "bisect", run),
-                line("A smaller run with this failure", "shrink", run),
-                line("On a web page", "serve", home == store ? "" : Concat(" ", ShellWord(home.string()))));
+  if (result.valid != Validity::kInvalid || result.simulation.reason == EndReason::kSetupFailed) {
+    return out + line("All messages", "journal", run);
+  }
+  return Concat(out, line("What happened", "explain", run), line("A smaller run with this failure", "shrink", run));
 }
 
 }  // namespace
@@ -293,17 +310,17 @@ std::string FormatStart(const RunConfig& config) {
 std::string HowToReplay(const RunConfig& config, const RunSummary& summary) {
   if (!summary.store.empty()) return Concat(ProgramName(), " replay ", ShellWord(summary.store));
   // Forced decisions are in a file of the caller's.
-  return HasShellCommand(config) ? ShellCommand(config) : "this command again, with its --override FILE";
+  return HasShellCommand(config) ? ShellCommand(config) : "repeat this command, with its --override FILE";
 }
 
 std::string FormatDoublecheck(const RunSummary& summary, const Comparison& comparison) {
   if (summary.doublecheck == "equal") {
-    return "Doublecheck: a second run in other surroundings did exactly the same.\n";
+    return "Doublecheck: a second run in a different environment was identical.\n";
   }
   if (summary.doublecheck == "impossible") return Concat("Doublecheck: ", comparison.text);
   if (summary.doublecheck != "different") return "";
-  return Concat("Doublecheck: NOT REPRODUCED by a second run in other surroundings.\n", comparison.text,
-                "A node depends on something that gyre does not control: look at what it reads there.\n");
+  return Concat("Doublecheck: NOT REPRODUCED by a second run in a different environment.\n", comparison.text,
+                "A node depends on something that gyre does not control. Check what the node reads at that point.\n");
 }
 
 std::string FormatResults(const RunConfig& config, const RunResult& result, const RunSummary& summary,
@@ -313,7 +330,7 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   const History& history = result.simulation.history;
   if (const std::optional<Anomaly> doubt = WhyValidMeansLittle(history);
       result.valid == Validity::kValid && doubt.has_value()) {
-    out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " this says little. ",
+    out += Concat("\n", Painted(Paint::kUnknown, "Warning:", colour), " this result proves little. ",
                   EscapeForTerminal(TextOf(*doubt, history, CheckOptionsOf(config))), ".\n");
   }
   if (!result.simulation.end_facts.is_null()) {
@@ -321,22 +338,17 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
                   "): ", Indented(EndInWords(result.simulation.end_facts, WordingOf(config))), "\n");
   }
   out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
-  out += Concat("  operations  ", Operations(result, summary), "\n");
-  if (const std::string checker = Checker(result); !checker.empty()) {
-    out += Concat("  checker     ", checker, "\n");
+  for (const auto& [label, text] :
+       {std::pair("operations", Operations(result, summary)), std::pair("checker", Checker(result)),
+        std::pair("stable", StableLatencies(result)), std::pair("assertions", AssertionsText(result)),
+        std::pair("messages", Messages(result, summary)), std::pair("faults", FaultCounts(config, result.simulation)),
+        std::pair("time", Time(summary))}) {
+    if (!text.empty()) out += Concat(Hanging(absl::StrFormat("  %-12s", label), text), "\n");
   }
-  if (const std::string stable = StableLatencies(result); !stable.empty()) {
-    out += Concat("  stable      ", stable, "\n");
-  }
-  if (const std::string assertions = AssertionsText(result); !assertions.empty()) {
-    out += Concat("  assertions  ", assertions, "\n");
-  }
-  out += Concat("  messages    ", Messages(result, summary), "\n");
-  out += Concat("  time        ", Time(summary), "\n");
   out += Concat("  determinism ", Grade(summary), "\n\n");
   out += FormatDoublecheck(summary, doublecheck);
   if (!summary.store.empty()) {
-    out += WhereToLook(config, result, names.latest.empty() ? summary.store : names.latest, names, colour);
+    out += WhereToLook(result, names.latest.empty() ? summary.store : names.latest, names, colour);
   } else if (!names.keep.empty()) {
     out += Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
   }

@@ -363,6 +363,9 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
     return absl::OkStatus();
   }
   if (absl::Status status = FindPrograms(&run, &words->notes); !status.ok()) return status;
+  if (run.workload == RunConfig().workload && std::count(words->given.begin(), words->given.end(), "workload") == 0) {
+    words->notes.push_back(Concat("Testing the default workload, ", run.workload, ". To choose another, use -w NAME."));
+  }
   NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
   return absl::OkStatus();

@@ -111,7 +111,7 @@ Changes OperationsLeftOut(const Trial& run) {
     const Decision& decision = named.decision;
     if (!named.operation.has_value()) continue;
     const Operation& operation = *named.operation;
-    const Json subject = Json::ObjectOf({{"process", int64_t{operation.process.value()}},
+    const Json subject = Json::ObjectOf({{"client", operation.client},
                                          {"node", operation.node},
                                          {"f", operation.f},
                                          {"value", *operation.asked},

@@ -86,7 +86,7 @@ Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunS
 }
 
 // In a child. REQUIRES: not both `named` and `report`.
-std::string RunAndSend(const RunConfig& config, int core, bool named,
+std::string RunAndSend(const RunConfig& config, int core, Describer describe, bool named,
                        const std::function<Json(Trace recorded)>& report = nullptr, FailureLocator locate = nullptr) {
   RunSurroundings surroundings;
   surroundings.core = core;
@@ -95,8 +95,9 @@ std::string RunAndSend(const RunConfig& config, int core, bool named,
   if (named) log.Listen(&surroundings);
   TraceRecorder recorder;
   if (report) RecordWith(&recorder, &surroundings);
-  const absl::StatusOr<RunResult> result = Run(config, surroundings);
+  absl::StatusOr<RunResult> result = Run(config, surroundings);
   if (!result.ok()) return Json::ObjectOf({{"failure", std::string(result.status().message())}}).Dump();
+  if (describe != nullptr) describe(config, "", &*result);
   Json::Array witness;
   Json::Array earliest;
   if (named && !result->anomalies.empty()) {
@@ -179,7 +180,7 @@ absl::Status CheckFailsAsRecorded(const RunSummary& recorded, const RunSummary& 
   const bool same_site = recorded.site.empty() || recorded.site == now.site || recorded.site == now.site_by_last_line;
   if (recorded.anomaly == now.anomaly && same_site) return absl::OkStatus();
   return absl::AbortedError(Concat("The run now fails differently: it was ", NameOfFailure(recorded), ", and is ",
-                                   NameOfFailure(now), " now."));
+                                   NameOfFailure(now), " now: ", now.text));
 }
 
 bool Reaches(Bar bar, const RunSummary& failure, const RunSummary& run) {
@@ -247,7 +248,7 @@ absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* rep
 }
 
 absl::StatusOr<Trial> Trials::Once(const RunConfig& config, FailureLocator locate) {
-  WorkerPool pool(1, [&](uint64_t, int core) { return RunAndSend(config, core, true, nullptr, locate); });
+  WorkerPool pool(1, [&](uint64_t, int core) { return RunAndSend(config, core, describe, true, nullptr, locate); });
   if (absl::Status status = pool.Start(0); !status.ok()) return status;
   WorkerPool::Ended ended;
   while (!pool.WaitOne(&ended)) {
@@ -265,7 +266,7 @@ std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(si
 
 std::optional<size_t> Trials::FirstTrial(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                          absl::FunctionRef<bool(const Trial& trial)> wanted) {
-  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, false); });
+  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, describe, false); });
   std::optional<size_t> best;
   size_t next = 0;
   std::vector<size_t> open;  // begun and not ended
@@ -296,7 +297,7 @@ std::vector<RunSummary> Trials::All(size_t count, absl::FunctionRef<RunConfig(si
 
 std::vector<Trials::Examined> Trials::Examine(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                               const std::function<Json(Trace recorded)>& report) {
-  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, false, report); });
+  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, describe, false, report); });
   std::vector<Examined> runs;
   size_t next = 0;
   while (!stopped() && (next < count || !pool.idle())) {

@@ -99,6 +99,9 @@ struct SearchOptions {
                                                             .help = "Real-time limit for the search"});
 };
 
+// `directory` has the run's files, or is empty.
+using Describer = void (*)(const RunConfig& config, const std::string& directory, RunResult* result);
+
 class Trials {
  public:
   using Clock = std::chrono::steady_clock;
@@ -145,6 +148,8 @@ class Trials {
   const absl::Status& failure() const { return failure_; }
   // Called after each run.
   std::function<void()> progress;
+  // Called in the child process, to give a summary its `text` and `leak`. Without it, both are empty.
+  Describer describe = nullptr;
 
  private:
   absl::StatusOr<Trial> ResultOf(const WorkerPool::Ended& ended, Json* report = nullptr);

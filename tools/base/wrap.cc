@@ -1,0 +1,84 @@
+#include "tools/base/wrap.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+
+namespace gyre {
+namespace {
+
+size_t WidthOf(std::string_view text) {
+  size_t width = 0;
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '\x1b') {
+      i = std::min(text.find('m', i), text.size());
+    } else if ((static_cast<unsigned char>(text[i]) & 0xc0) != 0x80) {
+      ++width;
+    }
+  }
+  return width;
+}
+
+// Matches "Replay: gyre replay" and "Again: MODE=bad build/gyre test", but not "Hint: gyre does not".
+bool HasCommand(std::string_view line) {
+  constexpr std::string_view kCommands[] = {"bisect", "check",  "diff",  "doc",  "doctor", "explain", "help",
+                                            "images", "journal", "merge", "new",  "plot",   "replay",  "run",
+                                            "save",   "serve",  "shrink", "sweep", "test"};
+  constexpr std::string_view kName = "gyre ";
+  for (size_t at = line.find(kName); at != std::string_view::npos; at = line.find(kName, at + 1)) {
+    const std::string_view rest = line.substr(at + kName.size());
+    const std::string_view word = rest.substr(0, rest.find_first_of(" \x1b"));
+    const bool is_quoted = std::count(line.begin(), line.begin() + at, '`') % 2 == 1;
+    if (!is_quoted && std::find(std::begin(kCommands), std::end(kCommands), word) != std::end(kCommands)) return true;
+  }
+  return false;
+}
+
+std::string WrapLine(std::string_view line, size_t columns) {
+  size_t indent = std::min(line.find_first_not_of(' '), line.size());
+  const std::string_view text = line.substr(indent);
+  const bool is_data = text.starts_with('{') || line.starts_with('#') || text.starts_with('|');
+  if (line.size() <= columns || is_data || text.find("  ") != std::string_view::npos || HasCommand(text)) {
+    return std::string(line);
+  }
+  if (text.starts_with("- ")) indent += 2;
+  return Hanging(line.substr(0, indent), line.substr(indent), columns);
+}
+
+}  // namespace
+
+std::string Hanging(std::string_view label, std::string_view text, size_t columns) {
+  const size_t indent = WidthOf(label);
+  std::string out(label);
+  size_t column = indent;
+  bool is_first = true;
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(text), ' ')) {
+    const size_t width = WidthOf(ToStd(word));
+    if (!is_first && column + 1 + width > columns) {
+      out.append("\n").append(indent, ' ');
+      column = indent;
+    } else if (!is_first) {
+      out.push_back(' ');
+      ++column;
+    }
+    out += ToStd(word);
+    column += width;
+    is_first = false;
+  }
+  return out;
+}
+
+std::string WrapProse(std::string_view text, size_t columns) {
+  std::string out;
+  bool is_code = false;
+  for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n')) {
+    if (ToStd(line).starts_with("```")) is_code = !is_code;
+    out += is_code ? std::string(line) : WrapLine(ToStd(line), columns);
+    out.push_back('\n');
+  }
+  out.pop_back();
+  return out;
+}
+
+}  // namespace gyre

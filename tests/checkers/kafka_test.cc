@@ -338,7 +338,7 @@ TEST_CASE("kafka: a history of anything is judged or refused with a sentence") {
       const Verdict verdict = CheckKafka(*history, options, {.ww_deps = seed % 2 == 0});
       const Json* error = verdict.details.Find("error");
       CHECK((verdict.valid == Validity::kUnknown) == (error != nullptr || verdict.doubt.has_value()));
-      refused += error != nullptr && error->AsString().find("kafka history") != std::string::npos;
+      refused += error != nullptr && error->AsString().find("kafka operation") != std::string::npos;
     }
   }
   CHECK(refused > 1000);

@@ -29,9 +29,9 @@ class Cause(runs.RunsTestCase):
     def answer(self, *words: str) -> tuple[str, str, str]:
         """The sentence, the evidence and the whole output."""
         out = self.gyre("bisect", *words, "--time-budget", "200", status=0, timeout=300).out
-        said = re.search(r"\n\nWhy: (.*)\n     (.*)\n\n", out)
+        said = re.search(r"\n\nWhy: (.*(?:\n     .*)*)\n\n     (.*(?:\n     .*)*)\n\n", out)
         self.assertTrue(said, out)
-        return said[1], said[2], out
+        return " ".join(said[1].split()), " ".join(said[2].split()), out
 
     def test_it_is_named_and_the_run_passes_without_it(self) -> None:
         for program, bug, options, seed, sentence, experiment in ROWS:

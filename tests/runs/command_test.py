@@ -192,7 +192,7 @@ class Failures(CommandTestCase):
         Message("run-fails-only-if").assert_in(done.out)
         late = re.search(r"\(python3\)\D+(\d+) ms at \S+\.py:\d+", " ".join(done.out.split()))
         self.assertTrue(late and 79 <= int(late.group(1)) <= 91, done.out)
-        self.assertRegex(done.out, r"thread 0 \(python3\) +sleeps.py:\S*11 +<module> +runs")
+        self.assertRegex(done.out, r"thread 0 \(python3\) +runs\s+sleeps.py:\S*11 +in <module>")
 
         again = ElementTree.parse(self.path("junit.xml")).find("testcase/failure").text
         self.assertRegex(again, "^gyre run ")

@@ -85,7 +85,7 @@ class Commands(runs.RunsTestCase):
         self.assertEqual(self.gyre("explain", "a store", status=0).out, self.gyre("explain", "a store/latest").out)
         self.gyre("shrink", "--store", "a store", status=1)
         several = self.gyre(*words, "--test-count", "2", "--", "debug", status=1).out
-        first, last = re.findall(r": gyre journal(.*)\n", several)
+        first, last = re.findall(r": gyre explain(.*)\n", several)
         self.assertEqual((first, last), (" " + re.search(r"replay (\S+)", several).group(1), ""))
         shutil.rmtree(self.path("store"))
         self.assertEqual(self.gyre("explain", status=254).err, Message("run-no-explain-dir"))

@@ -219,7 +219,7 @@ class Replay(runs.RunsTestCase):
     def test_run_cut_short_has_nothing_to_compare(self):
         self.gyre(*ECHO, "--step-wall-limit", "2", "--bin", runs.built("bad-spins"), status=2)
         again = self.gyre("replay", "store/latest", status=2)
-        self.assertEqual(again.out.splitlines()[-1], Message("recorded-run-no-digest"))
+        self.assertEqual(again.out[again.out.rfind("The recorded run"):], Message("recorded-run-no-digest"))
 
 
 class Doublecheck(runs.RunsTestCase):

@@ -90,7 +90,7 @@ class Anomalies(unittest.TestCase):
         self.assertIn("| 22 | precondition-failed | yes |", doc("errors").stdout)
         self.assertIn("`lin-kv`", doc("services").stdout)
         self.assertEqual(doc("G-singel").stderr,
-                         "gyre: There is no workload or anomaly 'G-singel'; did you mean G-single?\n")
+                         "gyre: Unknown workload or anomaly 'G-singel'; did you mean G-single?\n")
 
 
 if __name__ == "__main__":

@@ -123,7 +123,7 @@ TEST_CASE("what decides a run can be typed") {
 TEST_CASE("help fits a screen") {
   std::vector<std::string> pages = {Transcript({"sweep", "-w", "txn-list-append", "--help"}),
                                     Transcript({"help", "limits"}), Transcript({"help", "reports"}),
-                                    Transcript({"help", "sweeps"})};
+                                    Transcript({"help", "sweeps"}), Transcript({"help", "faults"})};
   for (const AnyCommand* command : Commands()) pages.push_back(Transcript({command->form().name, "--help"}));
   for (const std::string& help : pages) {
     CHECK(std::count(help.begin(), help.end(), '\n') <= 58);

@@ -144,7 +144,7 @@ TEST_CASE("an anomaly without a teller is told in its words, with clients and wi
   const MarkedText headline = TellAnomaly(anomalies[0], "", Evidence(config, history, nullptr, "")).headline;
   CHECK(headline.text == Golden("@got-lock-token-while"));
   REQUIRE(headline.marks.size() == 1);
-  CHECK(headline.text.substr(headline.marks[0].begin, headline.marks[0].size) == "while c1 at n1 had it");
+  CHECK(headline.text.substr(headline.marks[0].begin, headline.marks[0].size) == "while c1 at n1 still held it");
 }
 
 TEST_CASE("a test command is run by its container, and not by the client that waits for it") {

@@ -116,8 +116,10 @@ class BisectRun {
   void PrintCause(const Cause& cause) const {
     const CauseWords words = InWords(cause);
     if (!words.label.empty()) {
-      console_.Print(Concat(Painted(Paint::kStrong, Concat(words.label, ": ", words.why), console_.colour), "\n",
-                            std::string(words.label.size() + 2, ' '), words.evidence, "\n\n"));
+      const std::string label = Concat(words.label, ": ");
+      console_.PrintLines(Concat(Painted(Paint::kStrong, Hanging(label, words.why, console_.columns), console_.colour),
+                                 "\n\n", Hanging(std::string(label.size(), ' '), words.evidence, console_.columns),
+                                 "\n\n"));
     } else if (!Interrupted()) {
       console_.Print("No root cause found.\n");
       console_.Print("Searching for a decision that makes the run pass. Press Ctrl-C to stop.\n\n");

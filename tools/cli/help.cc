@@ -18,7 +18,7 @@ struct PageRow {
 };
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
-     "Options for fault injection. The basic ones are in `gyre test --help`: --nemesis, --nemesis-interval, --faults "
+     "Options for fault injection. The basic ones are in `gyre test --help`: --nemesis, --faults "
      "and --p-loss."},
     {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
     {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},

@@ -40,7 +40,7 @@ std::string ManPage() {
       "`gyre new python echo` for a node.";
   std::string page = Concat(".TH GYRE 1 \"\" \"gyre ", kVersion, "\" \"User Commands\"\n.SH NAME\ngyre \\- ",
                             "deterministic simulation testing for distributed systems\n.SH SYNOPSIS\n",
-                            "\\fBgyre\\fR COMMAND [options] [\\-\\- ARGUMENTS OF THE PROGRAM]\n.SH DESCRIPTION\n",
+                            "\\fBgyre\\fR COMMAND [options] [\\-\\- ARGS]\n.SH DESCRIPTION\n",
                             ManText(kDescription), "\n.SH COMMANDS\n");
   for (const AnyCommand* command : Commands()) page += CommandText(*command);
   page += ".SH OPTIONS\nThe commands that accept an option are in parentheses.\n";

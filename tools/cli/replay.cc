@@ -313,7 +313,7 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
 
 const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
-     .words = "[DIR|FILE] [options] [-- ARGUMENTS OF THE PROGRAM]",
+     .words = "[DIR|FILE] [options] [-- ARGS]",
      .summary = "Replay a stored run or seed files, and compare the results",
      .about = "Replays the stored run in DIR (default: store/latest) or the seed file FILE, and compares the replay "
               "with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "

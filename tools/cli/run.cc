@@ -283,7 +283,7 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
               "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
               "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
               "and with 1 if a seed fails.",
-     .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test -test.run TestFailover\n"
+     .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test\n"
                 "gyre run -- pytest -x tests/test_pool.py",
      .takes_command = true,
      .checks_words = false},

@@ -71,7 +71,7 @@ const Subcommand<SaveOptions> kSaveCommand(
               "digests, its expected verdict and its description. Paths in FILE are relative to FILE. `gyre replay "
               "FILE` replays the run. With --update, the run replaces the one in an existing FILE, which keeps its "
               "description unless you give --story.",
-     .example = "gyre save store/latest seeds/lost-after-heal.json --story 'The leader ...'",
+     .example = "gyre save store/latest seeds/lost.json --story 'The leader ...'",
      .least = 2,
      .most = 2,
      .question = "Which run, and into which file? gyre save store/latest seeds/a-name.json"},

@@ -547,11 +547,11 @@ std::string OtherHelp(const CommandLine<SweepOptions>& line) {
 
 const Subcommand<SweepOptions> kSweepCommand(
     {.name = "sweep",
-     .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGUMENTS OF THE PROGRAM]",
+     .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGS]",
      .summary = "Test many seeds in parallel",
      .about = "Tests many seeds, one simulation per core, and prints and stores each failure at once. "
               "`gyre sweep NAME` takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
-     .example = "gyre sweep -w broadcast --bin ./flood --seeds 1-1000 --jobs 4 --out seeds.jsonl",
+     .example = "gyre sweep -w broadcast --bin ./flood --seeds 1-1000 --jobs 4",
      .checks_words = false},
     RunSweep, OtherHelp);
 

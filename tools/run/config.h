@@ -48,10 +48,12 @@ struct NetworkOptions : NetworkConfig {
     DescribeOption(&latency, {.name = "latency", .takes = "MS", .help = "Mean latency between nodes"});
     DescribeOption(&distribution, {.name = "latency-dist",
                                    .takes = "NAME",
-                                   .help = "constant, exponential or uniform"});
+                                   .help = "constant, exponential or uniform",
+                                   .page = HelpPage::kFaults});
     DescribeOption(&jitter, {.name = "jitter",
                              .takes = "MS",
-                             .help = "Maximum random extra delay per message"});
+                             .help = "Maximum random extra delay per message",
+                             .page = HelpPage::kFaults});
     DescribeOption(&client_latency, {.name = "client-latency",
                                      .takes = "MS",
                                      .help = "Extra latency of client messages",
@@ -82,7 +84,8 @@ struct FaultOptions : NemesisOptions {
                              .form = ListForm::kOneText});
     DescribeOption(&interval, {.name = "nemesis-interval",
                                .takes = "SECONDS",
-                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s)"});
+                               .help = "Mean time between fault changes (default: random, 50 ms to 5 s)",
+                               .page = HelpPage::kFaults});
     DescribeOption(&targets, {.name = "fault-targets",
                               .takes = "NAMES",
                               .help = "any, leaders (self-reported), or names: n3,n4",
@@ -232,7 +235,7 @@ struct RunConfig {
   std::string workload = Option(&workload, "lin-kv",
                                 {.name = "workload",
                                  .takes = "NAME",
-                                 .help = "Workload to run; `gyre doc` describes them",
+                                 .help = "Workload to run; see `gyre doc`",
                                  .letter = 'w'});
   ProgramOptions program;            // of each node that has none of its own
   std::vector<std::string> files;    // absolute paths; each node that is not a container gets a copy
@@ -323,11 +326,13 @@ struct RunConfig {
   Duration service_time = Option(&service_time, Microseconds(50),
                                  {.name = "service-time",
                                   .takes = "MS",
-                                  .help = "Processing time per input line"});
+                                  .help = "Processing time per input line",
+                                  .page = HelpPage::kFaults});
   std::string thread_schedule = Option(&thread_schedule, "fifo",
                                        {.name = "thread-schedule",
                                         .takes = "NAME",
                                         .help = "Scheduler: fifo, random, pct or late",
+                                        .page = HelpPage::kFaults,
                                         .choices = "fifo late pct random"});
   Duration late = Option(&late, kUsualLate, {.name = "late",
                                              .takes = "MS",

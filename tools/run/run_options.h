@@ -41,7 +41,7 @@ struct RunOptions {
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",
                             .takes = "[NAMES=]COMMAND",
-                            .help = "Program that forwards requests to a container (repeatable)",
+                            .help = "Forward requests to a container (repeatable)",
                             .form = ListForm::kRepeated});
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
@@ -59,7 +59,7 @@ struct RunOptions {
                             .form = ListForm::kRepeated});
   std::vector<std::string> env = Option(&env, {}, {.name = "env",
                                                    .takes = "K[=V]",
-                                                   .help = "Set or pass an environment variable (repeatable)",
+                                                   .help = "Environment variable to set (repeatable)",
                                                    .form = ListForm::kRepeated});
   std::string faults = Option(&faults, "", {.name = "faults",
                                             .takes = "FILE",
@@ -86,7 +86,8 @@ struct RunOptions {
                                                        .help = "Node names (default: n1 to n5)"});
   std::string nodes_file = Option(&nodes_file, "", {.name = "nodes-file",
                                                     .takes = "FILE",
-                                                    .help = "File with node names, one per line"});
+                                                    .help = "File with node names, one per line",
+                                                    .page = HelpPage::kLimits});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;

@@ -22,6 +22,11 @@ ROWS = [
 ]
 
 
+def unwrapped(text: str) -> str:
+    """Joins the lines of each paragraph."""
+    return re.sub(r"(?<=\S)\n(?=\S)", " ", text)
+
+
 class Cause(runs.RunsTestCase):
     def fail_once(self, program: str, bug: str, options: str, seed: int) -> None:
         self.gyre("sweep", *options.split(), "--seeds", f"{seed}-{seed}", "--bin", runs.built(program), "--", "--bug", bug, status=1)
@@ -40,7 +45,7 @@ class Cause(runs.RunsTestCase):
                 why, evidence, out = self.answer()
                 sentence.assert_in(why)
                 experiment.assert_in(evidence)
-                self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", self.gyre("explain", status=0).out)
+                self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", unwrapped(self.gyre("explain", status=0).out))
                 passing = re.search(r" diff \S+ (\S+)\n", out)[1]
                 again = self.gyre("replay", passing, "--strict").out
                 Message("reproduced-digest").assert_in(again)
@@ -56,12 +61,12 @@ class Cause(runs.RunsTestCase):
         Message("failure-gone-though-run").assert_in(evidence)
         story = self.gyre("explain").out
         Message("key-become").assert_in(story)
-        self.assertRegex(story, r'\* lin-kv -> n0  \{"type":"read_ok","value":2,')
+        self.assertRegex(story, r'\* lin-kv -> n0.*\s+\{"type":"read_ok","value":2,')
         self.assertNotIn("Key 1", self.gyre("explain", re.search(r" diff \S+ (\S+)\n", out)[1]).out)
 
         # A search without time keeps the answer that is there.
         self.gyre("bisect", "--time-budget", "0.001")
-        self.assertIn(why, self.gyre("explain").out)
+        self.assertIn(why, unwrapped(self.gyre("explain").out))
 
         self.write("store/latest/cause.json", json.dumps({"format": 1, "blame": {"event": {"time": "noon"}}}))
         Message("cause-json-cannot-read").assert_in(self.gyre("explain", status=254).err)
@@ -72,7 +77,7 @@ class Cause(runs.RunsTestCase):
         self.gyre("save", "store/latest", "kept.json", status=0)
         why, _, out = self.answer("kept.json")
         self.assertFalse(os.path.exists(self.path("store/latest/cause.json")))
-        self.assertIn(why, self.gyre("explain", re.search(r" explain (\S+)\n", out)[1]).out)
+        self.assertIn(why, unwrapped(self.gyre("explain", re.search(r" explain (\S+)\n", out)[1]).out))
 
     def test_it_compares_with_the_runs_that_a_sweep_has_counted(self) -> None:
         self.gyre("sweep", *CACHE.split(), "--latency", "50", "--latency-dist", "exponential", "--fixed",

@@ -254,6 +254,7 @@ TEST_CASE("stories that were written with a run, wherever it is now") {
   RunResult result = Result(Validity::kInvalid);
   result.simulation.findings = {{Instant() + Milliseconds(1), "n1", "exit",
                                  Json::ObjectOf({{"what", "ended"}, {"how", "exit 3"}}), true}};
+  Describe(Config(), "", &result);
   REQUIRE(WriteRun(first, MakeRecord(Config(), result), result).ok());
   const std::string told = *StoriesOf(first);
   CHECK(told == GoldenExcerpt("@exit-node-must-run"));  // the words before it stand out

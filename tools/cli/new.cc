@@ -88,7 +88,8 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   const std::string commands = absl::StrReplaceAll(
       program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});
   console.Print(Concat("Wrote ", program.files[0].name, " and its library, ", program.files[1].name, ", in ",
-                       shown == "." ? "this directory" : shown, ". Run it:\n\n    ", commands, "\n"));
+                       shown == "." ? "this directory" : shown, ". Run it:\n\n"));
+  console.PrintLines(Concat("    ", commands, "\n"));
   if (is_adapter) {
     console.Print(Concat("\n", program.files[2].name, " is a placeholder for your server; ",
                          program.files[0].name, " shows where to start your own.\n"));

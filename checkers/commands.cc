@@ -68,9 +68,8 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
   if (commands.empty() && !options.nodes.empty()) verdict.answers = 1;
   Json counts{Json::Object{}};
   for (const auto& [command, count] : commands) {
-    counts.Set(command, Json::ObjectOf({{"started", count.started},
-                                        {"succeeded", count.succeeded},
-                                        {"failed", count.failed}}));
+    counts.Set(command,
+               Json::ObjectOf({{"started", count.started}, {"succeeded", count.succeeded}, {"failed", count.failed}}));
   }
   verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}, {"commands", std::move(counts)}});
   return verdict;

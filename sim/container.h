@@ -50,9 +50,9 @@ struct HealthCheck {
   std::vector<std::string> command = {};  // program and arguments; empty: there is no check
   Duration interval = Seconds(30);
   Duration timeout = Seconds(30);
-  Duration start_period = {};             // failures in this time after the start do not count
-  Duration start_interval = Seconds(5);   // between checks in that time
-  uint32_t retries = 3;                   // failures in a row that make it unhealthy
+  Duration start_period = {};            // failures in this time after the start do not count
+  Duration start_interval = Seconds(5);  // between checks in that time
+  uint32_t retries = 3;                  // failures in a row that make it unhealthy
 
   bool operator==(const HealthCheck& other) const = default;
 };
@@ -90,11 +90,11 @@ inline bool IsSupportedSysctl(const std::string& name) {
 
 // A number that is 0 sets no limit.
 struct ContainerLimits {
-  uint64_t memory_bytes = 0;  // shown in the cgroup files, and not enforced
-  uint32_t millicpus = 0;     // likewise
-  uint32_t pids = 0;          // threads and processes
-  uint64_t shm_bytes = 0;     // the size of /dev/shm
-  bool read_only = false;     // the root file system
+  uint64_t memory_bytes = 0;                        // shown in the cgroup files, and not enforced
+  uint32_t millicpus = 0;                           // likewise
+  uint32_t pids = 0;                                // threads and processes
+  uint64_t shm_bytes = 0;                           // the size of /dev/shm
+  bool read_only = false;                           // the root file system
   std::map<std::string, Ulimit> ulimits = {};       // "memlock", "nofile", "nproc" and "stack"
   std::map<std::string, std::string> sysctls = {};  // by name (IsSupportedSysctl)
 
@@ -111,14 +111,14 @@ struct OwnTest {
 // NodeSpec::program has the container's command and its complete environment. A program name without a slash is looked
 // up in the image, on that environment's PATH.
 struct Container {
-  std::string image = {};          // as the user wrote it: "postgres:17"
-  std::string digest = {};         // of its configuration, which names all its files: "sha256:4c1a..."
-  std::string root = {};           // absolute path of the unpacked files; not part of a run's record
-  std::string directory = "/";     // the working directory of its programs
+  std::string image = {};       // as the user wrote it: "postgres:17"
+  std::string digest = {};      // of its configuration, which names all its files: "sha256:4c1a..."
+  std::string root = {};        // absolute path of the unpacked files; not part of a run's record
+  std::string directory = "/";  // the working directory of its programs
   User user = {};
-  std::string host_name = {};      // empty: the node's name
+  std::string host_name = {};           // empty: the node's name
   std::vector<std::string> names = {};  // DNS names, in addition to the node's name
-  uint32_t address = 0;            // IPv4, in host order; 0: the next one that is free
+  uint32_t address = 0;                 // IPv4, in host order; 0: the next one that is free
   ContainerNetwork network = {};
   std::vector<Mount> mounts = {};  // sorted by target
   ContainerLimits limits = {};

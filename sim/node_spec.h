@@ -24,11 +24,11 @@ struct Program {
 };
 
 struct NodeLimits {
-  uint32_t cpus = 2;                    // CPUs that the node sees (sim/host/tracee/processors.h)
-  uint32_t max_threads = 1024;          // threads and processes
-  uint64_t memory_bytes = 0;            // writable memory of each process; 0: no limit
-  uint64_t output_bytes = 64u << 20;    // stdout of one step, and as much stderr
-  uint64_t file_bytes = 256u << 20;     // total size of its files
+  uint32_t cpus = 2;                  // CPUs that the node sees (sim/host/tracee/processors.h)
+  uint32_t max_threads = 1024;        // threads and processes
+  uint64_t memory_bytes = 0;          // writable memory of each process; 0: no limit
+  uint64_t output_bytes = 64u << 20;  // stdout of one step, and as much stderr
+  uint64_t file_bytes = 256u << 20;   // total size of its files
 };
 
 // A program that runs once, as if from the user's shell, and speaks no protocol. Its stdin is empty, and stdout goes to

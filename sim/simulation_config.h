@@ -21,12 +21,12 @@ namespace gyre {
 
 struct SimulationConfig {
   uint64_t seed = 0;
-  std::vector<std::string> nodes;              // names of the servers under test, in order
-  std::vector<std::string> asked;              // the nodes that clients send requests to; empty: all
+  std::vector<std::string> nodes;  // names of the servers under test, in order
+  std::vector<std::string> asked;  // the nodes that clients send requests to; empty: all
   // Client programs, then services. They get no init. Clients start with the main phase, and may exit by themselves.
   // Faults never target a service.
   std::vector<NodeSpec> others;
-  uint32_t concurrency = 1;                    // client threads
+  uint32_t concurrency = 1;  // client threads
   NetworkConfig network;
   uint64_t max_messages = 10'000'000;
   uint64_t max_events_at_one_instant = 1'000'000;
@@ -35,8 +35,8 @@ struct SimulationConfig {
   // How long to wait after the setup for a program to report that setup is complete (sim/assertions.h). The main phase
   // begins at that report, or after this time.
   Duration setup_report;
-  Duration client_timeout = Seconds(600);      // for client programs to exit after the workload ends
-  Duration recovery = Seconds(10);             // virtual pause before the final phase
+  Duration client_timeout = Seconds(600);  // for client programs to exit after the workload ends
+  Duration recovery = Seconds(10);         // virtual pause before the final phase
   // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
 };
@@ -70,10 +70,10 @@ struct Progress {
 
 // The objects that the simulation borrows. All must outlive the call. Optional ones may be nullptr.
 struct SimulationHooks {
-  JournalWriter* journal = nullptr;                    // required
-  Decisions* decisions = nullptr;                      // required
-  std::function<void(const Progress&)> progress;       // optional
-  const volatile int* interrupted = nullptr;           // optional: non-zero ends the run
+  JournalWriter* journal = nullptr;               // required
+  Decisions* decisions = nullptr;                 // required
+  std::function<void(const Progress&)> progress;  // optional
+  const volatile int* interrupted = nullptr;      // optional: non-zero ends the run
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;

@@ -318,9 +318,8 @@ FoundFailure ReadJest(OutputLines lines) {
 }
 
 FoundFailure ReadMocha(OutputLines lines) {
-  const size_t count = FindLine(lines, 0, [](std::string_view line) {
-    return line.ends_with(" failing") && IsDigit(Trimmed(line)[0]);
-  });
+  const size_t count =
+      FindLine(lines, 0, [](std::string_view line) { return line.ends_with(" failing") && IsDigit(Trimmed(line)[0]); });
   size_t i = FindPrefix(lines, count, "1) ");
   if (i == lines.size()) return std::nullopt;
   // The title has a line for each enclosing describe(), and ends with a colon.
@@ -343,9 +342,10 @@ FoundFailure ReadMinitest(OutputLines lines) {
 
 // Whether the line says only that something failed: "FAIL", "2 tests failed", "make: *** [test] Error 1".
 bool IsSummary(std::string_view line) {
-  constexpr std::string_view kWords[] = {"aborted", "build", "code", "done", "error",  "errors", "exit",   "exited",
-                                         "fail",    "failed", "failure", "failures", "in", "of",  "passed", "s",
-                                         "skipped", "some",   "status",  "test",     "tests", "total", "with"};
+  constexpr std::string_view kWords[] = {"aborted", "build",  "code",   "done",   "error",   "errors",
+                                         "exit",    "exited", "fail",   "failed", "failure", "failures",
+                                         "in",      "of",     "passed", "s",      "skipped", "some",
+                                         "status",  "test",   "tests",  "total",  "with"};
   if (line.starts_with("FAIL\t") || line.starts_with("npm ") ||
       (line.starts_with("make") && Contains(line, ": *** "))) {
     return true;

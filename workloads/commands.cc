@@ -35,8 +35,8 @@ constexpr char kEndingPath[] = "last";
 
 enum class Kind : uint8_t { kFirst, kParallel, kSerial, kSingleton, kAnytime, kEventually, kFinally };
 constexpr std::pair<std::string_view, Kind> kPrefixes[] = {
-    {"first_", Kind::kFirst},         {"parallel_driver_", Kind::kParallel},    {"serial_driver_", Kind::kSerial},
-    {"anytime_", Kind::kAnytime},     {"singleton_driver_", Kind::kSingleton},  {"eventually_", Kind::kEventually},
+    {"first_", Kind::kFirst},     {"parallel_driver_", Kind::kParallel},   {"serial_driver_", Kind::kSerial},
+    {"anytime_", Kind::kAnytime}, {"singleton_driver_", Kind::kSingleton}, {"eventually_", Kind::kEventually},
     {"finally_", Kind::kFinally}};
 
 struct TestCommand {
@@ -80,8 +80,8 @@ std::vector<TestCommand> CommandsOf(const Templates& templates, uint64_t seed, c
 
 // Progress of a run, which its generators and clients share.
 struct Progress {
-  uint64_t seed = 0;  // selects the template; set by the generators
-  uint64_t open = 0;  // commands that were started and have not exited on their own
+  uint64_t seed = 0;         // selects the template; set by the generators
+  uint64_t open = 0;         // commands that were started and have not exited on their own
   uint64_t random_key = 0;   // seeds the random numbers of the next command
   Instant drivers_until;     // drivers that are still running at this time are killed
   bool is_given_up = false;  // a command that must finish has timed out, so no other command may start
@@ -262,9 +262,10 @@ const Protocol& CommandsProtocol() {
       "commands",
       "Runs the test commands in a cluster's containers. Each command must exit with status 0. gyre itself handles "
       "these requests in each container.",
-      {{{"run", {{"command", FieldType::kInteger, Presence::kRequired, "the command's index, sorted by path"},
-                 {"random", FieldType::kInteger, Presence::kOptional, "seeds the command's random numbers"},
-                 {"limit_ms", FieldType::kInteger, Presence::kOptional, "kill the command after this timeout"}}},
+      {{{"run",
+         {{"command", FieldType::kInteger, Presence::kRequired, "the command's index, sorted by path"},
+          {"random", FieldType::kInteger, Presence::kOptional, "seeds the command's random numbers"},
+          {"limit_ms", FieldType::kInteger, Presence::kOptional, "kill the command after this timeout"}}},
         {"run_ok",
          {{"status", FieldType::kInteger, Presence::kRequired, "the exit status, or 128 + the signal number"},
           {"output", FieldType::kString, Presence::kRequired, "the end of the command's output"},

@@ -24,8 +24,8 @@ class RememberingModel : public LinearModel {
     absl::StatusOr<bool> counts = Accepts(call);
     if (!counts.ok()) return counts.status();
     if (!*counts) return std::nullopt;
-    const auto [found, is_new] = kinds_.try_emplace(
-        Json(Json::Array{f.text(), value, call.returned}), static_cast<uint32_t>(calls_.size()));
+    const auto [found, is_new] =
+        kinds_.try_emplace(Json(Json::Array{f.text(), value, call.returned}), static_cast<uint32_t>(calls_.size()));
     if (is_new) calls_.push_back(std::move(call));
     return found->second;
   }

@@ -13,7 +13,21 @@
 namespace gyre {
 
 enum class RecordField : uint8_t {
-  kEnd, kError, kException, kF, kFinal, kFrom, kIndex, kKey, kOutput, kProcess, kStart, kTime, kTo, kType, kValue,
+  kEnd,
+  kError,
+  kException,
+  kF,
+  kFinal,
+  kFrom,
+  kIndex,
+  kKey,
+  kOutput,
+  kProcess,
+  kStart,
+  kTime,
+  kTo,
+  kType,
+  kValue,
 };
 
 // Ignores case, punctuation and a trailing unit: "Start time (ms)" is kStart.

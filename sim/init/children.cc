@@ -15,7 +15,6 @@
 namespace gyre {
 namespace {
 
-
 [[noreturn]] void RunChild(const Orders& orders, const Strings& command, int output, const Strings& variables) {
   sigset_t none;
   sigemptyset(&none);

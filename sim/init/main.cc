@@ -115,7 +115,7 @@ class Supervisor {
   const int names_;
   const int stop_faults_;
   std::vector<int> wishes_;  // sockets of commands that wait until faults have stopped
-  std::string node_;  // its name
+  std::string node_;         // its name
   std::string input_;
   pid_t program_ = 0;
   int64_t started_at_ = 0;
@@ -325,8 +325,8 @@ void Supervisor::Reap() {
 
 void Supervisor::OnProgramEnd(int status) {
   program_ = 0;
-  const bool starts_again = orders_.restart == Orders::Restart::kAlways ||
-                            (orders_.restart == Orders::Restart::kOnFailure && status != 0);
+  const bool starts_again =
+      orders_.restart == Orders::Restart::kAlways || (orders_.restart == Orders::Restart::kOnFailure && status != 0);
   if (starts_again && (orders_.most_restarts == 0 || restarts_ < orders_.most_restarts)) {
     const int64_t now = NowMs();
     if (now - started_at_ >= kStartsForMs) {

@@ -63,8 +63,18 @@ std::string Encoded(const char* name) {
 
 void AddRecord(std::string* packet, uint16_t type, const std::string& data) {
   constexpr char kSecondsToLive = 60;
-  const char head[] = {'\xc0', kHeader, 0, static_cast<char>(type), 0, 1, 0, 0, 0, kSecondsToLive,
-                       static_cast<char>(data.size() >> 8), static_cast<char>(data.size())};
+  const char head[] = {'\xc0',
+                       kHeader,
+                       0,
+                       static_cast<char>(type),
+                       0,
+                       1,
+                       0,
+                       0,
+                       0,
+                       kSecondsToLive,
+                       static_cast<char>(data.size() >> 8),
+                       static_cast<char>(data.size())};
   packet->append(head, sizeof head);
   *packet += data;
 }

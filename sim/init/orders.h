@@ -32,7 +32,7 @@ struct Orders {
   enum class Restart : uint8_t { kNever, kOnFailure, kAlways } restart = Restart::kNever;
   uint32_t most_restarts = 0;  // 0: no limit
   Health health;
-  std::vector<Strings> after;    // run once the program has started
+  std::vector<Strings> after;  // run once the program has started
   std::vector<Strings> tests;
   Strings test_variables;  // "A=1": only tests have them
   Strings program;

@@ -27,29 +27,27 @@ void CheckRows(const Project& project, const ServiceRow (&rows)[kSize]) {
 TEST_CASE("the program") {
   Project project;
   project.app().command = {"--from-image"};
-  CheckRows(project,
-            {
-                {"", "  runs /bin/app|--from-image\n"},
-                {"command: --own 'one word' two\\ words \"a \\\"b\\\"\"",
-                 "  runs /bin/app|--own|one word|two words|a \"b\"\n"},
-                {"command: [sh, -c, \"a && b\"]", "  runs /bin/app|sh|-c|a && b\n"},
-                {"command: >\n  sh -c\n  'a\n  b'", "  runs /bin/app|sh|-c|a b\n"},
-                {"command: []", "  runs /bin/app|--from-image\n"},
-                {"command:", "  runs /bin/app|--from-image\n"},
-                {"command: a && b", "@runs-bin-app-command"},
-                {"command: a 'b", "@command-quote-not-close"},
-                {"command: {a: b}", "@command-takes-list-not"},
-                {"entrypoint: /own", "  runs /own\n"},
-                {"entrypoint: [/own, 1.10]\ncommand: \"2\"", "  runs /own|1.10|2\n"},
-                {"entrypoint: []", "  runs --from-image\n"},
-                {"entrypoint: [\"\"]\ncommand: [sleep, 1]", "  runs sleep|1\n"},
-                {"entrypoint: []\ncommand: sh -c 'sleep 1'", "  runs sh|-c|sleep 1\n"},
-            });
+  CheckRows(project, {
+                         {"", "  runs /bin/app|--from-image\n"},
+                         {"command: --own 'one word' two\\ words \"a \\\"b\\\"\"",
+                          "  runs /bin/app|--own|one word|two words|a \"b\"\n"},
+                         {"command: [sh, -c, \"a && b\"]", "  runs /bin/app|sh|-c|a && b\n"},
+                         {"command: >\n  sh -c\n  'a\n  b'", "  runs /bin/app|sh|-c|a b\n"},
+                         {"command: []", "  runs /bin/app|--from-image\n"},
+                         {"command:", "  runs /bin/app|--from-image\n"},
+                         {"command: a && b", "@runs-bin-app-command"},
+                         {"command: a 'b", "@command-quote-not-close"},
+                         {"command: {a: b}", "@command-takes-list-not"},
+                         {"entrypoint: /own", "  runs /own\n"},
+                         {"entrypoint: [/own, 1.10]\ncommand: \"2\"", "  runs /own|1.10|2\n"},
+                         {"entrypoint: []", "  runs --from-image\n"},
+                         {"entrypoint: [\"\"]\ncommand: [sleep, 1]", "  runs sleep|1\n"},
+                         {"entrypoint: []\ncommand: sh -c 'sleep 1'", "  runs sh|-c|sleep 1\n"},
+                     });
   project.app().command = {};
-  CheckRows(project,
-            {
-                {"entrypoint: []", "@image-app-names-no"},
-            });
+  CheckRows(project, {
+                         {"entrypoint: []", "@image-app-names-no"},
+                     });
 }
 
 TEST_CASE("the environment") {
@@ -58,49 +56,46 @@ TEST_CASE("the environment") {
   project.Write("a.env", "# comment\nFROM=file\nexport QUOTED=\"a b\"\nOF_IMAGE=2 # two\n");
   project.Write("b.env", "FROM=other\n");
   project.Write("bad.env", "A=1\nno name=1\n");
-  CheckRows(
-      project,
-      {
-          {"", "  env OF_IMAGE=1\n"},
-          {"environment: [A=1, B=, \"C=a=b\"]", "  env A=1\n  env B=\n  env C=a=b\n  env OF_IMAGE=1\n"},
-          {"environment: {OF_IMAGE: 2}", "  env OF_IMAGE=2\n"},
-          // A name alone is a variable of this machine, and takes away the image's where there is none.
-          {"environment: [OF_IMAGE]", ""},
-          {"environment: {OF_IMAGE: }", ""},
-          // As Docker's parser reads values without quotes.
-          {"environment: {OF_IMAGE: 0755}", "  env OF_IMAGE=493\n"},
-          {"environment: {OF_IMAGE: \"0755\"}", "  env OF_IMAGE=0755\n"},
-          {"environment: {OF_IMAGE: 1.10}", "  env OF_IMAGE=1.1\n"},
-          {"environment: {OF_IMAGE: True}", "  env OF_IMAGE=true\n"},
-          {"environment: {OF_IMAGE: yes}", "  env OF_IMAGE=yes\n"},
-          {"environment: {OF_IMAGE: 1e6}", "  env OF_IMAGE=1e+06\n"},
-          {"environment: {OF_IMAGE: 1_000}", "  env OF_IMAGE=1000\n"},
-          {"environment: {OF_IMAGE: 12:30:45}", "  env OF_IMAGE=12:30:45\n"},
-          {"environment: {OF_IMAGE: 2026-12-23}", "  env OF_IMAGE=2026-12-23\n"},
-          {"environment: {OF_IMAGE: 3f2a}", "  env OF_IMAGE=3f2a\n"},
-          {"environment: {OF_IMAGE: [1]}", "@image-takes-text-number"},
-          {"env_file: a.env", "  env FROM=file\n  env OF_IMAGE=2\n  env QUOTED=a b\n"},
-          {"env_file: [a.env, b.env]\nenvironment: {QUOTED: c}",
-           "  env FROM=other\n  env OF_IMAGE=2\n  env QUOTED=c\n"},
-          {"env_file: {path: none.env, required: false}", "  env OF_IMAGE=1\n"},
-          {"env_file: none.env", "@no-none-env"},
-          {"env_file: bad.env", "@bad-env-line-no"},
-      });
+  CheckRows(project, {
+                         {"", "  env OF_IMAGE=1\n"},
+                         {"environment: [A=1, B=, \"C=a=b\"]", "  env A=1\n  env B=\n  env C=a=b\n  env OF_IMAGE=1\n"},
+                         {"environment: {OF_IMAGE: 2}", "  env OF_IMAGE=2\n"},
+                         // A name alone is a variable of this machine, and takes away the image's where there is none.
+                         {"environment: [OF_IMAGE]", ""},
+                         {"environment: {OF_IMAGE: }", ""},
+                         // As Docker's parser reads values without quotes.
+                         {"environment: {OF_IMAGE: 0755}", "  env OF_IMAGE=493\n"},
+                         {"environment: {OF_IMAGE: \"0755\"}", "  env OF_IMAGE=0755\n"},
+                         {"environment: {OF_IMAGE: 1.10}", "  env OF_IMAGE=1.1\n"},
+                         {"environment: {OF_IMAGE: True}", "  env OF_IMAGE=true\n"},
+                         {"environment: {OF_IMAGE: yes}", "  env OF_IMAGE=yes\n"},
+                         {"environment: {OF_IMAGE: 1e6}", "  env OF_IMAGE=1e+06\n"},
+                         {"environment: {OF_IMAGE: 1_000}", "  env OF_IMAGE=1000\n"},
+                         {"environment: {OF_IMAGE: 12:30:45}", "  env OF_IMAGE=12:30:45\n"},
+                         {"environment: {OF_IMAGE: 2026-12-23}", "  env OF_IMAGE=2026-12-23\n"},
+                         {"environment: {OF_IMAGE: 3f2a}", "  env OF_IMAGE=3f2a\n"},
+                         {"environment: {OF_IMAGE: [1]}", "@image-takes-text-number"},
+                         {"env_file: a.env", "  env FROM=file\n  env OF_IMAGE=2\n  env QUOTED=a b\n"},
+                         {"env_file: [a.env, b.env]\nenvironment: {QUOTED: c}",
+                          "  env FROM=other\n  env OF_IMAGE=2\n  env QUOTED=c\n"},
+                         {"env_file: {path: none.env, required: false}", "  env OF_IMAGE=1\n"},
+                         {"env_file: none.env", "@no-none-env"},
+                         {"env_file: bad.env", "@bad-env-line-no"},
+                     });
 }
 
 TEST_CASE("users are those of the image") {
   Project project;
-  CheckRows(project,
-            {
-                {"user: root", ""},
-                {"user: postgres", "  user 999:999+101 in /var/lib/postgresql\n"},
-                {"user: 999", "  user 999:999+101 in /var/lib/postgresql\n"},
-                {"user: postgres:daemon", "  user 999:1 in /var/lib/postgresql\n"},
-                {"user: \"1000:1001\"", "  user 1000:1001 in /\n"},
-                {"user: \"1000\"\ngroup_add: [ssl, 5]", "  user 1000:0+101+5 in /\n"},
-                {"user: nobody", "@no-user-nobody-etc"},
-                {"user: root:wheel", "@no-group-wheel-etc"},
-            });
+  CheckRows(project, {
+                         {"user: root", ""},
+                         {"user: postgres", "  user 999:999+101 in /var/lib/postgresql\n"},
+                         {"user: 999", "  user 999:999+101 in /var/lib/postgresql\n"},
+                         {"user: postgres:daemon", "  user 999:1 in /var/lib/postgresql\n"},
+                         {"user: \"1000:1001\"", "  user 1000:1001 in /\n"},
+                         {"user: \"1000\"\ngroup_add: [ssl, 5]", "  user 1000:0+101+5 in /\n"},
+                         {"user: nobody", "@no-user-nobody-etc"},
+                         {"user: root:wheel", "@no-group-wheel-etc"},
+                     });
   project.app().user = "postgres";
   CheckRows(project, {
                          {"", "  user 999:999+101 in /var/lib/postgresql\n"},
@@ -193,8 +188,7 @@ TEST_CASE("what else a service says") {
           {"labels: [\"com.antithesis.exclude_from_faults=network,kill\"]", "  spared network\n  spared kill\n"},
           {"labels: {com.antithesis.exclude_from_faults: \"network, pause\", other: 1}",
            "  spared network\n  spared pause\n"},
-          {"labels: {com.antithesis.exclude_from_faults: \"kill,clock\"}",
-           "  spared kill\n  spared clock\n"},
+          {"labels: {com.antithesis.exclude_from_faults: \"kill,clock\"}", "  spared kill\n  spared clock\n"},
           {"labels: {com.antithesis.exclude_from_faults: yes}",
            "docker-compose.yaml:4:13: com.antithesis.exclude_from_faults takes clock, disk, kill, network, pause, "
            "stop, throttle, not \"yes\"."},
@@ -229,15 +223,13 @@ TEST_CASE("limits") {
     CAPTURE(row.first);
     CHECK(ContainerOf(project, row.first).limits == row.second);
   }
-  CheckRows(
-      project,
-      {
-          {"mem_limit: much", "@mem-limit-takes-size"},
-          {"cpus: -1", "@cpus-takes-number-such"},
-          {"ulimits: {nofile: {soft: 2, hard: 1}}", "@ulimit-nofile-soft-must"},
-          {"ulimits: {core: 0}", "@ignores-ulimit-core"},
-          {"sysctls: {kernel.shmmax: 1}", "@ignores-sysctl-kernel-shmmax"},
-      });
+  CheckRows(project, {
+                         {"mem_limit: much", "@mem-limit-takes-size"},
+                         {"cpus: -1", "@cpus-takes-number-such"},
+                         {"ulimits: {nofile: {soft: 2, hard: 1}}", "@ulimit-nofile-soft-must"},
+                         {"ulimits: {core: 0}", "@ignores-ulimit-core"},
+                         {"sysctls: {kernel.shmmax: 1}", "@ignores-sysctl-kernel-shmmax"},
+                     });
 }
 
 TEST_CASE("options of mounts") {
@@ -262,21 +254,19 @@ TEST_CASE("options of mounts") {
 
 TEST_CASE("what a run cannot have") {
   const Project project;
-  CheckRows(
-      project,
-      {
-          {"privileged: true", "@privileged-nothing-run-rights"},
-          {"privileged: false", ""},
-          {"devices: [/dev/kvm]", "@devices-run-no-devices"},
-          {"devices: []", ""},
-          {"network_mode: host", "@each-node-address-own"},
-          {"network_mode: bridge", ""},
-          {"pid: host", "@pid-each-node-namespaces"},
-          {"platform: windows/amd64", ""},
-          {"platform: linux/s390x", "@machine-cannot-run-programs"},
-          {"enviroment: {}", "@service-no-key-enviroment"},
-          {"foo: {}", "@service-no-key-foo"},
-      });
+  CheckRows(project, {
+                         {"privileged: true", "@privileged-nothing-run-rights"},
+                         {"privileged: false", ""},
+                         {"devices: [/dev/kvm]", "@devices-run-no-devices"},
+                         {"devices: []", ""},
+                         {"network_mode: host", "@each-node-address-own"},
+                         {"network_mode: bridge", ""},
+                         {"pid: host", "@pid-each-node-namespaces"},
+                         {"platform: windows/amd64", ""},
+                         {"platform: linux/s390x", "@machine-cannot-run-programs"},
+                         {"enviroment: {}", "@service-no-key-enviroment"},
+                         {"foo: {}", "@service-no-key-foo"},
+                     });
 }
 
 }  // namespace

@@ -89,7 +89,8 @@ TEST_CASE("facts of a run, in words") {
       {"lost-for-good", "1 send n0 n1 {'type':'a','msg_id':1}; 1 drop 0; 5 send n0 n1 {'type':'a','msg_id':2}", ""},
       {"asked-again",
        "1 send n0 n1 {'type':'add'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 2 drop 1; 8 send n0 n1 {'type':'add'}; "
-       "9 get 2", "@got-add-twice-sent"},
+       "9 get 2",
+       "@got-add-twice-sent"},
       {"asked-again",
        "1 send n0 n1 {'type':'hi'}; 2 get 0; 2 send n1 n0 {'type':'ok'}; 3 get 1; 8 send n0 n1 {'type':'hi'}; 9 get 2",
        ""},
@@ -102,20 +103,23 @@ TEST_CASE("facts of a run, in words") {
        ""},
       {"asked-twice",
        "1 send n0 n1 {'type':'add'}; 8 send n0 n1 {'type':'add'}; 9 get 1; 9 send n1 n0 {'type':'ok'}; 10 get 2; "
-       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3", "@got-add-twice-no"},
+       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3",
+       "@got-add-twice-no"},
       {"asked-twice",
        "0 start n1; 1 send n0 n1 {'type':'add'}; 2 get 0; 3 death n1; 5 start n1; 8 send n0 n1 {'type':'add'}; 9 get 1",
        "@got-add-twice-after"},
       {"skipped",
        "1 send n0 n1 {'type':'a','n':1}; 1 drop 0; 2 send n0 n1 {'type':'a','n':2}; 3 get 1; "
-       "8 send n0 n1 {'type':'a','n':1}; 9 get 2", "@got-before-earlier-lost"},
+       "8 send n0 n1 {'type':'a','n':1}; 9 get 2",
+       "@got-before-earlier-lost"},
       {"not-made-up",
        "1 send c1 n0 {'type':'add'}; 2 get 0; 2 send n0 n1 {'type':'hint','e':7}; 2 drop 1; "
        "5 send n0 n1 {'type':'hint','e':6}; 5 drop 2; 8 send n0 n1 {'type':'repair','all':[6]}; 9 get 3",
        "@other-lost-messages-like"},
       {"unanswered",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
-       "502 send n0 c1 {'type':'ok','in_reply_to':1}", "@sent-copy-got-no"},
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
+       "@sent-copy-got-no"},
       {"unanswered",  // the second attempt is answered
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
        "300 send n0 n1 {'type':'copy','msg_id':2}; 301 get 2; 301 send n1 n0 {'in_reply_to':2}; 302 get 3; "
@@ -128,10 +132,12 @@ TEST_CASE("facts of a run, in words") {
       {"asked-another",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'do','msg_id':1}; 3 get 1; "
        "3 send n1 n0 {'in_reply_to':1}; 3 drop 2; 302 send n0 n2 {'type':'do','msg_id':2}; "
-       "502 send n0 c1 {'type':'ok','in_reply_to':1}", "@sent-do-got-no"},
+       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
+       "@sent-do-got-no"},
       {"refused",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 3 get 1; "
-       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}", "@answered-put-error-code"},
+       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}",
+       "@answered-put-error-code"},
       {"refused", "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error','code':11}", ""},
       {"restarted", "0 start n0; 1 send n0 n1 {}; 2000 death n0; 2500 start n0; 2500 log n0 has 0 entries",
        "@ended-started-again-later"},
@@ -152,7 +158,8 @@ TEST_CASE("facts of a run, in words") {
        "@answered-ok-though-taken"},
       {"cut-off",
        "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
-       "21 send n0 c1 {'type':'ok'}", "@answered-ok-without-waiting"},
+       "21 send n0 c1 {'type':'ok'}",
+       "@answered-ok-without-waiting"},
       {"cut-off",  // after it has waited for a message
        "1 fault {'f':'start-partition','grudge':{'n0':['n1','n2']}}; 20 send c1 n0 {'type':'put'}; 21 get 0; "
        "21 send n0 n0 {'type':'copy'}; 25 get 1; 25 send n0 c1 {'type':'ok'}",
@@ -168,7 +175,8 @@ TEST_CASE("facts of a run, in words") {
       {"bad-disk",
        "0 start n0; 1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error'}; "
        "2 find n0 {'what':'disk-error','error':'EIO','call':'fsync','file':'log'}; 5 send c1 n0 {'type':'put'}; "
-       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up", "@got-eio-fsync-log"},
+       "6 get 2; 6 send n0 c1 {'type':'ok'}; 7 death n0; 8 start n0; 9 log n0 up",
+       "@got-eio-fsync-log"},
   };
   for (const auto& row : kRows) {
     CAPTURE(std::string(row.script));
@@ -235,8 +243,9 @@ TEST_CASE("conduct is suspect only if runs that fail share it and runs that pass
 }
 
 TEST_CASE("a node that is paused instead of killed misses the same messages, and no later kill finds it") {
-  const Trace trace = TraceOf("1 fault {'f':'kill','nodes':['n0','n1']}; 1 death n0; 1 death n1; 2 send n2 n0 {}; "
-                              "3 miss 0; 5 start n0; 6 start n1");
+  const Trace trace = TraceOf(
+      "1 fault {'f':'kill','nodes':['n0','n1']}; 1 death n0; 1 death n1; 2 send n2 n0 {}; "
+      "3 miss 0; 5 start n0; 6 start n1");
   const auto on = [](const Json::Array& nodes) { return Json::ObjectOf({{"nodes", nodes}}); };
   RunConfig config;
   config.faults = {{Milliseconds(1), "kill", "one", on({"n0", "n1"})}, {Milliseconds(4), "kill", "one", on({"n0"})}};

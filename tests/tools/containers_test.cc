@@ -72,7 +72,7 @@ TEST_CASE("containers start in the order that their dependencies ask for, and ot
   RunConfig config;
   config.nodes = ServersNamed({"app", "db", "migrate", "kv"});
   MakeContainer(config, "app").after = {{"migrate", Dependency::Until::kCompleted},
-                                              {"db", Dependency::Until::kStarted}};
+                                        {"db", Dependency::Until::kStarted}};
   MakeContainer(config, "migrate").after = {{"db", Dependency::Until::kHealthy}};
   MakeContainer(config, "db");
   CHECK(SetupOf(config) ==

@@ -27,10 +27,8 @@ std::string Wrong(const RunFinding& finding) {
 }
 
 TEST_CASE("a finding in words, with its time or without") {
-  const RunFinding death = Finding(Json::ObjectOf({{"what", "ended"},
-                                                   {"how", "exit 3"},
-                                                   {"stdout", Json::Array{"{}", "{\"a\":1}"}},
-                                                   {"stderr", "boom\n"}}));
+  const RunFinding death = Finding(Json::ObjectOf(
+      {{"what", "ended"}, {"how", "exit 3"}, {"stdout", Json::Array{"{}", "{\"a\":1}"}}, {"stderr", "boom\n"}}));
   CHECK(InWords(death) == Golden("@ended-exit-node-must"));
   CHECK(DeedInWords(death) == GoldenExcerpt("@ended-exit"));
   CHECK(InWords(death, {.says_when = false}) == GoldenExcerpt("@ended-exit-2"));
@@ -64,7 +62,10 @@ TEST_CASE("advice is in the language of the program") {
   CHECK(LanguageOf({"/a/nodes"}) == "");
   const TemporaryDirectory directory;
   const std::string program = directory.path() + "/program";
-  REQUIRE(WriteFileAtomically(program, "\x7f" "ELF ... GLIBCXX_3.4 ... /rustc/90b3").ok());
+  REQUIRE(WriteFileAtomically(program,
+                              "\x7f"
+                              "ELF ... GLIBCXX_3.4 ... /rustc/90b3")
+              .ok());
   CHECK(LanguageOf({program}) == "rust");
   REQUIRE(WriteFileAtomically(program, "#!/bin/sh\n# GLIBCXX_3.4").ok());
   CHECK(LanguageOf({program}) == "");

@@ -53,8 +53,9 @@ absl::StatusOr<TestSetting> SettingOf(const std::string& key, const toml::node& 
   for (const auto& [name, part] : parts) {
     const std::optional<std::string> text = AsTyped(*part);
     if (!text.has_value()) {
-      return TestFileError(setting.line, Concat(key, " must be a string, a number, true, false or a list of these. A "
-                                                     "test begins with a line such as [partitions]"));
+      return TestFileError(setting.line, Concat(key,
+                                                " must be a string, a number, true, false or a list of these. A "
+                                                "test begins with a line such as [partitions]"));
     }
     setting.values.push_back(node.is_table() ? Concat(name, "=", *text) : *text);
   }
@@ -80,9 +81,9 @@ absl::StatusOr<NamedTest> TestOf(const std::string& name, const toml::table& tab
 absl::StatusOr<std::vector<NamedTest>> ParseTestFile(std::string_view text) {
   const toml::parse_result file = toml::parse(text);
   if (!file) {
-    return TestFileError(file.error().source().begin.line,
-                         Concat("invalid TOML (", file.error().description(), "). Write lines such as rate = 10, "
-                                "with strings in quotes: seeds = \"1-100\""));
+    return TestFileError(file.error().source().begin.line, Concat("invalid TOML (", file.error().description(),
+                                                                  "). Write lines such as rate = 10, "
+                                                                  "with strings in quotes: seeds = \"1-100\""));
   }
   std::vector<TestSetting> shared;
   std::vector<TomlMember> tables;

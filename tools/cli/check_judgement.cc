@@ -137,8 +137,9 @@ class HistoryCheck {
   // Adds notes on the defaults that gyre chose, and on the options for a system with weaker guarantees.
   void NoteAssumptions() {
     constexpr std::pair<std::string_view, const char*> kWeaker[] = {
-        {"bank", "gyre assumes that the most common total is correct and that no balance may be negative. To change "
-                 "this, use --opts with {:total-amount N} or {:negative-balances? true}."},
+        {"bank",
+         "gyre assumes that the most common total is correct and that no balance may be negative. To change "
+         "this, use --opts with {:total-amount N} or {:negative-balances? true}."},
         {"counter", "If reads may be stale, use -w pn-counter, which checks only reads marked as final."},
         {"fifo-queue",
          "If the queue guarantees no order, use -w unordered-queue. If null means empty, use --nil-read absent."},
@@ -166,8 +167,8 @@ class HistoryCheck {
   // Checks again with gyre's rules, where those can detect more. For lists and logs they only add cases in which Jepsen
   // gives up.
   void NoteStricterRules(Validity valid) {
-    constexpr std::string_view kStricter[] = {"broadcast", "g-set", "lin-kv", "rw-register", "set-full",
-                                              "txn-rw-register"};
+    constexpr std::string_view kStricter[] = {"broadcast",   "g-set",    "lin-kv",
+                                              "rw-register", "set-full", "txn-rw-register"};
     constexpr uint64_t kStepsForANote = 200'000;
     const Parity parity = out_.options.parity;
     const bool is_register = out_.kind == "register" || out_.kind == "cas-register";
@@ -183,8 +184,8 @@ class HistoryCheck {
     ours.parity = Parity::kOurs;
     const absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, ours, opts);
     if (!verdict.ok() || verdict->valid != Validity::kInvalid || verdict->anomalies.empty()) return;
-    out_.notes.push_back(Concat("Under stricter rules, the history is INVALID (", verdict->anomalies[0].kind, "): ",
-                                is_register ? "--nil-read absent" : "--parity ours", " shows why."));
+    out_.notes.push_back(Concat("Under stricter rules, the history is INVALID (", verdict->anomalies[0].kind,
+                                "): ", is_register ? "--nil-read absent" : "--parity ours", " shows why."));
   }
 
   const JudgementRequest& request_;

@@ -183,8 +183,8 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
       const auto is_seeds = [](const TestSetting& setting) { return setting.key == "seeds"; };
       const bool has_seed = std::find(words.given.begin(), words.given.end(), "seed") != words.given.end();
       if (!specs.contains("seeds") && !has_seed && std::any_of(test.settings.begin(), test.settings.end(), is_seeds)) {
-        notes->push_back(Concat("`gyre test` runs one seed, and ignores `seeds` in ", kTestFile, ". To run them all: ",
-                                ProgramName(), " sweep ", ShellWord(name)));
+        notes->push_back(Concat("`gyre test` runs one seed, and ignores `seeds` in ", kTestFile,
+                                ". To run them all: ", ProgramName(), " sweep ", ShellWord(name)));
       }
       return AppendOptions(CommandLineOf(test, specs, words), WithoutTestName(words.typed, name, specs));
     }

@@ -35,12 +35,11 @@ struct RunCommandOptions {
   StoreOptions place;
   SearchOptions search;
   ReportOptions report;
-  std::optional<Seed> seed = Option(&seed, {}, {.name = "seed",
-                                                .takes = "N",
-                                                .help = "Run only this seed, and stream its output"});
+  std::optional<Seed> seed =
+      Option(&seed, {}, {.name = "seed", .takes = "N", .help = "Run only this seed, and stream its output"});
   SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
-  bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
-                                                  .help = "With --seed: run twice and compare the runs"});
+  bool doublecheck =
+      Option(&doublecheck, false, {.name = "doublecheck", .help = "With --seed: run twice and compare the runs"});
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
@@ -146,8 +145,8 @@ class CommandRuns {
   }
   void PrintLeak(const RunSummary& summary) const {
     if (summary.leak.empty()) return;
-    console_.Print(Concat("The run is leaky (nondeterministic) and may differ next time: ",
-                          EscapeForTerminal(summary.leak), "\n"));
+    console_.Print(Concat(
+        "The run is leaky (nondeterministic) and may differ next time: ", EscapeForTerminal(summary.leak), "\n"));
   }
 
   absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
@@ -198,8 +197,8 @@ class CommandRuns {
     const bool is_cut = passed <= options_.seeds.last - options_.seeds.first && !Interrupted();
     console_.Print(absl::StrFormat("%d %s passed (%.1f s), with thread pauses of up to %s.\n", passed,
                                    passed == 1 ? "seed" : "seeds", seconds(), LengthInWords(config_.late)));
-    if (is_cut) console_.Print(
-        "To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
+    if (is_cut)
+      console_.Print("To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
     if (leaky != nullptr) PrintLeak(*leaky);
     return ExitStatus::kValid;
   }
@@ -212,8 +211,8 @@ class CommandRuns {
     std::fflush(console_.out);
     if (!fails) {
       Count(first, StatusOf(first));
-      console_.Print(Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", ShellCommand(WithSeed(first.seed)),
-                            "\n"));
+      console_.Print(
+          Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", ShellCommand(WithSeed(first.seed)), "\n"));
       return StatusOf(first);
     }
     const RunConfig config = Aimed(WithSeed(first.seed));
@@ -223,13 +222,14 @@ class CommandRuns {
     PrintEnd(*again);
     if (again->record.result.digest != first.digest && first.leak.empty()) {
       Count(first, ExitStatus::kNotReproduced);
-      console_.Print(Concat("NOT REPRODUCED: a second run of this seed behaved differently. Did a file change between "
-                            "the runs?\nTo compare two runs, add --doublecheck to:  ", ShellCommand(config), "\n"));
+      console_.Print(
+          Concat("NOT REPRODUCED: a second run of this seed behaved differently. Did a file change between "
+                 "the runs?\nTo compare two runs, add --doublecheck to:  ",
+                 ShellCommand(config), "\n"));
       return ExitStatus::kNotReproduced;
     }
     Count(again->record.result.valid == Validity::kInvalid ? again->record.result : first, ExitStatus::kInvalid);
-    console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config),
-                          "\n\n"));
+    console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
     std::fflush(console_.out);
     const absl::StatusOr<Cause> cause =
         TellWhyLate(config, {options_.search, options_.place.store, passed > 0}, console_);

@@ -34,8 +34,9 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   if (!entry.ok()) return entry.status();
   StatusLine progress(console);
   Trials trials(request.search);
-  trials.progress = [&] { progress.Show(Concat("Looking for the pause that triggers the failure: ",
-                                               trials.runs(), " runs")); };
+  trials.progress = [&] {
+    progress.Show(Concat("Looking for the pause that triggers the failure: ", trials.runs(), " runs"));
+  };
   const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials);
   progress.Clear();
   if (!found.ok()) return found.status();

@@ -25,8 +25,9 @@ namespace {
 constexpr std::string_view kOptionalServices[] = {"/dbus/", "/dev/log", "/nscd/", "/sss/", "/systemd/"};
 
 // Runtimes' messages for a failed name lookup. The host cannot see the lookup, which only reads /etc/hosts.
-constexpr std::string_view kUnknownHost[] = {"Could not resolve host", "ENOTFOUND", "Name or service not known",
-                                             "UnknownHostException", "failure in name resolution", "no such host"};
+constexpr std::string_view kUnknownHost[] = {"Could not resolve host",     "ENOTFOUND",
+                                             "Name or service not known",  "UnknownHostException",
+                                             "failure in name resolution", "no such host"};
 
 // proc(5): the state 0A is LISTEN.
 bool MachineListensAt(uint32_t port) {

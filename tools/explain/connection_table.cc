@@ -34,8 +34,7 @@ std::string EndOfConnection(const Roster& roster, const TraceConnection& connect
 
 constexpr size_t kTableColumns = 9;
 using ConnectionRow = std::array<std::string, kTableColumns>;
-const ConnectionRow kTableHeading = {"began",   "ended", "",         "from", "to",
-                                     "outcome", "sent",  "received", "first bytes"};
+const ConnectionRow kTableHeading = {"began", "ended", "", "from", "to", "outcome", "sent", "received", "first bytes"};
 constexpr std::array<bool, kTableColumns> kIsNumber = {true, true, false, false, false, false, true, true, false};
 
 ConnectionRow RowOf(const Roster& roster, const TraceConnection& connection) {

@@ -110,8 +110,10 @@ FailureLocation LocateFailure(const RunConfig& config, const RunResult& result, 
   FailureLocation location;
   if (anomaly != nullptr) {
     const Story story = TellAnomaly(*anomaly, "", Evidence(config, result.simulation.history, nullptr, ""));
-    location = {story.subject, {story.operations.begin(), story.operations.end()},
-                story.moments.empty() ? Instant::Max() : story.moments.back().time, story.headline.text};
+    location = {story.subject,
+                {story.operations.begin(), story.operations.end()},
+                story.moments.empty() ? Instant::Max() : story.moments.back().time,
+                story.headline.text};
   }
   if (location.headline.empty()) location.headline = EscapeForTerminal(LineOfFirstProblem(config, result));
   return location;

@@ -77,8 +77,10 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
     return count > 0 && !FaultNames(NemesisOptions{.faults = {name}, .partition_kinds = {}}, count).empty();
   };
   if (std::none_of(config.nemesis.faults.begin(), config.nemesis.faults.end(), strikes)) return "";
-  return Concat("Hint: the test finished after ", took.ns() / 1'000'000, " ms, before the first fault. With "
-                "--nemesis-interval ", FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
+  return Concat("Hint: the test finished after ", took.ns() / 1'000'000,
+                " ms, before the first fault. With "
+                "--nemesis-interval ",
+                FormatDuration(Milliseconds(took.ns() / 4'000'000 + 1), Seconds(1)),
                 ", faults start immediately and change during the test.\n");
 }
 
@@ -99,8 +101,8 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
     return std::any_of(paths.begin(), paths.end(),
                        [](const std::string& path) { return path.find("/finally_") != std::string::npos; });
   };
-  const auto last = std::find_if(history.ops().rbegin(), history.ops().rend(),
-                                 [](const Op& op) { return op.process != kNemesis; });
+  const auto last =
+      std::find_if(history.ops().rbegin(), history.ops().rend(), [](const Op& op) { return op.process != kNemesis; });
   if (last == history.ops().rend() || last->error != Json(kCommandStopped)) return "";
   if (std::none_of(config.nodes.begin(), config.nodes.end(), has_finally)) return "";
   return Concat("Hint: no finally_ command ran, because ", EscapeForTerminal(last->value.AsString()),
@@ -112,7 +114,8 @@ std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
   for (const NodeSpec& node : NodesOf(config)) {
     const std::string log = LogOfNode(node, directory);
     if (!config.date.has_value() && MentionsExpiredCertificate(log)) {
-      return Concat("Hint: ", node.name, " logged an expired certificate. The clocks of a run start on 2030-01-01; use "
+      return Concat("Hint: ", node.name,
+                    " logged an expired certificate. The clocks of a run start on 2030-01-01; use "
                     "--date now for certificates that are valid today.\n");
     }
     std::string hint = node.command.has_value() ? HintOfWithheldSecrets(node.program.env, log) : "";

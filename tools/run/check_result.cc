@@ -73,8 +73,8 @@ Validity ValidityOf(const SimulationResult& simulation) {
 Json AssertionsOf(const SimulationResult& simulation) {
   Json::Array assertions;
   for (const AssertionSeen& seen : simulation.coverage.assertions) {
-    assertions.push_back(Json::ObjectOf(
-        {{"kind", seen.kind}, {"message", seen.message}, {"place", seen.place}, {"met", seen.met}}));
+    assertions.push_back(
+        Json::ObjectOf({{"kind", seen.kind}, {"message", seen.message}, {"place", seen.place}, {"met", seen.met}}));
   }
   return assertions;
 }

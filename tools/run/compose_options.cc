@@ -115,13 +115,13 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
   for (const char* name : {"bin", "node", "node-count", "nodes", "nodes-file"}) {
     if (!IsGiven(words->given, name)) continue;
-    return absl::InvalidArgumentError(
-        Concat("--", name,
-               " and --compose cannot be combined: the compose file defines the nodes and their programs."));
+    return absl::InvalidArgumentError(Concat(
+        "--", name, " and --compose cannot be combined: the compose file defines the nodes and their programs."));
   }
   if (!options->env.empty() && options->adapter.empty() && options->client.empty()) {
-    return absl::InvalidArgumentError("--env applies to --client and --adapter. Services get their environment "
-                                      "variables from the compose file.");
+    return absl::InvalidArgumentError(
+        "--env applies to --client and --adapter. Services get their environment "
+        "variables from the compose file.");
   }
   if (words->has_program_arguments) {
     return absl::InvalidArgumentError(
@@ -145,8 +145,9 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
   if (options->adapter.empty() && options->client.empty() &&
       std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
-    words->notes.emplace_back("No container has test commands, so this is a smoke test: services must start and must "
-                              "not fail within --time-limit. To run your own test, use --client.");
+    words->notes.emplace_back(
+        "No container has test commands, so this is a smoke test: services must start and must "
+        "not fail within --time-limit. To run your own test, use --client.");
     for (const ContainerNode& node : cluster->nodes) {
       if (!LooksLikeTest(node, cluster->nodes)) continue;
       words->notes.push_back(Concat("If the service ", node.name, " is your test, add --client ", node.name,

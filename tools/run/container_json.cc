@@ -11,8 +11,8 @@ namespace gyre {
 namespace {
 
 constexpr const char* kMounts[] = {"files", "volume", "memory", "text"};  // Mount::Kind
-constexpr const char* kUntil[] = {"started", "healthy", "completed"};    // Dependency::Until
-constexpr const char* kRestarts[] = {"never", "on-failure", "always"};   // Restart::When
+constexpr const char* kUntil[] = {"started", "healthy", "completed"};     // Dependency::Until
+constexpr const char* kRestarts[] = {"never", "on-failure", "always"};    // Restart::When
 
 Json ToJson(const std::vector<std::string>& texts) { return Json::Array(texts.begin(), texts.end()); }
 

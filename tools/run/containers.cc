@@ -70,9 +70,9 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
     if (!image.ok() && !node.container->image.empty()) image = store.Find(node.container->image);
     if (!image.ok()) return image.status();
     if (image->digest != node.container->digest) {
-      return absl::FailedPreconditionError(absl::StrCat(
-          "The image ", node.container->image, " has changed. The run used ", node.container->digest,
-          ": add its archive with `gyre images add FILE`."));
+      return absl::FailedPreconditionError(absl::StrCat("The image ", node.container->image,
+                                                        " has changed. The run used ", node.container->digest,
+                                                        ": add its archive with `gyre images add FILE`."));
     }
     node.container->root = image->root;
   }

@@ -21,11 +21,17 @@ constexpr char kNodePath[] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:
 
 // Prefixes of environment variables that differ between terminals or CI jobs, or that point to services on this
 // machine. Passing them on would make a seed behave differently in each place. A trailing "=" matches a whole name.
-constexpr std::string_view kOfSession[] = {
-    "_=", "ACTIONS_", "CI_", "COLORTERM=", "COLUMNS=", "DBUS_", "DISPLAY=", "GITHUB_", "GNOME_", "GPG_TTY=",
-    "INVOCATION_ID=", "JOURNAL_STREAM=", "LINES=", "LS_COLORS=", "OLDPWD=", "RUNNER_", "SHLVL=", "SSH_", "STY=",
-    "SUDO_", "SYSTEMD_EXEC_PID=", "TERM=", "TERM_", "TMPDIR=", "TMUX", "VSCODE_", "WAYLAND_", "WINDOWID=",
-    "XAUTHORITY=", "XDG_RUNTIME_DIR=", "XDG_SEAT", "XDG_SESSION_", "XDG_VTNR="};
+constexpr std::string_view kOfSession[] = {"_=",         "ACTIONS_",       "CI_",
+                                           "COLORTERM=", "COLUMNS=",       "DBUS_",
+                                           "DISPLAY=",   "GITHUB_",        "GNOME_",
+                                           "GPG_TTY=",   "INVOCATION_ID=", "JOURNAL_STREAM=",
+                                           "LINES=",     "LS_COLORS=",     "OLDPWD=",
+                                           "RUNNER_",    "SHLVL=",         "SSH_",
+                                           "STY=",       "SUDO_",          "SYSTEMD_EXEC_PID=",
+                                           "TERM=",      "TERM_",          "TMPDIR=",
+                                           "TMUX",       "VSCODE_",        "WAYLAND_",
+                                           "WINDOWID=",  "XAUTHORITY=",    "XDG_RUNTIME_DIR=",
+                                           "XDG_SEAT",   "XDG_SESSION_",   "XDG_VTNR="};
 
 bool IsOfSession(std::string_view variable) {
   return std::any_of(std::begin(kOfSession), std::end(kOfSession),
@@ -70,9 +76,13 @@ std::string CallersVariable(const char* name) {
 }
 
 absl::StatusOr<Environment> NodeEnvironment(const std::vector<std::string>& given) {
-  std::map<std::string, std::string> variables = {
-      {kAssertionsVariable, kAssertionsFile}, {"HOME", kNodeDirectory}, {"LANG", "C.UTF-8"}, {"PATH", kNodePath},
-      {"TMPDIR", kNodeDirectory},             {"TZ", "UTC"},            {"USER", "node"}};
+  std::map<std::string, std::string> variables = {{kAssertionsVariable, kAssertionsFile},
+                                                  {"HOME", kNodeDirectory},
+                                                  {"LANG", "C.UTF-8"},
+                                                  {"PATH", kNodePath},
+                                                  {"TMPDIR", kNodeDirectory},
+                                                  {"TZ", "UTC"},
+                                                  {"USER", "node"}};
   // Programs may need it to start at all.
   if (std::getenv("LD_LIBRARY_PATH") != nullptr) variables["LD_LIBRARY_PATH"] = CallersVariable("LD_LIBRARY_PATH");
   return WithGiven(std::move(variables), given);

@@ -115,7 +115,8 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
     if (!program.ok()) return program.status();
     for (const std::string& name : command->nodes) {
       if (IsContainer(run.nodes, name)) {
-        return absl::InvalidArgumentError(Concat("--client: ", name, " is a service of the compose file; give the "
+        return absl::InvalidArgumentError(Concat("--client: ", name,
+                                                 " is a service of the compose file; give the "
                                                  "client, which runs on this machine, another name."));
       }
       if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->is_client()) {

@@ -66,8 +66,8 @@ absl::Status ReadHostProgram(const char* field, const Json& json, const RunConfi
   if (!status.ok()) return status;
   for (const auto& [name, value] : json.AsObject()) {
     if (name == "bin" || name == "env" || name == "args" || name == "interpreter") continue;
-    return absl::InvalidArgumentError(Concat("has '", EscapeForTerminal(name),
-                                             "', which this version of gyre does not support"));
+    return absl::InvalidArgumentError(
+        Concat("has '", EscapeForTerminal(name), "', which this version of gyre does not support"));
   }
   return status;
 }

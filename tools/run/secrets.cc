@@ -31,8 +31,8 @@ constexpr size_t kMinSecretBytes = 4;
 
 // The fields of run.json's config that have commands and environments, and the fields in those that gyre itself fills.
 constexpr std::string_view kFieldsWithSecrets[] = {"clients", "containers", "env", "programs"};
-constexpr std::string_view kFieldsWithoutSecrets[] = {"after",  "digest", "home",   "image",        "kind",
-                                                      "names",  "source", "target", "test-commands"};
+constexpr std::string_view kFieldsWithoutSecrets[] = {"after", "digest", "home",   "image",        "kind",
+                                                      "names", "source", "target", "test-commands"};
 
 template <typename Words, typename Predicate>
 bool AnyOf(const Words& words, Predicate matches) {

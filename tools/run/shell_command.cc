@@ -163,8 +163,8 @@ std::string RelativeShellCommand(RunConfig config) {
   // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;
   for (const std::string& arg : config.program.args) {
-    arguments += arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size())))
-                                       : Concat(" ", ShellWord(arg));
+    arguments +=
+        arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size()))) : Concat(" ", ShellWord(arg));
   }
   config.program.args.clear();
   return Concat(ShellCommand(config), " --", arguments);

@@ -47,9 +47,8 @@ absl::StatusOr<std::string> FindCommand(const std::string& name, const Environme
   if (bin.ok()) return bin;
   const std::string advice = name.find(' ') != std::string::npos
                                  ? Concat("; for a shell command line, use -- sh -c ", ShellWord(name))
-                             : absl::IsPermissionDenied(bin.status())
-                                 ? "."
-                                 : "; give the command's path, or a name on PATH.";
+                             : absl::IsPermissionDenied(bin.status()) ? "."
+                                                                      : "; give the command's path, or a name on PATH.";
   return absl::Status(bin.status().code(),
                       Concat("The command cannot be run: ", EscapeForTerminal(ToStd(bin.status().message())), advice));
 }

@@ -14,37 +14,34 @@ namespace gyre {
 
 // The options that determine such a run, together with its seed.
 struct UserCommandOptions {
-  bool allow_network = Option(&allow_network, false, {.name = "allow-network",
-                                                      .help = "Allow real network access (nondeterministic)"});
-  uint32_t cpus = Option(&cpus, NodeLimits().cpus, {.name = "cpus",
-                                                    .takes = "N",
-                                                    .help = "CPUs that the command sees",
-                                                    .min = 1,
-                                                    .max = kMostCpus});
-  std::optional<Date> date = Option(&date, {}, {.name = "date",
-                                                .takes = "DATE",
-                                                .help = "UTC start date (default: the next full hour)"});
-  std::vector<std::string> env = Option(&env, {}, {.name = "env",
-                                                   .takes = "K[=V]",
-                                                   .help = "Set or pass an environment variable (repeatable)",
-                                                   .form = ListForm::kRepeated});
+  bool allow_network =
+      Option(&allow_network, false, {.name = "allow-network", .help = "Allow real network access (nondeterministic)"});
+  uint32_t cpus =
+      Option(&cpus, NodeLimits().cpus,
+             {.name = "cpus", .takes = "N", .help = "CPUs that the command sees", .min = 1, .max = kMostCpus});
+  std::optional<Date> date =
+      Option(&date, {}, {.name = "date", .takes = "DATE", .help = "UTC start date (default: the next full hour)"});
+  std::vector<std::string> env = Option(&env, {},
+                                        {.name = "env",
+                                         .takes = "K[=V]",
+                                         .help = "Set or pass an environment variable (repeatable)",
+                                         .form = ListForm::kRepeated});
   Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause of a thread"});
-  uint64_t max_files = Option(&max_files, uint64_t{4} << 30, {.name = "max-files",
-                                                              .takes = "MIB",
-                                                              .help = "Memory for files that the command writes",
-                                                              .min = 1,
-                                                              .max = 1U << 20});
-  std::string prepare = Option(&prepare, "", {.name = "prepare",
-                                              .takes = "COMMAND",
-                                              .help = "Shell command to run first, outside the simulation"});
-  Duration step_wall_limit = Option(&step_wall_limit, Seconds(30),
-                                    {.name = "step-wall-limit",
-                                     .takes = "SECONDS",
-                                     .help = "Real-time limit on one step"});
+  uint64_t max_files = Option(&max_files, uint64_t{4} << 30,
+                              {.name = "max-files",
+                               .takes = "MIB",
+                               .help = "Memory for files that the command writes",
+                               .min = 1,
+                               .max = 1U << 20});
+  std::string prepare =
+      Option(&prepare, "",
+             {.name = "prepare", .takes = "COMMAND", .help = "Shell command to run first, outside the simulation"});
+  Duration step_wall_limit =
+      Option(&step_wall_limit, Seconds(30),
+             {.name = "step-wall-limit", .takes = "SECONDS", .help = "Real-time limit on one step"});
   // One minute more than the timeout of `go test`, whose own timeout report is more useful.
-  Duration time_limit = Option(&time_limit, Seconds(660), {.name = "time-limit",
-                                                           .takes = "SECONDS",
-                                                           .help = "Timeout, in virtual time"});
+  Duration time_limit =
+      Option(&time_limit, Seconds(660), {.name = "time-limit", .takes = "SECONDS", .help = "Timeout, in virtual time"});
 };
 
 // Runs the --prepare command in the caller's shell and directory.

@@ -148,9 +148,7 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
   return cause;
 }
 
-bool Inquiry::FailsAlike(const RunSummary& run) const {
-  return IsSameFailure(trial_.summary, run);
-}
+bool Inquiry::FailsAlike(const RunSummary& run) const { return IsSameFailure(trial_.summary, run); }
 
 // Whether the run passes, or at least lacks this failure. There are few keys, so a run that is only perturbed often
 // fails on a different key. That does not count as passing.
@@ -239,8 +237,8 @@ size_t Inquiry::Adopt(const RunFacts& facts, const std::vector<Census>& swept, c
     if (census.seed == config_.seed || fails == census.passes) continue;
     // A shortened run has had less time for faults.
     const bool is_alike = census.options == options && 2 * config_.time_limit.ns() >= whole_.ns();
-    peers_.push_back({is_alike ? Peer::Group::kOtherSeed : Peer::Group::kVaried, Instant(), fails,
-                      TalliesFor(facts, census)});
+    peers_.push_back(
+        {is_alike ? Peer::Group::kOtherSeed : Peer::Group::kVaried, Instant(), fails, TalliesFor(facts, census)});
     alike += is_alike ? 1 : 0;
   }
   return alike;

@@ -14,7 +14,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMaxShortened = 12;    // pauses
+constexpr size_t kMaxShortened = 12;  // pauses
 constexpr size_t kOtherPausesTried = 72;
 constexpr size_t kSeedsWithoutPauses = 12;
 constexpr size_t kSeedsWithPauses = 20;

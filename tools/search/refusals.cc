@@ -12,7 +12,7 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kMaxRefusals = 16;      // the last ones; each costs a check
+constexpr size_t kMaxRefusals = 16;       // the last ones; each costs a check
 constexpr size_t kMostEntries = 100'000;  // longer histories are too slow to recheck
 
 // Operations on a register have the value [key, value].

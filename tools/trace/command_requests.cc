@@ -13,9 +13,9 @@ namespace gyre {
 namespace {
 
 constexpr size_t kWordsColumns = 40;
-constexpr int kStepsToAgree = 4;  // to the leader, to the followers, back, and the commit
+constexpr int kStepsToAgree = 4;                // to the leader, to the followers, back, and the commit
 constexpr int64_t kLatestNews = 1'000'000'000;  // ns
-constexpr size_t kMaxPackets = 20'000;  // to examine
+constexpr size_t kMaxPackets = 20'000;          // to examine
 
 // Follows the connections of one command.
 class RequestReader {
@@ -76,8 +76,8 @@ class RequestReader {
   const Trace& trace_;
   const CommandSpan command_;
   std::vector<CommandRequest> requests_;
-  std::map<ConnectionId, size_t> open_;    // the last request of each connection
-  absl::flat_hash_set<uint32_t> own_;      // messages and packets of the command; looked up only
+  std::map<ConnectionId, size_t> open_;  // the last request of each connection
+  absl::flat_hash_set<uint32_t> own_;    // messages and packets of the command; looked up only
 };
 
 }  // namespace

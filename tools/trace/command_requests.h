@@ -15,9 +15,9 @@ namespace gyre {
 struct CommandRequest {
   enum class End : uint8_t { kAnswered, kRefused, kReset, kNone };
 
-  uint32_t to = 0;    // the endpoint that received the request
-  std::string words;  // "POST /v3/kv/put", or "port 5432" for a binary protocol
-  uint32_t asked = 0;                 // its first packet, or the connection attempt if that failed
+  uint32_t to = 0;                     // the endpoint that received the request
+  std::string words;                   // "POST /v3/kv/put", or "port 5432" for a binary protocol
+  uint32_t asked = 0;                  // its first packet, or the connection attempt if that failed
   uint32_t answer = kNoMessageNumber;  // the first packet back
   End end = End::kNone;
 };
@@ -35,7 +35,7 @@ std::vector<CommandRequest> RequestsOf(const Trace& trace, const CommandSpan& co
 
 // How a request propagated to a node: the packets that followed from it, within the hops that consensus needs.
 struct News {
-  bool arrived = false;             // some of them, by `time`
+  bool arrived = false;              // some of them, by `time`
   uint32_t late = kNoMessageNumber;  // the first of the others
 };
 News NewsOf(const Trace& trace, uint32_t request, uint32_t node, int64_t time);

@@ -131,9 +131,9 @@ class ConnectionList {
   }
 
   std::vector<TraceConnection> connections_;
-  std::map<ConnectionId, size_t> by_id_;           // 1-based indexes into `connections_`
+  std::map<ConnectionId, size_t> by_id_;                   // 1-based indexes into `connections_`
   std::map<std::pair<NodePort, NodePort>, size_t> flows_;  // the same, of datagrams
-  absl::flat_hash_map<uint64_t, UnderWay> under_way_;  // looked up only
+  absl::flat_hash_map<uint64_t, UnderWay> under_way_;      // looked up only
 };
 
 }  // namespace

@@ -30,7 +30,7 @@ struct TraceConnection {
   End end = End::kOpen;
   NodeId ender;       // of kReset and kDeath
   std::string death;  // how that node died
-  Instant ended;    // for datagrams, the time of the last one
+  Instant ended;      // for datagrams, the time of the last one
   uint64_t bytes_from = 0;
   uint64_t bytes_to = 0;
   uint64_t datagrams = 0;

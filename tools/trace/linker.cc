@@ -89,8 +89,12 @@ uint32_t Linker::Send(const RawEvent& event) {
   if (trace_.messages.size() == kNoMessageNumber) return kNoMessageNumber;
   const auto number = static_cast<uint32_t>(trace_.messages.size());
   EndpointState& sender = endpoints_[event.node];
-  TraceMessage message{.sent = event.time.ns(), .ended = event.time.ns(), .position = event.position,
-                       .id = event.message, .from = event.node, .to = event.peer};
+  TraceMessage message{.sent = event.time.ns(),
+                       .ended = event.time.ns(),
+                       .position = event.position,
+                       .id = event.message,
+                       .from = event.node,
+                       .to = event.peer};
   message.is_packet = event.kind == TraceEvent::Kind::kPacket;
   trace_.has_packets = trace_.has_packets || message.is_packet;
   const bool is_client_request = !message.is_packet && trace_.IsClient(event.node);

@@ -1,5 +1,5 @@
-#include "tools/trace/linker.h"
 #include "tools/trace/recorder.h"
+#include "tools/trace/linker.h"
 
 #include <algorithm>
 #include <utility>

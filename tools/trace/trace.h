@@ -57,7 +57,18 @@ struct TraceEndpoint {
 
 struct TraceEvent {
   enum class Kind : uint8_t {
-    kSend, kPacket, kReceive, kDrop, kLog, kStart, kDeath, kFinding, kFault, kDecision, kHold, kPhase
+    kSend,
+    kPacket,
+    kReceive,
+    kDrop,
+    kLog,
+    kStart,
+    kDeath,
+    kFinding,
+    kFault,
+    kDecision,
+    kHold,
+    kPhase
   };
 
   // As recorded.

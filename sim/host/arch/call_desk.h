@@ -24,20 +24,20 @@ inline constexpr uint64_t kHandlerAddress = kClockPageAddress + 0x10000;
 // A system call that the fast path has made or emulated.
 struct HandledCall {
   enum class Kind : uint8_t {
-    kMade,       // as Pass()
-    kMadeToExit, // as PassToExit(), with nothing to do there
-    kAnswered,   // as Return(0)
-    kTimerSet,   // the same, and the timerfd `number` expires in `value` ns; 0: never
-    kTimerSetAt, // the same, at the time `value`
-    kEmptyPoll,  // as YieldAndPass(), with one of the turn's free polls
-    kWake,       // as Return(number), of the futex at `value`
-    kClosed,     // does not count as a call of the run
+    kMade,        // as Pass()
+    kMadeToExit,  // as PassToExit(), with nothing to do there
+    kAnswered,    // as Return(0)
+    kTimerSet,    // the same, and the timerfd `number` expires in `value` ns; 0: never
+    kTimerSetAt,  // the same, at the time `value`
+    kEmptyPoll,   // as YieldAndPass(), with one of the turn's free polls
+    kWake,        // as Return(number), of the futex at `value`
+    kClosed,      // does not count as a call of the run
   };
   uint16_t nr;
   Kind kind;
-  bool may_ready;    // it may have made a file descriptor ready
+  bool may_ready;  // it may have made a file descriptor ready
   int32_t number;
-  int64_t now;       // L after it
+  int64_t now;  // L after it
   uint64_t value;
 };
 
@@ -77,26 +77,26 @@ struct CallDesk {
   uint32_t digested_left;  // calls until the thread yields, if other threads wait
   uint32_t empty_polls_left;
   bool others_wait;
-  bool starts;             // a digested call changes what the next read of a clock costs
+  bool starts;  // a digested call changes what the next read of a clock costs
   bool may_use_sockets;
-  bool may_name_sockets;   // a send may have to give its socket a name first
+  bool may_name_sockets;  // a send may have to give its socket a name first
   bool may_poll;
   bool may_wake;
   bool may_read_files;
-  bool may_search;         // a recent open failed, so probing the next one is worthwhile
+  bool may_search;  // a recent open failed, so probing the next one is worthwhile
   bool may_list;
-  bool has_machines_usr;   // stat below /usr returns the kernel's result unchanged
-  bool stdin_is_first;     // file descriptor 0 is the node's stdin
-  uint64_t streams[3];     // inodes of the node's stdin, stdout and stderr
-  uint64_t kept;           // file descriptors that gyre has copies of: bit n for fd n
-  uint64_t timers;         // the kept timerfds that can be set without changing the real timer
-  int64_t tick;            // added to L by a poll that has a result
-  int64_t empty_poll_cost; // added to L by an empty poll
-  int64_t look_at;         // L stays below it
-  int64_t turn_end;        // no call is emulated from then on
+  bool has_machines_usr;    // stat below /usr returns the kernel's result unchanged
+  bool stdin_is_first;      // file descriptor 0 is the node's stdin
+  uint64_t streams[3];      // inodes of the node's stdin, stdout and stderr
+  uint64_t kept;            // file descriptors that gyre has copies of: bit n for fd n
+  uint64_t timers;          // the kept timerfds that can be set without changing the real timer
+  int64_t tick;             // added to L by a poll that has a result
+  int64_t empty_poll_cost;  // added to L by an empty poll
+  int64_t look_at;          // L stays below it
+  int64_t turn_end;         // no call is emulated from then on
   OpenedFile opened;
   SeenFutexWait futex_wait;
-  struct stat status;      // scratch space, because the fast path's stack is small
+  struct stat status;  // scratch space, because the fast path's stack is small
 
   uint32_t waiter_count;
   uint64_t waiters[kMaxWaiters];  // futexes of the process, once for each thread that waits there

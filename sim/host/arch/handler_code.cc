@@ -344,9 +344,9 @@ IN_HANDLER bool MapCode(SavedCall& call) {
 }  // namespace
 
 bool PassesGate(uint64_t nr) {
-  constexpr uint64_t kCalls[] = {SYS_close, SYS_epoll_pwait, SYS_fstat, SYS_futex, SYS_getdents64, SYS_getpeername,
-                                 SYS_mmap, SYS_newfstatat, SYS_openat2, SYS_ppoll, SYS_read, SYS_readv, SYS_sendto,
-                                 SYS_timerfd_settime, SYS_write};
+  constexpr uint64_t kCalls[] = {SYS_close,       SYS_epoll_pwait, SYS_fstat,      SYS_futex,           SYS_getdents64,
+                                 SYS_getpeername, SYS_mmap,        SYS_newfstatat, SYS_openat2,         SYS_ppoll,
+                                 SYS_read,        SYS_readv,       SYS_sendto,     SYS_timerfd_settime, SYS_write};
   return std::find(std::begin(kCalls), std::end(kCalls), nr) != std::end(kCalls);
 }
 

@@ -8,8 +8,17 @@ namespace gyre {
 namespace {
 
 constexpr CallRow Closes(int nr, const char* name, uint8_t arg) {
-  return {nr, name, CallRule::kAllow, PassAsIs, 0, arg, ArgTest::kAtMost, kKeptDescriptors - 1, false,
-          "we may have a copy of the descriptor", StopsFor::kCopies};
+  return {nr,
+          name,
+          CallRule::kAllow,
+          PassAsIs,
+          0,
+          arg,
+          ArgTest::kAtMost,
+          kKeptDescriptors - 1,
+          false,
+          "we may have a copy of the descriptor",
+          StopsFor::kCopies};
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ namespace {
 
 constexpr uint32_t kFreePolls = 8;
 constexpr int64_t kMonitorSleep = 20'000;  // ns; no other runtime thread sleeps for exactly this long
-constexpr int64_t kUntilLook = 70'000;  // the monitor's shortest sleep, with the kernel's slack
+constexpr int64_t kUntilLook = 70'000;     // the monitor's shortest sleep, with the kernel's slack
 
 bool HoldsProcessor(const Thread& thread) {
   if (thread.wait == nullptr || !thread.at_call || thread.wait->is_rest) return false;

@@ -52,23 +52,31 @@ bool NeedsStops(const NodeState& node, const Process& process) {
 bool MayBeHandled(const Call& call) {
   const int fd = static_cast<int>(call.args[0]);
   switch (call.nr) {
-    case SYS_read: return fd != 0 || call.thread.process->descriptors->stdin_moved;
+    case SYS_read:
+      return fd != 0 || call.thread.process->descriptors->stdin_moved;
     case SYS_close:
     case SYS_fstat:
-    case SYS_write: return fd > 2;
+    case SYS_write:
+      return fd > 2;
     case SYS_newfstatat:
       return call.args[3] == AT_EMPTY_PATH ? fd > 2 : HasMachinesUsr(call.node, *call.thread.process);
     case SYS_epoll_pwait:
     case SYS_epoll_wait:
     case SYS_poll:
-    case SYS_ppoll: return !call.thread.process->polled_stdin;
-    case SYS_futex: return (call.args[1] & FUTEX_PRIVATE_FLAG) != 0;
+    case SYS_ppoll:
+      return !call.thread.process->polled_stdin;
+    case SYS_futex:
+      return (call.args[1] & FUTEX_PRIVATE_FLAG) != 0;
     case SYS_getdents64:
     case SYS_readv:
-    case SYS_timerfd_settime: return true;
-    case SYS_mmap: return call.args[2] == (PROT_READ | PROT_EXEC);
-    case SYS_openat: return call.thread.searches > 0;
-    default: return false;
+    case SYS_timerfd_settime:
+      return true;
+    case SYS_mmap:
+      return call.args[2] == (PROT_READ | PROT_EXEC);
+    case SYS_openat:
+      return call.thread.searches > 0;
+    default:
+      return false;
   }
 }
 

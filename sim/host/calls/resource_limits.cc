@@ -16,7 +16,7 @@ namespace {
 
 rlimit& LimitOf(Process& process, int resource) {
   ResourceLimits& limits = process.limits;
-  return resource == RLIMIT_NOFILE ? limits.open_files
+  return resource == RLIMIT_NOFILE  ? limits.open_files
          : resource == RLIMIT_NPROC ? limits.processes
                                     : limits.locked_memory;
 }
@@ -53,14 +53,10 @@ constexpr CallRow LimitRow(int nr, const char* name, uint32_t resource) {
 
 absl::Span<const CallRow> ResourceLimitCalls() {
   static constexpr CallRow kRows[] = {
-      LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_MEMLOCK),
-      LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_NOFILE),
-      LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_NPROC),
-      LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_MEMLOCK),
-      LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_NOFILE),
-      LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_NPROC),
-      LimitRow(SYS_setrlimit, "setrlimit", RLIMIT_MEMLOCK),
-      LimitRow(SYS_setrlimit, "setrlimit", RLIMIT_NOFILE),
+      LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_MEMLOCK), LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_NOFILE),
+      LimitRow(SYS_getrlimit, "getrlimit", RLIMIT_NPROC),   LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_MEMLOCK),
+      LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_NOFILE),  LimitRow(SYS_prlimit64, "prlimit64", RLIMIT_NPROC),
+      LimitRow(SYS_setrlimit, "setrlimit", RLIMIT_MEMLOCK), LimitRow(SYS_setrlimit, "setrlimit", RLIMIT_NOFILE),
       LimitRow(SYS_setrlimit, "setrlimit", RLIMIT_NPROC),
   };
   return kRows;

@@ -95,11 +95,11 @@ void InstallBytecodeCounter(Thread& thread) {
     if (jump.empty()) return;
     jumps.insert(jumps.end(), jump.begin(), jump.end());
   }
-  process.bytecodes.is_installed = MapAt(thread, kJumpsAddress, kJumpsBytes, PROT_READ | PROT_EXEC) &&
-                                   MapAt(thread, kCounterAddress, PageSize(), PROT_READ | PROT_WRITE) &&
-                                   WriteCode(process.pid, kJumpsAddress, jumps.data(), jumps.size()) &&
-                                   WriteCode(process.pid, table->address, table->entries.data(),
-                                             kOpcodes * sizeof(uint64_t));
+  process.bytecodes.is_installed =
+      MapAt(thread, kJumpsAddress, kJumpsBytes, PROT_READ | PROT_EXEC) &&
+      MapAt(thread, kCounterAddress, PageSize(), PROT_READ | PROT_WRITE) &&
+      WriteCode(process.pid, kJumpsAddress, jumps.data(), jumps.size()) &&
+      WriteCode(process.pid, table->address, table->entries.data(), kOpcodes * sizeof(uint64_t));
 }
 
 int64_t BytecodesRun(const Process& process) {

@@ -24,8 +24,8 @@ constexpr std::string_view kBuildTools[] = {"bmake\n", "cargo\n", "cmake\n", "gm
 constexpr std::string_view kOutputSuffixes[] = {".a", ".beam", ".class", ".dll", ".jar", ".o", ".so", ".tsbuildinfo"};
 
 FileRole RoleOf(const std::string& path) {
-  const bool is_installed = path.find("/site-packages/") != std::string::npos ||
-                            path.find("/lib/python3.") != std::string::npos;
+  const bool is_installed =
+      path.find("/site-packages/") != std::string::npos || path.find("/lib/python3.") != std::string::npos;
   if (is_installed && path.ends_with(".py")) return FileRole::kInstalledModule;
   const bool is_output =
       std::ranges::any_of(kOutputSuffixes, [&](std::string_view end) { return path.ends_with(end); });

@@ -12,18 +12,18 @@ namespace {
 
 // Offsets in the interpreter's structures on 64-bit Linux, as offsetof gives them with the headers of each version.
 struct PythonLayout {
-  uint64_t version;           // major and minor, as in Py_Version
-  uint64_t interpreters;      // _PyRuntimeState: the first one
-  uint64_t threads;           // PyInterpreterState: the first one
-  uint64_t thread_id;         // PyThreadState: native_thread_id
-  uint64_t frame;             // PyThreadState: current_frame, or cframe,
+  uint64_t version;                   // major and minor, as in Py_Version
+  uint64_t interpreters;              // _PyRuntimeState: the first one
+  uint64_t threads;                   // PyInterpreterState: the first one
+  uint64_t thread_id;                 // PyThreadState: native_thread_id
+  uint64_t frame;                     // PyThreadState: current_frame, or cframe,
   std::optional<uint64_t> in_cframe;  // and current_frame in that
-  uint64_t code;              // _PyInterpreterFrame: its code object,
-  uint64_t caller;            // and previous
-  uint64_t first_line;        // PyCodeObject: co_firstlineno,
-  uint64_t bytecodes;         // and co_code_adaptive
-  uint64_t ascii_text;        // size of PyASCIIObject
-  uint64_t other_text;        // size of PyCompactUnicodeObject
+  uint64_t code;                      // _PyInterpreterFrame: its code object,
+  uint64_t caller;                    // and previous
+  uint64_t first_line;                // PyCodeObject: co_firstlineno,
+  uint64_t bytecodes;                 // and co_code_adaptive
+  uint64_t ascii_text;                // size of PyASCIIObject
+  uint64_t other_text;                // size of PyCompactUnicodeObject
 };
 constexpr PythonLayout kPythonLayouts[] = {
     {0x030b, 40, 16, 160, 56, 8, 32, 48, 72, 184, 48, 72},

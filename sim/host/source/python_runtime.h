@@ -16,8 +16,8 @@ struct PythonRuntime {
   std::vector<Mapping> mappings;  // of the file that holds the interpreter
   uint64_t loop = 0;              // _PyEval_EvalFrameDefault, which runs bytecodes
   uint64_t loop_end = 0;
-  uint64_t state = 0;             // _PyRuntime
-  uint64_t version = 0;           // Py_Version, from 3.11 on
+  uint64_t state = 0;    // _PyRuntime
+  uint64_t version = 0;  // Py_Version, from 3.11 on
 };
 
 // Looks into the mapped files that have "python" in their names.

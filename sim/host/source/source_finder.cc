@@ -15,9 +15,9 @@ namespace {
 
 // Parts of the paths of libraries.
 constexpr std::string_view kLibraryPaths[] = {
-    "/.cargo/",      "/dist-packages/", "/include/c++/", "/lib/gcc/",  "/lib/python3", "/pkg/mod/",
-    "/rust/deps/",   "/rustc",          "/site-packages/", "/sysdeps/", "/usr/bin/",   "/usr/include/",
-    "/usr/lib/",     "/usr/share/",     "/vendor/",      "/bin/pytest",
+    "/.cargo/",    "/dist-packages/", "/include/c++/",   "/lib/gcc/",   "/lib/python3", "/pkg/mod/",
+    "/rust/deps/", "/rustc",          "/site-packages/", "/sysdeps/",   "/usr/bin/",    "/usr/include/",
+    "/usr/lib/",   "/usr/share/",     "/vendor/",        "/bin/pytest",
 };
 // Programs whose debug information stays open; a suite may start thousands.
 constexpr size_t kMaxImages = 16;

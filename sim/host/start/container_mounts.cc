@@ -20,9 +20,7 @@ namespace {
 
 constexpr size_t kMaxPathBytes = 4096;
 
-int OpenBelow(int root, const char* path, uint64_t flags) {
-  return OpenInRoot(root, path, flags | O_PATH | O_CLOEXEC);
-}
+int OpenBelow(int root, const char* path, uint64_t flags) { return OpenInRoot(root, path, flags | O_PATH | O_CLOEXEC); }
 
 // Creates the directory named by the first `length` characters of the path, with its parents, and changes into it.
 void EnterPrefix(int root, const char* path, size_t length) {

@@ -40,7 +40,7 @@ void MountRoot(const StubPlan& plan) {
 }
 
 void MountDevices(const StubPlan& plan, int root) {
-  constexpr const char* kDevices[][2] = {{"/dev/full", "full"},     {"/dev/null", "null"}, {"/dev/random", "random"},
+  constexpr const char* kDevices[][2] = {{"/dev/full", "full"},       {"/dev/null", "null"}, {"/dev/random", "random"},
                                          {"/dev/urandom", "urandom"}, {"/dev/tty", "tty"},   {"/dev/zero", "zero"}};
   constexpr const char* kLinks[][2] = {{"/proc/self/fd", "fd"},
                                        {"/proc/self/fd/0", "stdin"},
@@ -102,8 +102,7 @@ void MountImage(const StubPlan& plan) {
   SendVolume(kImageRoot);
   MountFresh(plan, root);
   ProtectParts(image, root);
-  if (fchdir(root) != 0 || syscall(SYS_pivot_root, ".", ".") != 0 || umount2(".", MNT_DETACH) != 0 ||
-      chdir("/") != 0) {
+  if (fchdir(root) != 0 || syscall(SYS_pivot_root, ".", ".") != 0 || umount2(".", MNT_DETACH) != 0 || chdir("/") != 0) {
     Refuse(SetupStep::kImage);
   }
   close(root);

@@ -56,8 +56,10 @@ class Planner {
 
   ImagePlan::Content OwnContent(const Mount& mount, FileOwner owner) {
     switch (mount.kind) {
-      case Mount::Kind::kFiles: return HostFiles(mount.source, owner, !mount.read_only);
-      case Mount::Kind::kVolume: return {};
+      case Mount::Kind::kFiles:
+        return HostFiles(mount.source, owner, !mount.read_only);
+      case Mount::Kind::kVolume:
+        return {};
       case Mount::Kind::kMemory:
         return {.form = Form::kMemory, .options = MemoryOptions(mount, config_.limits.file_bytes)};
       case Mount::Kind::kText:

@@ -10,23 +10,23 @@ namespace gyre {
 
 // The steps that can fail, as named in a report.
 enum class SetupStep : uint8_t {
-  kUserMap,          // the ids of a new user namespace
-  kPrivateMounts,    // mounts that do not propagate back
-  kReadOnlyTree,     // the whole tree read-only
-  kKeptFiles,        // the files of an earlier incarnation
-  kPrivateFiles,     // the file system for /tmp and similar directories
-  kMountThrough,     // an entry of the plan could not be mounted at all
-  kCopyOnWrite,      // an entry of the plan is mounted, but read-only
-  kImage,            // the root directory of a container
-  kImageMount,       // a mount inside a container
-  kDevice,           // a file of its /dev
-  kIndex,            // one of the indexes: a copy of constant size
-  kProcessors,       // the CPUs that the node sees in /sys
-  kCgroup,           // the files of a container's cgroup
-  kSysctl,           // one of a container's sysctls
-  kProc,             // a /proc of the new pid namespace
-  kLoopback,         // the interface lo
-  kLoopbackTimers,   // disabling the real-time timers of TCP on lo
+  kUserMap,         // the ids of a new user namespace
+  kPrivateMounts,   // mounts that do not propagate back
+  kReadOnlyTree,    // the whole tree read-only
+  kKeptFiles,       // the files of an earlier incarnation
+  kPrivateFiles,    // the file system for /tmp and similar directories
+  kMountThrough,    // an entry of the plan could not be mounted at all
+  kCopyOnWrite,     // an entry of the plan is mounted, but read-only
+  kImage,           // the root directory of a container
+  kImageMount,      // a mount inside a container
+  kDevice,          // a file of its /dev
+  kIndex,           // one of the indexes: a copy of constant size
+  kProcessors,      // the CPUs that the node sees in /sys
+  kCgroup,          // the files of a container's cgroup
+  kSysctl,          // one of a container's sysctls
+  kProc,            // a /proc of the new pid namespace
+  kLoopback,        // the interface lo
+  kLoopbackTimers,  // disabling the real-time timers of TCP on lo
   kHostName,
   kNodeDirectory,
   kFork,

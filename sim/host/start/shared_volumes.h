@@ -24,7 +24,7 @@ struct SharedVolume {
   int mount_count = 0;
   bool is_writable = false;
   bool is_file = false;  // the volume is a directory that holds a copy of `lower`, named kSharedFileName
-  ScopedFd mount;  // invalid until a container has made it
+  ScopedFd mount;        // invalid until a container has made it
 };
 
 // The place from which a mount of a container gets its files.

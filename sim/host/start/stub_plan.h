@@ -31,7 +31,7 @@ struct ImagePlan {
     };
     Form form = Form::kDirectory;
     std::string lower = {};
-    std::string upper = {};    // the overlay's directory for changes
+    std::string upper = {};  // the overlay's directory for changes
     std::string work = {};
     std::string options = {};  // of the overlay or the tmpfs
     std::string text = {};
@@ -49,14 +49,14 @@ struct ImagePlan {
     std::string target;
     bool read_only = false;
     bool is_directory = true;
-    Content content = {};    // unless it is shared
-    int volume = -1;         // the index of its shared volume,
-    std::string path = {};   // and its absolute path in there
-    bool is_fresh = false;   // it is a tmpfs or is inside a tmpfs, so each start mounts it again
-    bool is_bound = false;   // it is stored in the root file system, and still needs a mount
+    Content content = {};   // unless it is shared
+    int volume = -1;        // the index of its shared volume,
+    std::string path = {};  // and its absolute path in there
+    bool is_fresh = false;  // it is a tmpfs or is inside a tmpfs, so each start mounts it again
+    bool is_bound = false;  // it is stored in the root file system, and still needs a mount
   };
-  std::string root;       // the image's files
-  std::string options;    // of the overlay over them
+  std::string root;     // the image's files
+  std::string options;  // of the overlay over them
   std::vector<Volume> volumes;
   std::vector<Part> parts;
   std::string directory;  // where programs start
@@ -83,7 +83,7 @@ struct StubPlan {
   uint64_t memory_bytes = 0;
   ResourceLimits limits;
   rlimit stack = {};
-  bool has_volume = false;  // the node's files already exist
+  bool has_volume = false;        // the node's files already exist
   std::string node_directory;     // the node's own,
   std::string working_directory;  // where the program starts, unless it is a user command
   std::string first_open_port;    // only root may listen below it; empty: no restriction

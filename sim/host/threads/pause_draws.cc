@@ -60,8 +60,8 @@ PauseDraws::PauseDraws(uint64_t seed, uint64_t node_key, bool has_long_pauses) :
 uint64_t PauseDraws::pauses_of_point() const { return style_ == Style::kDense ? kDensePauses : 1; }
 
 bool PauseDraws::IsLate(const PausePoint& point, Draw& draw) const {
-  const bool is_slow = Draw(seed_, "slow", Key("thread").Add(node_key_).Add(point.thread).hash())
-                           .Below(threads_for_slow_) == 0;
+  const bool is_slow =
+      Draw(seed_, "slow", Key("thread").Add(node_key_).Add(point.thread).hash()).Below(threads_for_slow_) == 0;
   return draw.Below(static_cast<uint64_t>(std::sqrt(point.visit)) * visits_for_pause_) == 0 && is_slow;
 }
 

@@ -10,13 +10,13 @@ namespace gyre {
 
 // A point at which a pause is drawn.
 struct PausePoint {
-  uint64_t thread = 0;       // its ordinal
-  uint64_t site = 0;         // the kind of point and its system call
-  uint32_t visit = 0;        // of the thread to that site, from 1
-  bool wakes = false;        // it starts another thread, or may wake one
-  bool may_go_far = false;   // single steps are worth their cost here
+  uint64_t thread = 0;      // its ordinal
+  uint64_t site = 0;        // the kind of point and its system call
+  uint32_t visit = 0;       // of the thread to that site, from 1
+  bool wakes = false;       // it starts another thread, or may wake one
+  bool may_go_far = false;  // single steps are worth their cost here
   bool has_bytecodes = false;
-  int64_t longest = 0;       // ns that the process can afford
+  int64_t longest = 0;  // ns that the process can afford
 };
 
 // Where a pause begins. All 0: at its point.

@@ -38,7 +38,12 @@ void PauseWatch::Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine
   std::string& name = names_[thread.ordinal];
   if (thread.state != ThreadState::kDead) name = StatusField(thread.process->pid, thread.tid, "Name");
   const bool is_before_call = thread.at_call && thread.wait == nullptr && !thread.answer.has_value();
-  last_ = {kind, node_.now(), span, thread.ordinal, name, std::move(line),
+  last_ = {kind,
+           node_.now(),
+           span,
+           thread.ordinal,
+           name,
+           std::move(line),
            is_before_call ? CallName(thread.regs.call()) : ""};
   node_.config->watch(last_);
 }

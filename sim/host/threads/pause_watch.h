@@ -44,14 +44,14 @@ class PauseWatch {
 
   const NodeState& node_;
   SourceFinder finder_;
-  std::map<uint32_t, int> turns_left_;     // by late thread
-  std::map<uint32_t, TimedWait> waits_;    // by thread
-  std::map<uint32_t, std::string> names_;  // by thread, as last read: a dead one has none
-  std::map<uint32_t, SourceLine> planned_; // by thread: where its pause was planned
+  std::map<uint32_t, int> turns_left_;      // by late thread
+  std::map<uint32_t, TimedWait> waits_;     // by thread
+  std::map<uint32_t, std::string> names_;   // by thread, as last read: a dead one has none
+  std::map<uint32_t, SourceLine> planned_;  // by thread: where its pause was planned
   ThreadEvent last_;
-  int64_t looks_left_ = 0;                 // for this pause
+  int64_t looks_left_ = 0;  // for this pause
   int64_t looks_of_turn_ = 0;
-  int64_t steps_left_ = 0;                 // for this pause
+  int64_t steps_left_ = 0;  // for this pause
   int64_t steps_of_turn_ = 0;
 };
 

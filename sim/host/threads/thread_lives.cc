@@ -112,8 +112,8 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->parent_thread = sibling ? parent.parent_thread : thread.ordinal;
     process->exit_signal = sibling ? parent.exit_signal : exit_signal;
     if ((flags & CLONE_VM) != 0 || event == PTRACE_EVENT_VFORK) process->address_space = parent.address_space;
-    process->descriptors = (flags & CLONE_FILES) != 0 ? parent.descriptors
-                                                      : std::make_shared<DescriptorTable>(*parent.descriptors);
+    process->descriptors =
+        (flags & CLONE_FILES) != 0 ? parent.descriptors : std::make_shared<DescriptorTable>(*parent.descriptors);
     process->watched_writes = parent.watched_writes;
     process->polled_stdin = parent.polled_stdin;
     process->shares_memory = parent.shares_memory;

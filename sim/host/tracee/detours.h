@@ -16,7 +16,7 @@ struct Detours {
   };
 
   bool has_handler = false;
-  uint32_t stops = 0;                               // that the fast path might have avoided
+  uint32_t stops = 0;                                // that the fast path might have avoided
   absl::flat_hash_map<uint64_t, uint32_t> stops_at;  // the same, by call address; looked up only
   std::vector<Island> islands;
 };

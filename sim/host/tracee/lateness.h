@@ -20,7 +20,7 @@ struct PlannedPause {
 
 // A paused thread is runnable, but is in no queue until its pause ends.
 struct ThreadLateness {
-  int64_t until = kNever;             // the end of the pause that it is in
+  int64_t until = kNever;  // the end of the pause that it is in
   Arming armed;
   std::vector<PlannedPause> planned;  // for its last pause point, in reverse order
   int64_t steps_made = 0;             // since that point
@@ -42,13 +42,13 @@ struct ProcessLateness {
 
 // All counts are of bytecodes since the counter was installed.
 struct BytecodeCounter {
-  bool is_sought = false;   // its program has been searched for an interpreter
+  bool is_sought = false;  // its program has been searched for an interpreter
   bool is_installed = false;
-  int64_t next_stop = 0;    // the count in the process's memory runs down to this
-  int64_t last_point = 0;   // when it last passed a pause point
-  int64_t next_tick = 0;    // the count at which L next advances
+  int64_t next_stop = 0;   // the count in the process's memory runs down to this
+  int64_t last_point = 0;  // when it last passed a pause point
+  int64_t next_tick = 0;   // the count at which L next advances
   int64_t next_pause = kNever;
-  int64_t pause = 0;        // the length of the next pause
+  int64_t pause = 0;  // the length of the next pause
 };
 
 }  // namespace gyre

@@ -16,19 +16,19 @@ struct SourceLine {
 
 struct ThreadEvent {
   enum class Kind : uint8_t {
-    kLate,        // the thread is paused for `span`
-    kStalls,      // its whole process is paused for `span`
+    kLate,    // the thread is paused for `span`
+    kStalls,  // its whole process is paused for `span`
     kRuns,
-    kWakes,       // from a sleep of `span`
-    kTimesOut,    // in a wait of `span`
-    kWantsLock,   // has waited long enough for Python's GIL to request it
-    kEnds,        // the last thread of its process exits
+    kWakes,      // from a sleep of `span`
+    kTimesOut,   // in a wait of `span`
+    kWantsLock,  // has waited long enough for Python's GIL to request it
+    kEnds,       // the last thread of its process exits
   };
   bool is_pause() const { return kind == Kind::kLate || kind == Kind::kStalls; }
 
   Kind kind = Kind::kRuns;
-  int64_t time = 0;  // ns of its node's time
-  int64_t span = 0;  // ns
+  int64_t time = 0;     // ns of its node's time
+  int64_t span = 0;     // ns
   uint32_t thread = 0;  // counted from 0, in creation order within its node
   std::string name;     // the thread's name; by default its program's
   SourceLine line;      // the innermost line of the program's own code, if any

@@ -34,8 +34,8 @@ TEST_CASE("a jump to the island replaces the instruction that sets the call's nu
 }
 
 TEST_CASE("the end of a longer instruction is left alone") {
-  CHECK(DetourAround("\x41\xb8\x03\x00\x00\x00"sv, SYS_close).empty());                // mov $3, %r8d
-  CHECK(DetourAround("\xc7\x44\x24\xb8\x03\x00\x00\x00"sv, SYS_close).empty());        // movl $3, -0x48(%rsp)
+  CHECK(DetourAround("\x41\xb8\x03\x00\x00\x00"sv, SYS_close).empty());                   // mov $3, %r8d
+  CHECK(DetourAround("\xc7\x44\x24\xb8\x03\x00\x00\x00"sv, SYS_close).empty());           // movl $3, -0x48(%rsp)
   CHECK(DetourAround("\x45\x31\xc0"sv, SYS_read, "\xc3\x0f\x1f\x44\x00\x00"sv).empty());  // xor %r8d, %r8d
 }
 

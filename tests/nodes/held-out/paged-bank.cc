@@ -176,9 +176,8 @@ class Engine {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(
-      argc, argv,
-      {"cleans-changed-page", "evicts-ahead-of-log", "leaves-payer-unpinned", "stamps-payer-only",
-       "truncates-unsynced"});
+  const std::string bug = ChosenBug(argc, argv,
+                                    {"cleans-changed-page", "evicts-ahead-of-log", "leaves-payer-unpinned",
+                                     "stamps-payer-only", "truncates-unsynced"});
   Engine(bug).Run();
 }

@@ -161,8 +161,8 @@ class Log {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(
-      argc, argv,
-      {"assumes-filled", "caches-before-claim", "fills-by-write", "moves-on-silence", "stops-at-junk-page"});
+  const std::string bug =
+      ChosenBug(argc, argv,
+                {"assumes-filled", "caches-before-claim", "fills-by-write", "moves-on-silence", "stops-at-junk-page"});
   Log(bug).Run();
 }

@@ -136,8 +136,8 @@ class Generator {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string bug = ChosenBug(
-      argc, argv,
-      {"claims-by-write", "follows-clock-back", "overflows-sequence", "resumes-own-lease", "trusts-renewer"});
+  const std::string bug =
+      ChosenBug(argc, argv,
+                {"claims-by-write", "follows-clock-back", "overflows-sequence", "resumes-own-lease", "trusts-renewer"});
   Generator(bug).Run();
 }

@@ -33,8 +33,8 @@ CommandWords SplitCommand(std::string_view text) {
       in_word = false;
     } else if (quote == 0 && kOperators.find(c) != std::string_view::npos) {
       // In 2>&1 the number belongs to the operator.
-      const bool has_number = c == '>' && in_word && !word().empty() &&
-                              word().find_first_not_of("0123456789") == std::string::npos;
+      const bool has_number =
+          c == '>' && in_word && !word().empty() && word().find_first_not_of("0123456789") == std::string::npos;
       command.rest = (has_number ? word() : "") + std::string(text.substr(i));
       if (has_number) command.words.pop_back();
       break;

@@ -10,9 +10,7 @@ namespace {
 
 constexpr std::string_view kSpace = " \t\v\f";
 
-absl::Status Wrong(int line, std::string_view what) {
-  return absl::InvalidArgumentError(Concat(line, ": ", what));
-}
+absl::Status Wrong(int line, std::string_view what) { return absl::InvalidArgumentError(Concat(line, ": ", what)); }
 
 char Unescaped(char letter) {
   constexpr std::string_view kLetters = "abfnrtv";

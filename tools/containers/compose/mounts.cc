@@ -42,8 +42,12 @@ std::optional<Mount> FileMount(const ServiceFile& wanted, const ComposeFile& fil
   }
   const auto& [path, written, variable] = found->second;
   if (const std::optional<std::string> content = variable.empty() ? written : variables.Find(variable)) {
-    return Mount{.kind = Mount::Kind::kText, .target = wanted.target, .content = *content, .mode = wanted.mode,
-                 .user = wanted.user, .group = wanted.group};
+    return Mount{.kind = Mount::Kind::kText,
+                 .target = wanted.target,
+                 .content = *content,
+                 .mode = wanted.mode,
+                 .user = wanted.user,
+                 .group = wanted.group};
   }
   if (!variable.empty()) {
     remarks->Refuse(wanted.place, Concat("the ", kind, " \"", shown, "\" needs the environment variable ",

@@ -155,8 +155,8 @@ void HostPorts::ReportConflict(const PortRequest& request, const std::string& no
                                const Owner& owner) {
   constexpr PortRequest::Family kBoth = PortRequest::Family::kBoth;
   if (owner.family != kBoth && request.family != kBoth && owner.family != request.family) {
-    remarks_->Note(request.place, Concat("a localhost port maps to the same container for IPv4 and IPv6, so ",
-                                         node, " does not get the ports that ", owner.node, " has."));
+    remarks_->Note(request.place, Concat("a localhost port maps to the same container for IPv4 and IPv6, so ", node,
+                                         " does not get the ports that ", owner.node, " has."));
     return;
   }
   remarks_->Refuse(request.place,

@@ -70,9 +70,9 @@ class Addresses {
       const std::vector<Subnet>& subnets = file_.networks.at(network.name).subnets;
       const auto has_address = [&](const Subnet& subnet) { return network.address - subnet.first < subnet.size; };
       if (!subnets.empty() && std::none_of(subnets.begin(), subnets.end(), has_address)) {
-        remarks_->Refuse(network.place, Concat(ShowAddress(network.address),
-                                               " is not in the subnet of its network, which starts at ",
-                                               ShowAddress(subnets[0].first), "."));
+        remarks_->Refuse(network.place,
+                         Concat(ShowAddress(network.address), " is not in the subnet of its network, which starts at ",
+                                ShowAddress(subnets[0].first), "."));
       }
       const auto [taken, is_free] = owners_.emplace(network.address, node);
       if (!is_free) {

@@ -64,8 +64,8 @@ void ReadLabels(const ServicePart& part) {
       if (std::find(kKinds.begin(), kKinds.end(), kind) != kKinds.end()) {
         part.service->spared_from.push_back(kind);
       } else {
-        part.Refuse(Concat(kSpared, " takes ", absl::StrJoin(kKinds, ", "), ", not \"", EscapeForTerminal(kind),
-                           "\"."));
+        part.Refuse(
+            Concat(kSpared, " takes ", absl::StrJoin(kKinds, ", "), ", not \"", EscapeForTerminal(kind), "\"."));
       }
     }
   }
@@ -142,11 +142,35 @@ constexpr Key kKeys[] = {
 
 // Keys that change nothing in a run, and keys that were handled earlier (extends, profiles). Computing takes no virtual
 // time, and gyre never stops a container gracefully.
-constexpr std::string_view kIgnored[] = {
-    "annotations", "attach", "cgroup_parent", "cpu_count", "cpu_percent", "cpu_period", "cpu_rt_period",
-    "cpu_rt_runtime", "cpu_shares", "credential_spec", "develop", "device_cgroup_rules", "expose", "extends", "init",
-    "isolation", "label_file", "logging", "mem_reservation", "mem_swappiness", "memswap_limit", "oom_kill_disable",
-    "oom_score_adj", "pre_stop", "profiles", "pull_policy", "pull_refresh_after", "stop_grace_period", "stop_signal"};
+constexpr std::string_view kIgnored[] = {"annotations",
+                                         "attach",
+                                         "cgroup_parent",
+                                         "cpu_count",
+                                         "cpu_percent",
+                                         "cpu_period",
+                                         "cpu_rt_period",
+                                         "cpu_rt_runtime",
+                                         "cpu_shares",
+                                         "credential_spec",
+                                         "develop",
+                                         "device_cgroup_rules",
+                                         "expose",
+                                         "extends",
+                                         "init",
+                                         "isolation",
+                                         "label_file",
+                                         "logging",
+                                         "mem_reservation",
+                                         "mem_swappiness",
+                                         "memswap_limit",
+                                         "oom_kill_disable",
+                                         "oom_score_adj",
+                                         "pre_stop",
+                                         "profiles",
+                                         "pull_policy",
+                                         "pull_refresh_after",
+                                         "stop_grace_period",
+                                         "stop_signal"};
 
 // Keys that change what a program can do under Docker, and not in a run.
 struct Unapplied {

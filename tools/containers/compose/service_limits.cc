@@ -67,8 +67,9 @@ void ReadMemoryLimit(const ServicePart& part) {
   const uint64_t bytes = part.value.text == "-1" ? 0 : ReadBytes(part.key, part.value, part.remarks);
   part.service->limits.memory_bytes = bytes;
   if (bytes == 0) return;
-  part.remarks->Note(part.value.place, "programs can read the memory limit from their cgroup, but gyre does not kill a "
-                                       "container that exceeds it.");
+  part.remarks->Note(part.value.place,
+                     "programs can read the memory limit from their cgroup, but gyre does not kill a "
+                     "container that exceeds it.");
 }
 
 void ReadPidsLimit(const ServicePart& part) {

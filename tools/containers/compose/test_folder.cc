@@ -59,10 +59,9 @@ std::vector<std::string> FindTestCommands(const ContainerFiles& files, const std
       } else if (S_ISDIR(status.st_mode)) {
         continue;
       } else if (!IsCommandName(command)) {
-        refuse(
-            path,
-            "is not a test command: the name must start with first_, parallel_driver_, serial_driver_, "
-            "singleton_driver_, anytime_, eventually_ or finally_. Start the names of helper files with helper_.");
+        refuse(path,
+               "is not a test command: the name must start with first_, parallel_driver_, serial_driver_, "
+               "singleton_driver_, anytime_, eventually_ or finally_. Start the names of helper files with helper_.");
       } else {
         ((status.st_mode & 0111) == 0 ? not_executable : commands).push_back(path);
       }

@@ -95,8 +95,8 @@ class TreeBuilder : public YAML::EventHandler {
     Yaml value;
     YAML::Mark mark;
     YAML::anchor_t anchor;
-    bool has_name = false;          // of a map: the next value belongs to the last member
-    std::vector<Yaml> merged = {};  // the maps after <<
+    bool has_name = false;                        // of a map: the next value belongs to the last member
+    std::vector<Yaml> merged = {};                // the maps after <<
     absl::flat_hash_set<std::string> names = {};  // of its members
   };
 

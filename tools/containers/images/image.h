@@ -13,10 +13,10 @@ namespace gyre {
 // Defaults that an image has for the containers that are made from it.
 struct ImageConfig {
   std::vector<std::string> entrypoint = {};
-  std::vector<std::string> command = {};  // arguments of the entrypoint or, without one, the program
+  std::vector<std::string> command = {};               // arguments of the entrypoint or, without one, the program
   std::vector<std::string> shell = {"/bin/sh", "-c"};  // runs commands in shell form
-  Environment env = {};                   // in the image's order
-  std::string user = {};                  // as the image has it: "postgres", "999:999"; empty: root
+  Environment env = {};                                // in the image's order
+  std::string user = {};                               // as the image has it: "postgres", "999:999"; empty: root
   std::string directory = "/";
   std::vector<std::string> volumes = {};  // absolute paths, sorted
   HealthCheck health = {};

@@ -82,8 +82,9 @@ constexpr CauseSentence kCauseSentences[] = {
      "{e.node} answered {b.what} from {b.node} with {e.what} at {e.time}, which means that the request had no effect. "
      "But it did take effect<: {c} at {c.time} and did not wait for the outcome>."},
     {"replaced", "{e} at {e.time}, although {b.node} had taken over at {b.time} while a partition isolated {e.node}."},
-    {"restarted", "{e} at {e.time}< along with {nodes}><, {b.gap} after its start,> and restarted {c.gap} "
-                  "later.< It {c.did}.>"},
+    {"restarted",
+     "{e} at {e.time}< along with {nodes}><, {b.gap} after its start,> and restarted {c.gap} "
+     "later.< It {c.did}.>"},
     {"skipped",
      "{e.node} received {b.what} from {b.peer} at {b.time}, ahead of the earlier {e.what}. The earlier message "
      "{c.fate} at {c.time}, and was resent and arrived at {e.time}."},
@@ -281,8 +282,8 @@ std::string CutShort(const Cause& cause) { return Concat("stopped at ", SecondsO
 
 std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
   const Blame& blame = *cause.blame;
-  std::string text = Concat(remedy, blame.others_remain ? ", this failure disappears, but others remain"
-                                                        : ", this run passes");
+  std::string text =
+      Concat(remedy, blame.others_remain ? ", this failure disappears, but others remain" : ", this run passes");
   if (cause.cut_short.has_value() && !blame.others_remain) text += Concat(" (", CutShort(cause), ")");
   if (blame.control.of > 0) {
     text += Concat(". As a control, ", ShareInWords(blame.control), " changes to other messages had the same effect");
@@ -290,8 +291,8 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
   text += ".";
   // Omit the counts unless the pattern is clearly more common in failing runs.
   if (blame.failing.of > 1 && 3 * blame.passing.count * blame.failing.of < 2 * blame.failing.count * blame.passing.of) {
-    return Concat("This happens in ", ShareInWords(blame.failing), " failing runs and in ",
-                  ShareInWords(blame.passing), " passing runs. ", text);
+    return Concat("This happens in ", ShareInWords(blame.failing), " failing runs and in ", ShareInWords(blame.passing),
+                  " passing runs. ", text);
   }
   return text;
 }

@@ -52,8 +52,8 @@ std::string NewsInWords(const Evidence& evidence, const CommandRequest& first, c
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
   const char* const what = news.arrived ? "Some updates" : "The updates";
   if (is_lost && trace.reasons[m.lost].starts_with("partition")) {
-    return Concat(" A partition kept ", news.arrived ? "some" : "the",
-                  " updates from the first request from reaching ", node, ".");
+    return Concat(" A partition kept ", news.arrived ? "some" : "the", " updates from the first request from reaching ",
+                  node, ".");
   }
   if (m.fate != Fate::kTaken) return Concat(" ", what, " from the first request never reached ", node, ".");
   const std::string later = LengthInWords(Duration(m.ended - answered));
@@ -79,9 +79,8 @@ void TellRequests(const std::vector<CommandRequest>& requests, const Evidence& e
   const auto is_answered = [](const CommandRequest& each) { return each.end == End::kAnswered; };
   const auto last = std::find_if(requests.rbegin(), requests.rend(), is_answered);
   if (last == requests.rend()) return;
-  const auto first = std::find_if(std::next(last), requests.rend(), [&](const CommandRequest& each) {
-    return is_answered(each) && each.to != last->to;
-  });
+  const auto first = std::find_if(std::next(last), requests.rend(),
+                                  [&](const CommandRequest& each) { return is_answered(each) && each.to != last->to; });
   if (first == requests.rend()) return;
   story->moments.push_back(AnswerOf(evidence, *first));
   story->moments.push_back(AnswerOf(evidence, *last));

@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kExcerptMessages = 140;
 constexpr size_t kExcerptEvents = 60;
 constexpr size_t kExcerptLines = 50;
-constexpr size_t kMaxBodies = 4000;  // read per story
+constexpr size_t kMaxBodies = 4000;            // read per story
 constexpr Duration kExcerptLead = Seconds(3);  // before the first moment
 
 constexpr double kScoreForNaming = 40;
@@ -67,7 +67,7 @@ class Excerpter {
 
   struct Candidate {
     uint32_t number = 0;
-    size_t distance = 0;  // in messages, from the nearest moment
+    size_t distance = 0;       // in messages, from the nearest moment
     std::string content = {};  // the body without its ids
     bool names_object = false;
     double score = 0;
@@ -230,8 +230,8 @@ class Excerpter {
     const std::vector<TraceEvent>& events = trace_.events;
     return Nearest(events.size(), kExcerptEvents, [&](uint32_t i) {
       const TraceEvent::Kind kind = events[i].kind;
-      const bool is_of_node = kind == TraceEvent::Kind::kStart || kind == TraceEvent::Kind::kDeath ||
-                              kind == TraceEvent::Kind::kFinding;
+      const bool is_of_node =
+          kind == TraceEvent::Kind::kStart || kind == TraceEvent::Kind::kDeath || kind == TraceEvent::Kind::kFinding;
       return is_of_node && events[i].time.ns() > 0 ? events[i].time.ns() : -1;
     });
   }

@@ -82,10 +82,10 @@ std::string InWords(const Flip& flip) {
 
 std::string_view InWords(NoFlip reason) {
   // In the order of NoFlip.
-  constexpr std::string_view kReasons[] = {
-      "the time budget ran out", "a run in the search produced no result",
-      "it fails before the first operation or fault", "it fails even without operations and faults",
-      "the runs closest to a passing run fail differently"};
+  constexpr std::string_view kReasons[] = {"the time budget ran out", "a run in the search produced no result",
+                                           "it fails before the first operation or fault",
+                                           "it fails even without operations and faults",
+                                           "the runs closest to a passing run fail differently"};
   return kReasons[static_cast<size_t>(reason)];
 }
 

@@ -145,10 +145,10 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
   const bool is_one = pauses.size() + others == 1;
   const char* const otherwise = is_one ? " Without that pause, it passes." : " Without those pauses, it passes.";
-  return Concat("The test fails when ", absl::StrJoin(clauses, ", and "),
-                sum < kBriefPause && !pauses.empty() ? ", just long enough for other threads to run first." : ".",
-                cause.is_smallest ? otherwise
-                                  : " The search did not finish, so fewer or shorter pauses may be enough.");
+  return Concat(
+      "The test fails when ", absl::StrJoin(clauses, ", and "),
+      sum < kBriefPause && !pauses.empty() ? ", just long enough for other threads to run first." : ".",
+      cause.is_smallest ? otherwise : " The search did not finish, so fewer or shorter pauses may be enough.");
 }
 
 }  // namespace
@@ -176,8 +176,8 @@ std::string PauseTable(const PauseCause& cause) {
   std::vector<std::array<std::string, 4>> cells;
   std::array<size_t, 3> widths{};
   for (const PauseRow& row : RowsOf(cause)) {
-    cells.push_back({ThreadInWords(row.event), PlaceInWords(row, directory),
-                     EscapeForTerminal(row.event.line.function), ActionInWords(row.event)});
+    cells.push_back({ThreadInWords(row.event), PlaceInWords(row, directory), EscapeForTerminal(row.event.line.function),
+                     ActionInWords(row.event)});
     for (size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], cells.back()[i].size());
   }
   const auto padded = [&](const std::array<std::string, 4>& row, size_t i) {
@@ -204,11 +204,10 @@ void AddPauses(const PauseCause& cause, Story* story) {
   for (const PauseRow& row : RowsOf(cause)) {
     const std::string place = PlaceInWords(row, directory);
     const std::string& function = row.event.line.function;
-    moments.push_back({Instant(row.event.time),
-                       row.event.is_pause() ? Moment::Kind::kCause : Moment::Kind::kLog,
-                       Concat("T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event),
-                              place.empty() ? "" : ": ", place, function.empty() ? "" : ", in ",
-                              EscapeForTerminal(function), ".")});
+    moments.push_back(
+        {Instant(row.event.time), row.event.is_pause() ? Moment::Kind::kCause : Moment::Kind::kLog,
+         Concat("T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event), place.empty() ? "" : ": ",
+                place, function.empty() ? "" : ", in ", EscapeForTerminal(function), ".")});
   }
   if (moments.empty()) return;
   // The command's exit has the start time of its last step, which may be earlier than these events.

@@ -104,10 +104,11 @@ std::string_view LanguageOf(const Program& program) {
     if (IsCalled(started, row.interpreter) || program.bin.ends_with(row.ending)) return row.language;
   }
   const absl::StatusOr<std::string> bytes = ReadFile(program.bin);
-  if (!bytes.ok() || !bytes->starts_with("\x7f""ELF")) return "";
-  const auto found = std::find_if(std::begin(kCompiled), std::end(kCompiled), [&](const Compiled& row) {
-    return bytes->find(row.mark) != std::string::npos;
-  });
+  if (!bytes.ok() || !bytes->starts_with("\x7f"
+                                         "ELF"))
+    return "";
+  const auto found = std::find_if(std::begin(kCompiled), std::end(kCompiled),
+                                  [&](const Compiled& row) { return bytes->find(row.mark) != std::string::npos; });
   return found == std::end(kCompiled) ? "" : found->language;
 }
 

@@ -16,8 +16,9 @@ void AddHolders(Facts& facts, AnomalyWords* words) {
   constexpr double kExact = 9007199254740992.0;  // 2^53
   const Json& id = facts.Get("id");
   if (id.kind() == Json::Kind::kDouble && std::fabs(id.AsDouble()) >= kExact) {
-    words->how = ". The id is a floating-point number beyond 2^53, where adjacent integers round to the same value. "
-                 "Use a string or a smaller integer";
+    words->how =
+        ". The id is a floating-point number beyond 2^53, where adjacent integers round to the same value. "
+        "Use a string or a smaller integer";
   }
 }
 

@@ -23,15 +23,15 @@ void AddGuess(Facts& facts, AnomalyWords* words) {
   if (side == Json("below")) {
     words->how = subtracts ? " An addition was lost, or a subtraction counted twice." : " An addition was lost.";
   } else if (side == Json("above")) {
-    words->how = subtracts ? " An addition was counted twice, or a subtraction lost." : " An addition was counted "
-           "twice.";
+    words->how = subtracts ? " An addition was counted twice, or a subtraction lost."
+                           : " An addition was counted "
+                             "twice.";
   }
 }
 
 constexpr AnomalyRow kCounterAnomalies[] = {
     {"wrong-final-read",
-     "{who read} read [{value}] at the end{when read}, but the acknowledged additions sum to [={sum}].", "",
-     AddGuess},
+     "{who read} read [{value}] at the end{when read}, but the acknowledged additions sum to [={sum}].", "", AddGuess},
     {"wrong-final-read",
      "{who read} read [{value}] at the end{when read}, but the acknowledged additions sum to {acknowledged}. "
      "Including additions with an unknown outcome, the counter could be ",

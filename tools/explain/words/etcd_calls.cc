@@ -72,8 +72,8 @@ std::string Response(const Json& request, const Json& response) {
     }
   }
   if (read.empty() && At(request, {"Type"}) == Json("range")) read = "nothing";
-  return Concat(At(response, {"Txn", "Failure"}).is_null() ? "" : "condition failed, ", read,
-                read.empty() ? "" : ", ", "revision ", At(response, {"Revision"}).Dump());
+  return Concat(At(response, {"Txn", "Failure"}).is_null() ? "" : "condition failed, ", read, read.empty() ? "" : ", ",
+                "revision ", At(response, {"Revision"}).Dump());
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace {
 #define SOURCE_LINE "< at {file}:{number}><, in {function}>"
 #define LAST_LINES "<\nlast lines on stdout:{stdout}><\nlast lines on stderr:\n{stderr}>"
 
-#define FLOAT64 \
+#define FLOAT64                                                                                                     \
   "a JSON library that stores integers as float64 rounds large ones. Configure it to keep 64-bit integers, or use " \
   "strings.\n  received: {received}"
 #define LOST_FROM \

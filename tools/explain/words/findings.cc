@@ -170,7 +170,8 @@ MarkedText SetupInWords(const Json& facts, const Wording& wording) {
     const std::string_view text = sentence == nullptr ? "" : sentence->text;
     const size_t end = std::min(text.find(kAlike), text.size());
     Failure failure{Filled(text.substr(0, end), each, scene).value_or(MarkedText()),
-                    Filled(text.substr(std::min(end + 1, text.size())), each, scene).value_or(MarkedText()), {}};
+                    Filled(text.substr(std::min(end + 1, text.size())), each, scene).value_or(MarkedText()),
+                    {}};
     auto same = std::find_if(failures.begin(), failures.end(),
                              [&](const Failure& other) { return other.alike.text == failure.alike.text; });
     if (same == failures.end()) same = failures.insert(same, std::move(failure));

@@ -91,8 +91,7 @@ constexpr struct {
      ". If that write timed out, record it as info, not fail"},
     {"failed-writes", " {seen} was written only by operations that failed, last by {by writer}",
      ". If one of them timed out, record it as info, not fail"},
-    {"never-invoked", " {seen} was written by {by writer}, but that completion has no invocation and is ignored",
-     ""},
+    {"never-invoked", " {seen} was written by {by writer}, but that completion has no invocation and is ignored", ""},
     {"not-initial", " No operation had written {seen}", ". If that is the initial value, pass it with --initial"},
     {"overwritten",
      " Before this operation began, {by writer} had written a different value, and no operation can have written "
@@ -114,8 +113,8 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   std::string states;
   for (const Json& state : facts.List("states")) states += Concat(states.empty() ? "" : " or ", facts.InWords(state));
   const std::string key = facts.Has("key") ? Filled("key {key}: ", facts).text : "";
-  const MarkedText what = Marked("no order of the operations explains ", MarkWrong(object.Did(wrong)), " by ",
-                                 facts.By(wrong), ".");
+  const MarkedText what =
+      Marked("no order of the operations explains ", MarkWrong(object.Did(wrong)), " by ", facts.By(wrong), ".");
   words->what = Marked(key, what);
   if (facts.Has("sent")) {
     // The root cause is that the node altered the value, so report that first.
@@ -125,11 +124,10 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   words->drawing = object.Draw(facts.Operations("operations"), wrong);
   if (facts.Has("cause") && !facts.Has("sent")) words->how = ValueCause(facts);
   if (states.empty()) return;
-  words->how += Concat(" After the operations that completed earlier, the state must be ", states,
-                      facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size())
-                          ? " (or similar)"
-                          : "",
-                      ". No order of the concurrent operations leads from there to this result.");
+  words->how +=
+      Concat(" After the operations that completed earlier, the state must be ", states,
+             facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size()) ? " (or similar)" : "",
+             ". No order of the concurrent operations leads from there to this result.");
 }
 
 constexpr AnomalyRow kLinearizableAnomalies[] = {

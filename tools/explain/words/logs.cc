@@ -109,10 +109,8 @@ constexpr AnomalyRow kLogAnomalies[] = {
     {"unseen",
      "{if polled}{by ops.0} polled message {value} of key {key}. This poll was the last operation to complete and the "
      "first to use the key, so the reference implementation counts its messages as unseen."},
-    {"unseen", "{count} messages of key {key} were acknowledged, but [no poll] ever returned them: ", "",
-     AddUnseen},
-    {"unseen",
-     "message {value} of key {key} was acknowledged, but [no poll] ever returned it: {sent sender}."},
+    {"unseen", "{count} messages of key {key} were acknowledged, but [no poll] ever returned them: ", "", AddUnseen},
+    {"unseen", "message {value} of key {key} was acknowledged, but [no poll] ever returned it: {sent sender}."},
 };
 
 }  // namespace

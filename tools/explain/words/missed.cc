@@ -119,9 +119,10 @@ std::string WhatAdapterAwaits(std::string_view refusal, std::string_view log) {
   const size_t line = log.rfind("Waiting for ");
   if (!refusal.ends_with(" is not up yet") || line == std::string_view::npos) return "";
   log.remove_prefix(line);
-  return Concat("the adapter's prepare() never succeeded. Check that its port and request match the server. It "
-                "logged: ",
-                Shortened(log.substr(0, log.find('\n')), 160));
+  return Concat(
+      "the adapter's prepare() never succeeded. Check that its port and request match the server. It "
+      "logged: ",
+      Shortened(log.substr(0, log.find('\n')), 160));
 }
 
 bool MentionsExpiredCertificate(std::string_view log) {

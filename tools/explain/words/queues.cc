@@ -12,10 +12,10 @@ void AddLost(Facts& facts, AnomalyWords* words) {
   std::string names;
   for (const Json& element : elements) names += Concat(names.empty() ? "" : ", ", facts.InWords(element));
   if (missing > static_cast<int64_t>(elements.size())) names += ", ...";
-  words->what = missing == 1 ? Marked(names, " is ", MarkWrong("lost"), ": it")
-                             : Marked(facts.Number("lost-count"), " of ", missing,
-                                      " elements that were never dequeued (",
-                                      names, ") are ", MarkWrong("lost"), ": ", Filled("{elements.0}", facts));
+  words->what = missing == 1
+                    ? Marked(names, " is ", MarkWrong("lost"), ": it")
+                    : Marked(facts.Number("lost-count"), " of ", missing, " elements that were never dequeued (", names,
+                             ") are ", MarkWrong("lost"), ": ", Filled("{elements.0}", facts));
   // The proof of the loss: a later element was dequeued, or the queue was found empty.
   words->what += Filled(" was enqueued by {by add} and never dequeued, but ", facts);
   words->what += Filled(facts.Has("overtaker")
@@ -42,8 +42,7 @@ constexpr AnomalyRow kQueueAnomalies[] = {
     {"lost", "{element} was successfully enqueued by {by op}, but was [dequeued {dequeues} times]"},
     {"lost", "", "", AddLost},
     {"not-empty", "{by ops.0} [found the queue empty], but ", "", AddElementsInside},
-    {"reordered",
-     "{elements.0} was enqueued before {elements.1}, but {elements.1} [was dequeued first]",
+    {"reordered", "{elements.0} was enqueued before {elements.1}, but {elements.1} [was dequeued first]",
      ". {by ops.0} enqueued {elements.0}, then {by ops.1} enqueued {elements.1}. {by ops.2} dequeued {elements.1}, "
      "then {by ops.3} dequeued {elements.0}. If the queue does not guarantee order, use --queue-order any"},
     {"silent-drain", "the drain by {by op} did not report which elements it removed"},

@@ -69,10 +69,8 @@ constexpr Blank kBlanks[] = {
     {"at", OffsetOf},
     {"by", [](Facts& facts, std::string_view path) { return facts.By(facts.Operation(path)); }},
     {"change", Change},
-    {"client",
-     [](Facts& facts, std::string_view path) {
-       return facts.Client(ProcessId(static_cast<int32_t>(facts.Number(path))));
-     }},
+    {"client", [](Facts& facts,
+                  std::string_view path) { return facts.Client(ProcessId(static_cast<int32_t>(facts.Number(path)))); }},
     {"gap", Gap},
     {"if", [](Facts& facts, std::string_view path) { return facts.Get(path), std::string(); }},
     {"sent", Sent},

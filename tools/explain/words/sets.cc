@@ -28,8 +28,7 @@ constexpr AnomalyRow kSetAnomalies[] = {
      " A set must contain each element only once."},
     {"lost", "the last read, by {by read}, [is missing acknowledged elements]: {set elements}"},
     {"lost", "element {element} is [lost]: {who add} added it{when add}",
-     " A later read by {by missed-by} did not return it. ",
-     AddLastRead},
+     " A later read by {by missed-by} did not return it. ", AddLastRead},
     {"stale", "element {element} [appeared late]: {who add} added it{when add}",
      " A read by {by missed-by} began {late-ms} ms after the element was known to be in the set, but did not return "
      "it.",

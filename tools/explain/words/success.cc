@@ -9,8 +9,7 @@ constexpr AnomalyRow kSuccessAnomalies[] = {
      "[only {ok-count} of {invoke-count}] operations succeeded ({fraction}), but --availability requires at least "
      "{at-least}"},
     {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} failed: {text failed}"},
-    {"hardly-any-success",
-     "Almost no operations succeeded: {alike} of {count} had an unknown outcome: {text open}"},
+    {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} had an unknown outcome: {text open}"},
     {"no-success",
      "[no {text f} operation succeeded] out of {count}, which is too few to tell why. Run more operations "
      "(--time-limit, --rate).",

@@ -85,8 +85,7 @@ constexpr AnomalyRow kTransactionAnomalies[] = {
     {"incompatible-order",
      "key {key} was read as {values.0} by {by ops.0}, and as {values.1} by {by ops.1}: [no order] of appends produces "
      "both"},
-    {"internal",
-     "{by op} read {mop}, but after its own earlier operations it [should have read] {expected}"},
+    {"internal", "{by op} read {mop}, but after its own earlier operations it [should have read] {expected}"},
     {"lost-update",
      "key {key}: {all ops} all read {mop} and then wrote the key, so [all but one of these updates were lost]"},
     {"read-atomic-cycle", kNoCommits, "", AddProof},

@@ -30,9 +30,9 @@ constexpr char kPath[] = "PATH";
 
 // False for a directory near the root, which does not belong to one project or user.
 bool IsWithin(const std::string& path, const std::string& directory) {
-  const bool is_private = std::count(directory.begin(), directory.end(), '/') > 1 ||
-                          (directory.size() > 1 && std::find(std::begin(kSystem), std::end(kSystem), directory + "/") ==
-                                                       std::end(kSystem));
+  const bool is_private =
+      std::count(directory.begin(), directory.end(), '/') > 1 ||
+      (directory.size() > 1 && std::find(std::begin(kSystem), std::end(kSystem), directory + "/") == std::end(kSystem));
   return is_private && (path == directory || path.starts_with(directory + "/"));
 }
 

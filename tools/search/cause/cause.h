@@ -66,10 +66,10 @@ struct Blame {
   Share passing;  // runs with the fact's trait
   Share failing;
   std::string remedy;
-  EventSummary changed;    // by the remedy
-  std::string spared;  // the node that the remedy excludes from a fault, if any
+  EventSummary changed;        // by the remedy
+  std::string spared;          // the node that the remedy excludes from a fault, if any
   bool others_remain = false;  // the remedy removes this failure, but the run has others
-  Share control;       // runs that pass when another delivery is changed instead
+  Share control;               // runs that pass when another delivery is changed instead
 
   std::string number;  // the field that the lanes show; empty if there are no lanes
   std::vector<ValueLane> lanes;

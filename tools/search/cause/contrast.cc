@@ -22,11 +22,11 @@ namespace {
 
 constexpr double kMinScore = 3.5;
 constexpr double kTellingWeight = 4;
-constexpr double kMinContrast = 1.8;  // for a trait to stand out
-constexpr uint64_t kMinFailing = 5;   // runs: any single run has traits that no other has
-constexpr uint64_t kMinTested = 4;    // passing runs
-constexpr size_t kTriedOfConduct = 2;   // facts per trait
-constexpr size_t kTriedOfPlain = 4;     // facts per pattern
+constexpr double kMinContrast = 1.8;   // for a trait to stand out
+constexpr uint64_t kMinFailing = 5;    // runs: any single run has traits that no other has
+constexpr uint64_t kMinTested = 4;     // passing runs
+constexpr size_t kTriedOfConduct = 2;  // facts per trait
+constexpr size_t kTriedOfPlain = 4;    // facts per pattern
 
 constexpr double kOfOperation = 3;
 constexpr double kOfSecondOperation = 2;

@@ -35,10 +35,10 @@ std::optional<TurningPoint> TurningPointOf(const std::vector<Peer>& peers);
 struct Suspect {
   const Pattern* pattern = nullptr;
   Fact fact;
-  double score = 0;  // roughly the bits of evidence
-  Share passing;     // peers with the trait
-  Share failing;     // the same, and the failing run itself
-  bool stands_out = false;  // the peers alone make the trait remarkable
+  double score = 0;          // roughly the bits of evidence
+  Share passing;             // peers with the trait
+  Share failing;             // the same, and the failing run itself
+  bool stands_out = false;   // the peers alone make the trait remarkable
   bool tells_apart = false;  // weaker: failing peers show the trait clearly more often
   bool is_close = false;     // it belongs to an operation that shows the failure, or lies at the turning point
 

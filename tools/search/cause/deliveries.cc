@@ -8,7 +8,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxOvertakers = 6;  // of one message
-constexpr size_t kLookBack = 64;       // deliveries to search for them
+constexpr size_t kLookBack = 64;      // deliveries to search for them
 // A message is late if it takes this many times as long as the fastest quarter, and at least kMinLate.
 constexpr int64_t kTimesLate = 12;
 constexpr Duration kMinLate = Milliseconds(20);
@@ -33,11 +33,13 @@ void HurryEvent(const Fact& fact, Remedies* remedies) { remedies->Hurried(fact.e
 // event: a delivery; earlier: that of a later message of the same sender.
 constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder, CheckOrder, Pattern::Proof::kTied};
 // The same; third: the line that the node logged on reading it.
-constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder, CheckOrder,
-                                      Pattern::Proof::kTied};
+constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder,
+                                      CheckOrder,  Pattern::Proof::kTied};
 // event: the delivery of a message that was sent again; earlier: that of a later one of its type; third: the drop of
 // the first attempt.
-constexpr Pattern kSkipped{"skipped", Pattern::Sort::kMishap, 6,
+constexpr Pattern kSkipped{"skipped",
+                           Pattern::Sort::kMishap,
+                           6,
                            [](const Fact& fact, Remedies* remedies) {
                              remedies->HeldBack(fact.earlier, fact.event);
                              remedies->InTime(fact.third);
@@ -52,11 +54,16 @@ constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
                          [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); },
                          [](const Fact& fact, CrossCheck* check) { check->alike.OnlyCopy(fact.event); }};
 // event, earlier: the deliveries of a request that was sent again; third: the end of the first answer.
-constexpr Pattern kAskedAgain{"asked-again", Pattern::Sort::kMishap, 6, AskOnce,
+constexpr Pattern kAskedAgain{"asked-again",
+                              Pattern::Sort::kMishap,
+                              6,
+                              AskOnce,
                               [](const Fact& fact, CrossCheck* check) { check->alike.OnlyThis(fact.event); },
                               Pattern::Proof::kRepeated};
 // The same, but the request was sent again before it had arrived, or its receiver died before it answered.
-constexpr Pattern kAskedTwice{"asked-twice", Pattern::Sort::kMishap, 6,
+constexpr Pattern kAskedTwice{"asked-twice",
+                              Pattern::Sort::kMishap,
+                              6,
                               [](const Fact& fact, Remedies* remedies) { remedies->OnlyThis(fact.earlier); },
                               [](const Fact& fact, CrossCheck* check) {
                                 check->alike.OnlyThis(fact.event);
@@ -64,22 +71,25 @@ constexpr Pattern kAskedTwice{"asked-twice", Pattern::Sort::kMishap, 6,
                               },
                               Pattern::Proof::kRepeated};
 // event: a drop.
-constexpr Pattern kLostForGood{"lost-for-good", Pattern::Sort::kMishap, 4, DeliverInTime,
+constexpr Pattern kLostForGood{"lost-for-good",
+                               Pattern::Sort::kMishap,
+                               4,
+                               DeliverInTime,
                                [](const Fact& fact, CrossCheck* check) { check->alike.Belated(fact.event); },
                                Pattern::Proof::kUnusual};
 // event: the drop of a message with the lost element; earlier: the last delivery there of the type of messages that
 // made up for other such drops.
 constexpr Pattern kNotMadeUp{"not-made-up", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr, Pattern::Proof::kStrict};
 // event: the drop of an answer; earlier: the delivery of its request.
-constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr,
-                              Pattern::Proof::kContrast};
+constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap,   4, DeliverInTime,
+                              nullptr,       Pattern::Proof::kContrast};
 // event: a delivery.
 constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, nullptr, Pattern::Proof::kContrast};
 // event: the late delivery of a message that is older than a request; earlier: the answer to that request.
 constexpr Pattern kOldNews{"old-news", Pattern::Sort::kMishap, 6, HurryEvent};
 // event: the end of a message that followed from a request; earlier: the answer to that request.
-constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent, nullptr,
-                                 Pattern::Proof::kStrict};
+constexpr Pattern kAnsweredEarly{"answered-early", Pattern::Sort::kMishap, 3, HurryEvent,
+                                 nullptr,          Pattern::Proof::kStrict};
 
 Duration LeastLate(const Trace& trace) {
   std::vector<Duration> delays;

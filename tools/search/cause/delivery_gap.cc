@@ -1,9 +1,8 @@
-#include "tools/run/run.h"
 #include "tools/search/cause/delivery_gap.h"
+#include "tools/run/run.h"
 #include "tools/trace/operation.h"
 
 #include <algorithm>
-
 
 namespace gyre {
 namespace {

@@ -34,7 +34,7 @@ struct Pattern {
   };
   // The evidence needed to blame an injected event, in addition to a remedy that makes the run pass.
   enum class Proof : uint8_t {
-    kDirect,    // little: the remedy or its cross-check has no effect on a correct program
+    kDirect,  // little: the remedy or its cross-check has no effect on a correct program
     kUsual,
     kRepeated,  // the same, and some passing runs must lack it; otherwise the program tolerates it
     kStrict,    // no discount for being near the failure, because correct programs show it all the time

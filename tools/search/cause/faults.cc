@@ -67,11 +67,11 @@ constexpr Pattern kDiedAfter{"died-after", Pattern::Sort::kMishap, 3, PostponeDe
                              [](const Fact& fact, CrossCheck* check) { PauseInstead(fact, &check->alike); }};
 // event: a death; earlier: the start shortly before it; third: the start after it, or its first line; nodes: the others
 // that ended with it.
-constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap, 4, PauseInstead, CheckDeath, Pattern::Proof::kDirect,
-                             true};
+constexpr Pattern kRestarted{"restarted", Pattern::Sort::kMishap,  4,   PauseInstead,
+                             CheckDeath,  Pattern::Proof::kDirect, true};
 // The same, of all of them.
-constexpr Pattern kAllRestarted{"all-restarted", Pattern::Sort::kMishap, 4, PauseAll, nullptr, Pattern::Proof::kTied,
-                                true};
+constexpr Pattern kAllRestarted{"all-restarted", Pattern::Sort::kMishap, 4,   PauseAll,
+                                nullptr,         Pattern::Proof::kTied,  true};
 // event: the finding that says between which calls a node was ended.
 constexpr Pattern kCrashPoint{"crash-point", Pattern::Sort::kMishap, 7, SpareDeath};
 // event: the finding that says what a power failure took; earlier: an answer that the node had given.
@@ -82,8 +82,8 @@ constexpr Pattern kBadDisk{"bad-disk", Pattern::Sort::kMishap, 10, MendDisk};
 // event: the fault that sets the clock; third: the one that began it; amount: ns, or millionths of a drift.
 constexpr Pattern kClockBack{"clock-back", Pattern::Sort::kMishap, 8, SpareThird, nullptr, Pattern::Proof::kDirect};
 constexpr Pattern kClockAhead{"clock-ahead", Pattern::Sort::kMishap, 6, SpareThird, nullptr, Pattern::Proof::kDirect};
-constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird, nullptr,
-                                Pattern::Proof::kDirect};
+constexpr Pattern kClockStrobes{"clock-strobes", Pattern::Sort::kMishap, 7, SpareThird,
+                                nullptr,         Pattern::Proof::kDirect};
 constexpr Pattern kClockDrifts{"clock-drifts", Pattern::Sort::kMishap, 4, SpareThird};
 // event: a node's message for one of the failure's operations, soon after a pause;
 // third: the pause; amount: its length in ns.
@@ -138,10 +138,10 @@ class FaultFinder {
   struct Life {
     EventId start = kNoEvent;
     EventId death = kNoEvent;
-    bool has_worked = false;     // in the main phase; until then it has nothing to forget
-    EventId promise = kNoEvent;  // the last answer for one of the failure's operations
-    EventId answer = kNoEvent;   // the last one to a client
-    EventId served = kNoEvent;   // the last of these that was no error
+    bool has_worked = false;        // in the main phase; until then it has nothing to forget
+    EventId promise = kNoEvent;     // the last answer for one of the failure's operations
+    EventId answer = kNoEvent;      // the last one to a client
+    EventId served = kNoEvent;      // the last of these that was no error
     std::vector<Fact> disk_faults;  // since the last power failure
     EventId skew = kNoEvent;
     int64_t ahead = 0;  // ns, of its clock

@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kMaxSeries = 96;
 // Outputs that are rarer than this are compared with numbers of other names, too.
 constexpr uint32_t kRareOutputs = 150;
-constexpr int64_t kMinOfOtherName = 4;  // all small numbers are close to each other
+constexpr int64_t kMinOfOtherName = 4;      // all small numbers are close to each other
 constexpr int64_t kMinRandom = 10'000'000;  // larger numbers are ids, hashes or times, and count nothing
 
 void Prevent(const Fact& fact, Remedies* remedies) {
@@ -35,9 +35,9 @@ void Prevent(const Fact& fact, Remedies* remedies) {
 }
 
 // In all of them, event: an output; earlier: the one that it conflicts with.
-constexpr Pattern kFalls{"falls", Pattern::Sort::kConduct, 3.5, Prevent};     // below the same number of the same node
-constexpr Pattern kForgets{"forgets", Pattern::Sort::kConduct, 6, Prevent};   // the same, after a restart
-constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};    // below another one of the same node
+constexpr Pattern kFalls{"falls", Pattern::Sort::kConduct, 3.5, Prevent};    // below the same number of the same node
+constexpr Pattern kForgets{"forgets", Pattern::Sort::kConduct, 6, Prevent};  // the same, after a restart
+constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};   // below another one of the same node
 constexpr Pattern kOldTrigger{"old-trigger", Pattern::Sort::kLag, 5.5, Prevent};  // earlier: the delivery it follows
 constexpr Pattern kTwoNodes{"two-nodes", Pattern::Sort::kRepeat, 3, Prevent};
 constexpr Pattern kTwoReceivers{"two-receivers", Pattern::Sort::kRepeat, 4, Prevent};
@@ -143,8 +143,8 @@ class NumberFinder {
     const bool is_echo = asked != nullptr && asked->value == field.value;
     const uint64_t occasion = OccasionOf(event);
     // Logs of real servers are full of ports and sizes that are equal by accident.
-    const bool is_rare = outputs_[occasion] <= kRareOutputs && !has_packets_ &&
-                         event.trigger != kNoEvent && event.request == kNoEvent;
+    const bool is_rare =
+        outputs_[occasion] <= kRareOutputs && !has_packets_ && event.trigger != kNoEvent && event.request == kNoEvent;
     const Peaks& peaks = PeaksOf(ScopeOf(event), event.node);
     for (size_t i = 0; i < peaks.size(); ++i) {
       const NamedValue& other = *series_[i].field;

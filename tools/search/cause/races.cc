@@ -36,13 +36,11 @@ constexpr Pattern kOverlap{"overlap", Pattern::Sort::kMishap, 2, HoldBack, Check
 constexpr Pattern kPreempted{"preempted", Pattern::Sort::kMishap, 5, [](const Fact& fact, Remedies* remedies) {
                                remedies->Default("not-preempted", {fact.third});
                              }};
-constexpr Pattern kOutOfTurn{"out-of-turn", Pattern::Sort::kMishap, 2, [](const Fact& fact, Remedies* remedies) {
-                               remedies->Default("in-turn", {fact.third});
-                             }};
+constexpr Pattern kOutOfTurn{"out-of-turn", Pattern::Sort::kMishap, 2,
+                             [](const Fact& fact, Remedies* remedies) { remedies->Default("in-turn", {fact.third}); }};
 // event: a service's answer; third: the decision.
-constexpr Pattern kOldState{"old-state", Pattern::Sort::kMishap, 5, [](const Fact& fact, Remedies* remedies) {
-                              remedies->Default("newest", {fact.third});
-                            }};
+constexpr Pattern kOldState{"old-state", Pattern::Sort::kMishap, 5,
+                            [](const Fact& fact, Remedies* remedies) { remedies->Default("newest", {fact.third}); }};
 
 bool IsRead(const TraceEvent& request) { return request.said.type == "read"; }
 

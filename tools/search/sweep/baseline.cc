@@ -30,11 +30,16 @@ SeedChange ChangeBetween(const SeedEnd& old_end, const SeedEnd& new_end) {
 
 const char* NameOf(SeedChange change) {
   switch (change) {
-    case SeedChange::kBroke: return "broke";
-    case SeedChange::kFailsOtherwise: return "fails differently";
-    case SeedChange::kMended: return "mended";
-    case SeedChange::kFailsAlike: return "fails as before";
-    case SeedChange::kStaysValid: return "valid as before";
+    case SeedChange::kBroke:
+      return "broke";
+    case SeedChange::kFailsOtherwise:
+      return "fails differently";
+    case SeedChange::kMended:
+      return "mended";
+    case SeedChange::kFailsAlike:
+      return "fails as before";
+    case SeedChange::kStaysValid:
+      return "valid as before";
   }
   return "";
 }
@@ -56,8 +61,8 @@ std::string ChangedSeeds::Summary() const {
     absl::StrAppendFormat(&text, "  %-17s  %d %s", NameOf(change), row.count, row.count == 1 ? "seed" : "seeds");
     if (change != SeedChange::kStaysValid) {
       const auto spell = [&](std::string* out, uint64_t seed) { *out += ToString(Seed{seed, is_varied_}); };
-      text += Concat(": ", absl::StrJoin(row.first_seeds, ", ", spell),
-                     row.count > row.first_seeds.size() ? ", ..." : "");
+      text +=
+          Concat(": ", absl::StrJoin(row.first_seeds, ", ", spell), row.count > row.first_seeds.size() ? ", ..." : "");
     }
     text += "\n";
   }

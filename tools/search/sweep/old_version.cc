@@ -50,7 +50,8 @@ absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunC
   for (const std::string& part : std::vector<std::string>(absl::StrSplit(text, ','))) {
     const fs::path path = fs::absolute(part, ignored).lexically_normal();
     if (part.empty() || !Exists(path)) {
-      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part), ". Give the directory of the old "
+      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part),
+                                        ". Give the directory of the old "
                                         "checkout, its compose file, or an archive of its images."));
     }
     if (!IsDirectory(path)) {

@@ -15,27 +15,26 @@ namespace gyre {
 
 // The options of commands that report on several seeds.
 struct ReportOptions {
-  std::string ci = Option(&ci, "", {.name = "ci",
-                                    .takes = "NAME",
-                                    .help = "github: print failures as GitHub annotations",
-                                    .page = HelpPage::kReports,
-                                    .choices = "github"});
-  std::string junit = Option(&junit, "", {.name = "junit",
-                                          .takes = "FILE",
-                                          .help = "Write a JUnit report",
-                                          .page = HelpPage::kReports});
+  std::string ci = Option(&ci, "",
+                          {.name = "ci",
+                           .takes = "NAME",
+                           .help = "github: print failures as GitHub annotations",
+                           .page = HelpPage::kReports,
+                           .choices = "github"});
+  std::string junit = Option(
+      &junit, "", {.name = "junit", .takes = "FILE", .help = "Write a JUnit report", .page = HelpPage::kReports});
 };
 
 struct SweepOutcome {
   uint64_t seed = 0;
   ExitStatus status = ExitStatus::kUnknown;
-  RunSummary summary;  // of a finished run; for kBug only its seed is set
-  std::string text;    // a one-line description of the failure, or empty
-  std::string replay;  // the command that replays the run
-  std::string command;  // the same without the store, which is gone after a CI job
-  std::string drawn;   // faults that the sweep chose: "--p-loss 0.05"
-  bool killed = false;  // by an outside process, so the seed must be run again
-  int64_t rules = kRules;  // the rules version of the run
+  RunSummary summary;              // of a finished run; for kBug only its seed is set
+  std::string text;                // a one-line description of the failure, or empty
+  std::string replay;              // the command that replays the run
+  std::string command;             // the same without the store, which is gone after a CI job
+  std::string drawn;               // faults that the sweep chose: "--p-loss 0.05"
+  bool killed = false;             // by an outside process, so the seed must be run again
+  int64_t rules = kRules;          // the rules version of the run
   std::optional<SeedEnd> against;  // with the old program
   Json files = {};                 // files that no earlier seed read (read_files.h), or null
 };

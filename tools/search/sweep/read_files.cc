@@ -38,10 +38,8 @@ absl::Status ReadFiles::CheckUnchanged(const std::string& db) const {
   // Backwards, so that a changed file is named before its directory.
   for (auto file = hashes_.rbegin(); file != hashes_.rend(); ++file) {
     if (HashOfInput(file->first) == file->second) continue;
-    return absl::FailedPreconditionError(Concat(EscapeForTerminal(db),
-                                                " has results for a different program: ",
-                                                EscapeForTerminal(file->first),
-                                                " has changed; use another file."));
+    return absl::FailedPreconditionError(Concat(EscapeForTerminal(db), " has results for a different program: ",
+                                                EscapeForTerminal(file->first), " has changed; use another file."));
   }
   return absl::OkStatus();
 }

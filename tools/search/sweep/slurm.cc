@@ -53,9 +53,9 @@ absl::StatusOr<std::string> SubmitSlurmArray(const std::string& script, std::spa
                                              std::optional<uint64_t> at_once) {
   CHECK(!jobs.empty());
   const std::string task = Concat("exec sh ", SingleQuoted(script), " $((SLURM_ARRAY_TASK_ID + ", jobs[0], "))");
-  const ShellResult submitted =
-      RunShellCommand(Concat("sbatch --parsable --no-requeue --job-name=gyre --output=/dev/null --array=",
-                             TaskIndexes(jobs), at_once ? Concat("%", *at_once) : "", " --wrap ", SingleQuoted(task)));
+  const ShellResult submitted = RunShellCommand(
+      Concat("sbatch --parsable --no-requeue --job-name=gyre --output=/dev/null --array=", TaskIndexes(jobs),
+             at_once ? Concat("%", *at_once) : "", " --wrap ", SingleQuoted(task)));
   // "17", or "17;cluster"
   std::string id(absl::StripAsciiWhitespace(submitted.out.substr(0, submitted.out.find(';'))));
   uint64_t number = 0;

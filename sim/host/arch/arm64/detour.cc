@@ -66,24 +66,22 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
   constexpr uint32_t kSave = 0xf900011e | kSpill, kRestore = 0xf940011e | kSpill;  // str, ldr x30, [x8, #kSpillOffset]
   constexpr uint32_t kNumberOnly = 0x92401d08;                                     // and x8, x8, #0xff
   constexpr uint32_t kRotateBack = 0x93c8e108;                                     // ror x8, x8, #56
-  const auto branch = [&](uint64_t index, uint64_t target) {
-    return BranchFrom(island + index * kWordBytes, target);
-  };
+  const auto branch = [&](uint64_t index, uint64_t target) { return BranchFrom(island + index * kWordBytes, target); };
   const auto entry = static_cast<uint32_t>(HandlerEntry() - kClockPageAddress);
   const std::string detour = BytesOf({
       moved,
-      0x93c82108,                          // ror x8, x8, #8
-      0x35000008 | 14 << 5,                // cbnz w8, large
+      0x93c82108,            // ror x8, x8, #8
+      0x35000008 | 14 << 5,  // cbnz w8, large
       kRotateBack,
-      0xf2cc0008,                          // movk x8, #0x6000, lsl #32
+      0xf2cc0008,  // movk x8, #0x6000, lsl #32
       kSave,
-      0xd2cc001e,                          // movz x30, #0x6000, lsl #32
-      0xf2a0001e | (entry >> 16) << 5,     // movk x30, #entry, lsl #16
-      0xf280001e | (entry & 0xffff) << 5,  // movk x30, #entry
-      0xd63f03c0,                          // blr x30
-      kRestore, kNumberOnly, branch(12, site.address),                      // declined
+      0xd2cc001e,                                                    // movz x30, #0x6000, lsl #32
+      0xf2a0001e | (entry >> 16) << 5,                               // movk x30, #entry, lsl #16
+      0xf280001e | (entry & 0xffff) << 5,                            // movk x30, #entry
+      0xd63f03c0,                                                    // blr x30
+      kRestore, kNumberOnly, branch(12, site.address),               // declined
       kRestore, kNumberOnly, branch(15, site.address + kWordBytes),  // done
-      kRotateBack, branch(17, site.address),                                // large
+      kRotateBack, branch(17, site.address),                         // large
   });
   const uint64_t from = site.address - kWordBytes;
   return {{island, detour}, {from, BytesOf({BranchFrom(from, island)})}};

@@ -16,18 +16,18 @@ namespace {
 
 using std::string_view_literals::operator""sv;  // NOLINT(misc-unused-using-decls): it is used, for bytes with NUL
 
-constexpr std::string_view kCall = "\x0f\x05"sv;           // syscall
+constexpr std::string_view kCall = "\x0f\x05"sv;  // syscall
 constexpr size_t kJumpBytes = 5;
-constexpr size_t kCallAt = CallSite::kBytesBefore;         // in a site's code
+constexpr size_t kCallAt = CallSite::kBytesBefore;  // in a site's code
 
 // Instructions that libraries have before a SYSCALL, in addition to `mov $nr, %eax`. `moved` is position-independent,
 // and nothing jumps into it.
 constexpr struct {
   std::string_view before, moved;
 } kLeadIns[] = {
-    {""sv, "\x31\xc0"sv},                                         // xor %eax, %eax: read
-    {""sv, "\x4c\x8b\x4c\x24\x08"sv},                             // mov 8(%rsp), %r9: glibc's syscall()
-    {""sv, "\x4c\x89\x5c\x24\x08"sv},                             // mov %r11, 8(%rsp): calls that can be cancelled
+    {""sv, "\x31\xc0"sv},                                          // xor %eax, %eax: read
+    {""sv, "\x4c\x8b\x4c\x24\x08"sv},                              // mov 8(%rsp), %r9: glibc's syscall()
+    {""sv, "\x4c\x89\x5c\x24\x08"sv},                              // mov %r11, 8(%rsp): calls that can be cancelled
     {"\x49\x89\xf2\x48\x89\xfa"sv, "\x48\x89\xce\x48\x89\xdf"sv},  // Go's Syscall6, from 1.19 on
 };
 

@@ -20,8 +20,8 @@ struct CommandOption {
 std::vector<CommandOption> AllOptions();
 
 inline constexpr char kExitStatuses[] =
-    "0 valid, 1 invalid, 2 unknown, 3 not reproduced, 4 not as expected, 130 interrupted, 254 bad usage or "
-    "environment, 255 a bug in gyre";
+    "0 valid, 1 invalid, 2 unknown, 3 a rerun behaved differently, 4 the verdict is not the expected one, 130 "
+    "interrupted, 254 bad usage or environment, 255 a bug in gyre";
 
 // gyre(1), in the format of man.
 std::string ManPage();

@@ -122,7 +122,7 @@ std::string Unmatched(const RunResult& result) {
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
     if (IsOfPause(decision.kind)) continue;
-    text += Concat("This override matched nothing: ", ToJsonLine(decision), "\n");
+    text += Concat("Ignored a forced decision that does not occur in this run: ", ToJsonLine(decision), "\n");
   }
   return text;
 }
@@ -272,7 +272,7 @@ class Replay {
       const SeedExpectation got = ExpectationOf(run.record.result);
       const bool must_hold = MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: " : "Formerly: ";
-      console_.Print(Concat(got == *recorded.expect ? "As expected: " : otherwise, ToString(*recorded.expect), ".\n"));
+      console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise, ToString(*recorded.expect), ".\n"));
     }
     const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
                         (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);
@@ -314,7 +314,7 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
 const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
      .words = "[DIR|FILE] [options] [-- ARGS]",
-     .summary = "Replay a stored run or seed files, and compare the results",
+     .summary = "Rerun a stored run or a seed file, and check that it matches",
      .about = "Replays the stored run in DIR (default: store/latest) or the seed file FILE, and compares the replay "
               "with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "
               "If the program or gyre's rules have changed, only the verdict counts. Given a directory of seed files, "

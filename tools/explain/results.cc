@@ -61,7 +61,8 @@ std::string Anomalies(const RunConfig& config, const RunResult& result, std::str
     others += more;
   }
   if (others == 0) return out;
-  return Concat(out, "  and ", others, counts.size() == 1 ? " more like it in results.json" : " more in results.json: ",
+  return Concat(out, "  and ", others, counts.size() == 1 ? " more like it in results.json"
+ : " more anomalies in results.json: ",
                 counts.size() == 1 ? "" : kinds, "\n");
 }
 

@@ -44,7 +44,7 @@ std::string WorkflowData(std::string_view text, bool property) {
   return property ? absl::StrReplaceAll(out, {{":", "%3A"}, {",", "%2C"}}) : out;
 }
 
-// " with --p-loss 0.05, which the sweep drew"
+// " with --p-loss 0.05 (chosen by the sweep)"
 std::string With(const std::string& drawn) {
   return drawn.empty() ? "" : Concat(" with ", drawn, " (chosen by the sweep)");
 }
@@ -99,7 +99,7 @@ std::string SweepReport::Summary() const {
   }
   std::string out = Concat(
       "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
-      "; ", doublechecked_, " run twice\n");
+      "; ", doublechecked_, " rerun to check determinism\n");
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
   if (const std::string unseen = coverage_.Unseen(); count_ > 0 && !unseen.empty()) {
     out += Concat("faults never injected: ", unseen, "\n");

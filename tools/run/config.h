@@ -250,11 +250,11 @@ struct RunConfig {
                                                 .page = HelpPage::kLimits});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
-                                            .help = "maelstrom: match Maelstrom's verdicts",
+                                            .help = "Match another tool's verdicts; only maelstrom",
                                             .choices = "maelstrom"});
   Duration time_limit = Option(&time_limit, Seconds(60), {.name = "time-limit",
                                                           .takes = "SECONDS",
-                                                          .help = "Length of the main phase, in virtual time"});
+                                                          .help = "Virtual time for operations and faults"});
   Ratio rate = Option(&rate, {5, 1}, {.name = "rate",
                                       .takes = "HZ",
                                       .help = "Total operations per second",
@@ -296,7 +296,7 @@ struct RunConfig {
   std::string availability = Option(&availability, "",
                                     {.name = "availability",
                                      .takes = "FRACTION",
-                                     .help = "Required success rate: total, or 0 to 1",
+                                     .help = "Required success rate: 0 to 1, or \"total\"",
                                      .check = CheckAvailabilityText});
 
   NetworkOptions network;

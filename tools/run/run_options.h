@@ -41,11 +41,11 @@ struct RunOptions {
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",
                             .takes = "[NAMES=]COMMAND",
-                            .help = "Forward requests to a container (repeatable)",
+                            .help = "Translates -w requests for a container",
                             .form = ListForm::kRepeated});
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
-                                                        .help = "Clients: 10, or 4n for four per node",
+                                                        .help = "Number of clients; 4n: four per node",
                                                         .check = CheckConcurrencyText});
   std::vector<std::string> client =
       Option(&client, {}, {.name = "client",
@@ -83,7 +83,7 @@ struct RunOptions {
                                                                 .max = kMostNodes});
   std::vector<std::string> nodes = Option(&nodes, {}, {.name = "nodes",
                                                        .takes = "A,B,C",
-                                                       .help = "Node names (default: n1 to n5)"});
+                                                       .help = "Node names (n1 to n5 without --node-count)"});
   std::string nodes_file = Option(&nodes_file, "", {.name = "nodes-file",
                                                     .takes = "FILE",
                                                     .help = "File with node names, one per line",

@@ -300,8 +300,8 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
 std::string GapInWords(const DeliveryGap& gap) {
   switch (gap.kind) {
     case DeliveryGap::Kind::kLost:
-      return Concat("A message that carried it from ", gap.from, " to ", gap.to, " was lost at ", ToString(gap.time),
-                    " (", gap.reason, "). Does ", gap.from, " retry until ", gap.to, " acknowledges it?");
+      return Concat("A message with it from ", gap.from, " to ", gap.to, " was dropped at ", ToString(gap.time),
+                    " (cause: ", gap.reason == "loss" ? "random loss" : gap.reason, "). Does ", gap.from, " retry until ", gap.to, " acknowledges it?");
     case DeliveryGap::Kind::kNeverSent:
       return "No node ever sent it to another node.";
     case DeliveryGap::Kind::kNoGossip:

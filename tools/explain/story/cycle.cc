@@ -80,12 +80,12 @@ Sight SightOf(const Json& step, const Named& a, const Named& b) {
 
 // Headlines speak of clients and nodes; which transaction of a client it was, the moments say.
 
-// "c3's 4", "its own 4": what `writer` wrote, to one who speaks of `reader`.
+// "c3's value 4", "its own value 4": what `writer` wrote, to one who speaks of `reader`.
 std::string OwnedBy(const Operation& writer, const Operation& reader, const std::string& value) {
-  return Concat(writer.client == reader.client ? "its own " : Concat(writer.client, "'s "), value);
+  return Concat(writer.client == reader.client ? "its own" : Concat(writer.client, "'s"), " value ", value);
 }
 
-// What one of the two saw, or did, that puts `a` before `b`: "c2 at n1 did not see c3's 4 in key 5".
+// What one of the two saw, or did, that puts `a` before `b`: "c2 at n1 did not see c3's value 4 in key 5".
 MarkedText PlacedStep(const Json& step, const Operation& a, const Operation& b) {
   const std::string_view type = TypeOf(step);
   const std::string in_key = Concat(" in key ", MemberOf(step, "key"));

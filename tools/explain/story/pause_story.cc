@@ -134,7 +134,7 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   for (const ThreadEvent* pause : pauses) {
     const std::string place = PlaceInWords({*pause, {pause->line.number}}, directory);
     const bool stalls = pause->kind == EventKind::kStalls;
-    clauses.push_back(Concat(stalls ? "the process of " : "", ThreadInWords(*pause), " is paused for ",
+    clauses.push_back(Concat(stalls ? "the whole process that has " : "", ThreadInWords(*pause), " is paused for ",
                              LengthInWords(Duration(pause->span)), place.empty() ? "" : " at ", place));
     sum += pause->span;
   }

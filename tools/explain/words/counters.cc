@@ -23,9 +23,8 @@ void AddGuess(Facts& facts, AnomalyWords* words) {
   if (side == Json("below")) {
     words->how = subtracts ? " An addition was lost, or a subtraction counted twice." : " An addition was lost.";
   } else if (side == Json("above")) {
-    words->how = subtracts ? " An addition was counted twice, or a subtraction lost."
-                           : " An addition was counted "
-                             "twice.";
+    words->how = subtracts ? " An addition was counted more than once, or a subtraction was lost."
+                           : " An addition was counted more than once.";
   }
 }
 

@@ -113,8 +113,8 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   std::string states;
   for (const Json& state : facts.List("states")) states += Concat(states.empty() ? "" : " or ", facts.InWords(state));
   const std::string key = facts.Has("key") ? Filled("key {key}: ", facts).text : "";
-  const MarkedText what =
-      Marked("no order of the operations explains ", MarkWrong(object.Did(wrong)), " by ", facts.By(wrong), ".");
+  const MarkedText what = Marked("no order of the operations allows this one: ", MarkWrong(object.Did(wrong)), ", by ",
+                                 facts.By(wrong), ".");
   words->what = Marked(key, what);
   if (facts.Has("sent")) {
     // The root cause is that the node altered the value, so report that first.
@@ -124,10 +124,11 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   words->drawing = object.Draw(facts.Operations("operations"), wrong);
   if (facts.Has("cause") && !facts.Has("sent")) words->how = ValueCause(facts);
   if (states.empty()) return;
-  words->how +=
-      Concat(" After the operations that completed earlier, the state must be ", states,
-             facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size()) ? " (or similar)" : "",
-             ". No order of the concurrent operations leads from there to this result.");
+  words->how += Concat(" After the operations that completed earlier, the state must be ", states,
+                      facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size())
+                          ? " (or similar)"
+                          : "",
+                      ". No concurrent operations could have changed that state to give this result.");
 }
 
 constexpr AnomalyRow kLinearizableAnomalies[] = {

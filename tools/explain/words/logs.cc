@@ -82,7 +82,7 @@ constexpr AnomalyRow kLogAnomalies[] = {
     {"int-send-skip", "{by ops.0} sent {value2}{at value2} of key {key} right after {value}{at value}.", "",
      AddSkipped},
     {"lost-write", "message {value}{at value} of key {key} is [lost]: {sent sender}.",
-     " No poll ever returned it, but {by ops.1} polled {value2}{at value2}, which is ", AddPlaceOfLater},
+     " No poll ever returned it, but {by ops.1} received message {value2}{at value2}, which is ", AddPlaceOfLater},
     {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which was [never sent].",
      " {change value}"},
     {"never-sent", "{by ops.0} polled message {value}{at value} of key {key}, which was [never sent]."},

@@ -11,8 +11,8 @@ constexpr AnomalyRow kSuccessAnomalies[] = {
     {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} failed: {text failed}"},
     {"hardly-any-success", "Almost no operations succeeded: {alike} of {count} had an unknown outcome: {text open}"},
     {"no-success",
-     "[no {text f} operation succeeded] out of {count}, which is too few to tell why. Run more operations "
-     "(--time-limit, --rate).",
+     "[no {text f} operation succeeded] (attempts: {count}). That is too few attempts to show a bug. Run more "
+     "operations (--time-limit, --rate).",
      " A cas fails whenever its key has a different value. {others-ok} of the {others} other operations succeeded"},
     {"no-success", "[no {text f} operation succeeded]: {alike} of {count} failed: {text failed}"},
     {"no-success", "[no {text f} operation succeeded]: {alike} of {count} had an unknown outcome: {text open}"},

@@ -124,6 +124,10 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory) {
   const std::string path = Concat(directory, "/", kRunRecordFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok() && directory.ends_with(".json") && Exists(directory)) {
+    return absl::NotFoundError(Concat(directory, " is a file, not a stored run. If it is a seed file, run it first: "
+                                      "gyre replay ", ShellWord(directory)));
+  }
   if (!text.ok()) {
     return absl::NotFoundError(Concat("There is no stored run in ", directory, ": ", text.status().message(), "."));
   }

@@ -91,7 +91,7 @@ class Anomalies(unittest.TestCase):
         self.assertEqual(browser.js(rows), ["T1", "T2", "T3", "T4"])
         self.assertEqual(len(browser.js(missed)), 2)
         moments = browser.js("return [...document.querySelectorAll('.moments li')].map((li) => li.innerText);")
-        self.assertEqual(sum(bool(re.search(r"T\d reads key \d+ and does not see T\d's \d+", moment)) for moment in moments), 2)
+        self.assertEqual(sum(bool(re.search(r"T\d reads key \d+ and does not see T\d's value \d+", moment)) for moment in moments), 2)
 
 
 if __name__ == "__main__":

@@ -197,9 +197,10 @@ const Subcommand<BisectOptions> kBisectCommand(
      .summary = "Find out why a run failed",
      .about = "Finds the root cause of the failure in the stored run DIR (default: store/latest) or the seed file "
               "FILE, and shows that the run passes without it. If there is no clear root cause, it reports when the "
-              "failure was decided, and looks for one random decision that makes the run pass. The passing run is "
+              "failure became inevitable, and looks for one change, such as a shorter delay, that makes the run pass. "
+              "The passing run is "
               "stored, and `gyre explain` and `gyre serve` show the result from then on. Exits with 0 if it found a "
-              "cause or a decision, otherwise with 2.",
+              "cause or such a change, otherwise with 2.",
      .example = "gyre bisect",
      .takes_run = true,
      .most = 1,

@@ -122,7 +122,7 @@ std::string Unmatched(const RunResult& result) {
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
     if (IsOfPause(decision.kind)) continue;
-    text += Concat("Ignored a forced decision that does not occur in this run: ", ToJsonLine(decision), "\n");
+    text += Concat("Skipped a saved choice that this run never reached: ", ToJsonLine(decision), "\n");
   }
   return text;
 }

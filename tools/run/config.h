@@ -250,7 +250,7 @@ struct RunConfig {
                                                 .page = HelpPage::kLimits});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
-                                            .help = "Match another tool's verdicts; only maelstrom",
+                                            .help = "Judge by the rules of NAME: maelstrom",
                                             .choices = "maelstrom"});
   Duration time_limit = Option(&time_limit, Seconds(60), {.name = "time-limit",
                                                           .takes = "SECONDS",
@@ -296,7 +296,7 @@ struct RunConfig {
   std::string availability = Option(&availability, "",
                                     {.name = "availability",
                                      .takes = "FRACTION",
-                                     .help = "Required success rate: 0 to 1, or \"total\"",
+                                     .help = "Share of operations that must succeed, or total",
                                      .check = CheckAvailabilityText});
 
   NetworkOptions network;

@@ -41,11 +41,11 @@ struct RunOptions {
   std::vector<std::string> adapter =
       Option(&adapter, {}, {.name = "adapter",
                             .takes = "[NAMES=]COMMAND",
-                            .help = "Translates -w requests for a container",
+                            .help = "Translator from a workload to containers",
                             .form = ListForm::kRepeated});
   std::string concurrency = Option(&concurrency, "1n", {.name = "concurrency",
                                                         .takes = "N",
-                                                        .help = "Number of clients; 4n: four per node",
+                                                        .help = "Clients in total, or per node as in 4n",
                                                         .check = CheckConcurrencyText});
   std::vector<std::string> client =
       Option(&client, {}, {.name = "client",
@@ -73,7 +73,7 @@ struct RunOptions {
                                                          .help = "Image archives (docker save) for --compose"});
   std::vector<std::string> node = Option(&node, {}, {.name = "node",
                                                      .takes = "NAME[=COMMAND]",
-                                                     .help = "Name a node or set its program (repeatable)",
+                                                     .help = "Add a node, or set its program (repeatable)",
                                                      .letter = 'n',
                                                      .form = ListForm::kRepeated});
   std::optional<uint64_t> node_count = Option(&node_count, {}, {.name = "node-count",

@@ -58,7 +58,7 @@ std::string StepInWords(const Json& step, const Named& a, const Named& b) {
   const std::string_view type = TypeOf(step);
   const std::string key = MemberOf(step, "key");
   if (type == "rw") {
-    return Concat(a.name, " reads key ", key, " and does not see ", b.name, "'s ", MemberOf(step, "value'"), ".");
+    return Concat(a.name, " reads key ", key, " and does not see ", b.name, "'s value ", MemberOf(step, "value'"), ".");
   }
   if (type == "wr") return Concat(b.name, " reads ", a.name, "'s ", MemberOf(step, "value"), " in key ", key, ".");
   if (type == "ww") {

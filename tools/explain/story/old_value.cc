@@ -79,7 +79,7 @@ ShownValue ShownBy(const Operation& wrong) {
   if (wrong.f != "cas" || !value->is_array() || value->AsArray().empty()) return {};
   const std::string cas = Concat("a compare-and-set at ", wrong.node);
   if (wrong.end == OpType::kFail) return {cas + " found ", kNoKey, true};
-  return {cas + " still found ", Brief(value->AsArray()[0])};
+  return {cas + " succeeded with the old value ", Brief(value->AsArray()[0])};
 }
 
 // All that the key could be while the wrong operation was open; `states`, in which the checker's search ended, where
@@ -247,7 +247,7 @@ bool TellOldValue(const Anomaly& anomaly, const Evidence& evidence, Story* story
                              LengthInWords(wrong.from - before->to), " later, ", showed);
   } else {
     was = OneOf(DuringOr(states, wrong, shown.is_absent ? "absent" : shown.what, story->values));
-    story->headline = Marked(name, " could only be ", MarkRight(was), ", but ", showed);
+    story->headline = Marked(name, " had to hold ", MarkRight(was), ", but ", showed);
   }
   story->expected = was;
   story->subject = Concat("key ", Brief(*key));

@@ -8,7 +8,8 @@ constexpr AnomalyRow kSnapshotAnomalies[] = {
     {"causal-reverse", "{by read} saw {seen} [but not {missing}].",
      " However, {by ops.0} had written {missing} before {by ops.1} began to write {seen}."},
     {"long-fork",
-     "{by ops.0} saw the write to key {keys.0} but not the write to key {keys.1}, and {by ops.1} [saw the opposite]."},
+     "{by ops.0} saw the write to key {keys.0} but not the write to key {keys.1}, and {by ops.1} [saw the opposite]. "
+     "So they disagree about which write came first."},
     {"negative-value", "{by read} read [a negative balance]: {balances}."},
     {"nil-balance", "{by read} read [a balance that is not an integer]: {balances}."},
     {"trailing-nil", "{by read} saw {seen}, but then [missed an earlier write]: {parts}."},

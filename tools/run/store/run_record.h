@@ -18,7 +18,7 @@ namespace gyre {
 inline constexpr int kRunRecordFormat = 2;
 inline constexpr char kRunRecordFile[] = "run.json";
 // The clause with which commands explain that a record with other rules than kRules may not be what a run does today.
-inline constexpr char kOtherRules[] = "Another version of gyre recorded this run";
+inline constexpr char kOtherRules[] = "The recording is from another version of gyre";
 
 struct NodeDigest {
   std::string name;

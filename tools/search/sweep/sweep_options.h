@@ -32,7 +32,7 @@ struct SweepOptions {
   std::optional<std::string> against =
       Option(&against, {}, {.name = "against",
                             .takes = "OLD",
-                            .help = "Old program or stack; fail only on regressions"});
+                            .help = "Old version to run too; only regressions fail"});
   std::string out = Option(&out, "", {.name = "out",
                                       .takes = "FILE",
                                       .help = "Write a JSON line for each seed",

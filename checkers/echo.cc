@@ -1,6 +1,7 @@
 #include "checkers/echo.h"
 
 #include "checkers/witness.h"
+#include "sim/history/errors.h"
 
 namespace gyre {
 namespace {
@@ -23,7 +24,7 @@ Verdict CheckEcho(const History& history, const CheckOptions&) {
     const Op& op = history[i];
     if (op.process == kNemesis || op.type != OpType::kInvoke || history.pair(i) == History::kNone) continue;
     const Op& completion = history[history.pair(i)];
-    if (completion.type == OpType::kInfo) continue;
+    if (completion.type == OpType::kInfo || completion.error == Json(kConnectionRefused)) continue;
     if (op.f == Atom("echo")) ++verdict.answers;
     const Json* echo = completion.value.Find("echo");
     if (completion.type == OpType::kOk && (echo == nullptr ? op.value.is_null() : *echo == op.value)) continue;

@@ -10,7 +10,7 @@ constexpr ErrorCode kErrorCodes[] = {
     {0, "timeout", false},
     {1, "node-not-found", true},
     {kNotSupported, "not-supported", true},
-    {11, "temporarily-unavailable", true},
+    {kTemporarilyUnavailable, "temporarily-unavailable", true},
     {12, "malformed-request", true},
     {13, "crash", false},
     {14, "abort", true},
@@ -39,6 +39,14 @@ Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent
   completion.value = value;
   completion.error = Json(Json::Array{std::move(name), text != nullptr ? *text : Json()});
   return completion;
+}
+
+bool IsAnswered(const Op& completion) {
+  if (completion.type != OpType::kFail) return completion.type == OpType::kOk;
+  if (!completion.error.is_array() || completion.error.AsArray().empty()) return false;
+  const Json& name = completion.error.AsArray()[0];
+  return name == Json("key-does-not-exist") || name == Json("key-already-exists") ||
+         name == Json("precondition-failed");
 }
 
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault) {

@@ -62,6 +62,8 @@ struct ClientSpec {
   Duration rpc_timeout = Milliseconds(5000);
   // A new process of the same thread keeps the client (and its name) instead of getting a fresh one.
   bool reusable = false;
+  // Whether a completed operation shows that the system works. Unset: IsAnswered.
+  std::function<bool(const Op& completion)> is_served = {};
 };
 
 // The protocol's error codes (docs/reference/protocol.md): name, and whether the operation definitely did not happen.
@@ -71,6 +73,7 @@ struct ErrorCode {
   bool definite;
 };
 inline constexpr int kNotSupported = 10;
+inline constexpr int kTemporarilyUnavailable = 11;
 inline constexpr int kKeyDoesNotExist = 20;
 // nullptr for a code that the protocol does not name (indefinite).
 const ErrorCode* FindErrorCode(int64_t code);
@@ -78,6 +81,8 @@ const ErrorCode* FindErrorCode(int64_t code);
 // Maelstrom's mapping of an error reply: kFail if the code is definite or f is idempotent, else kInfo;
 // error is [name, text]. `value` is the invocation's.
 Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent);
+// Whether the operation succeeded, or failed because of the data, as a compare-and-set does.
+bool IsAnswered(const Op& completion);
 // An answer that does not fit: kInfo, with an exception that has the fault's facts. tools/explain/words makes its
 // message.
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault);

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
 #include "sim/envelope.h"
+#include "sim/history/errors.h"
 
 namespace gyre {
 namespace {
@@ -25,7 +26,8 @@ ClientThreads::ClientThreads(const SimulationConfig* config, ClientSpec spec, st
       transit_(transit),
       findings_(findings),
       step_(queue->MakeAlarm("clients", StepClients{})),
-      threads_(config->concurrency) {
+      threads_(config->concurrency),
+      watch_(servers_.size()) {
   for (uint32_t i = 0; i < threads_.size(); ++i) {
     threads_[i].index = i;
     threads_[i].process = ProcessId(static_cast<int32_t>(i));
@@ -40,6 +42,12 @@ ClientThreads::ClientThreads(const SimulationConfig* config, ClientSpec spec, st
 void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
   generator_ = std::move(generator);
   queue_->SetAlarm(step_, at);
+}
+
+void ClientThreads::StartProbes(GeneratorPtr generator, Instant at) {
+  is_probing_ = true;
+  watch_.BeginProbes();
+  StartPhase(std::move(generator), at);
 }
 
 GeneratorContext& ClientThreads::Refresh(Instant now) {
@@ -60,7 +68,8 @@ bool ClientThreads::Step(Instant now) {
   Generated next = generator_->Next(context);
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
-    const Instant at = std::max(emit->time, Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now)));
+    const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));
+    const Instant at = std::max(emit->time, forced);
     if (at > now) {
       queue_->SetAlarm(step_, at);
       return false;
@@ -87,11 +96,13 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   generator_->Taken(context_, emit);
   cursor_ = (cursor_ + 1) % static_cast<uint32_t>(threads_.size());
   // Each is worth recording, as it is what one removes: -1 is no operation's value.
-  const bool invoked = decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
+  const bool invoked =
+      is_probing_ || decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
   if (!invoked) return;
 
   OpenClient(thread, now);
   thread.busy = true;
+  thread.requests = 0;
   thread.op = Op();
   thread.op.process = thread.process;
   thread.op.type = OpType::kInvoke;
@@ -100,8 +111,10 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   thread.op.value = std::move(emit.value);
   thread.op.index = OpIndex(static_cast<uint32_t>(ops_.size()));
   thread.op.time = now;
-  ops_.push_back(thread.op);
-  ++operations_;
+  if (!is_probing_) {
+    ops_.push_back(thread.op);
+    ++operations_;
+  }
   generator_->Update(Refresh(now), thread.op, emit.thread);
   Act(thread, thread.client->Invoke(thread.op), now);
 }
@@ -142,10 +155,11 @@ void ClientThreads::SendRequest(Thread& thread, Rpc rpc, Instant now) {
   if (!rpc.dest.empty()) {
     CHECK_THAT(transit_->roster().Find(rpc.dest, &message.dest), "a client sends to an unknown node: " + rpc.dest);
   }
+  ++thread.requests;
   thread.awaited = thread.next_msg_id++;
   thread.request = std::move(rpc.body);
   SetRequestBody(thread.request, thread.awaited, &message);
-  transit_->Send(slot, thread.endpoint, now);
+  thread.sent = transit_->Send(slot, thread.endpoint, now);
   queue_->SetAlarm(thread.timeout, now + spec_.rpc_timeout);
 }
 
@@ -198,6 +212,20 @@ void ClientThreads::OnTimeout(uint32_t index, Instant now) {
   Act(thread, thread.client->OnTimeout(thread.op, thread.request), now);
 }
 
+void ClientThreads::OnRefused(NodeId src, MessageId id, Instant now) {
+  if (src.value() >= thread_of_.size() || thread_of_[src.value()] < 0) return;
+  Thread& thread = threads_[static_cast<size_t>(thread_of_[src.value()])];
+  if (!thread.busy || thread.sent != id) return;
+  queue_->ClearAlarm(thread.timeout);
+  Json refusal = Json::ObjectOf({{"type", "error"}, {"code", kTemporarilyUnavailable}, {"text", kConnectionRefused}});
+  ClientAction action = thread.client->OnReply(thread.op, thread.request, std::move(refusal));
+  // After an earlier request, only the client knows whether the operation may have had an effect.
+  if (std::holds_alternative<Completion>(action) && thread.requests == 1) {
+    action = Completion{OpType::kFail, thread.op.value, kConnectionRefused, Json()};
+  }
+  Act(thread, std::move(action), now);
+}
+
 void ClientThreads::Complete(Thread& thread, Completion completion, Instant now) {
   CHECK(completion.type != OpType::kInvoke);
   Op op = std::move(thread.op);
@@ -205,6 +233,11 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
   op.value = std::move(completion.value);
   op.error = std::move(completion.error);
   op.exception = std::move(completion.exception);
+  if (thread.requests > 0) {
+    const bool is_served = spec_.is_served ? spec_.is_served(op) : IsAnswered(op);
+    const auto node = static_cast<uint32_t>(thread.index % servers_.size());
+    watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json()});
+  }
   Record(std::move(op), now);
   thread.busy = false;
   thread.request = Json();
@@ -216,6 +249,7 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
     }
   }
   generator_->Update(Refresh(now), ops_.back(), static_cast<int32_t>(thread.index));
+  if (is_probing_) ops_.pop_back();
   queue_->SetAlarm(step_, now);
 }
 

@@ -13,6 +13,7 @@
 #include "sim/event_queue.h"
 #include "sim/findings.h"
 #include "sim/generator.h"
+#include "sim/service_watch.h"
 #include "sim/simulation_config.h"
 #include "sim/transit.h"
 
@@ -35,6 +36,13 @@ class ClientThreads {
   // The request of the thread was not answered in time.
   void OnTimeout(uint32_t thread, Instant now);
 
+  // The message has reached a node that refuses connections. If it is a client's request, the request fails at once.
+  void OnRefused(NodeId src, MessageId id, Instant now);
+
+  // Like StartPhase, but from now on operations stay out of the history.
+  void StartProbes(GeneratorPtr generator, Instant at);
+  ServiceWatch& watch() { return watch_; }
+
   // An operation of the nemesis, begun and done at once.
   void RecordNemesis(Atom f, Json asked, Json done, Instant now);
 
@@ -52,6 +60,8 @@ class ClientThreads {
     Op op;                           // the invocation under way
     Json request;                    // its last request, without msg_id
     uint64_t awaited = 0;            // the request's msg_id
+    uint32_t requests = 0;           // of the operation so far
+    MessageId sent;                  // the message of that request
     absl::flat_hash_set<uint64_t> given_up;  // ids of requests of `client` that timed out; looked up only
     AlarmId timeout;
   };
@@ -81,6 +91,8 @@ class ClientThreads {
   GeneratorContext context_;
   std::vector<Op> ops_;
   uint64_t operations_ = 0;
+  ServiceWatch watch_;
+  bool is_probing_ = false;
 };
 
 }  // namespace gyre

@@ -1,5 +1,6 @@
 #include "sim/command_node.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,6 +40,7 @@ class CommandNode : public Node {
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
     has_ended_ = false;
+    incarnation_ = incarnation;
     return program_->Start(now, incarnation, files);
   }
 
@@ -52,10 +54,19 @@ class CommandNode : public Node {
         result.lines.push_back(ReplyTo(*request, Json::ObjectOf({{"type", "init_ok"}})));
       } else {
         run_ = *std::move(request);
+        const Json* limit = run_.Find("body")->Find("limit_ms");
+        stop_at_ = limit == nullptr ? LocalInstant::Max() : now + Milliseconds(limit->AsInt());
       }
     }
     if (run_.is_null()) return result;
-    result = program_->Step(now, {}, until);
+    if (const absl::Status started = has_ended_ ? StartAgain(now) : absl::OkStatus(); !started.ok()) {
+      Json error = Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"text", std::string(started.message())}});
+      result.lines = {ReplyTo(std::exchange(run_, Json()), std::move(error))};
+      return result;
+    }
+    is_overdue_ = now >= stop_at_;
+    result = is_overdue_ ? program_->Kill(now) : program_->Step(now, {}, until);
+    if (!result.death.has_value()) result.wake_at = std::min(result.wake_at, std::max(stop_at_, result.output_at));
     KeepOutput(result.log, result.death.has_value());
     if (!result.death.has_value()) return result;
     result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death))};
@@ -71,6 +82,14 @@ class CommandNode : public Node {
   StepResult Kill(LocalInstant now) override { return program_->Kill(now); }
 
  private:
+  // The command keeps the files of its earlier runs, as in a shell.
+  absl::Status StartAgain(LocalInstant now) {
+    tail_.clear();
+    absl::Status started = program_->Start(now, ++incarnation_, Files::kKept);
+    has_ended_ = !started.ok();
+    return started;
+  }
+
   // Paths below the command's directory become relative, so that a copy of the project elsewhere has the same digest.
   void KeepOutput(std::string_view bytes, bool is_last) {
     partial_line_ += bytes;
@@ -87,11 +106,13 @@ class CommandNode : public Node {
   // Includes a digest of all output, so that the run's digest covers the output.
   Json AnswerFor(const NodeDeath& death) const {
     const std::string digest = output_digest_.Get().Hex();
-    if (death.by_request) return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});
+    if (death.by_request && !is_overdue_)
+      return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});
     const int status = death.by_signal ? kStatusOfSignals + death.code : death.code;
     Json answer = Json::ObjectOf(
         {{"type", "run_ok"}, {"status", status}, {"output", LastLines(tail_, kOutputInAnswer)}, {"digest", digest}});
     if (status != 0 && tail_.size() > kOutputInAnswer) answer.Set("long_output", LastLines(tail_, kMaxSearchedOutput));
+    if (is_overdue_) answer.Set("stopped", true);
     return answer;
   }
 
@@ -99,6 +120,9 @@ class CommandNode : public Node {
   const std::string directory_;
   Json run_;  // the request, while the program runs
   bool has_ended_ = false;
+  uint32_t incarnation_ = 0;
+  LocalInstant stop_at_ = LocalInstant::Max();
+  bool is_overdue_ = false;
   std::string partial_line_;
   std::string tail_;
   DigestStream output_digest_;

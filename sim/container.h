@@ -74,6 +74,13 @@ struct Restart {
   bool operator==(const Restart& other) const = default;
 };
 
+struct GracefulStop {
+  uint32_t signal = 15;  // SIGTERM
+  Duration grace_period = Seconds(10);
+
+  bool operator==(const GracefulStop& other) const = default;
+};
+
 struct Ulimit {
   uint64_t soft = 0;  // UINT64_MAX: unlimited
   uint64_t hard = 0;
@@ -125,6 +132,7 @@ struct Container {
   HealthCheck health = {};
   std::vector<Dependency> after = {};
   Restart restart = {};
+  GracefulStop stop = {};
   std::vector<std::vector<std::string>> after_start = {};  // commands that run in it once its program has started
   std::vector<std::string> test_commands = {};             // absolute paths, sorted (workloads/commands.cc)
   OwnTest own_test = {};                                   // replaces test_commands; recorded elsewhere in the run

@@ -110,6 +110,28 @@ void Harness::Revive(uint32_t node, bool joins, Instant now) {
   ArmRevivals(now);
 }
 
+bool Harness::IsReviving(uint32_t node) const {
+  return std::any_of(revivals_.begin(), revivals_.end(), [&](const Revival& revival) { return revival.node == node; });
+}
+
+void Harness::CheckHealth(uint32_t node, Duration limit, Instant now) {
+  const Json body = Json::ObjectOf({{"type", "check"}, {"until", "healthy"}, {"limit_ms", limit.ns() / 1'000'000}});
+  health_checks_.push_back(Send(node, body, "check_ok", now));
+}
+
+bool Harness::awaits_health() const {
+  return std::any_of(health_checks_.begin(), health_checks_.end(),
+                     [&](const Request& check) { return !check.answered && servers_->death(check.node).empty(); });
+}
+
+std::vector<std::pair<uint32_t, Json>> Harness::Unhealthy() const {
+  std::vector<std::pair<uint32_t, Json>> unhealthy;
+  for (const Request& check : health_checks_) {
+    if (!check.wrong.empty()) unhealthy.emplace_back(check.node, check.why);
+  }
+  return unhealthy;
+}
+
 bool Harness::IsLeaving(uint32_t node) const {
   return std::any_of(leaving_.begin(), leaving_.end(), [&](const Leaving& leaving) {
     return leaving.request.node == node && leaving.incarnation == servers_->incarnation(node);
@@ -234,6 +256,7 @@ void Harness::OnMessage(uint32_t slot, Instant now) {
       if (take(revival.requests[i])) OnRevivalMessage(revival, Request(revival.requests[i]), now);
     }
   }
+  for (Request& check : health_checks_) take(check);
   const auto left = std::find_if(leaving_.begin(), leaving_.end(), [&](Leaving& asked) { return take(asked.request); });
   if (left != leaving_.end()) {
     OnLeaveAnswered(*left, *body, now);

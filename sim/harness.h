@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/event_queue.h"
@@ -36,6 +37,13 @@ class Harness {
   // REQUIRES: the same.
   void AskToLeave(uint32_t node, Instant now, std::function<void(Instant)> then);
   bool IsLeaving(uint32_t node) const;
+  // Whether the node has restarted, and has not yet answered init and the setup.
+  bool IsReviving(uint32_t node) const;
+  // Asks a container to repeat its health check until the check passes, for up to `limit`.
+  void CheckHealth(uint32_t node, Duration limit, Instant now);
+  bool awaits_health() const;
+  // The nodes whose check kept failing, each with the last output of the check.
+  std::vector<std::pair<uint32_t, Json>> Unhealthy() const;
   // The message of the slot has arrived for the harness. What answers none of its requests is ignored, unless it is
   // {"type": "leads"} or {"type": "follows"}: the node says whether it leads.
   void OnMessage(uint32_t slot, Instant now);
@@ -110,6 +118,7 @@ class Harness {
   std::vector<Request> requests_;
   std::vector<Revival> revivals_;  // one a node at most
   std::vector<Leaving> leaving_;   // the same
+  std::vector<Request> health_checks_;
 };
 
 }  // namespace gyre

@@ -35,6 +35,12 @@ struct Crash {
 // What may be wrong with a node's disk (sim/faults/disk_faults.h).
 enum class DiskFault : uint8_t { kNone, kFlippedBit, kFsyncError, kFull, kReadError, kSlow };
 
+struct FileDamage {
+  std::string path;        // as the node sees it; a relative path starts at its working directory
+  uint64_t truncated = 0;  // bytes to remove from the end; 0: flip a bit instead
+  uint64_t bit = 0;        // modulo the size of the file
+};
+
 // What the faults of a run do with the disks of its nodes. What they do not do costs nothing.
 struct DiskUse {
   bool changes = false;  // they strike at changes and syncs of files, or take them back
@@ -62,6 +68,7 @@ struct StepResult {
   // When the node wants to run again if nothing comes: its earliest deadline, or, if it was cut off by
   // `until`, the instant it had reached. Max() for never.
   LocalInstant wake_at = LocalInstant::Max();
+  LocalInstant reached;               // the node's own time at the end of the step, which may be after output_at
   std::string log;                    // what it wrote to stderr, raw
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
   std::optional<NodeDeath> death;
@@ -140,6 +147,12 @@ class Node {
   virtual void CrashAt(const Crash& /*crash*/) {}
   // The fault holds until the next one, or strikes once, by its kind. `chance` chooses what it strikes.
   virtual std::vector<NodeFinding> SetDiskFault(DiskFault /*fault*/, uint64_t /*chance*/) { return {}; }
+  // Returns the facts of the damage, or nullopt if the node has no such file or the file is empty.
+  virtual std::optional<Json> DamageFile(const FileDamage& /*damage*/) { return std::nullopt; }
+  // Asks the node to shut down in its next Step. Returns the grace period. REQUIRES: started, alive.
+  virtual Duration Terminate() { return Duration(); }
+  // For each open TCP connection, a reset as the peer would send it.
+  virtual std::vector<Packet> ResetsOfPeers() const { return {}; }
 };
 
 }  // namespace gyre

@@ -106,7 +106,9 @@ bool PacketTransit::MayGo(Flow& flow, const Packet& packet, Instant now) {
 
 // Sends the first of what the flow holds, as one.
 void PacketTransit::Launch(Flow& flow, size_t count, Instant now) {
-  const std::optional<Instant> at = Arrival(flow.packets[flow.in_flight], now);
+  uint64_t bytes = 0;
+  for (size_t i = flow.in_flight; i < flow.in_flight + count; ++i) bytes += flow.packets[i].packet.bytes.size();
+  const std::optional<Instant> at = Arrival(flow.packets[flow.in_flight], bytes, now);
   const Instant earliest = flow.in_flight == 0 ? now : flow.packets[flow.in_flight - 1].at;
   for (size_t i = flow.in_flight; i < flow.in_flight + count; ++i) {
     UnderWay& next = flow.packets[i];
@@ -123,12 +125,12 @@ void PacketTransit::Launch(Flow& flow, size_t count, Instant now) {
 }
 
 // When the packet arrives, sent at `now`; nothing if it is lost. Each try has a fate of its own.
-std::optional<Instant> PacketTransit::Arrival(const UnderWay& under_way, Instant now) {
+std::optional<Instant> PacketTransit::Arrival(const UnderWay& under_way, uint64_t bytes, Instant now) {
   Log(true, under_way, now);
   const Packet& packet = under_way.packet;
   const uint64_t key =
       under_way.tries == 0 ? under_way.fate : Key("again").Add(under_way.fate).Add(under_way.tries).hash();
-  return transit_->network().Arrival(key, NodeId(packet.src), NodeId(packet.dest), transit_->roster(), now);
+  return transit_->network().Arrival(key, NodeId(packet.src), NodeId(packet.dest), transit_->roster(), now, bytes);
 }
 
 // The first packet that is not in flight was lost.
@@ -342,7 +344,7 @@ void PacketTransit::TryAgain(Flow& flow, Instant now, std::vector<Packet>* arriv
   if (flow.tries.repeats == 0) flow.tries.was_alone = !is_followed && SegmentsOf(packet) == 1;
   flow.tries.Repeat(now);
   if (!flow.unheard.has_value()) return Launch(flow, first + 1 - flow.in_flight, now);
-  const std::optional<Instant> at = Arrival(oldest, now);
+  const std::optional<Instant> at = Arrival(oldest, oldest.packet.bytes.size(), now);
   flow.unheard->sent = now;
   flow.unheard->at = at.value_or(Instant::Max());
   ++flow.unheard->tries;

@@ -77,7 +77,7 @@ class PacketTransit {
   uint32_t FlowOf(const Packet& packet);
   bool MayGo(Flow& flow, const Packet& packet, Instant now);
   void Launch(Flow& flow, size_t count, Instant now);
-  std::optional<Instant> Arrival(const UnderWay& under_way, Instant now);
+  std::optional<Instant> Arrival(const UnderWay& under_way, uint64_t bytes, Instant now);
   void Lose(Flow& flow, std::string_view reason, Instant now);
   static size_t FirstHeld(const Flow& flow);
   static const UnderWay& Oldest(const Flow& flow);

@@ -178,6 +178,22 @@ void Servers::Receive(uint32_t node, std::vector<Packet> packets, Instant now) {
   Arm(server, now);
 }
 
+bool Servers::ResetConnections(uint32_t node, Instant now) {
+  Server& server = servers_[node];
+  std::vector<Packet> resets = server.node->ResetsOfPeers();
+  if (resets.empty()) return false;
+  for (const Packet& reset : resets) {
+    Packet to_peer = AnswerTo(reset, Packet::Kind::kReset);
+    if (ComesAfter(to_peer, server.written)) {
+      server.written->packets.push_back(std::move(to_peer));
+    } else {
+      packet_transit_->Send(std::move(to_peer), now);
+    }
+  }
+  Receive(node, std::move(resets), now);
+  return true;
+}
+
 void Servers::SendAll(std::vector<Packet> packets, Instant now) {
   for (Packet& packet : packets) packet_transit_->Send(std::move(packet), now);
 }
@@ -194,6 +210,7 @@ void Servers::Arm(Server& server, Instant now) {
   } else if (server.wake_at != Instant::Max()) {
     at = std::max(server.wake_at, now);
   }
+  at = std::min(at, server.kill_at);
   if (at == Instant::Max()) {
     queue_->ClearAlarm(server.alarm);
   } else {
@@ -203,6 +220,10 @@ void Servers::Arm(Server& server, Instant now) {
 
 bool Servers::Wake(uint32_t node, Instant now) {
   Server& server = servers_[node];
+  if (now >= server.kill_at) {
+    Kill(node, false, now);
+    return true;
+  }
   if (server.written.has_value()) {
     StepResult written = *std::move(server.written);
     server.written.reset();
@@ -245,6 +266,7 @@ void Servers::Step(uint32_t node, Instant now) {
   const Duration busy = std::max(server.clock.ToTrue(result.output_at), now) - now;
   server.busy_until = now + busy * server.times_slower;
   server.wake_at = server.clock.ToTrue(result.wake_at);
+  horizon_ = std::max(horizon_, server.clock.ToTrue(std::max(result.reached, start)));
   if (server.busy_until == now) {
     Publish(node, std::move(result), now);
   } else {
@@ -302,6 +324,11 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     ++server.faults;
     return Down(node, std::exchange(server.crash, std::nullopt)->loses_power, now);
   }
+  if (server.is_stopped) {
+    ++server.faults;
+    Close(node, kDeathByStop, now);
+    return Down(node, false, now);
+  }
   Close(node, Describe(death), now);
   server.killed = server.ended_by_disk = death.disk_failed;
   const bool is_client = server.role == NodeRole::kClient;
@@ -342,6 +369,7 @@ void Servers::Close(uint32_t node, std::string death, Instant now) {
   Server& server = servers_[node];
   server.death = std::move(death);
   server.leads = false;
+  server.kill_at = Instant::Max();
   assertions_.End(node, now);
   Record(JournalRecord::Kind::kDeath, node, server.death, now);
   for (const uint32_t slot : server.inbox) transit_->Drop(slot, now, "node-down");
@@ -351,138 +379,6 @@ void Servers::Close(uint32_t node, std::string death, Instant now) {
   queue_->ClearAlarm(server.alarm);
   std::vector<Packet> late = std::exchange(server.late_packets, {});
   if (!server.off) Receive(node, std::move(late), now);
-}
-
-// A node that has crashed in its last step ends when the output of that step leaves: now at the latest.
-void Servers::FinishCrash(uint32_t node, Instant now) {
-  std::optional<StepResult>& written = servers_[node].written;
-  if (!written.has_value() || !written->death.has_value() || !written->death->by_fault) return;
-  Publish(node, *std::exchange(written, std::nullopt), now);
-}
-
-bool Servers::End(uint32_t node, const Crash& crash, Instant now) {
-  FinishCrash(node, now);
-  Server& server = servers_[node];
-  const bool lives = server.death.empty();
-  // The machine of a program that was killed goes on without it, and may fail in turn.
-  if (server.off || server.removed || (!lives && !(server.killed && crash.loses_power))) return false;
-  if (!lives || crash.changes == 0) {
-    Kill(node, crash.loses_power, now);
-    return true;
-  }
-  if (server.crash.has_value()) return false;
-  server.crash = crash;
-  server.node->CrashAt(crash);
-  return true;
-}
-
-void Servers::Kill(uint32_t node, bool loses_power, Instant now) {
-  Server& server = servers_[node];
-  ++server.faults;
-  // What it had done and not yet sent is lost with it, the end that it would have come to as well.
-  StepResult written;
-  if (server.written.has_value()) {
-    written = *std::move(server.written);
-    // Not so what is in its kernel already, if that goes on: its connections would have gaps.
-    if (!loses_power) SendAll(std::move(written.packets), now);
-  }
-  server.written.reset();
-  const LocalInstant local = server.clock.ToLocal(now);
-  StepResult last = loses_power ? server.node->LosePower(local) : server.node->Kill(local);
-  SendAll(std::move(last.packets), now);
-  TakeLogs(node, written, now);
-  TakeLogs(node, last, now);
-  AddFindings(node, std::move(last.findings), now);
-  Down(node, loses_power, now);
-}
-
-absl::StatusOr<bool> Servers::RestorePower(uint32_t node, Instant now) {
-  FinishCrash(node, now);
-  Server& server = servers_[node];
-  if (server.crash.has_value() && server.crash->loses_power) Kill(node, true, now);
-  if (!server.off) return false;
-  server.off = false;
-  packet_transit_->RestorePower(node);
-  return Restart(node, Files::kKept, now);
-}
-
-bool Servers::Remove(uint32_t node, Instant now) {
-  End(node, {}, now);  // unless another fault has done so
-  return !std::exchange(servers_[node].removed, true);
-}
-
-absl::StatusOr<bool> Servers::Join(uint32_t node, Instant now) {
-  Server& server = servers_[node];
-  if (!std::exchange(server.removed, false)) return false;
-  if (std::exchange(server.off, false)) packet_transit_->RestorePower(node);
-  return Restart(node, Files::kEmpty, now);
-}
-
-void Servers::SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now) {
-  AddFindings(node, servers_[node].node->SetDiskFault(fault, chance), now);
-}
-
-absl::StatusOr<bool> Servers::Restart(uint32_t node, Files files, Instant now) {
-  FinishCrash(node, now);
-  Server& server = servers_[node];
-  if (server.crash.has_value() && !server.crash->loses_power) Kill(node, false, now);
-  if (!server.killed || server.off || server.removed) return false;
-  ++server.faults;
-  ++server.incarnation;
-  server.first_ordinal = transit_->sent();
-  server.killed = server.ended_by_disk = server.has_received = false;
-  server.initialised = server.role != NodeRole::kServer;
-  server.init.reset();
-  server.busy_until = now;
-  if (server.role == NodeRole::kServer) pairs_.Forget(node);
-  for (std::string& line : server.last_lines) line.clear();
-  server.log_tail.clear();
-  if (absl::Status started = StartNode(node, files, now); !started.ok()) return started;
-  return true;
-}
-
-bool Servers::Pause(uint32_t node, Instant now) {
-  Server& server = servers_[node];
-  if (!server.death.empty() || server.paused_at.has_value()) return false;
-  ++server.faults;
-  server.paused_at = now;
-  // Its kernel goes on.
-  if (server.written.has_value()) SendAll(std::exchange(server.written->packets, {}), now);
-  Arm(server, now);
-  return true;
-}
-
-bool Servers::Resume(uint32_t node, Instant now) {
-  Server& server = servers_[node];
-  if (!server.paused_at.has_value()) return false;
-  ++server.faults;
-  if (server.busy_until >= *server.paused_at) server.busy_until = server.busy_until + (now - *server.paused_at);
-  server.paused_at.reset();
-  Arm(server, now);
-  return true;
-}
-
-bool Servers::SetClock(uint32_t node, const ClockError& error, Instant now) {
-  Server& server = servers_[node];
-  if (error == server.clock_error && error.drift_ppm == 0) return false;
-  server.clock_error = error;
-  if (error.drift_ppm != server.clock.drift_ppm()) {
-    // What the node does and waits for ends by its own time.
-    const NodeClock before = server.clock;
-    server.clock.SetDrift(error.drift_ppm, now);
-    for (Instant* at : {&server.busy_until, &server.wake_at}) {
-      if (*at > now) *at = server.clock.ToTrue(before.ToLocal(*at));
-    }
-  }
-  server.node->SetRealTime(error.ahead + Duration(now.ns() - server.clock.ToLocal(now).ns()));
-  if (!server.death.empty()) return true;
-  server.wake_at = now;
-  Arm(server, now);
-  return true;
-}
-
-bool Servers::SlowDown(uint32_t node, int64_t times) {
-  return std::exchange(servers_[node].times_slower, times) != times;
 }
 
 void Servers::EndAll(Instant now) {
@@ -539,6 +435,7 @@ void Servers::TakeLogs(uint32_t node, const StepResult& result, Instant now) {
 void Servers::Log(uint32_t node, std::string_view bytes, Instant now) {
   if (bytes.empty()) return;
   if (hooks_->log) hooks_->log(node, now, bytes);
+  if (log_listener_) log_listener_(node, bytes, now);
   std::string& tail = servers_[node].log_tail;
   const size_t kept = servers_[node].role == NodeRole::kClient ? kMaxSearchedOutput : kLogTailBytes;
   tail.append(bytes.substr(bytes.size() - std::min(bytes.size(), kept)));

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -63,6 +64,11 @@ class Servers {
   bool Remove(uint32_t node, Instant now);
   absl::StatusOr<bool> Join(uint32_t node, Instant now);
   void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now);
+  bool DamageFile(uint32_t node, const FileDamage& damage, Instant now);
+  // A graceful stop: whichever way the node ends within its grace period, that is not a finding. Then it is killed.
+  bool Stop(uint32_t node, Instant now);
+  bool IsStopped(uint32_t node) const { return servers_[node].is_stopped; }
+  bool ResetConnections(uint32_t node, Instant now);
   // A paused node makes no step; what it was doing is done that much later, its timers are due as soon as it resumes.
   bool Pause(uint32_t node, Instant now);
   bool Resume(uint32_t node, Instant now);
@@ -74,6 +80,14 @@ class Servers {
   // What is wrong with the machine stays so when the node starts again.
   bool SetClock(uint32_t node, const ClockError& error, Instant now);
   bool SlowDown(uint32_t node, int64_t times);
+
+  // Whether connections to the node are refused: its program is dead, and its machine has power.
+  bool Refuses(uint32_t node) const { return !servers_[node].death.empty() && !servers_[node].off; }
+  // No step so far has run beyond this time. A new event after it cannot change where a past step was cut off.
+  Instant horizon() const { return horizon_; }
+  void OnLog(std::function<void(uint32_t node, std::string_view bytes, Instant now)> listener) {
+    log_listener_ = std::move(listener);
+  }
 
   uint32_t size() const { return static_cast<uint32_t>(servers_.size()); }
   NodeRole role(uint32_t node) const { return servers_[node].role; }
@@ -111,6 +125,8 @@ class Servers {
     std::string death;
     bool killed = false;                // by a fault: it may start again
     bool ended_by_disk = false;         // by itself, as a fault of its disk had struck it; then it counts as killed
+    bool is_stopped = false;            // from a graceful stop until its next start
+    Instant kill_at = Instant::Max();   // the end of its grace period
     bool removed = false;               // by a fault, from the cluster
     bool off = false;                   // its machine has no power
     std::optional<Crash> crash;         // a fault ends it in a step to come
@@ -169,6 +185,8 @@ class Servers {
   Assertions assertions_;
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
   std::optional<Json> stuck_;
+  Instant horizon_;
+  std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
 };
 
 }  // namespace gyre

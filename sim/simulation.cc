@@ -1,6 +1,7 @@
 // The event loop. A run's life: every node starts and gets init from the harness (c0), then the workload's setup, and
 // its opening if it has one; the main phase, with the faults of the plan; if the workload has a final phase, all is
-// healed, a pause in which the system recovers, and then that; a wait for clients that are programs; the end.
+// healed, a pause in which the system recovers, and then that; a wait for clients that are programs; after
+// faults, the recovery check (sim/recovery.h); the end.
 #include "sim/simulation.h"
 
 #include <algorithm>
@@ -16,9 +17,10 @@
 #include "sim/client_threads.h"
 #include "sim/envelope.h"
 #include "sim/event_queue.h"
-#include "sim/fault_plan.h"
+#include "sim/fault_injector.h"
 #include "sim/harness.h"
 #include "sim/packet_transit.h"
+#include "sim/recovery.h"
 #include "sim/servers.h"
 #include "sim/transit.h"
 
@@ -71,81 +73,6 @@ struct Invalidation {
   uint64_t operations = 0;
 };
 
-// What a fault left to be done later.
-struct LaterAct {
-  const Nemesis* nemesis;
-  std::function<absl::Status(Cluster&)> act;
-};
-using LaterActs = std::multimap<Instant, LaterAct>;
-
-// What a fault acts on, at one instant.
-class FaultTarget : public Cluster {
- public:
-  FaultTarget(const std::vector<std::string>* nodes, Transit* transit, Servers* servers, Harness* harness,
-              std::set<std::string>* took_place, LaterActs* later, const Nemesis* nemesis, Instant now)
-      : nodes_(nodes),
-        transit_(transit),
-        servers_(servers),
-        harness_(harness),
-        took_place_(took_place),
-        later_(later),
-        nemesis_(nemesis),
-        now_(now) {}
-
-  const std::vector<std::string>& nodes() const override { return *nodes_; }
-  bool End(uint32_t node, const Crash& crash) override { return servers_->End(node, crash, now_); }
-  absl::StatusOr<bool> Start(uint32_t node, Files files) override {
-    return Revived(node, servers_->Restart(node, files, now_));
-  }
-  absl::StatusOr<bool> RestorePower(uint32_t node) override {
-    return Revived(node, servers_->RestorePower(node, now_));
-  }
-  bool AskToLeave(uint32_t node, std::function<absl::Status(Cluster&)> then) override {
-    if (!servers_->death(node).empty() || servers_->role(node) != NodeRole::kServer) return false;
-    harness_->AskToLeave(node, now_, [later = later_, nemesis = nemesis_, then = std::move(then)](Instant left) {
-      later->emplace(left, LaterAct{nemesis, then});
-    });
-    return true;
-  }
-  bool IsLeaving(uint32_t node) override { return harness_->IsLeaving(node); }
-  bool Remove(uint32_t node) override { return servers_->Remove(node, now_); }
-  absl::StatusOr<bool> Join(uint32_t node) override {
-    return Revived(node, servers_->Join(node, now_), /*joins=*/true);
-  }
-  void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance) override {
-    servers_->SetDiskFault(node, fault, chance, now_);
-  }
-  bool IsEndedByDisk(uint32_t node) override { return servers_->IsEndedByDisk(node); }
-  bool Pause(uint32_t node) override { return servers_->Pause(node, now_); }
-  bool Resume(uint32_t node) override { return servers_->Resume(node, now_); }
-  bool IsKilled(uint32_t node) override { return servers_->IsKilled(node); }
-  bool Leads(uint32_t node) override { return servers_->leads(node); }
-  bool SetClock(uint32_t node, const ClockError& error) override { return servers_->SetClock(node, error, now_); }
-  bool SlowDown(uint32_t node, int64_t times) override { return servers_->SlowDown(node, times); }
-  void Later(Duration wait, std::function<absl::Status(Cluster&)> act) override {
-    later_->emplace(now_ + wait, LaterAct{nemesis_, std::move(act)});
-  }
-  Network& network() override { return transit_->network(); }
-  const Roster& roster() override { return transit_->roster(); }
-  void TookPlace(std::string name) override { took_place_->insert(std::move(name)); }
-
- private:
-  absl::StatusOr<bool> Revived(uint32_t node, absl::StatusOr<bool> started, bool joins = false) {
-    const bool needs_init = servers_->role(node) == NodeRole::kServer;
-    if (started.ok() && *started && needs_init) harness_->Revive(node, joins, now_);
-    return started;
-  }
-
-  const std::vector<std::string>* nodes_;
-  Transit* transit_;
-  Servers* servers_;
-  Harness* harness_;
-  std::set<std::string>* took_place_;
-  LaterActs* later_;
-  const Nemesis* nemesis_;
-  Instant now_;
-};
-
 class Simulation {
  public:
   Simulation(const SimulationConfig& config, std::vector<std::unique_ptr<Node>>& nodes, SimulationLoad load,
@@ -156,6 +83,8 @@ class Simulation {
         final_generator_(std::move(load.final_generator)),
         converges_(load.converges),
         main_generator_(std::move(load.generator)),
+        probes_(std::move(load.probes)),
+        probes_per_node_(load.probes_per_node),
         transit_(config.network, &hooks, &queue_),
         packet_transit_(&hooks, &queue_, &transit_),
         findings_(hooks.journal),
@@ -163,31 +92,30 @@ class Simulation {
         harness_(&config, std::move(load.setup), &queue_, &transit_, &servers_, &findings_),
         clients_(&config, std::move(load.client), AskedOf(config, servers_.node_ids()), hooks.decisions, &queue_,
                  &transit_, &findings_),
-        struck_(ProgramsIn(config)) {
-    harness_.OnStopFaults([this](Duration time, Instant now) { HoldFaults(time, now); });
+        struck_(ProgramsIn(config)),
+        faults_(&config, &struck_, hooks.journal, &queue_, &transit_, &servers_, &harness_, &clients_) {
+    harness_.OnStopFaults([this](Duration time, Instant now) {
+      if (phase_ == Phase::kMain) faults_.Suspend(time, now);
+    });
   }
 
   absl::StatusOr<SimulationResult> Run();
 
  private:
-  enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kEnd };
+  enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kProbe, kHealth, kEnd };
 
   void Dispatch(Instant now, const Event& event);
   void Arrive(Instant now, uint32_t slot);
   void ArriveInFlow(Instant now, uint32_t flow);
   uint64_t sent() const { return transit_.sent() + packet_transit_.sent(); }
-  void OnFault(Instant now);
-  // Ends all faults, and leaves out those that would begin in this time.
-  void HoldFaults(Duration time, Instant now);
-  void OnLaterActs(Instant now);
-  void Apply(const Fault& fault, Instant now);
-  FaultTarget TargetOf(const Nemesis& nemesis, Instant now);
-  void ArmLaterActs();
   void OnHarnessProgress(Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
   void AwaitTests(Instant now);
   void GiveUpTests(Instant now);
+  void CheckRecovery(Instant now);
+  void CheckHealth(Instant now);
+  void ReportRecovery(Instant now);
   void Enter(Phase phase, Instant now);
   void End(EndReason reason, Json facts, Instant now);
   void CheckBudgets(Instant now);
@@ -203,6 +131,8 @@ class Simulation {
   GeneratorPtr final_generator_;
   const bool converges_;
   GeneratorPtr main_generator_;
+  const std::shared_ptr<Generator> probes_;
+  const uint64_t probes_per_node_;
   EventQueue queue_;
   Transit transit_;
   PacketTransit packet_transit_;
@@ -210,16 +140,13 @@ class Simulation {
   Servers servers_;
   Harness harness_;
   ClientThreads clients_;
+  const std::vector<std::string> struck_;  // names of the nodes that faults may befall
+  FaultInjector faults_;
 
   Phase phase_ = Phase::kInit;
-  AlarmId fault_alarm_ = queue_.MakeAlarm("nemesis", ApplyFault{});
-  size_t next_fault_ = 0;
-  AlarmId later_alarm_ = queue_.MakeAlarm("nemesis, later", ApplyFault{true});
+  std::optional<NetStats> net_before_probes_;
   AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
   Instant tests_deadline_ = Instant::Max();
-  LaterActs later_;
-  const std::vector<std::string> struck_;  // names of the nodes that faults may befall
-  std::set<std::string> took_place_;       // faults of nodes, as Coverage names them
   Instant main_start_;
   Instant end_;
   EndReason reason_ = EndReason::kCompleted;
@@ -243,6 +170,7 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
   }
   harness_.SendInit(Instant());
   while (phase_ != Phase::kEnd) {
+    if (phase_ == Phase::kMain) faults_.RunEpisodes(instant_);
     // Clients have time-outs and phases have ends, so something always lies ahead.
     CHECK_THAT(!queue_.empty(), "the run waits for nothing");
     if (queue_.NextTime() > hooks_.until) {
@@ -271,8 +199,8 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     Simulation* simulation;
     Instant now;
     void operator()(const ApplyFault& fault) {
-      if (fault.is_later) return simulation->OnLaterActs(now);
-      simulation->OnFault(now);
+      if (fault.is_later) return simulation->faults_.OnLaterActs(now);
+      simulation->faults_.OnFault(now);
     }
     void operator()(const Deliver& deliver) {
       if (deliver.is_flow) return simulation->ArriveInFlow(now, deliver.slot);
@@ -290,19 +218,30 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
+  if (!faults_.status().ok()) {
+    machine_ = faults_.status();
+    return End(EndReason::kCompleted, Json(), now);
+  }
   // Any event may have brought the report that the setup is complete.
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
-  if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) End(EndReason::kCompleted, Json(), now);
+  if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) CheckRecovery(now);
+  if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
 }
 
 void Simulation::Arrive(Instant now, uint32_t slot) {
   if (!transit_.Admit(slot, now)) return;
   const NodeId dest = transit_.at(slot).dest;
-  if (dest.value() < servers_.size()) return servers_.Arrive(slot, now);
+  if (dest.value() < servers_.size()) {
+    const NodeId src = transit_.at(slot).src;
+    const MessageId id = transit_.at(slot).id;
+    servers_.Arrive(slot, now);
+    if (config_.refuses_when_down && servers_.Refuses(dest.value())) clients_.OnRefused(src, id, now);
+    return;
+  }
   transit_.Receive(slot, now);
   if (dest == harness_.endpoint()) {
     harness_.OnMessage(slot, now);
-    ArmLaterActs();  // A node may have left.
+    faults_.ArmLaterActs();  // A node may have left.
     OnHarnessProgress(now);
   } else {
     clients_.OnMessage(slot, now);
@@ -312,67 +251,6 @@ void Simulation::Arrive(Instant now, uint32_t slot) {
 
 void Simulation::ArriveInFlow(Instant now, uint32_t flow) {
   servers_.Receive(packet_transit_.Advance(flow, now), now);
-}
-
-void Simulation::OnFault(Instant now) {
-  Apply(config_.faults[next_fault_++], now);
-  if (next_fault_ < config_.faults.size()) {
-    queue_.SetAlarm(fault_alarm_, std::max(now, main_start_ + config_.faults[next_fault_].at));
-  }
-}
-
-void Simulation::HoldFaults(Duration time, Instant now) {
-  if (phase_ != Phase::kMain || config_.faults.empty()) return;
-  const Duration since_start = now - main_start_;
-  for (const Fault& heal : Healing(config_.faults, since_start)) Apply(heal, now);
-  const auto& faults = config_.faults;
-  while (next_fault_ < faults.size() && faults[next_fault_].at < since_start + time) ++next_fault_;
-  if (next_fault_ == faults.size()) return queue_.ClearAlarm(fault_alarm_);
-  queue_.SetAlarm(fault_alarm_, main_start_ + faults[next_fault_].at);
-}
-
-void Simulation::OnLaterActs(Instant now) {
-  while (!later_.empty() && later_.begin()->first <= now && phase_ != Phase::kEnd) {
-    const LaterAct next = std::move(later_.begin()->second);
-    later_.erase(later_.begin());
-    FaultTarget target = TargetOf(*next.nemesis, now);
-    machine_ = next.act(target);
-    if (!machine_.ok()) return End(EndReason::kCompleted, Json(), now);
-  }
-  ArmLaterActs();
-}
-
-void Simulation::ArmLaterActs() {
-  if (later_.empty()) return queue_.ClearAlarm(later_alarm_);
-  queue_.SetAlarm(later_alarm_, later_.begin()->first);
-}
-
-FaultTarget Simulation::TargetOf(const Nemesis& nemesis, Instant now) {
-  return FaultTarget(&struck_, &transit_, &servers_, &harness_, &took_place_, &later_, &nemesis, now);
-}
-
-void Simulation::Apply(const Fault& fault, Instant now) {
-  // Without the planned time, which counts from the main phase: the record has its own.
-  Json applied = ToJson(fault);
-  std::erase_if(applied.AsObject(), [](const auto& member) { return member.first == "at"; });
-  const std::string text = applied.Dump();
-  JournalRecord record;
-  record.kind = JournalRecord::Kind::kFault;
-  record.time = now;
-  record.text = text;
-  hooks_.journal->Append(record);
-  const NemesisAct* act = FindNemesisAct(fault.f);
-  CHECK_THAT(act != nullptr, fault.f);
-  const Nemesis& nemesis = NemesisOf(*act);
-  std::erase_if(later_, [&](const auto& later) { return later.second.nemesis == &nemesis; });
-  FaultTarget target = TargetOf(nemesis, now);
-  absl::StatusOr<NemesisRecord> done = act->apply(fault, target);
-  ArmLaterActs();
-  if (!done.ok()) {
-    machine_ = done.status();
-    return End(EndReason::kCompleted, Json(), now);
-  }
-  clients_.RecordNemesis(Atom(fault.f), std::move(done->asked), std::move(done->done), now);
 }
 
 void Simulation::OnHarnessProgress(Instant now) {
@@ -401,11 +279,12 @@ void Simulation::StartMain(Instant now) {
 }
 
 void Simulation::OnClientsStep(Instant now) {
-  if (now >= tests_deadline_) return GiveUpTests(now);
-  if (phase_ == Phase::kAwaitTests) return;
+  if (now >= tests_deadline_) return phase_ == Phase::kHealth ? ReportRecovery(now) : GiveUpTests(now);
+  if (phase_ == Phase::kAwaitTests || phase_ == Phase::kHealth) return;
   if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
+  if (phase_ == Phase::kProbe) return CheckHealth(now);
   if (phase_ == Phase::kMain && final_generator_ != nullptr) {
     Enter(Phase::kRecovery, now);
   } else {
@@ -414,14 +293,57 @@ void Simulation::OnClientsStep(Instant now) {
 }
 
 void Simulation::AwaitTests(Instant now) {
-  if (servers_.UnfinishedTests().empty()) return End(EndReason::kCompleted, Json(), now);
-  const bool is_healed = phase_ == Phase::kFinal;
+  if (servers_.UnfinishedTests().empty()) return CheckRecovery(now);
   phase_ = Phase::kAwaitTests;
   tests_deadline_ = now + config_.client_timeout;
   queue_.SetAlarm(tests_alarm_, tests_deadline_);
-  if (is_healed) return;
-  queue_.ClearAlarm(fault_alarm_);
-  for (const Fault& heal : Healing(config_.faults, now - main_start_)) Apply(heal, now);
+  faults_.HealAll(now);
+}
+
+void Simulation::CheckRecovery(Instant now) {
+  const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
+  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !findings_.invalidated();
+  if (!is_wanted || (!can_probe && config_.health_checked.empty())) return End(EndReason::kCompleted, Json(), now);
+  tests_deadline_ = Instant::Max();
+  queue_.ClearAlarm(tests_alarm_);
+  net_before_probes_ = transit_.stats();
+  phase_ = Phase::kProbe;
+  faults_.HealAll(now);
+  if (!can_probe) return CheckHealth(now);
+  const uint64_t round = probes_per_node_ * (config_.asked.empty() ? config_.nodes : config_.asked).size();
+  const Instant deadline = std::max(now, *faults_.healed_at() + config_.recover_within);
+  clients_.StartProbes(Probes(probes_, &clients_.watch(), round, deadline), now);
+}
+
+void Simulation::CheckHealth(Instant now) {
+  // One run of a health check may outlast the limit.
+  constexpr Duration kLongestHealthCheck = Seconds(600);
+  phase_ = Phase::kHealth;
+  const Duration limit = std::max(Duration(), *faults_.healed_at() + config_.recover_within - now);
+  for (uint32_t node = 0; node < config_.nodes.size(); ++node) {
+    const bool has_check = std::count(config_.health_checked.begin(), config_.health_checked.end(), struck_[node]) > 0;
+    if (has_check && !servers_.IsStopped(node) && servers_.death(node).empty()) harness_.CheckHealth(node, limit, now);
+  }
+  tests_deadline_ = now + limit + kLongestHealthCheck;
+  queue_.SetAlarm(tests_alarm_, tests_deadline_);
+}
+
+void Simulation::ReportRecovery(Instant now) {
+  const std::optional<Duration> ended = EndOfFaults(faults_.Past());
+  const RecoveryCheck check = {ended.has_value() ? main_start_ + *ended : *faults_.healed_at(), now,
+                               faults_.Past()};
+  const std::vector<std::string>& asked = config_.asked.empty() ? config_.nodes : config_.asked;
+  std::vector<RunFinding> found = OutageFindings(clients_.watch().Outages(), asked, check);
+  for (const auto& [node, output] : harness_.Unhealthy()) {
+    found.push_back(UnhealthyFinding(struck_[node], output, check));
+  }
+  // A crash during the check explains the outage better.
+  if (findings_.invalidated()) found.clear();
+  for (RunFinding& finding : found) {
+    const auto node = std::find(struck_.begin(), struck_.end(), finding.node) - struck_.begin();
+    findings_.Add(NodeId(static_cast<uint32_t>(node)), std::move(finding));
+  }
+  End(EndReason::kCompleted, Json(), now);
 }
 
 void Simulation::GiveUpTests(Instant now) {
@@ -451,17 +373,18 @@ void Simulation::Enter(Phase phase, Instant now) {
       main_start_ = now;
       transit_.network().EndCalm();
       clients_.StartPhase(std::move(main_generator_), now);
-      if (!config_.faults.empty()) queue_.SetAlarm(fault_alarm_, now + config_.faults.front().at);
+      faults_.Start(now);
       break;
     case Phase::kRecovery:
       record.text = "recovery";
-      queue_.ClearAlarm(fault_alarm_);
-      for (const Fault& heal : Healing(config_.faults, now - main_start_)) Apply(heal, now);
+      faults_.HealAll(now);
       clients_.StartPhase(std::move(final_generator_),
-                          converges_ || !config_.faults.empty() ? now + config_.recovery : now);
+                          converges_ || !faults_.plan().empty() ? now + config_.recovery : now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:
+    case Phase::kProbe:
+    case Phase::kHealth:
       record.text = "final";
       break;
     case Phase::kEnd:
@@ -543,10 +466,12 @@ SimulationResult Simulation::Result() {
   result.reason = reason_;
   result.end_facts = std::move(end_facts_);
   result.findings = findings_.Take(end_);
-  result.net = transit_.stats();
+  result.faults = faults_.plan();
+  result.net = net_before_probes_.value_or(transit_.stats());
   result.packets = packet_transit_.sent();
-  took_place_.insert(transit_.network().acted().begin(), transit_.network().acted().end());
-  result.coverage = {servers_.pairs().Sorted(), {took_place_.begin(), took_place_.end()},
+  std::set<std::string> took_place = faults_.took_place();
+  took_place.insert(transit_.network().acted().begin(), transit_.network().acted().end());
+  result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
                      servers_.assertions().Seen()};
   result.events = events_;
   result.roster = transit_.roster();

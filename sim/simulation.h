@@ -28,6 +28,8 @@ struct SimulationLoad {
   // Whether nodes may need time to agree. If not, the final phase of a run without faults begins at once.
   bool converges = true;
   std::vector<SetupRequest> setup;
+  std::shared_ptr<Generator> probes;  // the operations of the recovery check; nullptr: none
+  uint64_t probes_per_node = 10;      // in each round of that check
 };
 
 enum class EndReason : uint8_t {
@@ -49,6 +51,7 @@ struct SimulationResult {
   EndReason reason = EndReason::kCompleted;
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted
   std::vector<RunFinding> findings;
+  std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added
   NetStats net;
   uint64_t packets = 0;       // sent by the sockets of nodes
   Coverage coverage;

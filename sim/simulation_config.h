@@ -4,12 +4,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "sim/base/json.h"
 #include "sim/base/time.h"
+#include "sim/faults/episode_config.h"
 #include "sim/faults/nemesis.h"
 #include "sim/history/journal.h"
 #include "sim/history/message.h"
@@ -39,6 +41,10 @@ struct SimulationConfig {
   Duration recovery = Seconds(10);         // virtual pause before the final phase
   // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
+  std::optional<EpisodeConfig> episodes;    // adds faults during the run
+  bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out
+  Duration recover_within;                  // the limit of the recovery check (sim/recovery.h); 0: no check
+  std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
 };
 
 // A setup request of the workload, which the harness sends to `node` after init. The response must have the type

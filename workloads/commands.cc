@@ -22,6 +22,7 @@
 #include "sim/base/check.h"
 #include "sim/test_failure.h"
 #include "workloads/registry.h"
+#include "workloads/repeated_test.h"
 
 namespace gyre::commands {
 namespace {
@@ -275,6 +276,7 @@ const Protocol& CommandsProtocol() {
 }
 
 Workload MakeCommands(const WorkloadOptions& options) {
+  if (options.repeats_command) return MakeRepeatedTest(options);
   const Templates templates = TemplatesOf(options);
   const auto shared = std::make_shared<const Templates>(templates);
   const auto progress = std::make_shared<Progress>();
@@ -284,6 +286,8 @@ Workload MakeCommands(const WorkloadOptions& options) {
     return std::make_unique<CommandClient>(shared, progress);
   };
   workload.client.rpc_timeout = options.time_limit + kLongestCommand;
+  workload.client.is_served = HasPassed;
+  workload.probes_per_node = 0;  // drivers tolerate errors, so only an eventually_ command can check recovery
   if (!options.command.empty()) {
     workload.generator = std::make_unique<OneGenerator>("first", templates, std::set{Kind::kFirst}, false, progress);
     return workload;

@@ -15,6 +15,22 @@ Duration MeanGap(const Ratio& rate) {
   return Nanoseconds(static_cast<int64_t>(kNanosecondsPerSecond * rate.den / rate.num));
 }
 
+// Lets the recovery check continue with the generator of the main phase, so that its keys and values are new.
+class SharedGenerator : public Generator {
+ public:
+  explicit SharedGenerator(std::shared_ptr<Generator> shared) : shared_(std::move(shared)) {}
+
+  Generated Next(const GeneratorContext& context) override { return shared_->Next(context); }
+  void Taken(const GeneratorContext& context, const Emit& emit) override { shared_->Taken(context, emit); }
+  void Update(const GeneratorContext& context, const Op& op, int32_t thread) override {
+    shared_->Update(context, op, thread);
+  }
+  GeneratorPtr Clone(std::string path) const override { return shared_->Clone(std::move(path)); }
+
+ private:
+  const std::shared_ptr<Generator> shared_;
+};
+
 }  // namespace
 
 GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload) {
@@ -27,7 +43,10 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload) {
   SimulationLoad load;
   load.client = std::move(workload.client);
   load.opening = std::move(workload.opening);
-  load.generator = MainPhase(options, std::move(workload.generator));
+  const std::shared_ptr<Generator> generator = std::move(workload.generator);
+  load.generator = MainPhase(options, std::make_unique<SharedGenerator>(generator));
+  if (workload.probes_per_node > 0) load.probes = generator;
+  load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);
   load.converges = workload.converges;
   load.setup = std::move(workload.setup);

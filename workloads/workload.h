@@ -37,6 +37,7 @@ struct WorkloadOptions {
   // By node, the absolute paths of the test commands in its container.
   std::map<std::string, std::vector<std::string>> test_commands;
   std::string command;            // instead of these: the name of one that the first node runs once
+  bool repeats_command = false;   // it runs before, during and after the faults (repeated_test.h)
   bool parity_maelstrom = false;  // errors end operations as there, where we differ
 
   std::string ValueOf(const OwnOption& option) const {
@@ -59,6 +60,7 @@ struct Workload {
   GeneratorPtr generator;              // operations without pause or end: MainPhase paces and ends them
   GeneratorPtr final_generator;        // nullptr: none
   bool converges = true;               // as in SimulationLoad
+  uint64_t probes_per_node = 10;       // as in SimulationLoad; 0: the recovery check does not use `generator`
   std::vector<SetupRequest> setup;     // after init
   std::shared_ptr<const ReplyCensus> census;
 };

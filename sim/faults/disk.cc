@@ -8,6 +8,9 @@ namespace gyre {
 namespace {
 
 constexpr char kChance[] = "chance";  // which bit flips
+constexpr char kFile[] = "file";
+constexpr char kBytes[] = "bytes";          // how many a truncation removes
+constexpr char kTruncated[] = "truncated";  // never drawn, because it needs a file
 
 constexpr DiskFaultKind kKinds[] = {
     {"flipped-bit", DiskFault::kFlippedBit}, {"fsync-error", DiskFault::kFsyncError}, {"full", DiskFault::kFull},
@@ -42,14 +45,40 @@ void DrawDiskFault(const std::vector<std::string>& nodes, const NemesisOptions& 
 
 std::string ProblemWithDisks(const Fault& fault, const std::vector<std::string>& nodes) {
   const Json* chance = fault.details.Find(kChance);
-  if (FindDiskFaultKind(fault.kind) == nullptr) return "has a \"kind\" that is not a disk fault";
+  const Json* file = fault.details.Find(kFile);
+  const Json* bytes = fault.details.Find(kBytes);
+  const bool truncates = fault.kind == kTruncated;
+  if (!truncates && FindDiskFaultKind(fault.kind) == nullptr) return "has a \"kind\" that is not a disk fault";
+  if (file == nullptr ? truncates : !file->is_string() || file->AsString().empty()) return "needs a path in \"file\"";
+  if (file != nullptr && !truncates && fault.kind != "flipped-bit") {
+    return "has a \"file\", which only the kinds flipped-bit and truncated accept";
+  }
+  if (bytes != nullptr && (!truncates || !bytes->is_int() || bytes->AsInt() < 1)) {
+    return "needs the kind truncated and an integer of 1 or more for \"bytes\"";
+  }
   if (chance != nullptr && (!chance->is_int() || chance->AsInt() < 0)) {
     return "needs an integer of 0 or more in \"chance\"";
   }
   return ProblemWithNodes(fault, nodes);
 }
 
+NemesisRecord DamageFiles(const Fault& fault, Cluster& cluster) {
+  const auto number = [&](const char* name, uint64_t otherwise) {
+    const Json* value = fault.details.Find(name);
+    return value == nullptr ? otherwise : static_cast<uint64_t>(value->AsInt());
+  };
+  const FileDamage damage = {fault.details.Find(kFile)->AsString(),
+                             fault.kind == kTruncated ? number(kBytes, UINT64_MAX) : 0, number(kChance, 0)};
+  Json damaged = ActOnNodes(fault, cluster, fault.kind.c_str(), [&](uint32_t node) {
+    if (!cluster.DamageFile(node, damage)) return false;
+    cluster.TookPlace(Concat("disk ", fault.kind));
+    return true;
+  });
+  return {fault.kind, std::move(damaged)};
+}
+
 absl::StatusOr<NemesisRecord> BreakDisks(const Fault& fault, Cluster& cluster) {
+  if (fault.details.Find(kFile) != nullptr) return DamageFiles(fault, cluster);
   const DiskFaultKind* kind = FindDiskFaultKind(fault.kind);
   CHECK_THAT(kind != nullptr, fault.kind);
   const Json* chance = fault.details.Find(kChance);
@@ -90,7 +119,7 @@ extern constinit const Nemesis kDiskNemesis{
     .coverage = DiskCoverage,
     .begin = {.f = "start-disk-fault",
               .example = R"({"at": 0, "f": "start-disk-fault", "kind": "full", "nodes": ["n1"]})",
-              .members = "nodes chance",
+              .members = "nodes chance file bytes",
               .apply = BreakDisks,
               .draw = DrawDiskFault,
               .problem = ProblemWithDisks,

@@ -16,6 +16,8 @@ constexpr char kOutOf[] = "out-of";
 constexpr char kBy[] = "by";
 constexpr char kOver[] = "over";
 constexpr char kBreaksAfter[] = "breaks-after";
+constexpr char kPeers[] = "peers";
+constexpr char kBandwidth[] = "bytes-per-second";
 
 constexpr Duration kLeastLag = Milliseconds(50);
 constexpr Duration kMostLag = Seconds(5);
@@ -60,7 +62,16 @@ std::string ProblemWithLag(const Fault& fault, const std::vector<std::string>& n
   const auto is_time = [](const Json& json) {
     return json.is_int() && json.AsInt() >= 0 && json.AsInt() <= kYear.ns();
   };
-  if (by == nullptr || !is_time(*by)) return "needs \"by\", the added delay in nanoseconds (0 or more)";
+  const Json* bandwidth = fault.details.Find(kBandwidth);
+  if (by == nullptr ? bandwidth == nullptr : !is_time(*by)) {
+    return "needs \"by\", the added delay in nanoseconds (0 or more)";
+  }
+  if (bandwidth != nullptr && (!bandwidth->is_int() || bandwidth->AsInt() < 1)) {
+    return "needs an integer of 1 or more in \"bytes-per-second\"";
+  }
+  if (const Json* peers = fault.details.Find(kPeers); peers != nullptr && !AreNames(peers, nodes)) {
+    return "needs a list of the run's nodes in \"peers\"";
+  }
   for (const char* name : {kOver, kBreaksAfter}) {
     const Json* time = fault.details.Find(name);
     if (time != nullptr && !is_time(*time)) return Concat("needs a time in nanoseconds in \"", name, "\"");
@@ -72,7 +83,12 @@ Lag LagOf(const Fault& fault) {
   Lag lag;
   lag.nodes = NamesIn(fault);
   lag.inbound = *fault.details.Find(kWay) == Json(kInto);
-  lag.by = Duration(fault.details.Find(kBy)->AsInt());
+  if (const Json* by = fault.details.Find(kBy)) lag.by = Duration(by->AsInt());
+  if (const Json* bandwidth = fault.details.Find(kBandwidth)) lag.bytes_per_second = bandwidth->AsInt();
+  if (const Json* peers = fault.details.Find(kPeers)) {
+    lag.peers.emplace();
+    for (const Json& peer : peers->AsArray()) lag.peers->push_back(peer.AsString());
+  }
   if (const Json* over = fault.details.Find(kOver); over != nullptr) lag.over = Duration(over->AsInt());
   if (const Json* breaks_after = fault.details.Find(kBreaksAfter); breaks_after != nullptr) {
     lag.breaks_after = Duration(breaks_after->AsInt());
@@ -83,7 +99,10 @@ Lag LagOf(const Fault& fault) {
 // "into n1 n2 by 1.250s", ", growing over 2.500s", "; nothing out of them after 5.000s"
 std::string LagInWords(const Lag& lag) {
   std::string words = lag.inbound ? "into " : "out of ";
-  words += Concat(absl::StrJoin(lag.nodes, " "), " by ", ToString(lag.by));
+  words += absl::StrJoin(lag.nodes, " ");
+  if (lag.peers.has_value()) words += Concat(lag.inbound ? " from " : " to ", absl::StrJoin(*lag.peers, " "));
+  if (lag.by > Duration() || lag.bytes_per_second == 0) words += Concat(" by ", ToString(lag.by));
+  if (lag.bytes_per_second > 0) words += Concat(" at ", lag.bytes_per_second, " bytes per second");
   if (lag.over > Duration()) words += Concat(", growing over ", ToString(lag.over));
   if (!lag.breaks_after.has_value()) return words;
   words += lag.inbound ? "; nothing out of" : "; nothing into";
@@ -116,7 +135,7 @@ extern constinit const Nemesis kLagNemesis{
     .begin = {.f = "start-lag",
               .example =
                   R"({"at": 0, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into", "by": 200000000})",
-              .members = "nodes way by over breaks-after",
+              .members = "nodes way by over breaks-after peers bytes-per-second",
               .apply = StartLag,
               .draw = DrawLag,
               .problem = ProblemWithLag,

@@ -1,5 +1,5 @@
 faults_lib = static_library('faults',
-  'clock.cc', 'crash_point.cc', 'disk.cc', 'kill.cc', 'lag.cc', 'member.cc', 'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc',
-  'slow.cc', 'some_nodes.cc',
+  'aimed_faults.cc', 'clock.cc', 'crash_point.cc', 'disk.cc', 'episodes.cc', 'kill.cc', 'lag.cc', 'member.cc',
+  'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc', 'reset.cc', 'restart.cc', 'slow.cc', 'some_nodes.cc',
   include_directories: root, dependencies: [history, net])
 faults = declare_dependency(link_with: faults_lib, dependencies: [history, net])

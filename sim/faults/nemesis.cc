@@ -6,11 +6,12 @@ namespace gyre {
 
 // Each in its file.
 extern const Nemesis kClockNemesis, kDiskNemesis, kKillNemesis, kLagNemesis, kMemberNemesis, kPartitionNemesis,
-    kPauseNemesis, kPowerNemesis, kSlowNemesis;
+    kPauseNemesis, kPowerNemesis, kResetNemesis, kRestartNemesis, kSlowNemesis;
 
 absl::Span<const Nemesis> Nemeses() {
-  static const Nemesis kNemeses[] = {kClockNemesis,     kDiskNemesis,  kKillNemesis,  kLagNemesis,  kMemberNemesis,
-                                     kPartitionNemesis, kPauseNemesis, kPowerNemesis, kSlowNemesis};
+  static const Nemesis kNemeses[] = {kClockNemesis,  kDiskNemesis,      kKillNemesis,  kLagNemesis,
+                                     kMemberNemesis, kPartitionNemesis, kPauseNemesis, kPowerNemesis,
+                                     kResetNemesis,  kRestartNemesis,   kSlowNemesis};
   return kNemeses;
 }
 

@@ -69,6 +69,13 @@ class Cluster {
   virtual void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance) = 0;
   // Whether the program has ended by itself after such a fault, and not been started since.
   virtual bool IsEndedByDisk(uint32_t node) = 0;
+  // Returns whether the file exists and has any content.
+  virtual bool DamageFile(uint32_t node, const FileDamage& damage) = 0;
+  // Begins a graceful stop. The node counts as killed once it has exited, and as stopped until it starts again.
+  virtual bool Stop(uint32_t node) = 0;
+  virtual bool IsStopped(uint32_t node) = 0;
+  // Returns whether the node had a connection.
+  virtual bool ResetConnections(uint32_t node) = 0;
   virtual bool Pause(uint32_t node) = 0;
   virtual bool Resume(uint32_t node) = 0;
   virtual bool IsKilled(uint32_t node) = 0;

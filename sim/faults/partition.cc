@@ -95,8 +95,8 @@ std::string PartitionInWords(const Fault& fault) {
   }
   std::string words;
   for (const auto& [dropped, nodes] : deaf) {
-    words += Concat(words.empty() ? "" : "; ", absl::StrJoin(nodes, " "),
-                    nodes.size() == 1 ? " cannot receive from " : " cannot receive from ", absl::StrJoin(dropped, " "));
+    words += Concat(words.empty() ? "" : "; ", absl::StrJoin(nodes, " "), " cannot receive from ",
+                    absl::StrJoin(dropped, " "));
   }
   return words;
 }

@@ -22,6 +22,7 @@ inline constexpr char kNodes[] = "nodes";
 // Words among NemesisOptions::targets that are no names of nodes.
 inline constexpr char kAnyNode[] = "any";
 inline constexpr char kLeaders[] = "leaders";
+inline constexpr char kMinority[] = "minority";  // one node at a time; only episodes can ensure that
 
 // So many of the nodes, drawn.
 struct NodeChoice {

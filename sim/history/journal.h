@@ -21,6 +21,7 @@ inline constexpr uint32_t kJournalVersion = 1;
 
 // The texts of a death that a fault has caused.
 inline constexpr char kDeathByKill[] = "killed by the nemesis";
+inline constexpr char kDeathByStop[] = "stopped gracefully";
 inline constexpr char kDeathByPower[] = "power failure";
 // A journal does not say what a message followed from. Its readers take it for the last one that its sender had read,
 // if that was so long before at most.

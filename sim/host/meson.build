@@ -9,7 +9,7 @@ host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static
     '-fno-stack-protector', '-mbranch-protection=none', '-mgeneral-regs-only', '-mno-red-zone', '-Wframe-larger-than=768')))]
 subdir('network')
 host_lib = static_library('host', host_arch_files, host_network_files,
-  'host.cc', 'manifest.cc', 'process_node.cc', 'arch/call_handler.cc',
+  'host.cc', 'manifest.cc', 'process_node.cc', 'process_node_faults.cc', 'arch/call_handler.cc',
   'calls/aio.cc', 'calls/call_filter.cc', 'calls/call_table.cc', 'calls/call_text.cc', 'calls/call_trace.cc', 'calls/closing.cc',
   'calls/disk.cc', 'calls/files.cc',
   'calls/futex.cc', 'calls/go_runtime.cc', 'calls/handled_calls.cc',
@@ -21,7 +21,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'clock/virtual_clock.cc',
   'code/bytecode_counter.cc', 'code/counter_fault.cc', 'code/handler_planting.cc', 'code/image.cc', 'code/jit_code.cc', 'code/trap_site_files.cc',
   'code/vdso.cc', 'code/vdso_page.cc',
-  'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/power_failure.cc',
+  'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/file_damage.cc', 'disk/power_failure.cc',
   'files/cgroup_files.cc', 'files/file_status.cc', 'files/project_files.cc',
   'files/constant_files.cc', 'files/files_in_use.cc', 'files/given_files.cc', 'files/mount_plan.cc', 'files/name_files.cc', 'files/paths.cc', 'files/private_files.cc',
   'files/reserved_room.cc', 'files/runtime_directories.cc', 'files/sealed_files.cc', 'files/socket_tables.cc',

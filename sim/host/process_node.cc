@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstring>
 #include <filesystem>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
@@ -62,16 +63,6 @@ bool FirstThreadSleeps(const NodeState& node) {
   const uint64_t call = first.regs.call();
   const bool waits_for_nothing = (call == SYS_select || call == SYS_pselect6) && first.regs.arguments()[0] == 0;
   return call == SYS_nanosleep || call == SYS_clock_nanosleep || waits_for_nothing;
-}
-
-// Where the programs of a container keep what they write: its volumes, then where images without any have it.
-std::vector<std::string> DataOf(const Container& container) {
-  std::vector<std::string> places;
-  for (const Mount& mount : container.mounts) {
-    if (mount.kind == Mount::Kind::kVolume) places.push_back(mount.target);
-  }
-  places.insert(places.end(), {"/var/lib", "/data"});
-  return places;
 }
 
 // How far into its first second the clock of a command begins. With half of the seeds that second ends soon, after any
@@ -134,6 +125,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.clock.has_page = !config_.differ || config_.choose != nullptr;
   busy_until_ = now.ns();
   progress_ = NodeProgress();
+  must_terminate_ = false;
   if (!node.in.Open() || !node.out.Open(spec_.limits.output_bytes + 1) ||
       !node.err.Open(spec_.limits.output_bytes)) {
     return absl::ResourceExhaustedError(absl::StrCat("cannot create the pipes of node ", spec_.name, ": ",
@@ -281,6 +273,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   node.SetClockRate();
   if (!inbox.empty()) node.clock.EndEmptyPolls();
   node.in.Append(inbox);
+  if (std::exchange(must_terminate_, false)) SendStopSignal();
   node.probe_needed = true;
   node.awaits_lock = false;
   AllocateIfShort(node, 0);
@@ -319,6 +312,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (ends && !loses_power) CloseSockets();
   if (node.network != nullptr) result.packets = node.network->TakePackets();
   const int64_t end = node.now();
+  result.reached = LocalInstant(end);
   if (ends) Release();
   if (loses_power) LoseUnsynced(end, &result);
   return result;
@@ -441,57 +435,6 @@ StepResult ProcessNode::End(LocalInstant now, bool loses_power) {
   }
   Release();
   return result;
-}
-
-// Empties the directories that are in memory, but for the node's working directory.
-void ProcessNode::ClearMemoryFiles() {
-  if (spec_.container.has_value()) return;  // those of a container are no part of its volume
-  for (const PrivateDirectory& directory : PrivateDirectories()) {
-    if (!directory.in_memory) continue;
-    const std::string place = absl::StrCat("/proc/self/fd/", volume_.get(), "/", PlaceOnVolume(directory));
-    std::error_code ignored;
-    for (const auto& entry : std::filesystem::directory_iterator(place, ignored)) {
-      const std::string shown = absl::StrCat(ToAbsl(directory.path), "/", entry.path().filename().string());
-      if (shown != kNodeDirectory) std::filesystem::remove_all(entry.path(), ignored);
-    }
-  }
-}
-
-// Leaves of the files what was on disk. REQUIRES: the programs have ended.
-void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
-  if (disk_ == nullptr || !volume_.valid()) return;
-  ClearMemoryFiles();
-  const PowerLoss loss = disk_->LosePower(now);
-  ClearMemoryFiles();
-  for (const auto& [before, after] : loss.made_again) {
-    const auto known = kept_.files.find({volume_device_, before});
-    if (known == kept_.files.end()) continue;
-    const PrivateFile file = known->second;
-    kept_.files[{volume_device_, after}] = file;
-  }
-  if (loss.lost.empty()) return;
-  result->findings.push_back({"power", Json::ObjectOf({{"what", "power"}, {"lost", loss.lost}})});
-}
-
-void ProcessNode::CrashAt(const Crash& crash) { disk_->CrashAt(crash); }
-
-std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t chance) {
-  if (disk_ == nullptr) return {};  // the run only repairs disks, and breaks none
-  if (fault != DiskFault::kFlippedBit) {
-    disk_->SetFault(fault);
-    return {};
-  }
-  if (!volume_.valid()) return {};
-  const std::string volume = absl::StrCat("/proc/self/fd/", volume_.get());
-  std::vector<std::string> places = {kNodeDirectory, "/var-lib"};
-  if (spec_.container.has_value()) places = DataOf(*spec_.container);
-  std::optional<Json> flipped;
-  for (const std::string& place : places) {
-    if (!flipped.has_value()) flipped = FlipBit(volume + place, chance);
-  }
-  if (!flipped.has_value()) return {};
-  disk_->Damaged();
-  return {{"disk", *std::move(flipped)}};
 }
 
 void ProcessNode::SearchJitCode() {

@@ -24,6 +24,9 @@ struct NodeFilters {
   std::vector<sock_filter> of_virtual_pids;  // where there is no pid namespace
 };
 
+// Where the programs of a container keep what they write: its volumes, then where images without any have it.
+std::vector<std::string> DataOf(const Container& container);
+
 class ProcessNode : public Node {
  public:
   // Borrows config, filters, watchdog, directories and shared volumes, which must outlive it. `observed` gets the
@@ -45,12 +48,16 @@ class ProcessNode : public Node {
   StepResult LosePower(LocalInstant now) override;
   void CrashAt(const Crash& crash) override;
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
+  std::optional<Json> DamageFile(const FileDamage& damage) override;
+  Duration Terminate() override;
+  std::vector<Packet> ResetsOfPeers() const override;
   // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
   void LeaveStanding(std::vector<StandingProcess>* standing);
 
  private:
   void TakeFindings(StepResult* result);
   void LimitOutput();
+  void SendStopSignal();
   void StartFileClock();
   void PrepareCommand();
   bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
@@ -81,6 +88,7 @@ class ProcessNode : public Node {
   KeptFiles kept_;          // what was known of them at its end
   uint64_t volume_device_ = 0;
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
+  bool must_terminate_ = false;  // in its next step
   NodeProgress progress_;  // since its start, with what steps know
   int64_t busy_until_ = 0;  // L: when the last step's output left
   int64_t started_at_ = 0;  // L at the end of a start-up without input that ran ahead by more than a step may

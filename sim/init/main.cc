@@ -48,7 +48,8 @@ struct Request {
         id(Number(line, "msg_id")),
         command(Number(line, "command")),
         limit_ms(Number(line, "limit_ms")),
-        random(Number(line, "random")) {}
+        random(Number(line, "random")),
+        signal(Number(line, "signal")) {}
 
   static std::string Text(const std::string& line, const char* name) {
     const std::string key = std::string("\"") + name + "\":\"";
@@ -64,7 +65,7 @@ struct Request {
   }
 
   std::string source, node, type, until;
-  long id, command, limit_ms, random;
+  long id, command, limit_ms, random, signal;
 };
 
 void SetRandomKeyOfNextChild(long key) { syscall(SYS_getrandom, nullptr, key, kSetRandomKeyFlags); }
@@ -106,6 +107,7 @@ class Supervisor {
   void OnProgramEnd(int status);
   void OnHealthEnd(int status);
   void Await(const Request& request);
+  void Recheck(const Request& request);
   // Answers all that await it.
   void Reached(const char* until);
   void Missed(const char* until, const std::string& why);
@@ -129,6 +131,9 @@ class Supervisor {
   int64_t check_until_ = kNever;
   int64_t counted_from_ = 0;  // when Docker would begin its next check; ours are more, and only those count
   uint32_t failures_ = 0;
+  int64_t recheck_began_ = 0;
+  int64_t recheck_until_ = kNever;  // while set, this deadline replaces the health check's retries
+  bool is_stopping_ = false;
   std::vector<Test> tests_;
   std::vector<Request> awaiting_;
 };
@@ -223,6 +228,12 @@ void Supervisor::Take(const Request& request) {
     AnswerOk(request);
   } else if (request.type == "await") {
     Await(request);
+  } else if (request.type == "check") {
+    Recheck(request);
+  } else if (request.type == "stop") {
+    if (program_ == 0) _exit(0);
+    is_stopping_ = true;
+    kill(program_, static_cast<int>(request.signal));
   } else if (request.type == "run" && static_cast<size_t>(request.command) < orders_.tests.size()) {
     const Strings& test = orders_.tests[static_cast<size_t>(request.command)];
     const int64_t stop_at = request.limit_ms < 0 ? kNever : NowMs() + request.limit_ms;
@@ -293,7 +304,11 @@ void Supervisor::OnHealthEnd(int status) {
   }
   if (status == 0) {
     is_healthy_ = true;
+    recheck_until_ = kNever;
     Reached("healthy");
+  } else if (recheck_until_ != kNever) {
+    if (now >= recheck_until_) return Missed("healthy", printed);
+    check_at_ = std::min(now + std::max(kCheckEveryMs, (now - recheck_began_) / 4), recheck_until_);
   } else if (failures_ < health.retries) {
     check_at_ = now + kCheckEveryMs;
   } else {
@@ -325,6 +340,7 @@ void Supervisor::Reap() {
 
 void Supervisor::OnProgramEnd(int status) {
   program_ = 0;
+  if (is_stopping_) _exit(0);
   const bool starts_again =
       orders_.restart == Orders::Restart::kAlways || (orders_.restart == Orders::Restart::kOnFailure && status != 0);
   if (starts_again && (orders_.most_restarts == 0 || restarts_ < orders_.most_restarts)) {
@@ -360,6 +376,14 @@ void Supervisor::Await(const Request& request) {
     Reached("completed");
     Missed("healthy", "its program has ended");
   }
+}
+
+// Runs the health check again after the faults, until it passes or `limit_ms` have passed.
+void Supervisor::Recheck(const Request& request) {
+  if (is_completed_) return AnswerOk(request);
+  awaiting_.push_back(request);
+  check_at_ = recheck_began_ = NowMs();
+  recheck_until_ = recheck_began_ + request.limit_ms;
 }
 
 void Supervisor::Reached(const char* until) {

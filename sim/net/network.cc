@@ -61,12 +61,13 @@ int64_t Network::DrawDelay(bool between_servers, Draw& draw) const {
   return delay.ns();
 }
 
-std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, const Roster& roster, Instant now) {
-  return Arrival(key, src, dest, roster, now, Ratio());
+std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, const Roster& roster, Instant now,
+                                        uint64_t bytes) {
+  return Arrival(key, src, dest, roster, now, bytes, Ratio());
 }
 
 std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, const Roster& roster, Instant now,
-                                        Ratio reorder) {
+                                        uint64_t bytes, Ratio reorder) {
   const bool between_servers = IsBetweenServers(src, dest, roster);
   if (between_servers && IsBroken(src, dest, now)) return std::nullopt;
   // Asked even without a loss rate: an override may lose one message of a run that loses none.
@@ -85,14 +86,15 @@ std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, c
   });
   // An override may say anything; a message cannot arrive before it was sent.
   const Instant at = now + Duration(delay < 0 ? 0 : delay);
-  return between_servers ? at + Slowness(src, dest, now) : at;
+  return between_servers ? at + Slowness(src, dest, now) + TransferTime(src, dest, bytes, now) : at;
 }
 
 Deliveries Network::Route(const Message& message, const Roster& roster, Instant now) {
   const uint64_t key = FateKey(message.src, message.dest, message.content_hash, roster);
   Deliveries deliveries;
   const auto deliver = [&](uint64_t fate_key) {
-    const std::optional<Instant> at = Arrival(fate_key, message.src, message.dest, roster, now, config_.reorder);
+    const std::optional<Instant> at =
+        Arrival(fate_key, message.src, message.dest, roster, now, message.body.size(), config_.reorder);
     if (at.has_value()) deliveries.push_back({*at, fate_key});
   };
   deliver(key);
@@ -108,19 +110,42 @@ Deliveries Network::Route(const Message& message, const Roster& roster, Instant 
 }
 
 void Network::Slow(const Lag& lag, const Roster& roster, std::string name) {
-  lagging_.assign(roster.size(), false);
-  for (const std::string& node : lag.nodes) {
-    NodeId id;
-    CHECK_THAT(roster.Find(node, &id), node);
-    lagging_[id.value()] = true;
-  }
+  const auto by_id = [&](const std::vector<std::string>& nodes) {
+    std::vector<bool> is_named(roster.size(), false);
+    for (const std::string& node : nodes) {
+      NodeId id;
+      CHECK_THAT(roster.Find(node, &id), node);
+      is_named[id.value()] = true;
+    }
+    return is_named;
+  };
+  lagging_ = by_id(lag.nodes);
+  lag_peers_ = lag.peers.has_value() ? by_id(*lag.peers) : std::vector<bool>();
+  link_free_at_.clear();
   lag_ = lag;
   lag_start_.reset();
   lag_name_ = std::move(name);
 }
 
+bool Network::IsLagging(NodeId id, NodeId peer) const {
+  const auto has = [](const std::vector<bool>& set, NodeId each) {
+    return each.value() < set.size() && set[each.value()];
+  };
+  return has(lagging_, id) && (lag_peers_.empty() || has(lag_peers_, peer));
+}
+
+Duration Network::TransferTime(NodeId src, NodeId dest, uint64_t bytes, Instant now) {
+  if (lag_.bytes_per_second == 0 || !(lag_.inbound ? IsLagging(dest, src) : IsLagging(src, dest))) return Duration();
+  Instant& free_at = link_free_at_[{src, dest}];
+  // Capped, so that a long queue on a very slow link cannot overflow the clock.
+  constexpr Duration kLongestQueue = Seconds(1'000'000);
+  const int64_t microseconds = static_cast<int64_t>(bytes) * 1'000'000 / lag_.bytes_per_second;
+  free_at = std::min(std::max(free_at, now) + Microseconds(microseconds), now + kLongestQueue);
+  return free_at - now;
+}
+
 Duration Network::Slowness(NodeId src, NodeId dest, Instant now) {
-  if (!IsLagging(lag_.inbound ? dest : src)) return Duration();
+  if (!(lag_.inbound ? IsLagging(dest, src) : IsLagging(src, dest))) return Duration();
   Acts(&lag_name_);
   if (!lag_start_.has_value()) lag_start_ = now;
   const Duration grown = now - *lag_start_;
@@ -131,7 +156,7 @@ Duration Network::Slowness(NodeId src, NodeId dest, Instant now) {
 
 bool Network::IsBroken(NodeId src, NodeId dest, Instant now) {
   return lag_.breaks_after.has_value() && lag_start_.has_value() && now - *lag_start_ >= *lag_.breaks_after &&
-         IsLagging(lag_.inbound ? src : dest);
+         (lag_.inbound ? IsLagging(src, dest) : IsLagging(dest, src));
 }
 
 // A copy of the name goes into acted_ once, so that later acts cost nothing.

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -40,6 +42,8 @@ struct Lag {
   Duration over{};  // in which it grows evenly, from the first message that it slows; 0: it is whole at once
   // So long after that message nothing gets through in the other direction any more. Nothing: the link does not break.
   std::optional<Duration> breaks_after = {};
+  std::optional<std::vector<std::string>> peers = {};  // the other ends of the slow links; nullopt: all nodes
+  int64_t bytes_per_second = 0;                        // of each slow link; 0: no limit
 };
 
 struct Delivery {
@@ -60,7 +64,8 @@ class Network {
   // The key of the fate of what is sent from `src` to `dest` with that hash of its content: another one each time.
   uint64_t FateKey(NodeId src, NodeId dest, uint64_t content_hash, const Roster& roster);
   // When what is sent at `now` arrives; nothing if it is lost. Packets and messages, neither duplicated nor reordered.
-  std::optional<Instant> Arrival(uint64_t fate_key, NodeId src, NodeId dest, const Roster& roster, Instant now);
+  std::optional<Instant> Arrival(uint64_t fate_key, NodeId src, NodeId dest, const Roster& roster, Instant now,
+                                 uint64_t bytes = 0);
 
   // Until it ends, chance neither loses nor repeats anything, nor lets anything be overtaken.
   void BeginCalm() { calm_ = true; }
@@ -89,10 +94,12 @@ class Network {
   uint64_t NameHash(NodeId id, const Roster& roster);
   int64_t DrawDelay(bool between_servers, Draw& draw) const;
   std::optional<Instant> Arrival(uint64_t fate_key, NodeId src, NodeId dest, const Roster& roster, Instant now,
-                                 Ratio reorder);
+                                 uint64_t bytes, Ratio reorder);
   // How much longer it takes, by the lag, what is sent at `now`.
   Duration Slowness(NodeId src, NodeId dest, Instant now);
-  bool IsLagging(NodeId id) const { return id.value() < lagging_.size() && lagging_[id.value()]; }
+  // How long `bytes` wait for a link with a bandwidth limit, and then occupy it.
+  Duration TransferTime(NodeId src, NodeId dest, uint64_t bytes, Instant now);
+  bool IsLagging(NodeId id, NodeId peer) const;
   void Acts(std::string* name);
 
   // The chance of a misfortune now.
@@ -109,6 +116,8 @@ class Network {
   absl::flat_hash_map<uint64_t, uint32_t> repeated_;   // looked up only
   std::vector<std::vector<NodeId>> dropped_by_;        // by NodeId of the destination, sorted; empty: no partition
   std::vector<bool> lagging_;                          // by NodeId; empty: no lag
+  std::vector<bool> lag_peers_;                        // by NodeId; empty: all
+  std::map<std::pair<NodeId, NodeId>, Instant> link_free_at_;
   Lag lag_;
   std::optional<Instant> lag_start_;  // when it first slowed anything
   std::set<std::string> acted_;

@@ -140,6 +140,23 @@ TEST_CASE("reordered messages are held back; all others are as without, and noth
   CHECK(wires.network.acted() == std::set<std::string>{"reorder"});
 }
 
+TEST_CASE("a lag can slow one link, and limit its bandwidth") {
+  Wires wires({.latency = Nanoseconds(10), .jitter = Nanoseconds(0)});
+  wires.network.Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n2"}}}, wires.roster, "lag");
+  CHECK(wires.Send(wires.n1, wires.n2, 1) == 510);
+  CHECK(wires.Send(wires.n2, wires.n1, 1) == 10);
+  wires.network.Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n1"}}}, wires.roster, "lag");
+  CHECK(wires.Send(wires.n1, wires.n2, 2) == 10);
+
+  wires.network.Slow({{"n1"}, false, {}, {}, {}, {}, 1000}, wires.roster, "lag");
+  const auto arrival = [&](uint64_t key, uint64_t bytes, Instant now) {
+    return wires.network.Arrival(key, wires.n1, wires.n2, wires.roster, now, bytes)->ns();
+  };
+  CHECK(arrival(1, 500, Instant()) == Milliseconds(500).ns() + 10);
+  CHECK(arrival(2, 250, Instant()) == Milliseconds(750).ns() + 10);  // waits for the first packet
+  CHECK(arrival(3, 100, Instant() + Seconds(2)) == Milliseconds(2100).ns() + 10);
+}
+
 TEST_CASE("a lag slows what goes into some nodes, or out of them, but nothing of clients") {
   Wires wires({.latency = Nanoseconds(10), .jitter = Nanoseconds(0)});
   wires.network.Slow({{"n1"}, true, Nanoseconds(500)}, wires.roster, "lag");

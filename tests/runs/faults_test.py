@@ -80,7 +80,8 @@ class Faults(runs.RunsTestCase):
         done = self.gyre(*echo, status=0)
         self.assertEqual(self.planned(), [json.loads(KILL), json.loads(START)])
         happened = [op["value"] for op in self.history() if op["process"] == "nemesis"]
-        self.assertEqual(happened, ["one", {"n1": "killed"}, "all", {"n1": "started"}])
+        healed_again = ["all", {}]  # before the recovery check
+        self.assertEqual(happened, ["one", {"n1": "killed"}, "all", {"n1": "started"}, *healed_again])
         again = done.out.splitlines()[1].partition(": gyre ")[2].split()
         self.assertEqual(self.gyre(*again, status=0).digest(), done.digest())
         Message("reproduced-digest-3", digest=done.digest()).assert_in(

@@ -15,6 +15,7 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
 #include "workloads/registry.h"
@@ -415,7 +416,7 @@ TEST_CASE("run.json's config reads back equal") {
                              "two words",
                              "--three"});
   line.run.seed = UINT64_MAX;
-  line.run.faults = FaultsOf(line.run);
+  ScheduleFaults(&line.run);
   line.run.overrides.push_back({"delay", "00000000000000ff", 77, 12});
   const Json json = ConfigToJson(line.run);
   const absl::StatusOr<RunConfig> again = ConfigFromJson(*ParseJson(json.Dump()));

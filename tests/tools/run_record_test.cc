@@ -13,6 +13,7 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run_options.h"
 #include "workloads/registry.h"
 
@@ -118,7 +119,7 @@ TEST_CASE("whatever stands in run.json is refused or can be run") {
   RunRecord record = Sample();
   record.config.nemesis.faults = {"kill", "partition"};
   record.config.time_limit = Seconds(60);
-  record.config.faults = FaultsOf(record.config);
+  ScheduleFaults(&record.config);
   record.config.program.interpreter = {"/bin/sh"};
   record.config.overrides = {{"delay", "00000000000000ff", 5, 7}, {"reseed", "", 5, 7}};
   Json json = ToJson(record);

@@ -17,6 +17,7 @@
 #include "sim/base/file.h"
 #include "sim/base/rng.h"
 #include "tests/tools/golden.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
@@ -109,6 +110,9 @@ Words RandomLine(const std::vector<std::string>& programs, Draw& draw) {
   for (const OptionEntry& entry : described.entries()) {
     const std::string name = entry.spec.name;
     if (name == "workload" || name == "bin" || draw.Below(5) > 0) continue;
+    // The first needs a compose file, and the second excludes an interval.
+    const bool has_interval = std::find(words.begin(), words.end(), "--nemesis-interval") != words.end();
+    if (name == "repeat-client" || (name == "nemesis-schedule" && has_interval)) continue;
     words.push_back(Concat("--", name));
     if (entry.show().is_bool()) continue;
     const std::string value = TypedValue(entry.spec, draw);
@@ -139,7 +143,7 @@ RunConfig Resolved(const Words& words) {
   REQUIRE_MESSAGE(status.ok(), std::string(status.message()), " in ", absl::StrJoin(words, " "));
   RunConfig config = line->options.run.config;
   config.seed = line->options.seed;
-  config.faults = FaultsOf(config);
+  ScheduleFaults(&config);
   return config;
 }
 

@@ -84,7 +84,7 @@ class Anomalies(unittest.TestCase):
         headline = browser.text("#headline")
         self.assertEqual(headline, Message("not-see-key-not-2"))
         self.assertEqual(browser.js("return document.querySelectorAll('#headline .wrong').length;"), 2)
-        self.assertEqual(browser.js(missed), [f"without {value}" for value in re.findall(r"'s (\d+)", headline)])
+        self.assertEqual(browser.js(missed), [f"without {value}" for value in re.findall(r"'s value (\d+)", headline)])
         # A client with several transactions: they are numbered from top to bottom, and the moments use their numbers.
         self.open("rw-register")
         Message("not-see-key-not-3").assert_in(browser.text("#headline"))

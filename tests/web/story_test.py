@@ -217,7 +217,7 @@ class Story(unittest.TestCase):
         browser = self.browser
         self.open(self.cycle)
         Message("read-key-twice-once").assert_in(browser.text("#headline"))
-        said = re.search(r"'s (\d+)", browser.text("#headline"))
+        said = re.search(r"'s value (\d+)", browser.text("#headline"))
         missed = browser.js("return document.querySelector('.sight.missed text').textContent;")
         self.assertEqual(missed, f"without {said[1]}")
         browser.screenshot("story-cycle-1280")

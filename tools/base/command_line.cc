@@ -78,10 +78,10 @@ void AppendHelpLine(const OptionSpec& spec, const std::string& otherwise, std::s
   *out += Concat(Hanging(absl::StrFormat("  %-29s  ", left), help), "\n");
 }
 
-// Names of options, filled into lines below a heading; nothing if there are none.
+// Names of options, after a heading and with a hanging indent; nothing if there are none.
 void AppendNames(std::string_view heading, const std::vector<std::string>& names, std::string* out) {
   if (names.empty()) return;
-  *out += Concat(heading, "\n", Hanging("      ", absl::StrJoin(names, " ")), "\n");
+  *out += Concat(Hanging("    ", Concat(heading, " ", absl::StrJoin(names, " "))).substr(4), "\n");
 }
 
 }  // namespace

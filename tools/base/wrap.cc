@@ -24,7 +24,7 @@ size_t WidthOf(std::string_view text) {
 bool HasCommand(std::string_view line) {
   constexpr std::string_view kCommands[] = {"bisect", "check",   "diff",   "doc",   "doctor", "explain", "help",
                                             "images", "journal", "merge",  "new",   "plot",   "replay",  "run",
-                                            "save",   "serve",   "shrink", "sweep", "test"};
+                                            "save",   "serve",   "shrink", "sweep", "test",   "zoo"};
   constexpr std::string_view kName = "gyre ";
   for (size_t at = line.find(kName); at != std::string_view::npos; at = line.find(kName, at + 1)) {
     const std::string_view rest = line.substr(at + kName.size());

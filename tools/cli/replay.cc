@@ -272,7 +272,8 @@ class Replay {
       const SeedExpectation got = ExpectationOf(run.record.result);
       const bool must_hold = MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: " : "Formerly: ";
-      console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise, ToString(*recorded.expect), ".\n"));
+      console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise,
+                            ToString(*recorded.expect), ".\n"));
     }
     const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
                         (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);

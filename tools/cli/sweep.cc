@@ -220,28 +220,29 @@ class Sweep {
     if (is_counted) RecordWith(&recorder, &options.surroundings);
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
-    const absl::StatusOr<Json> against = RunOld(seed, core);
+    const absl::StatusOr<Json> against = RunOld(run->record.config, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     std::vector<Census> counted;
     if (Trace trace = recorder.Take(); is_counted && trace.events_left_out == 0) {
       counted.push_back(CensusOf(config, run->record.result, std::move(trace)));
     }
     const bool has_passed = run->result.valid == Validity::kValid;
-    return Json::ObjectOf({{"status", static_cast<int>(run->status)},
-                           {"against", *against},
-                           {"counted", ToJson(counted)},
-                           {"hint", has_passed ? "" : HintFor(config, run->result, options.surroundings.directory)},
-                           {"result", ToJsonWithCoverage(run->record.result)},
-                           {"difference", run->comparison.text},
-                           {"read", UsersFilesOf(run->record.manifest)},
-                           {"files", std::string(run->files.message())}})
+    return Json::ObjectOf(
+               {{"status", static_cast<int>(run->status)},
+                {"against", *against},
+                {"counted", ToJson(counted)},
+                {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
+                {"result", ToJsonWithCoverage(run->record.result)},
+                {"difference", run->comparison.text},
+                {"read", UsersFilesOf(run->record.manifest)},
+                {"files", std::string(run->files.message())}})
         .Dump();
   }
 
-  // In the child: how the seed ends with the old program; null if there is none.
-  absl::StatusOr<Json> RunOld(uint64_t seed, int core) const {
+  // In the child: how the run ends with the old program, under the same faults; null if there is no old program.
+  absl::StatusOr<Json> RunOld(const RunConfig& finished, int core) const {
     if (!old_.has_value()) return Json();
-    const RunConfig config = old_->In(runs_.At(seed));
+    const RunConfig config = old_->In(finished);
     RunSurroundings surroundings;
     surroundings.core = core;
     surroundings.command = ShellCommand(config);

@@ -16,6 +16,7 @@
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/store.h"
 #include "tools/search/sweep/record.h"
@@ -77,6 +78,7 @@ std::string HintOfHome(const RunConfig& config, const RunResult& result) {
   variable->second = home;
   other.time_limit = Milliseconds(1);
   other.faults.clear();
+  other.awaits_episodes = false;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   const absl::StatusOr<RunResult> again = Run(other, surroundings);
@@ -106,7 +108,7 @@ class TestRuns {
     for (uint64_t i = 0; i < options_.test_count; ++i) {
       RunConfig config = options_.run.config;
       config.seed += i;
-      config.faults = FaultsOf(config);
+      ScheduleFaults(&config);
       if (varied_ != nullptr) config = varied_->At(config.seed);
       const absl::StatusOr<StoredRun> run = RunOne(config);
       if (!run.ok()) {
@@ -167,10 +169,10 @@ class TestRuns {
     if (entry.ok()) Keep(*entry, &*run);
     // The link leads to the next run soon, if there is one.
     const bool stays = is_latest_ && config.seed - options_.run.config.seed + 1 == options_.test_count;
-    console_.Print(FormatResults(config, run->result, run->record.result, run->comparison, console_.colour,
+    console_.Print(FormatResults(run->record.config, run->result, run->record.result, run->comparison, console_.colour,
                                  {stays ? LatestIn(options_.place.store) : "", "", "", run->picture}));
     const std::string tried = HintOfHome(config, run->result);
-    console_.Print(tried.empty() ? HintFor(config, run->result, run->record.result.store) : tried);
+    console_.Print(tried.empty() ? HintFor(run->record.config, run->result, run->record.result.store) : tried);
     return run;
   }
 

@@ -18,6 +18,7 @@
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/flip_words.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/seed_range.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/seed_file.h"
@@ -105,7 +106,7 @@ class Zoo {
   static RunConfig Seeded(const ZooRow& row, uint64_t seed) {
     RunConfig config = row.config;
     config.seed = seed;
-    config.faults = FaultsOf(config);
+    ScheduleFaults(&config);
     return config;
   }
 
@@ -194,7 +195,13 @@ class Zoo {
   std::string Search(const ZooRow& row, uint64_t seed) {
     Trials shrinking(options_.search);
     auto start = Trials::Clock::now();
-    Shrinker shrinker(Seeded(row, seed), &shrinking);
+    RunConfig config = Seeded(row, seed);
+    if (config.awaits_episodes) {
+      const absl::StatusOr<RunResult> run = gyre::Run(config, {});
+      if (!run.ok()) return Concat("not shrunk: ", run.status().message());
+      config = WithInjectedFaults(config, run->simulation);
+    }
+    Shrinker shrinker(config, &shrinking);
     if (const absl::Status status = shrinker.Shrink(); !status.ok()) return Concat("not shrunk: ", status.message());
     if (!shrinking.failure().ok()) {
       failed_ = true;

@@ -29,6 +29,8 @@ namespace gyre {
 inline constexpr uint64_t kMostNodes = 100'000;
 inline constexpr uint64_t kBillion = 1'000'000'000;  // the limit of options that could be any number
 inline constexpr char kLateSchedule[] = "late";      // the thread schedule of pauses
+inline constexpr char kEpisodes[] = "episodes";      // the values of --nemesis-schedule
+inline constexpr char kTimetable[] = "timetable";
 inline constexpr Duration kUsualLate = Milliseconds(250);
 
 // How the options of these types are read and shown, and what texts others take.
@@ -88,7 +90,7 @@ struct FaultOptions : NemesisOptions {
                                .page = HelpPage::kFaults});
     DescribeOption(&targets, {.name = "fault-targets",
                               .takes = "NAMES",
-                              .help = "any, leaders (self-reported), or names: n3,n4",
+                              .help = "any, leaders, minority or names: n3,n4",
                               .page = HelpPage::kFaults,
                               .form = ListForm::kOneText});
     DescribeOption(&partition_kinds, {.name = "partition-kinds",
@@ -314,12 +316,32 @@ struct RunConfig {
                                                           .min = 1,
                                                           .max = 1000});
   FaultOptions nemesis;
+  std::string nemesis_schedule = Option(&nemesis_schedule, kTimetable,
+                                        {.name = "nemesis-schedule",
+                                         .takes = "NAME",
+                                         .help = "episodes, which react to the system, or timetable",
+                                         .page = HelpPage::kFaults,
+                                         .choices = "episodes timetable"});
+  Duration converge_within = Option(&converge_within, Seconds(10), {.name = "converge-within",
+                                                                    .takes = "SECONDS",
+                                                                    .help = "Wait before the final reads",
+                                                                    .page = HelpPage::kFaults});
+  Duration recover_within = Option(&recover_within, Seconds(300), {.name = "recover-within",
+                                                                   .takes = "SECONDS",
+                                                                   .help = "Limit for recovery; 0: no check",
+                                                                   .page = HelpPage::kFaults});
+  bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
+                                                        .help = "Run --client before, during and after faults",
+                                                        .page = HelpPage::kFaults});
   std::string disk = Option(&disk, "ext4", {.name = "disk",
                                             .takes = "NAME",
                                             .help = "Power-loss model: ext4, ordered or posix",
                                             .page = HelpPage::kFaults,
                                             .choices = "ext4 ordered posix"});
-  std::vector<Fault> faults;  // what the nemesis does: FaultsOf the rest, or less
+  std::vector<Fault> faults;  // what the nemesis does: those of ScheduleFaults, or fewer
+  // The run has not happened yet, and episodes will add to `faults`. A stored run never has this (fault_schedule.h).
+  bool awaits_episodes = false;
+  std::string episodes_digest;  // of the faults that episodes chose; shows whether a search has changed them
   // Of these, those of --faults, and its file. In run.json they are among the others.
   std::vector<Fault> faults_by_hand;
   std::string faults_file;

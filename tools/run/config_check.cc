@@ -88,6 +88,26 @@ absl::Status CheckTimes(const RunConfig& run) {
   return absl::InvalidArgumentError("--nemesis-interval: the minimum is 1ms.");
 }
 
+absl::Status CheckSchedule(const RunConfig& run) {
+  const bool has_episodes = run.nemesis_schedule == kEpisodes;
+  if (has_episodes && run.nemesis.interval.has_value()) {
+    return absl::InvalidArgumentError("--nemesis-interval sets the pace of a timetable; omit it to use episodes.");
+  }
+  const std::vector<std::string>& targets = run.nemesis.targets;
+  if (!has_episodes && std::count(targets.begin(), targets.end(), kMinority) > 0 &&
+      FindNode(run.nodes, kMinority) == nullptr) {
+    return absl::InvalidArgumentError(
+        "--fault-targets minority needs episodes; omit --nemesis-interval and --nemesis-schedule.");
+  }
+  if (run.converge_within > kYear || run.recover_within > kYear) {
+    return absl::InvalidArgumentError("--converge-within and --recover-within: the maximum is one year.");
+  }
+  if (run.repeats_client && (FindNode(run.nodes, NodeConfig::Role::kTest) == nullptr || run.compose.empty())) {
+    return absl::InvalidArgumentError("--repeat-client needs --compose FILE and a test: --client COMMAND.");
+  }
+  return absl::OkStatus();
+}
+
 absl::Status CheckPrograms(const RunConfig& run) {
   const auto has_none = [&](const NodeConfig& node) { return !node.container && ProgramOf(run, node).bin.empty(); };
   const auto node = std::find_if(run.nodes.begin(), run.nodes.end(), has_none);
@@ -107,7 +127,8 @@ absl::Status CheckIsNode(std::string_view option, const std::string& name, const
 }
 
 absl::Status CheckRun(const RunConfig& run) {
-  for (const auto check : {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes}) {
+  for (const auto check :
+       {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {
     if (absl::Status status = check(run); !status.ok()) return status;
   }
   const bool is_alone = run.nodes.size() == 1 && !run.nodes[0].container.has_value() && run.faults.empty();

@@ -78,6 +78,7 @@ absl::StatusOr<std::vector<Decision>> OverridesFromJson(const Json& json) {
 void WriteInputs(const RunConfig& config, Json* json) {
   const auto list = [](const Texts& texts) { return Json::Array(texts.begin(), texts.end()); };
   if (config.is_varied) json->Set("varied", true);
+  if (!config.episodes_digest.empty()) json->Set("episodes", config.episodes_digest);
   if (const StackInputs& stack = config.stack; !stack.files.empty() || !stack.left_out.empty()) {
     Json inputs = Json::ObjectOf(
         {{"archives", list(stack.archives)}, {"files", list(stack.files)}, {"variables", list(stack.variables)}});
@@ -89,6 +90,9 @@ void WriteInputs(const RunConfig& config, Json* json) {
 
 void ReadInputs(const Json& json, RunConfig* config) {
   config->is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
+  if (const Json* digest = json.Find("episodes"); digest != nullptr && digest->is_string()) {
+    config->episodes_digest = digest->AsString();
+  }
   config->compose = TextsIn(json, "compose");
   config->files = TextsIn(json, "files");
   if (const Json* stack = json.Find("stack")) {
@@ -126,7 +130,7 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   const FieldNames needed = needs_bin ? FieldNames{"bin", "seed", "workload"} : FieldNames{"seed", "workload"};
   absl::Status read =
       ReadMembers(json, described.entries(), needed,
-                  {"args", "client-place", "clients", "command", "compose", "containers", "faults", "files",
+                  {"args", "client-place", "clients", "command", "compose", "containers", "episodes", "faults", "files",
                    "interpreter", "overrides", "programs", "secrets", "stack", "test", "varied"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);

@@ -256,6 +256,10 @@ Json ToJson(const Container& container) {
     json.Set("restart", kRestarts[static_cast<size_t>(restart.when)]);
     json.Set("most-restarts", int64_t{restart.most});
   }
+  if (container.stop != usual.stop) {
+    json.Set("stop-signal", int64_t{container.stop.signal});
+    json.Set("stop-grace-period", container.stop.grace_period.ns());
+  }
   return json;
 }
 
@@ -272,6 +276,8 @@ absl::StatusOr<Container> ContainerFromJson(const Json& json) {
   reader.Read("spared-from", &container.spared_from);
   reader.Read("restart", kRestarts, &container.restart.when);
   reader.Read("most-restarts", &container.restart.most);
+  reader.Read("stop-signal", &container.stop.signal);
+  reader.Read("stop-grace-period", &container.stop.grace_period);
   reader.ReadMember("user", [&](Reader& user) { ReadUser(user, &container.user); });
   reader.ReadMember("network", [&](Reader& network) { ReadNetwork(network, &container.network); });
   reader.ReadMember("health", [&](Reader& health) { ReadHealth(health, &container.health); });

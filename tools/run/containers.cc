@@ -40,8 +40,9 @@ bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
 
 // The values of the label com.antithesis.exclude_from_faults, and the nemeses that each value excludes.
 constexpr std::pair<std::string_view, std::string_view> kSpares[] = {
-    {"clock", "clock"},       {"disk", "disk"},   {"kill", "kill"},   {"kill", "power"},    {"network", "lag"},
-    {"network", "partition"}, {"pause", "pause"}, {"stop", "member"}, {"throttle", "slow"},
+    {"clock", "clock"}, {"disk", "disk"},         {"kill", "kill"},     {"kill", "power"},
+    {"network", "lag"}, {"network", "partition"}, {"network", "reset"}, {"pause", "pause"},
+    {"stop", "member"}, {"stop", "restart"},      {"throttle", "slow"},
 };
 
 bool Has(const std::vector<std::string>& names, std::string_view name) {

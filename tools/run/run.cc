@@ -9,10 +9,10 @@
 #include "sim/base/concat.h"
 #include "sim/command_node.h"
 #include "sim/error_line.h"
-#include "sim/faults/crash_point.h"
 #include "sim/host/host.h"
 #include "sim/services/services.h"
 #include "tools/run/containers.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "workloads/registry.h"
 
@@ -82,7 +82,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;
-  host.disk_use = DiskUseOf(config.faults);
+  host.disk_use = DiskUseOf(config);
   host.disk_model = config.disk == "ordered" ? DiskModel::kOrdered
                     : config.disk == "posix" ? DiskModel::kPosix
                                              : DiskModel::kExt4;
@@ -111,7 +111,13 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.concurrency = config.concurrency;
   simulation.network = config.network;
   simulation.faults = config.faults;
+  simulation.episodes = EpisodeConfigOf(config);
+  simulation.refuses_when_down = config.nemesis_schedule == kEpisodes;
+  simulation.recovery = config.converge_within;
+  simulation.recover_within = config.recover_within;
   for (const NodeConfig& node : config.nodes) {
+    const bool has_health_check = node.container.has_value() && !node.container->health.command.empty();
+    if (has_health_check && IsTested(config, node)) simulation.health_checked.push_back(node.name);
     if (node.is_client()) simulation.others.push_back({.name = node.name, .role = NodeRole::kClient});
   }
   for (const ServiceRow& service : Services()) {
@@ -151,6 +157,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     const std::string& path = node.test.words.empty() ? ProgramOf(config, node).bin : node.test.words[0];
     options.command = path.substr(path.rfind('/') + 1);
   }
+  options.repeats_command = config.repeats_client;
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
 }
@@ -226,19 +233,6 @@ void Report(const Host& host, const RunConfig& config, RunResult* result) {
 }
 
 }  // namespace
-
-std::vector<Fault> FaultsOf(const RunConfig& config) {
-  std::vector<Fault> plan;
-  NemesisOptions one = config.nemesis;
-  for (const std::string& nemesis : config.nemesis.faults) {
-    one.faults = {nemesis};
-    const std::vector<std::string> nodes = StruckBy(nemesis, config);
-    if (!nodes.empty()) plan = Merged(std::move(plan), PlanFaults(config.seed, nodes, one, config.time_limit));
-  }
-  // Test commands may go on after the time limit, and must not wait for a fault that never ends.
-  if (config.workload == kCommandsWorkload) plan = Merged(plan, Healing(plan, config.time_limit));
-  return Merged(std::move(plan), config.faults_by_hand);
-}
 
 void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
   surroundings->recorded = [=](const JournalRecord& record) { recorder->Record(record); };

@@ -85,9 +85,6 @@ struct RunResult {
   absl::Status files;
 };
 
-// The faults that the seed and the nemesis's options decide, and those by hand.
-std::vector<Fault> FaultsOf(const RunConfig& config);
-
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);
 

@@ -227,7 +227,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
                                   " nodes, and there are ", count, "."));
   }
   const auto aims = [](const std::string& name) { return name != "partition"; };
-  if (run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
+  if (run.nemesis_schedule != kEpisodes && run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
       std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
   }
@@ -248,12 +248,23 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   }
 }
 
+// A timetable treats all services as one quorum, and with many kinds of faults it leaves the system no time to work.
+bool NeedsEpisodes(const RunConfig& run) {
+  constexpr size_t kMostKindsInTimetable = 2;
+  const NemesisOptions& nemesis = run.nemesis;
+  if (nemesis.interval.has_value() || run.parity == "maelstrom") return false;
+  return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
+         nemesis.faults.size() > (run.compose.empty() ? kMostKindsInTimetable : 0);
+}
+
 // Sets what has another default in a run with the parity and the faults of `asked`, but for the options that were
 // given. Many races between messages need some latency. Maelstrom has none, and its own times between faults.
 void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& given, RunConfig* run) {
   const auto is_given = [&](const char* name) { return std::find(given.begin(), given.end(), name) != given.end(); };
+  if (!is_given("nemesis-schedule") && NeedsEpisodes(asked)) run->nemesis_schedule = kEpisodes;
   if (asked.parity == "maelstrom") {
-    if (!is_given("nemesis-interval")) run->nemesis.interval = Seconds(10);
+    if (!is_given("nemesis-interval") && asked.nemesis_schedule != kEpisodes) run->nemesis.interval = Seconds(10);
+    if (!is_given("recover-within")) run->recover_within = Duration();
   } else if (!asked.nemesis.faults.empty() || !asked.faults_file.empty()) {
     if (!is_given("latency")) run->network.latency = Milliseconds(10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
@@ -355,7 +366,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   for (const std::string& target : run.nemesis.targets) {
-    if (target == kAnyNode || target == kLeaders) continue;
+    if (target == kAnyNode || target == kLeaders || target == kMinority) continue;
     if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run.nodes)); !status.ok()) return status;
   }
   if (has_containers) {

@@ -9,6 +9,7 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/run/containers.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
@@ -96,7 +97,7 @@ std::string EnvironmentWords(const RunConfig& config, const Environment& usual) 
 }  // namespace
 
 bool HasShellCommand(const RunConfig& config) {
-  if (!config.overrides.empty() || config.faults != FaultsOf(config)) return false;
+  if (!config.overrides.empty() || !HasScheduledFaults(config)) return false;
   if (!config.compose.empty() || !config.typed.run_words.empty()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;

@@ -19,6 +19,16 @@ void EndPauseByDeaths(const Trace& trace, FaultSpan* span) {
   }
 }
 
+// The heal at the end of the main phase, and one that a test requests, are only in the history.
+void EndByHeal(const History& history, FaultSpan* span) {
+  const std::string_view end = NemesisOf(*FindNemesisAct(span->fault.f)).end.f;
+  const std::vector<Op>& ops = history.ops();
+  auto op = std::partition_point(ops.begin(), ops.end(), [&](const Op& each) { return each.time <= span->from; });
+  for (; op != ops.end() && op->time < span->to; ++op) {
+    if (op->process == kNemesis && op->f.text() == end) span->to = op->time;
+  }
+}
+
 }  // namespace
 
 Fault AsApplied(Fault fault, Instant time, const History& history) {
@@ -57,6 +67,7 @@ std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const Histor
     spans.push_back({time, end, nemesis.name, std::move(applied)});
   }
   for (FaultSpan& span : spans) {
+    if (trace != nullptr) EndByHeal(history, &span);
     if (trace != nullptr && span.fault.f == "pause") EndPauseByDeaths(*trace, &span);
   }
   return spans;

@@ -22,6 +22,7 @@ rather than by the data, the next request gets a new client.
 import json
 import os
 import queue
+import signal
 import subprocess
 import sys
 import threading
@@ -85,6 +86,7 @@ class Node:
         self.index = names.index(name)
         self.joins = joins  # The cluster works already, and does not know this node.
         self.leaves = False  # Set it before the server is told to leave the cluster: then the server may exit.
+        self.servers = []
 
     def run(self, program, *arguments, roles=None, **options):
         """Starts a server. If it ever exits, the node does, too, and gyre reports it.
@@ -94,6 +96,7 @@ class Node:
         """
         log = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT} if roles else {"stdout": sys.stderr}
         server = subprocess.Popen([program, *map(str, arguments)], stdin=subprocess.DEVNULL, **log, **options)
+        self.servers.append(server)
         reader = threading.Thread(target=self.read_log, args=(server.stdout, roles), daemon=True) if roles else None
         threading.Thread(target=self.watch, args=(server, reader), daemon=True).start()
         if reader:
@@ -163,7 +166,16 @@ class Adapter:
         self.workers = Workers(self.answer)
         self.own = threading.local()  # Each worker's client.
 
+    def stop(self, *_):
+        """Handles SIGTERM. The servers get the signal too, and the node must live until they have shut down."""
+        if self.node:
+            self.node.leaves = True
+            for server in self.node.servers:
+                server.wait()
+        os._exit(0)
+
     def run(self):
+        signal.signal(signal.SIGTERM, self.stop)
         for line in sys.stdin:
             message = json.loads(line)
             body = message["body"]

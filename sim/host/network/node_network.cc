@@ -44,6 +44,22 @@ void NodeNetwork::Receive(int64_t now, std::vector<Packet> packets) {
   }
 }
 
+std::vector<Packet> NodeNetwork::ResetsOfPeers() const {
+  std::vector<Packet> resets;
+  for (const auto& [id, ends] : by_id_) {
+    const FarEnd& end = far_ends_.at(ends);
+    if (end.state != State::kOpen) continue;
+    Packet& reset = resets.emplace_back();
+    reset.kind = Packet::Kind::kReset;
+    reset.src = end.peer;
+    reset.dest = node_;
+    reset.src_port = ends.port;
+    reset.dest_port = ends.own_port;
+    reset.connection = id;
+  }
+  return resets;
+}
+
 NodeNetwork::~NodeNetwork() {
   for (const auto& [ends, end] : std::exchange(far_ends_, {})) WriteReset(end);
   ReadFrames();  // a reset may be challenged

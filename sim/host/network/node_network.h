@@ -73,6 +73,9 @@ class NodeNetwork {
   // What is to be sent to other nodes, since the last time.
   std::vector<Packet> TakePackets();
 
+  // As in Node::ResetsOfPeers.
+  std::vector<Packet> ResetsOfPeers() const;
+
   // Of a connection that there is, or that is about to begin.
   void SetKeepalive(const ConnectionEnds& ends, const Keepalive& keepalive);
   // Has the program's socket connect anew: renewed_connect.h.

@@ -1,10 +1,11 @@
-// Reads the keys that control a container's lifetime: dependencies, replicas, start hooks and restart policy.
+// Reads the keys that control a container's lifetime: dependencies, replicas, start hooks, restarts and stops.
 
 #include <algorithm>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "tools/base/console.h"
+#include "tools/base/signal_name.h"
 #include "tools/containers/compose/service_part.h"
 
 namespace gyre::compose {
@@ -123,6 +124,17 @@ void ReadRestart(const ServicePart& part) {
     part.Refuse(Concat("unknown restart policy \"", EscapeForTerminal(text),
                        "\": write no, always, unless-stopped, on-failure or on-failure:3."));
   }
+}
+
+void ReadStopGracePeriod(const ServicePart& part) {
+  part.service->stop_grace_period = ReadTime("stop_grace_period", part.value, part.remarks);
+}
+
+void ReadStopSignal(const ServicePart& part) {
+  const std::string name = ReadText("stop_signal", part.value, part.remarks);
+  part.service->stop_signal = ParseSignal(name);
+  if (name.empty() || part.service->stop_signal.has_value()) return;
+  part.Refuse(Concat("unknown signal \"", EscapeForTerminal(name), "\": write a name such as SIGINT, or a number."));
 }
 
 }  // namespace gyre::compose

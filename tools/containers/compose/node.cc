@@ -79,6 +79,7 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
   container.health = HealthOf(service.health, image.config);
   container.limits = service.limits;
   container.restart = service.restart;
+  container.stop = {service.stop_signal.value_or(image.config.stop_signal), service.stop_grace_period};
   container.spared_from = service.spared_from;
 
   const ContainerFiles files(image.root, container.mounts);

@@ -128,6 +128,8 @@ constexpr Key kKeys[] = {
     {"scale", ReadReplicas},
     {"secrets", ReadFiles},
     {"shm_size", ReadShmSize},
+    {"stop_grace_period", ReadStopGracePeriod},
+    {"stop_signal", ReadStopSignal},
     {"sysctls", ReadSysctls},
     {"tmpfs", ReadTmpfs},
     {"ulimits", ReadUlimits},
@@ -141,36 +143,16 @@ constexpr Key kKeys[] = {
 };
 
 // Keys that change nothing in a run, and keys that were handled earlier (extends, profiles). Computing takes no virtual
-// time, and gyre never stops a container gracefully.
-constexpr std::string_view kIgnored[] = {"annotations",
-                                         "attach",
-                                         "cgroup_parent",
-                                         "cpu_count",
-                                         "cpu_percent",
-                                         "cpu_period",
-                                         "cpu_rt_period",
-                                         "cpu_rt_runtime",
-                                         "cpu_shares",
-                                         "credential_spec",
-                                         "develop",
-                                         "device_cgroup_rules",
-                                         "expose",
-                                         "extends",
-                                         "init",
-                                         "isolation",
-                                         "label_file",
-                                         "logging",
-                                         "mem_reservation",
-                                         "mem_swappiness",
-                                         "memswap_limit",
-                                         "oom_kill_disable",
-                                         "oom_score_adj",
-                                         "pre_stop",
-                                         "profiles",
-                                         "pull_policy",
-                                         "pull_refresh_after",
-                                         "stop_grace_period",
-                                         "stop_signal"};
+// time.
+constexpr std::string_view kIgnored[] = {"annotations",      "attach",         "cgroup_parent",
+                                         "cpu_count",        "cpu_percent",    "cpu_period",
+                                         "cpu_rt_period",    "cpu_rt_runtime", "cpu_shares",
+                                         "credential_spec",  "develop",        "device_cgroup_rules",
+                                         "expose",           "extends",        "init",
+                                         "isolation",        "label_file",     "logging",
+                                         "mem_reservation",  "mem_swappiness", "memswap_limit",
+                                         "oom_kill_disable", "oom_score_adj",  "pre_stop",
+                                         "profiles",         "pull_policy",    "pull_refresh_after"};
 
 // Keys that change what a program can do under Docker, and not in a run.
 struct Unapplied {

@@ -104,6 +104,8 @@ struct Service {
   std::vector<ServiceDependency> after = {};
   std::vector<ServiceLink> links = {};
   Restart restart = {};
+  std::optional<uint32_t> stop_signal = {};  // nullopt: the image's
+  Duration stop_grace_period = GracefulStop().grace_period;
   std::vector<ServiceHook> after_start = {};
   Texts spared_from = {};
   uint32_t replicas = 1;

@@ -30,6 +30,8 @@ void ReadLinks(const ServicePart& part);
 void ReadPostStart(const ServicePart& part);
 void ReadReplicas(const ServicePart& part);
 void ReadRestart(const ServicePart& part);
+void ReadStopGracePeriod(const ServicePart& part);
+void ReadStopSignal(const ServicePart& part);
 
 // service_limits.cc
 // "256m" or "1.5gb", in bytes.

@@ -20,6 +20,7 @@ struct ImageConfig {
   std::string directory = "/";
   std::vector<std::string> volumes = {};  // absolute paths, sorted
   HealthCheck health = {};
+  uint32_t stop_signal = GracefulStop().signal;
 };
 
 struct Image {

@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
+#include "tools/base/signal_name.h"
 
 namespace gyre {
 namespace {
@@ -71,6 +72,9 @@ absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text) {
   std::string directory;
   Read(*run, "WorkingDir", &directory);
   if (!directory.empty()) config.directory = directory;
+  std::string stop_signal;
+  Read(*run, "StopSignal", &stop_signal);
+  config.stop_signal = ParseSignal(stop_signal).value_or(config.stop_signal);
   std::vector<std::string> shell;
   Read(*run, "Shell", &shell);
   if (!shell.empty()) config.shell = shell;

@@ -90,12 +90,12 @@ bool TellLogged(const Anomaly& anomaly, const Evidence& evidence, Story* story) 
                              " and then ", Brief(*next), ", which ", MarkWrong("does not come after it"),
                              " in the log.");
   } else if (anomaly.kind.ends_with("poll-skip") && skipped != nullptr && next != nullptr) {
-    story->headline = Marked(first.client, " at ", first.node, " polled message ", Brief(*value), " of key ", Brief(*key),
-                             " and then message ", Brief(*next), ". It ", MarkWrong("skipped ", Brief(*skipped)),
-                             ", which is between them in the log.");
+    story->headline = Marked(first.client, " at ", first.node, " polled message ", Brief(*value), " of key ",
+                             Brief(*key), " and then message ", Brief(*next), ". It ",
+                             MarkWrong("skipped ", Brief(*skipped)), ", which is between them in the log.");
   } else if ((is_lost || anomaly.kind == "duplicate") && value != nullptr && sent != story->operations.end()) {
-    story->headline = Marked("Message ", Brief(*value), " was sent to key ", Brief(*key), " at ", evidence.OperationAt(*sent).node,
-                             is_lost ? ", but " : ", and ",
+    story->headline = Marked("Message ", Brief(*value), " was sent to key ", Brief(*key), " at ",
+                             evidence.OperationAt(*sent).node, is_lost ? ", but " : ", and ",
                              MarkWrong(is_lost ? "no poll ever returned it" : "is in the log more than once"), ".");
   }
   return true;

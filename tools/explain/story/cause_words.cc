@@ -301,7 +301,8 @@ std::string GapInWords(const DeliveryGap& gap) {
   switch (gap.kind) {
     case DeliveryGap::Kind::kLost:
       return Concat("A message with it from ", gap.from, " to ", gap.to, " was dropped at ", ToString(gap.time),
-                    " (cause: ", gap.reason == "loss" ? "random loss" : gap.reason, "). Does ", gap.from, " retry until ", gap.to, " acknowledges it?");
+                    " (cause: ", gap.reason == "loss" ? "random loss" : gap.reason, "). Does ", gap.from,
+                    " retry until ", gap.to, " acknowledges it?");
     case DeliveryGap::Kind::kNeverSent:
       return "No node ever sent it to another node.";
     case DeliveryGap::Kind::kNoGossip:

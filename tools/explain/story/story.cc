@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/error_line.h"
+#include "sim/recovery.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/dead_thread.h"
 #include "tools/explain/story/tellers.h"
@@ -239,7 +240,16 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
     if (node != kNoEndpoint) story.messages = CausesOf(*evidence.trace(), node, finding.time.ns(), kMostCauses);
   }
   TellSetup(finding, evidence, &story);
-  AddSurroundings(evidence, true, &story);
+  if (finding.kind != kNoRecovery) {
+    AddSurroundings(evidence, true, &story);
+    return story;
+  }
+  TellOutage(finding, evidence, &story);
+  if (!story.moments.empty()) {
+    AddLog(evidence, {story.moments.front().time, story.moments.back().time + kMostBefore}, true, &story);
+  }
+  AddMessages(evidence, &story);
+  story.moments.push_back({finding.time, Moment::Kind::kWrong, "It still does not work, and gyre gives up."});
   return story;
 }
 

@@ -39,4 +39,7 @@ void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story
 // Of operations without success: adds the commonest of the nodes' mistakes that are no error by themselves.
 void TellWhyNoSuccess(const std::vector<RunFinding>& findings, const Evidence& evidence, Story* story);
 
+// Replaces the moments of a no-recovery finding with those around the start of the outage.
+void TellOutage(const RunFinding& finding, const Evidence& evidence, Story* story);
+
 }  // namespace gyre

@@ -15,6 +15,7 @@ namespace {
 #define SOURCE_LINE "< at {file}:{number}><, in {function}>"
 #define LAST_LINES "<\nlast lines on stdout:{stdout}><\nlast lines on stderr:\n{stderr}>"
 
+#define RECOVERY_LIMIT "<\nThis may be correct after {excuse}.>\nIf recovery needs more time, raise --recover-within."
 #define FLOAT64                                                                                                     \
   "a JSON library that stores integers as float64 rounds large ones. Configure it to keep 64-bit integers, or use " \
   "strings.\n  received: {received}"
@@ -157,6 +158,22 @@ constexpr Sentence kSentences[] = {
     {"wrong-after-restart", Lead::kName,
      "replied to {request} with {received} after its restart. It must reply with {expected}."},
 
+    // The recovery check.
+    {"never-recovers", Lead::kNone,
+     "the system [did not recover] from the faults: {f} still fails {seconds} s after they ended.\n"
+     "All {attempts} attempts after the run failed, the last with: {error}\n"
+     "The last {f} that worked began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+    {"node-never-recovers", Lead::kName,
+     "[did not recover] from the faults: {f} still fails there {seconds} s after they ended.\n"
+     "Other nodes work. All {attempts} attempts after the run failed at this node, the last with: {error}\n"
+     "Its last {f} that worked began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+    {"test-never-passes", Lead::kNone,
+     "the test passed before the faults, but [still fails] {seconds} s after they ended: {error}\n"
+     "Its last passing run began at {served_ns}. The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+    {"never-healthy-again", Lead::kName,
+     "[still fails its health check] {seconds} s after the faults ended.<\nThe check printed: {output}>\n"
+     "The last fault ended at {healed_ns}." RECOVERY_LIMIT},
+
     // Assertions.
     {"assertion-false", Lead::kName, "failed the assertion \"{message}\"<: {details}>< ({place})>"},
     {"assertion-no-json", Lead::kName, UNREADABLE "{error}: {line}"},
@@ -238,6 +255,8 @@ constexpr Sentence kSentences[] = {
 
     // Data lost to disk faults and power failures.
     {"flipped-bit", Lead::kNone, "bit {bit} of byte {byte} of {file} was flipped on the disk of {node}"},
+    {"no-file-to-damage", Lead::kName, "has no file {file} with any content, so the disk fault had no effect"},
+    {"truncated", Lead::kNone, "{file} was truncated from {size} to {left} bytes on the disk of {node}"},
     {"power", Lead::kName, "lost {lost}"},
     {"lost-all-writes", Lead::kNone, "all {lost} unsynced writes to " LOST_FROM},
     {"lost-creation", Lead::kNone, "the creation of {path}"},

@@ -124,11 +124,10 @@ void AddStates(Facts& facts, AnomalyWords* words) {
   words->drawing = object.Draw(facts.Operations("operations"), wrong);
   if (facts.Has("cause") && !facts.Has("sent")) words->how = ValueCause(facts);
   if (states.empty()) return;
-  words->how += Concat(" After the operations that completed earlier, the state must be ", states,
-                      facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size())
-                          ? " (or similar)"
-                          : "",
-                      ". No concurrent operations could have changed that state to give this result.");
+  words->how +=
+      Concat(" After the operations that completed earlier, the state must be ", states,
+             facts.Number("state-count") > static_cast<int64_t>(facts.List("states").size()) ? " (or similar)" : "",
+             ". No concurrent operations could have changed that state to give this result.");
 }
 
 constexpr AnomalyRow kLinearizableAnomalies[] = {

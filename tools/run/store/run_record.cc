@@ -7,6 +7,8 @@
 #include "sim/history/edn_json.h"
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
+#include "tools/base/console.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/version.h"
@@ -56,7 +58,7 @@ bool ReadManifest(const Json& json, std::vector<std::pair<std::string, std::stri
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   RunRecord record;
   record.version = kVersion;
-  record.config = config;
+  record.config = WithInjectedFaults(config, result.simulation);
   const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);
   record.program = program.ok() ? program->Hex() : "";
   record.result = Summarize(config, result);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/run/fault_schedule.h"
 
 namespace gyre {
 namespace {
@@ -20,7 +21,7 @@ std::string FamilyOf(const std::string& fault) { return fault.substr(0, fault.fi
 }  // namespace
 
 std::vector<std::string> PossibleFaults(const RunConfig& config) {
-  const std::vector<std::string> drawn = FaultNames(config.nemesis, ServerNames(config.nodes).size());
+  const std::vector<std::string> drawn = ScheduledFaultNames(config);
   const std::vector<std::string> by_hand = FaultNames(config.faults_by_hand);
   std::set<std::string> faults(drawn.begin(), drawn.end());
   faults.insert(by_hand.begin(), by_hand.end());

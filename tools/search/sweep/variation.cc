@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/rng.h"
+#include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
 
@@ -32,6 +33,7 @@ constexpr UsualChoice kUsual[] = {
     {"latency", "1 5 10 20 50", ""},
     {"latency-dist", "exponential", ""},
     {"nemesis-interval", "- - 2 5", "any"},
+    {"nemesis-schedule", "episodes episodes episodes timetable", "any"},
     {"p-loss", "0 0 0.01 0.05", "partition"},  // only nodes that stand partitions need to stand losses
     {"rate", "10 30 100", ""},
 };
@@ -48,6 +50,18 @@ bool Scaled(std::string_view text, int64_t scale, int64_t* value) {
 
 std::string Decimal(int64_t value, int64_t scale) {
   return FormatDecimal(Ratio{static_cast<uint64_t>(value), static_cast<uint64_t>(scale)});
+}
+
+// An interval belongs to a timetable. Compose stacks and --fault-targets minority always keep their episodes.
+bool MayVary(std::string_view name, const RunConfig& config, const std::vector<std::string>& given,
+             const std::vector<OptionRange>& ranges) {
+  const std::vector<std::string>& targets = config.nemesis.targets;
+  const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || !config.compose.empty() ||
+                        std::count(targets.begin(), targets.end(), kMinority) > 0;
+  if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
+  const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };
+  return name != "nemesis-schedule" ||
+         (!is_fixed && !config.nemesis.interval.has_value() && std::none_of(ranges.begin(), ranges.end(), is_interval));
 }
 
 }  // namespace
@@ -102,6 +116,7 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
     const bool ranged = std::any_of(ranges.begin(), ranges.end(),
                                     [&](const OptionRange& range) { return range.name == usual.name; });
     if (!matters || ranged || std::count(given.begin(), given.end(), usual.name) > 0) continue;
+    if (!fault.empty() && !MayVary(usual.name, config, given, ranges)) continue;
     choices.push_back({usual.name, absl::StrSplit(usual.values, ' ')});
   }
   return choices;
@@ -114,6 +129,9 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, u
     const std::string& value = choice.values[draw.Below(choice.values.size())];
     if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
   }
+  const auto interval = std::find(words.begin(), words.end(), "--nemesis-interval");
+  if (interval != words.end() && std::count(words.begin(), words.end(), kEpisodes) > 0)
+    words.erase(interval, interval + 2);
   return words;
 }
 

@@ -5,6 +5,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/search/sweep/sweep_options.h"
 
 namespace gyre {
@@ -59,8 +60,9 @@ RunConfig VariedRuns::At(uint64_t seed) const {
   }
   config.seed = seed;
   config.is_varied = varies();
+  if (config.nemesis.interval.has_value()) config.nemesis_schedule = kTimetable;  // --vary nemesis-interval
   if (swarm_) TurnOffSome(seed, &config);
-  config.faults = FaultsOf(config);
+  ScheduleFaults(&config);
   return config;
 }
 

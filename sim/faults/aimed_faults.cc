@@ -1,0 +1,133 @@
+#include "sim/faults/aimed_faults.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string_view>
+#include <utility>
+
+#include "sim/faults/some_nodes.h"
+
+namespace gyre {
+namespace {
+
+bool Contains(const NodeNameList& names, const std::string& name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+void SwapNames(const std::string& a, const std::string& b, Json* grudge) {
+  const auto other = [&](const std::string& name) { return name == a ? b : name == b ? a : name; };
+  for (auto& [node, dropped] : grudge->AsObject()) {
+    node = other(node);
+    for (Json& name : dropped.AsArray()) name = other(name.AsString());
+  }
+}
+
+// Renames the nodes of a partition, so that `target` takes the place of the node that loses the most links.
+void AimPartition(const std::string& target, Fault* fault) {
+  Json grudge = *fault->details.Find("grudge");
+  std::map<std::string, size_t> lost;
+  for (const auto& [node, dropped] : grudge.AsObject()) {
+    lost[node] += dropped.AsArray().size();
+    for (const Json& name : dropped.AsArray()) ++lost[name.AsString()];
+  }
+  const auto worst =
+      std::max_element(lost.begin(), lost.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
+  SwapNames(worst->first, target, &grudge);
+  fault->details.Set("grudge", std::move(grudge));
+}
+
+// The services outside its group that `node` talks to. All of them, if the compose file declares no dependency.
+NodeNameList NeighborsOf(const std::string& node, const NodeNameList& group, const NodeNameList& allowed,
+                         const EpisodeConfig& config) {
+  NodeNameList others;
+  NodeNameList linked;
+  for (const std::string& other : allowed) {
+    if (Contains(group, other)) continue;
+    others.push_back(other);
+    const auto joins = [&](const auto& link) {
+      return link == std::pair(node, other) || link == std::pair(other, node);
+    };
+    if (std::any_of(config.links.begin(), config.links.end(), joins)) linked.push_back(other);
+  }
+  return linked.empty() ? others : linked;
+}
+
+void CutLinks(const std::string& node, const NodeNameList& peers, Fault* fault) {
+  Json::Object grudge = {{node, Json::Array(peers.begin(), peers.end())}};
+  for (const std::string& peer : peers) grudge.emplace_back(peer, Json::Array{Json(node)});
+  fault->details.Set("grudge", std::move(grudge));
+}
+
+void DrawPartition(const Nemesis& nemesis, const NodeNameList& group, const std::optional<std::string>& target,
+                   const EpisodeConfig& config, Draw& draw, Fault* fault) {
+  const NodeNameList& all = config.allowed.at(nemesis.name);
+  const bool is_chosen = !config.options.partition_kinds.empty();
+  const bool splits_group = !nemesis.coverage(config.options, group.size()).empty();
+  const bool is_alone = group.size() == all.size();
+  if (is_alone || is_chosen || (splits_group && draw.Below(2) == 0)) {
+    nemesis.begin.draw(splits_group ? group : all, config.options, draw, fault);
+    if (target.has_value()) AimPartition(*target, fault);
+    return;
+  }
+  const std::string node = target.has_value() ? *target : group[draw.Below(group.size())];
+  NodeNameList peers = NeighborsOf(node, group, all, config);
+  if (draw.Below(2) == 0) {
+    fault->kind = "isolated-pair";
+    peers = {peers[draw.Below(peers.size())]};
+  } else {
+    fault->kind = "one";
+    peers = all;
+    std::erase(peers, node);
+  }
+  CutLinks(node, peers, fault);
+}
+
+}  // namespace
+
+NodeNameList CandidatesIn(const NodeNameList& group, const Nemesis& nemesis, const EpisodeConfig& config) {
+  const NodeNameList& allowed = config.allowed.at(nemesis.name);
+  NodeNameList candidates;
+  if (nemesis.coverage(config.options, allowed.size()).empty()) return candidates;
+  std::copy_if(group.begin(), group.end(), std::back_inserter(candidates),
+               [&](const std::string& node) { return Contains(allowed, node); });
+  return candidates;
+}
+
+Fault DrawAimedFault(const Nemesis& nemesis, const NodeNameList& candidates, const std::optional<std::string>& target,
+                     const EpisodeConfig& config, Draw& draw) {
+  const std::string_view name = nemesis.name;
+  Fault fault;
+  fault.f = nemesis.begin.f;
+  if (name == "partition") {
+    DrawPartition(nemesis, candidates, target, config, draw, &fault);
+    return fault;
+  }
+  NemesisOptions options = config.options;
+  // Power failures log every file change anyway, so a crash between two system calls costs nothing extra.
+  if (name == "power" && draw.Below(3) == 0) options.crash_at = "call";
+  if (!target.has_value()) {
+    nemesis.begin.draw(candidates, options, draw, &fault);
+    return fault;
+  }
+  options.targets = {*target};
+  nemesis.begin.draw(candidates, options, draw, &fault);
+  const auto is_drawn = [&](const NodeChoice& choice) { return fault.kind == choice.name; };
+  if (std::any_of(NodeChoices().begin(), NodeChoices().end(), is_drawn)) fault.kind = "one";
+  const NodeNameList peers = NeighborsOf(*target, candidates, config.allowed.at(nemesis.name), config);
+  if (name == "lag" && !peers.empty() && draw.Below(2) == 0) {
+    fault.details.Set("peers", Json::Array{Json(peers[draw.Below(peers.size())])});
+  }
+  return fault;
+}
+
+std::vector<Fault> DrawEndOf(const Fault& begun, Duration at, const EpisodeConfig& config, Draw& draw) {
+  const NemesisAct& act = NemesisOf(*FindNemesisAct(begun.f)).end;
+  Fault end;
+  end.at = at;
+  end.f = act.f;
+  act.draw(begun.details.Find(kNodes) == nullptr ? NodeNameList() : NamesIn(begun), config.options, draw, &end);
+  if (act.one_by_one == nullptr) return {end};
+  return act.one_by_one(end, begun, config.options, draw);
+}
+
+}  // namespace gyre

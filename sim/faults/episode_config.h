@@ -1,0 +1,28 @@
+// What the episode scheduler (episodes.h) knows about a run before it starts. Plain values.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/base/time.h"
+#include "sim/faults/nemesis.h"
+
+namespace gyre {
+
+using NodeNameList = std::vector<std::string>;
+
+struct EpisodeConfig {
+  NemesisOptions options;
+  // The candidates for faults. Replicas of one service are one group, and an episode targets one group.
+  std::vector<NodeNameList> groups;
+  // By the name of the nemesis: the nodes that it may affect. A node that is in no group can still be the far end of a
+  // broken link.
+  std::map<std::string, NodeNameList> allowed;
+  std::vector<std::pair<std::string, std::string>> links;  // pairs of services of which one depends on the other
+  Duration time_limit;
+  bool expects_operations = true;  // false if no operation may complete for a long time, as with one long test
+};
+
+}  // namespace gyre

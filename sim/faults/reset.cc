@@ -1,0 +1,57 @@
+// Connection resets: both ends of every open TCP connection of some nodes get an RST, as when a load balancer or a NAT
+// gateway loses its state. The nodes keep running, and new connections work.
+#include "sim/base/concat.h"
+#include "sim/faults/some_nodes.h"
+
+namespace gyre {
+namespace {
+
+constexpr char kResetEvery[] = "every";
+constexpr Duration kShortestResetInterval = Milliseconds(1);
+
+void DrawResets(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault) {
+  DrawNodes(nodes, options, draw, fault);
+  if (draw.Below(2) == 0) fault->details.Set(kResetEvery, DrawMagnitude(Milliseconds(50).ns(), Seconds(2).ns(), draw));
+}
+
+std::string ProblemWithResets(const Fault& fault, const std::vector<std::string>& nodes) {
+  const Json* every = fault.details.Find(kResetEvery);
+  const bool is_time = every == nullptr || (every->is_int() && every->AsInt() >= kShortestResetInterval.ns() &&
+                                            every->AsInt() <= kYear.ns());
+  return is_time ? ProblemWithNodes(fault, nodes) : "needs a time of 1ms or more in \"every\"";
+}
+
+std::string ResetsInWords(const Fault& fault) {
+  const Json* every = fault.details.Find(kResetEvery);
+  return Concat(NodesInWords(fault), every == nullptr ? "" : Concat(", every ", ToString(Duration(every->AsInt()))));
+}
+
+absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& cluster) {
+  Json reset = ActOnNodes(fault, cluster, "reset", [&](uint32_t node) { return cluster.ResetConnections(node); });
+  if (!reset.AsObject().empty()) cluster.TookPlace(Concat("reset ", fault.kind));
+  if (const Json* every = fault.details.Find(kResetEvery)) {
+    cluster.Later(Duration(every->AsInt()),
+                  [fault](Cluster& later) { return ResetConnections(fault, later).status(); });
+  }
+  return NemesisRecord{fault.kind, std::move(reset)};
+}
+
+// Any act of this nemesis cancels the repetition (Cluster::Later).
+absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster&) { return NemesisRecord{Json(), "resets-ended"}; }
+
+}  // namespace
+
+extern constinit const Nemesis kResetNemesis{
+    .name = "reset",
+    .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
+    .begin = {.f = "start-resets",
+              .example = R"({"at": 0, "f": "start-resets", "kind": "one", "nodes": ["n1"]})",
+              .members = "nodes every",
+              .apply = ResetConnections,
+              .draw = DrawResets,
+              .problem = ProblemWithResets,
+              .words = ResetsInWords},
+    .end = {.f = "stop-resets", .example = R"({"at": 0, "f": "stop-resets"})", .apply = StopResets},
+};
+
+}  // namespace gyre

@@ -1,0 +1,16 @@
+// Corrupts or truncates one file of a node, for a disk fault that names the file. One thread.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/base/json.h"
+#include "sim/node.h"
+
+namespace gyre {
+
+// `path` and its symbolic links resolve as if the directory `root` were "/". Returns the facts of the finding, or
+// nullopt if the path is not a regular file with content.
+std::optional<Json> DamageFileBelow(int root, const std::string& path, const FileDamage& damage);
+
+}  // namespace gyre

@@ -1,0 +1,113 @@
+// The methods of ProcessNode that apply faults to its files, processes and connections (process_node.h).
+#include <csignal>
+#include <filesystem>
+
+#include "absl/strings/str_cat.h"
+#include "sim/base/concat.h"
+#include "sim/host/calls/signal.h"
+#include "sim/host/disk/file_damage.h"
+#include "sim/host/files/mount_plan.h"
+#include "sim/host/network/node_network.h"
+#include "sim/host/process_node.h"
+
+namespace gyre {
+
+std::vector<std::string> DataOf(const Container& container) {
+  std::vector<std::string> places;
+  for (const Mount& mount : container.mounts) {
+    if (mount.kind == Mount::Kind::kVolume) places.push_back(mount.target);
+  }
+  places.insert(places.end(), {"/var/lib", "/data"});
+  return places;
+}
+
+// Empties the directories that are in memory, but for the node's working directory.
+void ProcessNode::ClearMemoryFiles() {
+  if (spec_.container.has_value()) return;  // those of a container are no part of its volume
+  for (const PrivateDirectory& directory : PrivateDirectories()) {
+    if (!directory.in_memory) continue;
+    const std::string place = absl::StrCat("/proc/self/fd/", volume_.get(), "/", PlaceOnVolume(directory));
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(place, ignored)) {
+      const std::string shown = absl::StrCat(ToAbsl(directory.path), "/", entry.path().filename().string());
+      if (shown != kNodeDirectory) std::filesystem::remove_all(entry.path(), ignored);
+    }
+  }
+}
+
+// Leaves of the files what was on disk. REQUIRES: the programs have ended.
+void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
+  if (disk_ == nullptr || !volume_.valid()) return;
+  ClearMemoryFiles();
+  const PowerLoss loss = disk_->LosePower(now);
+  ClearMemoryFiles();
+  for (const auto& [before, after] : loss.made_again) {
+    const auto known = kept_.files.find({volume_device_, before});
+    if (known == kept_.files.end()) continue;
+    const PrivateFile file = known->second;
+    kept_.files[{volume_device_, after}] = file;
+  }
+  if (loss.lost.empty()) return;
+  result->findings.push_back({"power", Json::ObjectOf({{"what", "power"}, {"lost", loss.lost}})});
+}
+
+void ProcessNode::CrashAt(const Crash& crash) { disk_->CrashAt(crash); }
+
+std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t chance) {
+  if (disk_ == nullptr) return {};  // the run only repairs disks, and breaks none
+  if (fault != DiskFault::kFlippedBit) {
+    disk_->SetFault(fault);
+    return {};
+  }
+  if (!volume_.valid()) return {};
+  const std::string volume = absl::StrCat("/proc/self/fd/", volume_.get());
+  std::vector<std::string> places = {kNodeDirectory, "/var-lib"};
+  if (spec_.container.has_value()) places = DataOf(*spec_.container);
+  std::optional<Json> flipped;
+  for (const std::string& place : places) {
+    if (!flipped.has_value()) flipped = FlipBit(volume + place, chance);
+  }
+  if (!flipped.has_value()) return {};
+  disk_->Damaged();
+  return {{"disk", *std::move(flipped)}};
+}
+
+std::optional<Json> ProcessNode::DamageFile(const FileDamage& damage) {
+  if (disk_ == nullptr || !volume_.valid()) return std::nullopt;
+  const std::filesystem::path directory = spec_.container.has_value() ? spec_.container->directory : kNodeDirectory;
+  std::string path = (directory / damage.path).lexically_normal();
+  for (const PrivateDirectory& each : PrivateDirectories()) {
+    if (spec_.container.has_value() || !path.starts_with(Concat(each.path, "/"))) continue;
+    path = Concat(PlaceOnVolume(each), path.substr(std::string_view(each.path).size()));
+    break;
+  }
+  std::optional<Json> facts = DamageFileBelow(volume_.get(), path, damage);
+  if (facts.has_value()) disk_->Damaged();
+  return facts;
+}
+
+Duration ProcessNode::Terminate() {
+  must_terminate_ = true;
+  return spec_.container.has_value() ? spec_.container->stop.grace_period : GracefulStop().grace_period;
+}
+
+// A container's init forwards the signal to the service's main process, as Docker does. Any other node is treated like
+// a systemd unit: all of its processes get the signal.
+void ProcessNode::SendStopSignal() {
+  NodeState& node = *state_;
+  if (spec_.container.has_value()) {
+    node.in.Append({Concat(R"({"type":"stop","signal":)", spec_.container->stop.signal, "}")});
+    return;
+  }
+  for (const auto& process : node.processes) {
+    if (!process->alive) continue;
+    kill(process->pid, SIGTERM);
+    InterruptFor(node, *process, SIGTERM, nullptr);
+  }
+}
+
+std::vector<Packet> ProcessNode::ResetsOfPeers() const {
+  return state_ == nullptr || state_->network == nullptr ? std::vector<Packet>() : state_->network->ResetsOfPeers();
+}
+
+}  // namespace gyre

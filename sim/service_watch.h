@@ -1,0 +1,72 @@
+// ServiceWatch: records which operations the system has served, at which node and when. Episodes use it to see that the
+// system works again, and the recovery check to see that it never does. Owned by the simulation. One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/base/time.h"
+
+namespace gyre {
+
+// An operation that reached its end after at least one request.
+struct Attempt {
+  uint32_t node = 0;  // index among the nodes that clients ask
+  std::string f;
+  Instant invoked;
+  bool is_served = false;  // the system gave a real answer, and not a timeout or "unavailable"
+  Json error;
+};
+
+// A kind of operation that worked before the recovery check, and has only failed during the check.
+struct Outage {
+  std::optional<uint32_t> node;  // nullopt: at every node
+  std::string f;
+  uint64_t attempts = 0;
+  Instant last_served;
+  Json error;  // of the last attempt
+};
+
+class ServiceWatch {
+ public:
+  explicit ServiceWatch(size_t nodes) : nodes_(nodes) {}
+
+  void Add(const Attempt& attempt);
+
+  // The system has served operations that were invoked at this time or later. A read alone does not count, because a
+  // cluster without a leader may still serve reads: it takes two kinds of operation, if the workload has two.
+  std::optional<Instant> ServedSince() const;
+
+  // Called before each fault. Only the first call has an effect.
+  void OnFault();
+  // Later attempts belong to the recovery check.
+  void BeginProbes() { is_probing_ = true; }
+  bool has_served() const { return !anywhere_.empty(); }
+  // Failures at every node come first.
+  std::vector<Outage> Outages() const;
+
+ private:
+  struct Record {
+    Instant last_served;  // when that operation was invoked
+    bool has_recovered = false;
+    uint64_t failed_probes = 0;
+    Json error;
+  };
+  template <typename Key>
+  void Update(const Attempt& attempt, const Key& key, std::map<Key, Record>* records) const;
+
+  const size_t nodes_;
+  // These have only operations that were served before the recovery check.
+  std::map<std::string, Record> anywhere_;
+  std::map<std::pair<uint32_t, std::string>, Record> at_node_;
+  // The kinds that every node served before the first fault. Where followers reject requests by design, there are none.
+  std::optional<std::vector<std::string>> served_by_all_;
+  bool is_probing_ = false;
+};
+
+}  // namespace gyre

@@ -1,0 +1,166 @@
+#include "tools/run/fault_schedule.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "sim/base/digest.h"
+#include "sim/faults/crash_point.h"
+#include "sim/faults/some_nodes.h"
+#include "tools/run/containers.h"
+
+namespace gyre {
+namespace {
+
+bool IsAmong(const std::vector<std::string>& names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+bool UsesEpisodes(const RunConfig& config) {
+  return config.nemesis_schedule == kEpisodes && !config.nemesis.faults.empty();
+}
+
+std::vector<Fault> TimetableOf(const RunConfig& config) {
+  std::vector<Fault> plan;
+  NemesisOptions one = config.nemesis;
+  for (const std::string& nemesis : config.nemesis.faults) {
+    one.faults = {nemesis};
+    const std::vector<std::string> nodes = StruckBy(nemesis, config);
+    if (!nodes.empty()) plan = Merged(std::move(plan), PlanFaults(config.seed, nodes, one, config.time_limit));
+  }
+  // Test commands may go on after the time limit, and must not wait for a fault that never ends.
+  if (config.workload == kCommandsWorkload) plan = Merged(plan, Healing(plan, config.time_limit));
+  return plan;
+}
+
+std::vector<Fault> FaultsKnownInAdvance(const RunConfig& config) {
+  return Merged(UsesEpisodes(config) ? std::vector<Fault>() : TimetableOf(config), config.faults_by_hand);
+}
+
+// Also covers what a search changes besides the faults, because episodes depend on that too.
+std::string EpisodesDigestOf(const RunConfig& config) {
+  DigestStream digest;
+  for (const Fault& fault : config.faults) digest.Add(ToJson(fault).Dump());
+  for (const std::string& name : NodeNames(config.nodes)) digest.Add(name);
+  digest.Add(static_cast<uint64_t>(config.time_limit.ns()));
+  digest.Add(uint64_t{config.concurrency});
+  return digest.Get().Hex();
+}
+
+// Replicas have the same image. They also have the same command, or names that differ only in digits (etcd1, etcd2).
+bool AreReplicas(const NodeConfig& a, const NodeConfig& b) {
+  if (!a.container.has_value() || !b.container.has_value()) return a.container.has_value() == b.container.has_value();
+  const auto without_digits = [](std::string name) {
+    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
+    return name;
+  };
+  const bool has_same_command = a.program->bin == b.program->bin && a.program->args == b.program->args;
+  return a.container->digest == b.container->digest &&
+         (has_same_command || without_digits(a.name) == without_digits(b.name));
+}
+
+// Whether clients enter the application through this service. A fault there only shows that the application is down.
+bool IsEntryPoint(const RunConfig& config, const NodeConfig& node) {
+  if (!node.container.has_value() || node.container->after.empty()) return false;
+  bool is_used_by_test = false;
+  for (const NodeConfig& other : config.nodes) {
+    if (!other.container.has_value()) continue;
+    const auto names_node = [&](const Dependency& dependency) { return dependency.node == node.name; };
+    if (std::none_of(other.container->after.begin(), other.container->after.end(), names_node)) continue;
+    if (IsTested(config, other)) return false;
+    is_used_by_test = true;
+  }
+  return is_used_by_test || !node.container->network.ports.empty();
+}
+
+std::map<std::string, NodeNameList> AllowedNodesOf(const RunConfig& config) {
+  std::map<std::string, NodeNameList> allowed;
+  for (const Nemesis& nemesis : Nemeses()) {
+    const bool is_asked = IsAmong(config.nemesis.faults, nemesis.name);
+    allowed[nemesis.name] = is_asked ? StruckBy(nemesis.name, config) : NodeNameList();
+  }
+  return allowed;
+}
+
+std::vector<NodeNameList> GroupsOf(const RunConfig& config, const std::map<std::string, NodeNameList>& allowed) {
+  const std::vector<std::string>& targets = config.nemesis.targets;
+  const bool names_nodes = std::any_of(
+      targets.begin(), targets.end(), [&](const std::string& name) { return FindNode(config.nodes, name) != nullptr; });
+  std::vector<NodeNameList> groups;
+  for (const NodeConfig& node : config.nodes) {
+    const auto allows = [&](const auto& nemesis) { return IsAmong(nemesis.second, node.name); };
+    if (names_nodes ? !IsAmong(targets, node.name) : std::none_of(allowed.begin(), allowed.end(), allows)) continue;
+    const auto group = std::find_if(groups.begin(), groups.end(), [&](const NodeNameList& each) {
+      return AreReplicas(*FindNode(config.nodes, each[0]), node);
+    });
+    (group == groups.end() ? groups.emplace_back() : *group).push_back(node.name);
+  }
+  std::vector<NodeNameList> inner = groups;
+  std::erase_if(inner, [&](const NodeNameList& group) {
+    return group.size() == 1 && IsEntryPoint(config, *FindNode(config.nodes, group[0]));
+  });
+  return names_nodes || inner.empty() ? groups : inner;
+}
+
+}  // namespace
+
+void ScheduleFaults(RunConfig* config) {
+  config->faults = FaultsKnownInAdvance(*config);
+  config->awaits_episodes = UsesEpisodes(*config);
+}
+
+RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation) {
+  if (!std::exchange(config.awaits_episodes, false)) return config;
+  config.faults = simulation.faults;
+  config.episodes_digest = EpisodesDigestOf(config);
+  return config;
+}
+
+bool HasScheduledFaults(const RunConfig& config) {
+  if (!UsesEpisodes(config)) return config.faults == FaultsKnownInAdvance(config);
+  return config.awaits_episodes || config.episodes_digest == EpisodesDigestOf(config);
+}
+
+std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
+  if (!UsesEpisodes(config)) return FaultNames(config.nemesis, ServerNames(config.nodes).size());
+  const std::map<std::string, NodeNameList> allowed = AllowedNodesOf(config);
+  size_t replicas = 1;
+  for (const NodeNameList& group : GroupsOf(config, allowed)) replicas = std::max(replicas, group.size());
+  NemesisOptions options = config.nemesis;
+  const bool hits_one = replicas == 1 || IsAmong(options.targets, kLeaders) || IsAmong(options.targets, kMinority);
+  options.targets.clear();
+  if (replicas == 1 && options.partition_kinds.empty()) options.partition_kinds = {"isolated-pair", "one"};
+  std::vector<std::string> names = FaultNames(options, replicas == 1 ? ServerNames(config.nodes).size() : replicas);
+  std::erase_if(names, [&](const std::string& name) {
+    const bool is_of_several = name.ends_with(" all") || name.ends_with(" majority") || name.ends_with(" minority");
+    return hits_one && is_of_several && !name.starts_with("partition");
+  });
+  return names;
+}
+
+std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
+  if (!config.awaits_episodes) return std::nullopt;
+  EpisodeConfig episodes;
+  episodes.options = config.nemesis;
+  episodes.allowed = AllowedNodesOf(config);
+  episodes.groups = GroupsOf(config, episodes.allowed);
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.container.has_value()) continue;
+    for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
+  }
+  episodes.time_limit = config.time_limit;
+  episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
+  return episodes;
+}
+
+DiskUse DiskUseOf(const RunConfig& config) {
+  DiskUse use = DiskUseOf(config.faults);
+  if (!UsesEpisodes(config)) return use;
+  const NemesisOptions& nemesis = config.nemesis;
+  use.reads = use.reads || IsAmong(nemesis.faults, "disk");
+  use.changes = use.changes || use.reads || IsAmong(nemesis.faults, "power") || nemesis.crash_at == "call";
+  return use;
+}
+
+}  // namespace gyre

@@ -1,0 +1,34 @@
+// Decides which faults a run gets: a timetable from the seed, or episodes that react to the system
+// (docs/reference/faults.md). Plain functions, any thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/faults/episode_config.h"
+#include "sim/node.h"
+#include "sim/simulation.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+// Sets the faults of a new run from its seed and options.
+void ScheduleFaults(RunConfig* config);
+
+// The configuration that repeats a finished run: the faults of its episodes become a plain list.
+RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation);
+
+// Whether the seed and the options alone give these faults. That is no longer true after shrinking.
+bool HasScheduledFaults(const RunConfig& config);
+
+// The faults that the schedule can inject, as Coverage names them.
+std::vector<std::string> ScheduledFaultNames(const RunConfig& config);
+
+// nullopt unless config.awaits_episodes.
+std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config);
+
+// Covers the faults that episodes may still add, and is the same for a run and its replay.
+DiskUse DiskUseOf(const RunConfig& config);
+
+}  // namespace gyre

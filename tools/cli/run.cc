@@ -17,6 +17,7 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/results.h"
+#include "tools/explain/story/evidence.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/run_options.h"
 #include "tools/run/seed_range.h"

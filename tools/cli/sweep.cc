@@ -329,7 +329,8 @@ class Sweep {
     if (!path.ok()) return StopStoring(path.status());
     outcome->summary.store = *path;
     stored_.push_back(*path);
-    if (!first_stored_.has_value() || outcome->seed < first_stored_->first) first_stored_ = {outcome->seed, *path};
+    const std::pair rank(outcome->summary.valid != Validity::kInvalid, outcome->seed);
+    if (!first_stored_.has_value() || rank < first_stored_->first) first_stored_ = {rank, *path};
     outcome->replay = HowToReplay(runs_.At(outcome->seed), outcome->summary);
   }
 
@@ -407,13 +408,13 @@ class Sweep {
     return seconds > 0 ? 3600 * static_cast<double>(report_.count() - known_.size()) / seconds : 0;
   }
 
-  // The first failure is what `gyre explain` explains next.
+  // The first failure is what `gyre explain` explains next. Invalid runs come first, since only they can be shrunk.
   void PointToFirstFailure() {
     const std::string& store = options_.place.store;
     if (!first_stored_.has_value() || options_.batch.has_value()) return;
     if (!PointLatest(store, first_stored_->second).ok()) return;
     const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
-    const std::string seed = ToString(Seed{first_stored_->first, runs_.varies()});
+    const std::string seed = ToString(Seed{first_stored_->first.second, runs_.varies()});
     console_.Print(Concat("\nExplain seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
   }
 
@@ -477,7 +478,8 @@ class Sweep {
   std::unique_ptr<SweepRecord> record_;
   std::set<uint64_t> known_;  // seeds that had ended before
   SweepReport report_;
-  std::optional<std::pair<uint64_t, std::string>> first_stored_;  // failure: its seed, its directory
+  // The first failure: whether it is not invalid, its seed, and its directory.
+  std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
   std::vector<std::string> stored_;  // the directories of all failures
   std::vector<Census> counted_;      // of the first seeds
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed

@@ -1,6 +1,7 @@
 #include "sim/client_threads.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
@@ -99,6 +100,7 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   const bool invoked =
       is_probing_ || decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
   if (!invoked) return;
+  if (emit.deferred) std::tie(emit.f, emit.value) = emit.deferred();
 
   OpenClient(thread, now);
   thread.busy = true;

@@ -51,11 +51,11 @@ Json ToJson(const Coverage& coverage) {
     assertions.emplace_back(Json::Array{seen.kind, seen.message, seen.place, seen.met});
   }
   if (!assertions.empty()) json.Set("assertions", std::move(assertions));
-  Json::Array commands;
-  for (const CommandSeen& seen : coverage.commands) {
-    commands.emplace_back(Json::Array{seen.name, seen.ran, seen.succeeded});
+  for (const auto& [name, list] : {std::pair("commands", &coverage.commands), {"operations", &coverage.operations}}) {
+    Json::Array rows;
+    for (const CommandSeen& seen : *list) rows.emplace_back(Json::Array{seen.name, seen.ran, seen.succeeded});
+    if (!rows.empty()) json.Set(name, std::move(rows));
   }
-  if (!commands.empty()) json.Set("commands", std::move(commands));
   return json;
 }
 
@@ -82,6 +82,7 @@ absl::StatusOr<Coverage> CoverageFromJson(const Json& json) {
     coverage.faults.push_back(fault.AsString());
   }
   if (!ReadCommands(json.Find("commands"), &coverage.commands)) return wrong;
+  if (!ReadCommands(json.Find("operations"), &coverage.operations)) return wrong;
   const Json* assertions = json.Find("assertions");
   if (assertions == nullptr) return coverage;
   if (!assertions->is_array()) return wrong;

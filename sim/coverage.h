@@ -58,13 +58,14 @@ struct Coverage {
   // What the programs assert (assertions.h); sorted.
   std::vector<AssertionSeen> assertions = {};
   std::vector<CommandSeen> commands = {};  // sorted
+  std::vector<CommandSeen> operations = {};  // of a workload program, by f; sorted
 
   bool operator==(const Coverage& other) const = default;
 };
 
 // {"types": ["init", "read"], "next": [[1], [1]], "faults": ["loss"], "assertions": [["sometimes", "a leader is
 // deposed", "raft.py:88", true]], "commands": [["client/first_fill.sh", true, true]]}: for each type the places of
-// those behind it; "assertions" and "commands" only if there are any.
+// those behind it; "assertions", "commands" and the similar "operations" only if there are any.
 Json ToJson(const Coverage& coverage);
 // Errors are clauses.
 absl::StatusOr<Coverage> CoverageFromJson(const Json& json);

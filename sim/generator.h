@@ -38,6 +38,8 @@ struct Emit {
   bool final = false;
   std::string path;    // of the leaf that made it, and
   uint64_t index = 0;  // its index there: the operation's key
+  // If set, it replaces `f` and `value` at the moment of the invocation. It is never called for a removed operation.
+  std::function<std::pair<Atom, Json>()> deferred = nullptr;
 };
 // Nothing now; ask again after the next event, or at `until` at the latest.
 struct Pending {

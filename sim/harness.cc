@@ -41,7 +41,7 @@ Harness::Request Harness::Send(uint32_t node, const Json& body, std::string expe
   const uint32_t slot = transit_->Acquire();
   Message& message = transit_->at(slot);
   message.src = endpoint_;
-  message.dest = servers_->node_ids()[node];
+  message.dest = NodeId(node);
   SetRequestBody(body, request.msg_id, &message);
   const MessageId id = transit_->Send(slot, endpoint_, now);
   if (request.type == "init") servers_->SetInit(node, id);
@@ -86,6 +86,18 @@ void Harness::SendSetup(Instant now) {
   sets_up_ = true;
   awaits_report_ = config_->setup_report > Duration();
   SendNext(now);
+}
+
+absl::Status Harness::StartDriver(Instant now) {
+  has_started_driver_ = true;
+  const absl::StatusOr<uint32_t> driver = servers_->StartDriver(now);
+  if (!driver.ok()) return driver.status();
+  BeginRound(now);
+  sets_up_ = awaits_report_ = false;
+  const Json::Array asked(config_->asked.begin(), config_->asked.end());
+  const Json init = Json::ObjectOf({{"type", "init"}, {"node_id", config_->driver}, {"node_ids", asked}});
+  requests_.push_back(Send(*driver, init, "init_ok", now));
+  return absl::OkStatus();
 }
 
 void Harness::SendNext(Instant now) {
@@ -216,7 +228,7 @@ void Harness::OnNews(NodeId src, const Json& body, Instant now) {
 void Harness::OnStray(NodeId src, const Json& body, std::string_view text) {
   const Json* type = body.Find("type");
   const auto meant = std::find_if(requests_.begin(), requests_.end(), [&](const Request& request) {
-    return !request.answered && servers_->node_ids()[request.node] == src && type != nullptr &&
+    return !request.answered && NodeId(request.node) == src && type != nullptr &&
            *type == Json(request.expect);
   });
   if (meant == requests_.end() || !meant->stray.is_null()) return;
@@ -240,7 +252,7 @@ void Harness::OnMessage(uint32_t slot, Instant now) {
   bool is_own = false;  // the reply to a request to that node
   const auto take = [&](Request& request) {
     if (!(*in_reply_to == Json(request.msg_id))) return false;
-    is_own = is_own || servers_->node_ids()[request.node] == src;
+    is_own = is_own || NodeId(request.node) == src;
     if (request.answered) return false;
     request.answered = true;
     const Json* type = body->Find("type");
@@ -313,7 +325,11 @@ Json Harness::WhyUnready(const Request& request) const {
 }
 
 Json Harness::FailureOf(const Request& request) const {
-  if (request.expect == "await_ok") return WhyUnready(request);
+  const bool awaits_port = request.expect == "listen_ok";
+  if (awaits_port && servers_->death(request.node).empty()) {
+    return Json::ObjectOf({{"what", "server-not-listening"}, {"limit_ns", config_->init_timeout.ns()}});
+  }
+  if (awaits_port || request.expect == "await_ok") return WhyUnready(request);
   if (request.answered) return Json::ObjectOf({{"what", "wrong-answer"}, {"received", request.wrong}});
   if (const std::string& death = servers_->death(request.node); !death.empty()) {
     const bool forgot_to_read = request.type == "init" && death == "exit 0";
@@ -328,7 +344,7 @@ Json Harness::failure() const {
     const bool was_sent = request.msg_id != 0;
     if (!was_sent || (request.answered && request.wrong.empty())) continue;
     Json failure = FailureOf(request);
-    failure.Set("node", config_->nodes[request.node]);
+    failure.Set("node", transit_->roster().name(NodeId(request.node)));
     failure.Set("request", request.type);
     failure.Set("expected", request.expect);
     failures.push_back(std::move(failure));

@@ -30,6 +30,9 @@ class Harness {
   // Each begins a new round of requests, and its time-out.
   void SendInit(Instant now);
   void SendSetup(Instant now);
+  // The last round: starts the driver of a workload program, and sends it init.
+  absl::Status StartDriver(Instant now);
+  bool has_driver_to_start() const { return !config_->driver.empty() && !has_started_driver_; }
   // Init, and then the setup, of a node that has started again. One that does not answer is found at fault, unless
   // another fault befell it meanwhile. Init says whether it `joins` the cluster. REQUIRES: the rounds of all are over.
   void Revive(uint32_t node, bool joins, Instant now);
@@ -111,6 +114,7 @@ class Harness {
   NodeId endpoint_;
   AlarmId timeout_;
   bool timed_out_ = false;
+  bool has_started_driver_ = false;
   std::function<void(Duration, Instant)> stop_faults_;
   bool sets_up_ = false;        // the round is that of the setup
   bool awaits_report_ = false;  // that the setup is complete

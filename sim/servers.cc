@@ -77,7 +77,8 @@ Servers::Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Nod
     const uint32_t count = static_cast<uint32_t>(config->nodes.size());
     const NodeRole role = i < count ? NodeRole::kServer : config->others[i - count].role;
     // The others count from the other end, so that the ids of client threads do not depend on them.
-    ids_.push_back(transit->AddEndpoint(name, role, i < count ? i : kMostSenders - 1 - (i - count), Instant()));
+    const uint32_t sender = i < count ? i : kMostSenders - 1 - (i - count);
+    ids_.push_back(transit->AddEndpoint(name, name == config->driver ? NodeRole::kServer : role, sender, Instant()));
     CHECK(ids_.back().value() == i);
     servers_[i].role = role;
     servers_[i].initialised = role != NodeRole::kServer;
@@ -93,10 +94,17 @@ std::vector<NodeId> Servers::node_ids() const {
 
 absl::Status Servers::Start(NodeRole role, Instant now) {
   for (uint32_t i = 0; i < servers_.size(); ++i) {
-    if (servers_[i].role != role) continue;
+    if (servers_[i].role != role || names_[i] == config_->driver) continue;
     if (absl::Status started = StartNode(i, Files::kEmpty, now); !started.ok()) return started;
   }
   return absl::OkStatus();
+}
+
+absl::StatusOr<uint32_t> Servers::StartDriver(Instant now) {
+  const auto driver = static_cast<uint32_t>(std::find(names_.begin(), names_.end(), config_->driver) - names_.begin());
+  CHECK(driver < names_.size());
+  if (absl::Status started = StartNode(driver, Files::kEmpty, now); !started.ok()) return started;
+  return driver;
 }
 
 absl::Status Servers::StartNode(uint32_t node, Files files, Instant now) {

@@ -38,8 +38,10 @@ class Servers {
   Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Node>>* nodes, const SimulationHooks* hooks,
           EventQueue* queue, Transit* transit, PacketTransit* packet_transit, Findings* findings);
 
-  // Starts all nodes of that role. An error names the node.
+  // Starts all nodes of that role, except the driver. An error names the node.
   absl::Status Start(NodeRole role, Instant now);
+  // Returns the driver's index. REQUIRES: the run has a driver.
+  absl::StatusOr<uint32_t> StartDriver(Instant now);
   // The message that is the node's init: what arrives before it is held.
   void SetInit(uint32_t node, MessageId init) { servers_[node].init = init; }
   // The message of the slot has arrived at its destination, a node; the slot is given up.

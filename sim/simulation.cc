@@ -266,6 +266,11 @@ void Simulation::OnHarnessProgress(Instant now) {
         harness_.SendSetup(now);
         return OnHarnessProgress(now);  // there may be nothing to set up
       }
+      if (harness_.has_driver_to_start()) {
+        machine_ = harness_.StartDriver(now);
+        if (!machine_.ok()) End(EndReason::kCompleted, Json(), now);
+        return;
+      }
       if (opening_generator_ == nullptr) return StartMain(now);
       phase_ = Phase::kOpening;
       clients_.StartPhase(std::move(opening_generator_), now);

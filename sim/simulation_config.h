@@ -28,6 +28,9 @@ struct SimulationConfig {
   // Client programs, then services. They get no init. Clients start with the main phase, and may exit by themselves.
   // Faults never target a service.
   std::vector<NodeSpec> others;
+  // The client program that invokes the operations of a workload program; empty: none. It starts after the setup, and
+  // the main phase waits until it answers init. The network treats it as a server, so its traffic has latency and loss.
+  std::string driver;
   uint32_t concurrency = 1;  // client threads
   NetworkConfig network;
   uint64_t max_messages = 10'000'000;

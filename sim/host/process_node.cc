@@ -338,6 +338,7 @@ NodeProgress ProcessNode::progress() const {
   if (state_ == nullptr) return {};
   NodeProgress progress = progress_;
   progress.empty_polls = state_->clock.empty_polls();
+  progress.listens = state_->listens;
   progress.sleeps = FirstThreadSleeps(*state_);
   progress.loops = std::any_of(state_->threads.begin(), state_->threads.end(), [](const auto& thread) {
     return thread->state == ThreadState::kHeld && thread->loop_steps > 0;

@@ -494,6 +494,13 @@ Outcome OnBind(Call& call) {
   return Pass();
 }
 
+bool IsBoundToLoopback(const sockaddr_storage& address) {
+  if (address.ss_family == AF_INET6) {
+    return IN6_IS_ADDR_LOOPBACK(&reinterpret_cast<const sockaddr_in6&>(address).sin6_addr);
+  }
+  return ntohl(reinterpret_cast<const sockaddr_in&>(address).sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
+}
+
 // With as many connections waiting to be accepted as may be, so that no connect blocks until there is room, or until
 // the kernel's clock has it try again.
 Outcome OnListen(Call& call) {
@@ -503,6 +510,7 @@ Outcome OnListen(Call& call) {
   const bool named = getsockname(socket.get(), reinterpret_cast<sockaddr*>(&own), &size) == 0;
   if (named && IsInternet(own)) {
     if (call.node.config->allow_network) LetOut(call, "listen");
+    if (!IsBoundToLoopback(own)) call.node.listens = true;
     GiveInternetPort(call.node, socket.get(), own);
   }
   if (!SharesPort(socket.get())) return PassWith(call, 1, kMostWaiting);

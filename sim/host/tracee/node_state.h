@@ -342,6 +342,7 @@ struct NodeState {
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   bool reaches_outside = false;  // has a socket that reaches beyond it
+  bool listens = false;          // as in NodeProgress
   std::vector<LoggedCall> call_log;  // of the call digest, if the run keeps them
   DigestStream calls;
   uint64_t digested_calls = 0;   // in it: their number decides, as it is the same in each run

@@ -74,6 +74,21 @@ for _ in range(12):
     assert new not in seen, f"the id {new} was given twice"
     seen.add(new)
 """
+WORKLOAD = PYTHON + ASK + """import gyre
+class Ids(gyre.Workload):
+    def generate(self, draw):
+        return {"f": "generate"}
+    def invoke(self, node, op):
+        return {"id": ask(node)}
+    def check(self, history):
+        first = {}
+        for op in history:
+            if "result" in op and first.setdefault(op["result"]["id"], op) is not op:
+                raise gyre.Violation(f"the id {op['result']['id']} was given twice", first[op["result"]["id"]], op)
+gyre.main(Ids)
+"""
+with open(os.path.join(runs.HERE, "../../workloads/sdk/workload/gyre.py"), encoding="utf-8") as library:
+    OWN_WORKLOAD = {"workload.py": WORKLOAD, "gyre.py": library.read()}
 SHELL_CHECK = """#!/bin/sh
 for i in $(seq ${1:-1}); do
     sleep 0.1
@@ -166,6 +181,16 @@ KINDS = {
         f"{COMPOSE} --client tests", TWICE),
     "compose_adapter": Kind(
         stack(**{"adapter.py": CONTAINER_ADAPTER}), f"{COMPOSE} -w unique-ids --adapter ./adapter.py {LOAD}", TWICE),
+    "workload_with_serve": Kind(
+        {"server.py": SERVER, **OWN_WORKLOAD},
+        f"-w ./workload.py --serve ./server.py {KILLS} {LOAD}", TWICE, "server.py"),
+    "workload_with_compose": Kind(stack(**OWN_WORKLOAD), f"{COMPOSE} -w ./workload.py {LOAD}", TWICE),
+    "workload_with_nodes": Kind(
+        {"ids.py": NODE, **OWN_WORKLOAD, "workload.py": WORKLOAD.replace("def invoke", "def unused")},
+        f"-w ./workload.py --bin ./ids.py --node-count 1 {KILLS} {LOAD}", TWICE, "ids.py"),
+    "serve_with_client": Kind(
+        {"server.py": SERVER, **HOST_TEST},
+        f"--serve ./server.py --client './check.py n0' {KILLS}", TWICE, "server.py"),
     "gyre_run": Kind({"test_pool.py": FLAKY}, "--date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_pool",
                      r"Pool\.test_starts: .*the worker has not started"),
 }

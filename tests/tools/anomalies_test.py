@@ -28,6 +28,7 @@ TABLES = [
     ("checkers/transactions/cycle_search.cc", '    {"G-single-item",', "};"),
     ("checkers/transactions/register_saturation.cc", "kRelationKinds[] =", "};"),
     ("checkers/transactions/weak_isolation.cc", "kCycleKinds[] =", "};"),
+    ("workloads/program_check.cc", "return Anomaly{", ";"),
 ]
 
 

@@ -13,6 +13,7 @@
 #include "tools/explain/words/anomaly.h"
 #include "tools/run/config.h"
 #include "tools/run/expectation.h"
+#include "tools/run/workload_program.h"
 #include "tools/web/plot/cycle_picture.h"
 #include "workloads/judges.h"
 
@@ -151,6 +152,13 @@ absl::StatusOr<CheckRequest> MakeRequest(const CheckCommandOptions& flags) {
   }
   if (flags.keyed) request.opts.Set("keyed", true);
   if (flags.linearizable) request.opts.Set("linearizable?", true);
+  if (!IsWorkloadCommand(flags.workload)) return request;
+  if (request.opts.AsObject().size() > (flags.keyed ? 1 : 0)) {
+    return absl::InvalidArgumentError("A workload program sets its own options. Only --keyed applies to it.");
+  }
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadCommand(flags.workload);
+  if (!program.ok()) return program.status();
+  request.program = *std::move(program);
   return request;
 }
 
@@ -240,7 +248,9 @@ bool CheckSource(const CheckRequest& request, const HistorySource& source, const
     if (!judged.status.ok()) {
       whole = false;
       const std::string where = judged.history.id.empty() ? source.name : Concat(source.name, ": ", judged.name);
-      console.Complain(EscapeForTerminal(Concat(where, ": ", judged.status.message())));
+      const std::string why(judged.status.message());  // a workload program's error has a traceback
+      console.Complain(
+          Concat(EscapeForTerminal(where), ": ", request.program ? EscapeLines(why) : EscapeForTerminal(why)));
     }
     judged.result = PlainResults(judged.verdict.details);
     if (request.flags.expect && judged.history.expected.is_object()) {

@@ -6,8 +6,10 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/text_file.h"
+#include "tools/base/console.h"
 #include "tools/explain/words/verdict.h"
 #include "workloads/kinds.h"
+#include "workloads/program_check.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -207,7 +209,14 @@ CheckOutcome JudgeLabelled(const JudgementRequest& request, const HistorySource&
   out.options.parity = request.parity.value_or(labelled->notation == Notation::kGyre ? Parity::kOurs : Parity::kJepsen);
   out.notes = labelled->notes;
   absl::StatusOr<Verdict> verdict;
-  if (labelled->history.ok()) {
+  if (labelled->history.ok() && request.program != nullptr) {
+    out.keyed = Says(request.opts, "keyed", true);
+    verdict = CheckWithProgram(*request.program, *labelled->history, out.options, out.keyed);
+  } else if (request.kind.empty() && !source.workload_command.empty()) {
+    // A stored run may come from anywhere, so checking it must not run a program unasked.
+    verdict = absl::InvalidArgumentError(
+        Concat("the run has a workload program; name it with -w ", ShellWord(source.workload_command)));
+  } else if (labelled->history.ok()) {
     RenameToRegister(out.kind, &*labelled->history);
     verdict = HistoryCheck(request, source, *labelled, &out).Run();
   } else {

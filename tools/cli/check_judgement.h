@@ -1,6 +1,7 @@
 // Checks a history from a file: chooses its kind, rules and options, and notes the verdict's assumptions. Any thread.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "checkers/verdict.h"
 #include "sim/history/labelled.h"
 #include "tools/cli/check_source.h"
+#include "workloads/program.h"
 
 namespace gyre {
 
@@ -17,6 +19,7 @@ struct JudgementRequest {
   std::string kind;
   Json opts = Json(Json::Object());
   std::optional<Parity> parity;
+  std::shared_ptr<WorkloadProgram> program;  // of -w PROGRAM, which is then the kind
 };
 
 struct CheckOutcome {

@@ -94,6 +94,7 @@ absl::StatusOr<std::string> ReadFolder(const fs::path& folder, HistorySource* so
     const absl::StatusOr<RunRecord> record = ReadRecord(folder);
     if (!record.ok()) return record.status();
     source->kind = record->config.workload;
+    source->workload_command = record->config.typed.workload;
     source->options = CheckOptionsOf(record->config);
     return ReadHistoryFile(folder / "history.jsonl");
   }

@@ -11,10 +11,11 @@
 namespace gyre {
 
 struct HistorySource {
-  std::string name;       // shown to the user
-  std::string text;       // normalized (sim/base/text_file.h)
-  std::string kind;       // of a stored run
-  std::string test_name;  // the run's parent directory in a store, which may be named after its kind
+  std::string name;              // shown to the user
+  std::string text;              // normalized (sim/base/text_file.h)
+  std::string kind;              // of a stored run
+  std::string workload_command;  // of a stored run with a workload program
+  std::string test_name;         // the run's parent directory in a store, which may be named after its kind
   CheckOptions options;
 };
 

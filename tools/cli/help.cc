@@ -86,6 +86,11 @@ Containers with their own tests need no adapter:
 
   gyre test --compose compose.yaml
 
+Neither does a server with your own operations and your own checks. This command
+writes a workload program for --serve or --compose:
+
+  gyre new python workload
+
 Adapters for etcd, PostgreSQL, Redis and others are installed in
 share/gyre/systems.
 )";

@@ -13,6 +13,7 @@
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/cli/first_program.h"
+#include "tools/cli/text_files.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -62,9 +63,42 @@ std::string LanguageOf(const std::string& word) {
   return name;
 }
 
+struct WorkloadSample {
+  const char* language;
+  const char* extension;
+  const char* build;  // a shell command, with its newline; may be empty
+  const char* program;
+};
+constexpr WorkloadSample kWorkloadSamples[] = {{"go", ".go", "go build -o seats seats.go gyre.go\n    ", "./seats"},
+                                               {"javascript", ".js", "", "./seats.js"},
+                                               {"python", ".py", "", "./seats.py"}};
+
+// `gyre new LANGUAGE workload`: a workload program, its library, and a server with a bug.
+ExitStatus NewWorkload(const std::string& language, const std::string& directory, const Console& console) {
+  const auto is_this = [&](const WorkloadSample& sample) { return sample.language == language; };
+  const WorkloadSample* sample = std::find_if(std::begin(kWorkloadSamples), std::end(kWorkloadSamples), is_this);
+  if (sample == std::end(kWorkloadSamples)) {
+    return Refuse(NoneOf("workload library for", language, {"go", "javascript", "python"}), console);
+  }
+  std::vector<NewFile> files;
+  const std::string extension = sample->extension;
+  for (const std::string& name : {"seats" + extension, "gyre" + extension, std::string("seatd.py")}) {
+    files.push_back({name, std::string(TextOf(Concat("workload/", name)))});
+  }
+  if (const absl::Status status = WriteNewFiles(directory, files); !status.ok()) return Refuse(status, console);
+  console.Print(Concat("Wrote the workload ", files[0].name, ", its library ", files[1].name,
+                       " and the sample server seatd.py. To find the server's bug:\n\n    cd ",
+                       ShellWord(directory[0] == '-' ? Concat("./", directory) : directory), "\n    ", sample->build,
+                       ProgramName(), " sweep -w ", sample->program,
+                       " --serve './seatd.py 8000' --nemesis kill \\\n"
+                       "      --time-limit 10 --seeds 1-100 --stop-after 1\n"));
+  return ExitStatus::kValid;
+}
+
 ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   const Words& words = line.positional;
   const std::string language = LanguageOf(words[0]);
+  if (words[1] == "workload") return NewWorkload(language, words.size() > 2 ? words[2] : words[1], console);
   const std::vector<std::string> languages = ProgramLanguages();
   if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
     return Refuse(NoneOf("library for", words[0], languages), console);
@@ -103,7 +137,7 @@ const Subcommand<NewOptions> kNewCommand(
      .summary = "Create a starter node and the library for its language",
      .about = "Creates a directory with a starter program and its library, and prints the command that runs it. The "
               "program serves every request of the workload from its own memory. Existing files are never overwritten.",
-     .example = "gyre new python lin-kv\ngyre new python lin-kv --server",
+     .example = "gyre new python lin-kv\ngyre new python lin-kv --server\ngyre new python workload",
      .least = 2,
      .most = 3,
      .question = "Which language, and which workload? gyre new python echo",

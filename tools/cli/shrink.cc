@@ -39,6 +39,8 @@ const char* StageName(ShrinkStage::Kind kind) {
     case ShrinkStage::kThreadPauses: return "thread pauses";
     case ShrinkStage::kDiskLosses: return "disk losses";
     case ShrinkStage::kDelays: return "delays";
+    case ShrinkStage::kClients: return "clients";
+    case ShrinkStage::kDraws: return "nonzero draws";
   }
   return "";
 }

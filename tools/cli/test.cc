@@ -262,9 +262,9 @@ const Subcommand<TestOptions> kTestCommand(
     {.name = "test",
      .words = "-w WORKLOAD --bin PROGRAM [options] [-- ARGS]",
      .summary = "Run a program as the nodes of a distributed system, and check it",
-     .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks the clients' history. A "
-              "time is a decimal number in the unit shown, or has an explicit unit: 50us, 10ms, 2s. `gyre test NAME` "
-              "takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
+     .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks the clients' history. "
+              "Times take the unit shown, or a suffix: 50us, 10ms, 2s. `gyre test NAME` runs a test from gyre.toml "
+              "(`gyre help gyre.toml`).",
      .example = "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
      .checks_words = false},
     Test, [](const CommandLine<TestOptions>& line) { return WorkloadHelp("test", line.options.run.config.workload); });

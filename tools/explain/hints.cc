@@ -62,6 +62,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   };
   if (!hint.empty() || !never_up) return hint;
   if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
+  if (WorkloadNodeOf(config) != nullptr) return "--bin is for JSON-lines nodes. For any other server, use --serve.";
   return Concat("a node reads requests from stdin. A server that speaks HTTP or its own protocol needs an adapter: `",
                 ProgramName(), " new python ", config.workload,
                 " --server` writes one, and `gyre help servers` explains it.");

@@ -110,6 +110,9 @@ std::string SweepReport::Summary() const {
   if (const std::string useless = coverage_.UselessCommands(); !useless.empty()) {
     out += Concat("commands that never succeeded: ", useless, "\n");
   }
+  if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
+    out += Concat("operations that never succeeded: ", useless, "\n");
+  }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
       absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s:\n    %s\n    %s\n", EscapeForTerminal(name),

@@ -9,7 +9,10 @@
 #include "checkers/net.h"
 #include "checkers/stats.h"
 #include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "tools/run/run.h"
+#include "tools/run/workload_program.h"
+#include "workloads/program_check.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -24,19 +27,43 @@ bool KeepsClients(std::string_view workload) {
 
 MessageCounts CountsOf(const NetCounts& counts) { return {counts.send, counts.recv, counts.messages}; }
 
+// A user's operation may be rare, or may usually fail. So only many attempts without a success raise a doubt. A
+// sweep reports the operations that no seed got to succeed.
+Verdict StatsOf(const RunConfig& config, const History& history, const CheckOptions& options) {
+  constexpr int64_t kManyAttempts = 50;
+  Verdict stats = CheckStats(history, options);
+  if (WorkloadNodeOf(config) == nullptr || options.availability_asked) return stats;
+  if (*stats.details.Find("ok-count") == Json(0)) return stats;
+  const auto is_rare = [](const Anomaly& each) { return each.witness.Find("count")->AsInt() < kManyAttempts; };
+  std::erase_if(stats.anomalies, is_rare);
+  stats.valid = stats.anomalies.empty() ? Validity::kValid : Validity::kUnknown;
+  stats.details.Set("valid?", ToJson(stats.valid));
+  return stats;
+}
+
+Verdict JudgeWithProgram(const RunConfig& config, const History& history) {
+  const absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(config);
+  absl::StatusOr<Verdict> verdict = program.ok() ? CheckWithProgram(**program, history, CheckOptionsOf(config))
+                                                 : absl::StatusOr<Verdict>(program.status());
+  if (verdict.ok()) return *std::move(verdict);
+  Verdict unknown;
+  unknown.valid = Validity::kUnknown;
+  unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}, {"error", ToStd(verdict.status().message())}});
+  return unknown;
+}
+
 // The verdict of all checkers, in Maelstrom's map. The anomalies of the workload's checker come first.
-Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation) {
+Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Verdict workload) {
   const CheckOptions options = CheckOptionsOf(config);
   const History& history = simulation.history;
   const NetTraffic traffic{CountsOf(simulation.net.all), CountsOf(simulation.net.clients),
                            CountsOf(simulation.net.servers)};
   const AvailabilityGoal goal = *ParseAvailability(config.availability);
-  Verdict workload = JudgeHistory(config, history);
   Settle(&workload);
   std::optional<Anomaly> doubt = workload.doubt;
   std::vector<Anomaly> anomalies = workload.anomalies;
   workload.anomalies.clear();
-  Verdict all = Compose({{"stats", CheckStats(history, options)},
+  Verdict all = Compose({{"stats", StatsOf(config, history, options)},
                          {"availability", CheckAvailability(history, goal, options.parity)},
                          {"exceptions", CheckExceptions(history)},
                          {"net", CheckNet(history, traffic)},
@@ -99,14 +126,19 @@ CheckOptions CheckOptionsOf(const RunConfig& config) {
 }
 
 Verdict JudgeHistory(const RunConfig& config, const History& history) {
+  if (WorkloadNodeOf(config) != nullptr) return JudgeWithProgram(config, history);
   const WorkloadRow* row = FindWorkload(config.workload);
   CHECK_THAT(row != nullptr, config.workload);
   return row->check(history, CheckOptionsOf(config));
 }
 
 void CheckResult(const RunConfig& config, RunResult* result) {
+  CheckResult(config, JudgeHistory(config, result->simulation.history), result);
+}
+
+void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   const SimulationResult& simulation = result->simulation;
-  Verdict verdict = JudgeRun(config, simulation);
+  Verdict verdict = JudgeRun(config, simulation, std::move(workload));
   const Validity of_nodes = ValidityOf(simulation);
   // A run that ended early has a partial history: the operations that checkers miss might have come later.
   if (of_nodes == Validity::kUnknown) verdict.valid = Validity::kUnknown;

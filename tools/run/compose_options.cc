@@ -118,7 +118,9 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
     return absl::InvalidArgumentError(Concat(
         "--", name, " and --compose cannot be combined: the compose file defines the nodes and their programs."));
   }
-  if (!options->env.empty() && options->adapter.empty() && options->client.empty()) {
+  const bool has_program = !run.typed.workload.empty();
+  const bool has_clients = has_program || !options->adapter.empty() || !options->client.empty();
+  if (!options->env.empty() && !has_clients) {
     return absl::InvalidArgumentError(
         "--env applies to --client and --adapter. Services get their environment "
         "variables from the compose file.");
@@ -143,8 +145,7 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   for (const std::string& file : options->compose) run.compose.push_back(WholePath(file));
   run.usual_setup_timeout = TimeForSetup(cluster->nodes);
   if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
-  if (options->adapter.empty() && options->client.empty() &&
-      std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
+  if (!has_clients && std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
     words->notes.emplace_back(
         "No container has test commands, so this is a smoke test: services must start and must "
         "not fail within --time-limit. To run your own test, use --client.");
@@ -157,6 +158,10 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   run.nodes.clear();
   SetStack(*cluster, &run);
   SetDefaultsOfContainers(words->given, &run);
+  if (has_program) {
+    if (options->adapter.empty()) return absl::OkStatus();
+    return absl::InvalidArgumentError("A workload program connects to the services itself. Remove --adapter.");
+  }
   if (options->adapter.empty() != (run.workload == kCommandsWorkload)) {
     return absl::InvalidArgumentError(
         options->adapter.empty()

@@ -10,6 +10,8 @@
 #include "sim/faults/disk_faults.h"
 #include "sim/net/partition.h"
 #include "tools/base/decimal.h"
+#include "tools/run/containers.h"
+#include "tools/run/serve.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -116,6 +118,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
                      config.limits, node.container, node.workspace});
     NodeSpec& spec = specs.back();
     if (node.lifetime == NodeConfig::Lifetime::kTimeLimit) spec.command->time_limit = config.time_limit;
+    if (IsServed(config, node)) spec.program = ServedProgramOf(config, node);
     if (!spec.container.has_value()) {
       spec.files = config.files;
       continue;
@@ -135,7 +138,13 @@ std::vector<std::string> AskedNodes(const RunConfig& config) {
   if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) return {test->name};
   std::vector<std::string> asked;
   const bool asks_tests = config.workload == kCommandsWorkload;
+  const bool has_program = WorkloadNodeOf(config) != nullptr;
   for (const NodeConfig& node : config.nodes) {
+    if (has_program) {
+      const bool is_named = std::count(config.asked.begin(), config.asked.end(), node.name) > 0 && !node.is_client();
+      if (config.asked.empty() ? IsTested(config, node) : is_named) asked.push_back(node.name);
+      continue;
+    }
     const bool has_tests = node.container.has_value() && !node.container->test_commands.empty();
     if (asks_tests ? has_tests : !node.container.has_value() && !node.is_client()) asked.push_back(node.name);
   }

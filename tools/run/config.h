@@ -213,6 +213,7 @@ struct LimitOptions : NodeLimits {
 // Parts of the command line, as they were typed. They are only printed in the command that repeats the run.
 struct TypedWords {
   std::vector<std::string> clients = {};    // after each --client
+  std::string workload = {};                // after -w, if it is a program
   std::vector<std::string> run_words = {};  // after `gyre run`, without the seed
 };
 
@@ -237,9 +238,11 @@ struct RunConfig {
   std::string workload = Option(&workload, "lin-kv",
                                 {.name = "workload",
                                  .takes = "NAME",
-                                 .help = "Workload to run; see `gyre doc`",
+                                 .help = "Workload (`gyre doc`) or your program",
                                  .letter = 'w'});
   ProgramOptions program;            // of each node that has none of its own
+  bool serves = false;               // that program is an ordinary server (tools/run/serve.h)
+  std::vector<std::string> asked;    // the nodes that a workload program names for its clients; empty: all
   std::vector<std::string> files;    // absolute paths; each node that is not a container gets a copy
   std::vector<std::string> compose;  // absolute paths of the compose files
   TypedWords typed;
@@ -400,6 +403,11 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config);
 
 // The node of a test that runs alone, as `gyre run` makes it, or nullptr. Only thread pauses can make such a test fail.
 const NodeConfig* LoneTestOf(const RunConfig& config);
+
+// The node of the user's workload program, or nullptr. RunConfig::workload is then that program's name.
+inline const NodeConfig* WorkloadNodeOf(const RunConfig& config) {
+  return FindNode(config.nodes, NodeConfig::Role::kWorkload);
+}
 
 // The nodes that the workload's clients send requests to: the node of the test, the adapters, or the containers that
 // have test commands. All servers if there are none of these.

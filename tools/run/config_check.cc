@@ -17,7 +17,18 @@ namespace {
 constexpr uint64_t kMaxClients = 1'000'000;
 constexpr Duration kShortestInterval = Milliseconds(1);
 
+bool IsFileName(std::string_view name) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-') return false;
+  return name.find_first_not_of(kAllowed) == std::string_view::npos;
+}
+
 absl::Status CheckWorkload(const RunConfig& run) {
+  if (WorkloadNodeOf(run) != nullptr) {
+    // The name is a directory of the store.
+    if (IsFileName(run.workload) && FindWorkload(run.workload) == nullptr) return absl::OkStatus();
+    return absl::InvalidArgumentError(Concat("A workload program cannot be named ", ShellWord(run.workload), "."));
+  }
   if (FindWorkload(run.workload) != nullptr) return absl::OkStatus();
   return absl::InvalidArgumentError(Concat("There is no workload '", EscapeForTerminal(run.workload),
                                            "'; choose one of ", absl::StrJoin(WorkloadNames(), ", "), "."));
@@ -25,10 +36,7 @@ absl::Status CheckWorkload(const RunConfig& run) {
 
 // The name is used as a file name in node-logs, and must not be mistaken for a client in messages.
 bool IsNodeName(std::string_view name) {
-  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-  if (name.empty() || name.size() > 64 || name[0] == '.' || name[0] == '-') return false;
-  if (name.find_first_not_of(kAllowed) != std::string_view::npos) return false;
-  return FindService(name) == nullptr && !IsClientName(name);
+  return IsFileName(name) && FindService(name) == nullptr && !IsClientName(name);
 }
 
 absl::Status CheckNodes(const RunConfig& run) {
@@ -114,6 +122,9 @@ absl::Status CheckPrograms(const RunConfig& run) {
   if (node == run.nodes.end()) return absl::OkStatus();
   const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.is_client(); };
   const bool names_node = std::any_of(run.nodes.begin(), run.nodes.end(), has_own);
+  if (!names_node && WorkloadNodeOf(run) != nullptr) {
+    return absl::InvalidArgumentError("Which system? Give it with --serve COMMAND, --compose FILE or --bin PATH.");
+  }
   const std::string which = names_node ? Concat("Which program does ", node->name, " run") : "Which program";
   return absl::InvalidArgumentError(Concat(which, "? Give the node's program with --bin PATH."));
 }

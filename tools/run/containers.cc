@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/host/host.h"
 #include "tools/containers/images/image_store.h"
+#include "tools/run/serve.h"
 
 namespace gyre {
 namespace {
@@ -82,6 +83,9 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
 
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload) {
   const auto containers = ContainersOf(config);
+  for (const NodeConfig& node : config.nodes) {
+    if (IsServed(config, node)) workload.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok"});
+  }
   if (containers.empty()) return workload;
   std::vector<SetupRequest> setup;
   std::map<std::string, Places> places;

@@ -13,7 +13,6 @@
 #include "tools/run/containers.h"
 #include "tools/run/environment.h"
 #include "tools/run/interpreter.h"
-#include "tools/run/node_command.h"
 
 namespace gyre {
 namespace {
@@ -42,7 +41,8 @@ absl::StatusOr<NodeCommand> ParseClient(const std::string& typed, const RunConfi
   return ParseNodeCommand("--client", NamesANode(typed, run) ? typed : Concat(FreeName(run), "=", typed));
 }
 
-// The current directory, in which the store looks empty.
+}  // namespace
+
 absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store) {
   std::error_code error;
   const std::string directory = std::filesystem::current_path(error);
@@ -50,21 +50,18 @@ absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store) {
   return UserCommand{directory, {std::filesystem::absolute(store, error).lexically_normal()}};
 }
 
-// `variables` has the values of --env. Assignments in front of the command are added to it.
 absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<std::string> variables,
-                                        const std::string& directory, OtherWords* words) {
+                                        const std::string& directory, OtherWords* words, std::string_view option) {
   variables.insert(variables.begin(), Concat(kAssertionsVariable, "=", kAssertionsFile));
   variables.insert(variables.end(), command.variables.begin(), command.variables.end());
   absl::StatusOr<Environment> env = CommandEnvironment(variables, directory);
   if (!env.ok()) return env.status();
-  const absl::StatusOr<std::string> bin = ResolveBin(command.words[0], "--client");
+  const absl::StatusOr<std::string> bin = ResolveBin(command.words[0], option);
   if (!bin.ok()) return bin.status();
   Program program{BehindShim(*bin, &words->notes), {command.words.begin() + 1, command.words.end()}, *std::move(env)};
   program.interpreter = InterpreterOf(program.bin, &words->notes);
   return program;
 }
-
-}  // namespace
 
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "tools/run/node_command.h"
 #include "tools/run/run_options.h"
 
 namespace gyre {
@@ -14,5 +15,12 @@ namespace gyre {
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options);
 // Adds the clients of --client to a run that has a workload. Errors are one sentence.
 absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOptions* options);
+
+// The current directory, in which the store looks empty.
+absl::StatusOr<UserCommand> PlaceOfClients(const std::string& store);
+// `variables` has the values of --env. Assignments in front of the command are added to it. Errors start with `option`.
+absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<std::string> variables,
+                                        const std::string& directory, OtherWords* words,
+                                        std::string_view option = "--client");
 
 }  // namespace gyre

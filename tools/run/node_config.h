@@ -18,10 +18,11 @@ inline constexpr char kAdapterEnding[] = "-client";
 
 struct NodeConfig {
   enum class Role : uint8_t {
-    kServer,   // part of the system under test
-    kAdapter,  // forwards the workload's requests to a container
-    kTest,     // runs the user's test, which is the only operation of the run
-    kClient,   // a user's client that runs in addition to the workload's clients
+    kServer,    // part of the system under test
+    kAdapter,   // forwards the workload's requests to a container
+    kTest,      // runs the user's test, which is the only operation of the run
+    kClient,    // a user's client that runs in addition to the workload's clients
+    kWorkload,  // the user's workload program, which invokes the operations of all clients
   };
   // When the node's program runs.
   enum class Lifetime : uint8_t {
@@ -41,7 +42,7 @@ struct NodeConfig {
 
   OwnTest test = {};  // the command line of Role::kTest; without words, the test is named after its program
 
-  bool is_client() const { return role == Role::kClient; }
+  bool is_client() const { return role == Role::kClient || role == Role::kWorkload; }
 };
 
 // INVARIANT: clients come last, sorted by name. The order decides addresses and process IDs, and so digests.

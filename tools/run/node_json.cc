@@ -5,6 +5,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/container_json.h"
+#include "workloads/program.h"
 
 namespace gyre {
 namespace {
@@ -124,6 +125,21 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   return absl::OkStatus();
 }
 
+absl::Status ReadWorkloadProgram(const Json& json, RunConfig* config) {
+  if (json.Find("version") == nullptr || *json.Find("version") != Json(kWorkloadProtocolVersion)) {
+    return WrongField("workload-program", Concat("this gyre only runs version ", kWorkloadProtocolVersion));
+  }
+  NodeConfig* node = FindNode(config->nodes, StringIn(json, "node"));
+  if (node == nullptr || !node->is_client() || StringIn(json, "directory").empty()) {
+    return WrongField("workload-program", "it needs a client node and a directory");
+  }
+  node->role = NodeConfig::Role::kWorkload;
+  node->workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
+  config->typed.workload = StringIn(json, "typed");
+  config->asked = TextsIn(json, "nodes");
+  return absl::OkStatus();
+}
+
 absl::Status ReadTest(const Json& json, RunConfig* config) {
   NodeConfig* node = FindNode(config->nodes, StringIn(json, "node"));
   if (node == nullptr || TextsIn(json, "words").empty()) return WrongField("test", "it needs a node and words");
@@ -167,6 +183,15 @@ void WriteNodes(const RunConfig& config, Json* json) {
   if (!clients.empty()) json->Set("clients", std::move(clients));
   if (!containers.empty()) json->Set("containers", std::move(containers));
   if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) WriteTest(*test, config, json);
+  if (config.serves) json->Set("serve", true);
+  if (const NodeConfig* workload = WorkloadNodeOf(config)) {
+    json->Set("workload-program", Json::ObjectOf({{"version", kWorkloadProtocolVersion},
+                                                  {"typed", config.typed.workload},
+                                                  {"node", workload->name},
+                                                  {"nodes", JsonList(config.asked)},
+                                                  {"directory", workload->workspace->directory},
+                                                  {"hidden", JsonList(workload->workspace->hidden)}}));
+  }
   // Clients of earlier releases have no workspace.
   const NodeConfig* client = FindNode(config.nodes, NodeConfig::Role::kClient);
   if (client == nullptr || !client->workspace.has_value()) return;
@@ -178,6 +203,7 @@ void WriteNodes(const RunConfig& config, Json* json) {
 absl::Status ReadNodes(const Json& json, RunConfig* config) {
   const auto groups = {std::pair("programs", &ReadOwnProgram), std::pair("containers", &ReadContainer),
                        std::pair("clients", &ReadClient)};
+  config->serves = IsTrueIn(json, "serve");
   absl::Status status;
   for (const auto& [field, read] : groups) {
     const Json* group = json.Find(field);
@@ -186,7 +212,7 @@ absl::Status ReadNodes(const Json& json, RunConfig* config) {
     for (const auto& [name, node] : group->AsObject()) status.Update(read(name, node, config));
   }
   const auto fields = {std::pair("client-place", &ReadClientPlace), std::pair("command", &ReadCommand),
-                       std::pair("test", &ReadTest)};
+                       std::pair("test", &ReadTest), std::pair("workload-program", &ReadWorkloadProgram)};
   for (const auto& [field, read] : fields) {
     if (const Json* value = json.Find(field)) status.Update(read(*value, config));
   }

@@ -10,10 +10,13 @@
 #include "sim/command_node.h"
 #include "sim/error_line.h"
 #include "sim/host/host.h"
+#include "sim/server_node.h"
 #include "sim/services/services.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
+#include "tools/run/serve.h"
+#include "tools/run/workload_program.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -108,6 +111,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.seed = config.seed;
   simulation.nodes = ServerNames(config.nodes);
   simulation.asked = AskedNodes(config);
+  if (const NodeConfig* workload = WorkloadNodeOf(config)) simulation.driver = workload->name;
   simulation.concurrency = config.concurrency;
   simulation.network = config.network;
   simulation.faults = config.faults;
@@ -216,6 +220,20 @@ Json ExtraMembersOf(const ReplyCensus& census) {
   return members;
 }
 
+// `specs` are those of config.nodes.
+absl::Status MakeNodes(const RunConfig& config, std::vector<NodeSpec> specs, Host& host,
+                       std::vector<std::unique_ptr<Node>>* nodes) {
+  for (uint32_t i = 0; i < specs.size(); ++i) {
+    const std::optional<UserCommand> command = specs[i].role == NodeRole::kServer ? specs[i].command : std::nullopt;
+    absl::StatusOr<std::unique_ptr<Node>> node = host.MakeNode(std::move(specs[i]), i);
+    if (!node.ok()) return node.status();
+    if (command.has_value()) node = MakeCommandNode(*std::move(node), command->directory);
+    if (IsServed(config, config.nodes[i])) node = MakeServerNode(*std::move(node));
+    nodes->push_back(*std::move(node));
+  }
+  return absl::OkStatus();
+}
+
 void Report(const Host& host, const RunConfig& config, RunResult* result) {
   DigestStream calls;
   const std::vector<std::string> names = NodeNames(config.nodes);
@@ -243,7 +261,12 @@ void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
 
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings) {
   const WorkloadRow* row = FindWorkload(config.workload);
-  if (row == nullptr) return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
+  const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config);
+  if (!own.ok()) return own.status();
+  ProgramRun* const program = own->get();
+  if (row == nullptr && program == nullptr) {
+    return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
+  }
   if (const auto goal = ParseAvailability(config.availability); !goal.ok()) return goal.status();
   Decisions* door = nullptr;  // open as soon as nodes run
   std::vector<NodeSpec> specs = NodesOf(config);
@@ -259,13 +282,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   const absl::StatusOr<std::unique_ptr<Host>> host = Host::Create(std::move(host_config));
   if (!host.ok()) return host.status();
   std::vector<std::unique_ptr<Node>> nodes;
-  for (NodeSpec& spec : specs) {
-    const std::optional<UserCommand> command = spec.role == NodeRole::kServer ? spec.command : std::nullopt;
-    absl::StatusOr<std::unique_ptr<Node>> node =
-        (*host)->MakeNode(std::move(spec), static_cast<uint32_t>(nodes.size()));
-    if (!node.ok()) return node.status();
-    nodes.push_back(command.has_value() ? MakeCommandNode(*std::move(node), command->directory) : *std::move(node));
-  }
+  if (const absl::Status made = MakeNodes(config, std::move(specs), **host, &nodes); !made.ok()) return made;
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose("service", key, Instant(now.ns()), 0, draw);
@@ -281,11 +298,12 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   CheckScope scope({config.seed, Instant(), surroundings.command});
   const auto start = std::chrono::steady_clock::now();
   const WorkloadOptions options = WorkloadOptionsOf(config);
-  Workload workload = row->make(options);
+  Workload workload = program == nullptr ? row->make(options) : program->MakeWorkload(options, &decisions);
   if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
   workload.setup = SetupWithContainers(config, std::move(workload.setup));
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks = HooksOf(config, surroundings, files, decisions, scope);
+  if (program != nullptr) program->WatchLog(&hooks);
   hooks.until = surroundings.until;
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until((*host)->LeaveStanding()); };
   absl::StatusOr<SimulationResult> simulation =
@@ -299,7 +317,10 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   }
   result.files = files.Close();
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
-  CheckResult(config, &result);
+  absl::StatusOr<Verdict> verdict =
+      program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(result.simulation);
+  if (!verdict.ok()) return verdict.status();
+  CheckResult(config, *std::move(verdict), &result);
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(**host, config, &result);

@@ -88,11 +88,14 @@ struct RunResult {
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);
 
-// What the workload's own checker says of a history, or of a part of one.
+// What the workload's own checker says of a history, or of a part of one. A mistake in a workload program makes
+// the verdict unknown.
 Verdict JudgeHistory(const RunConfig& config, const History& history);
 
 // Sets the verdict, the anomalies and the results from `result->simulation`. Run calls it.
 void CheckResult(const RunConfig& config, RunResult* result);
+// The same, if the verdict of the workload's checker is known.
+void CheckResult(const RunConfig& config, Verdict workload, RunResult* result);
 
 // An error is the user's or the machine's: one sentence that says what, where, and what to do.
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings);

@@ -33,7 +33,9 @@
 #include "tools/run/interpreter.h"
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
+#include "tools/run/serve.h"
 #include "tools/run/user_command.h"
+#include "tools/run/workload_program.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -78,6 +80,13 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
   return absl::OkStatus();
 }
 
+// The nodes that the user can name as targets of faults.
+std::vector<std::string> TargetNames(const RunConfig& run) {
+  std::vector<std::string> names = NodeNames(run.nodes);
+  if (const NodeConfig* workload = WorkloadNodeOf(run)) std::erase(names, workload->name);
+  return names;
+}
+
 // REQUIRES: the nodes are known.
 absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
@@ -90,7 +99,7 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
     const std::string hint = Concat("; for random faults, use --nemesis ", EscapeForTerminal(options->faults));
     return absl::Status(text.status().code(), Concat("--faults: ", text.status().message(), is_nemesis ? hint : ""));
   }
-  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, options->faults, NodeNames(run.nodes));
+  absl::StatusOr<std::vector<Fault>> faults = ParseFaults(*text, options->faults, TargetNames(run));
   if (!faults.ok()) return absl::InvalidArgumentError(Concat(EscapeForTerminal(ToStd(faults.status().message())), "."));
   if (faults->empty()) words->notes.push_back("--faults has no effect: the file has no faults.");
   if (!faults->empty() && faults->back().at >= run.time_limit) {
@@ -99,6 +108,14 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
   }
   run.faults = run.faults_by_hand = *std::move(faults);
   run.faults_file = options->faults;
+  return absl::OkStatus();
+}
+
+absl::Status CheckFaultTargets(const RunConfig& run) {
+  for (const std::string& target : run.nemesis.targets) {
+    if (target == kAnyNode || target == kLeaders || target == kMinority) continue;
+    if (absl::Status status = CheckIsNode("--fault-targets", target, TargetNames(run)); !status.ok()) return status;
+  }
   return absl::OkStatus();
 }
 
@@ -179,12 +196,13 @@ absl::Status FindProgram(std::string_view option, Program* program, std::vector<
 
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   for (NodeConfig& node : run->nodes) {
-    if (!node.program.has_value() || node.is_client()) continue;
+    if (!node.program.has_value() || node.role != NodeConfig::Role::kServer) continue;
     if (absl::Status status = FindProgram("--node " + node.name, &*node.program, notes); !status.ok()) return status;
   }
-  if (absl::Status status = FindProgram("--bin", &run->program, notes); !status.ok()) return status;
+  const char* const option = run->serves ? "--serve" : "--bin";
+  if (absl::Status status = FindProgram(option, &run->program, notes); !status.ok()) return status;
   for (NodeConfig& node : run->nodes) {
-    if (!node.is_client() && node.program == static_cast<const Program&>(run->program)) node.program.reset();
+    if (node.role == NodeConfig::Role::kServer && node.program == Program(run->program)) node.program.reset();
   }
   return absl::OkStatus();
 }
@@ -262,6 +280,11 @@ bool NeedsEpisodes(const RunConfig& run) {
 void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& given, RunConfig* run) {
   const auto is_given = [&](const char* name) { return std::find(given.begin(), given.end(), name) != given.end(); };
   if (!is_given("nemesis-schedule") && NeedsEpisodes(asked)) run->nemesis_schedule = kEpisodes;
+  // A single server needs several clients too, or no operations would overlap.
+  constexpr uint32_t kMinProgramClients = 4;
+  if (WorkloadNodeOf(asked) != nullptr && !is_given("concurrency")) {
+    run->concurrency = std::max(run->concurrency, kMinProgramClients);
+  }
   if (asked.parity == "maelstrom") {
     if (!is_given("nemesis-interval") && asked.nemesis_schedule != kEpisodes) run->nemesis.interval = Seconds(10);
     if (!is_given("recover-within")) run->recover_within = Duration();
@@ -302,6 +325,7 @@ absl::Status SetOptions(const Words& words, RunConfig* config) {
 RunConfig DefaultsOf(const RunConfig& run) {
   RunConfig defaults;
   if (!run.compose.empty()) SetDefaultsOfContainers({}, &defaults);
+  if (run.serves) defaults.nodes = DefaultServedNodes();
   defaults.setup_timeout = run.usual_setup_timeout;
   defaults.concurrency = static_cast<uint32_t>(ClientsOf(RunOptions().concurrency, CountedNodes(run)));
   defaults.program.env = *NodeEnvironment({});
@@ -342,10 +366,15 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   std::vector<std::string>& faults = run.nemesis.faults;
   std::sort(faults.begin(), faults.end());
   faults.erase(std::unique(faults.begin(), faults.end()), faults.end());
+  if (IsWorkloadCommand(run.workload)) run.typed.workload = run.workload;
+  if (!options->serve.empty()) {
+    if (absl::Status status = ReadServeCommand(*words, options); !status.ok()) return status;
+  }
   const bool has_containers = !options->compose.empty();
   absl::Status nodes = has_containers ? ResolveCompose(words, options) : ResolveNodes(words, options);
-  const bool has_test = has_containers && run.workload == kCommandsWorkload && !options->client.empty();
+  const bool has_test = (has_containers || run.serves) && run.workload == kCommandsWorkload && !options->client.empty();
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
+  if (nodes.ok() && !run.typed.workload.empty()) nodes = ResolveWorkloadProgram(store, words, options);
   if (!nodes.ok()) return nodes;
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
     return absl::InvalidArgumentError("--adapter and --images need --compose FILE.");
@@ -365,10 +394,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
-  for (const std::string& target : run.nemesis.targets) {
-    if (target == kAnyNode || target == kLeaders || target == kMinority) continue;
-    if (absl::Status status = CheckIsNode("--fault-targets", target, NodeNames(run.nodes)); !status.ok()) return status;
-  }
+  if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;
   if (has_containers) {
     NoteIdleFaults(run, words);
     return absl::OkStatus();
@@ -377,7 +403,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (run.workload == RunConfig().workload && std::count(words->given.begin(), words->given.end(), "workload") == 0) {
     words->notes.push_back(Concat("Testing the default workload, ", run.workload, ". To choose another, use -w NAME."));
   }
-  NoteOptionsOfOtherWorkloads(run, words);
+  if (WorkloadNodeOf(run) == nullptr) NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
   return absl::OkStatus();
 }

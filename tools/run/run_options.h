@@ -88,6 +88,9 @@ struct RunOptions {
                                                     .takes = "FILE",
                                                     .help = "File with node names, one per line",
                                                     .page = HelpPage::kLimits});
+  std::string serve = Option(&serve, "", {.name = "serve",
+                                          .takes = "COMMAND",
+                                          .help = "Run an ordinary server as each node"});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;

@@ -13,6 +13,7 @@
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/run_options.h"
+#include "tools/run/serve.h"
 #include "tools/run/stack.h"
 #include "tools/run/user_command.h"
 
@@ -117,10 +118,13 @@ std::string ShellCommand(const RunConfig& config) {
   if (!config.stack.archives.empty()) {
     command += Concat(" --images ", ShellWord(absl::StrJoin(config.stack.archives, ",")));
   }
-  if (config.compose.empty() || config.workload != kCommandsWorkload) {
-    command += Concat(" -w ", ShellWord(config.workload));
+  const bool has_bin = config.compose.empty() && !config.serves;
+  if (has_bin || config.workload != kCommandsWorkload) {
+    command += Concat(" -w ", ShellWord(config.typed.workload.empty() ? config.workload : config.typed.workload));
   }
-  if (config.compose.empty()) command += Concat(" --bin ", ShellWord(config.program.bin));
+  if (has_bin) command += Concat(" --bin ", ShellWord(config.program.bin));
+  if (config.serves) command += Concat(" --serve ", ShellWord(ServeCommandOf(config)));
+  std::erase_if(given.value.nodes, [](const NodeConfig& node) { return node.role == NodeConfig::Role::kTest; });
   for (size_t i = 0; i < given.entries().size(); ++i) {
     const std::string_view name = given.entries()[i].spec.name;
     if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
@@ -142,7 +146,7 @@ std::string ShellCommand(const RunConfig& config) {
   if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
   if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
   command += Concat(" --seed ", config.seed);
-  const std::vector<std::string> args = config.compose.empty() ? config.program.args : std::vector<std::string>();
+  const std::vector<std::string> args = has_bin ? config.program.args : std::vector<std::string>();
   if (!args.empty()) command += " --";
   for (const std::string& arg : args) command += Concat(" ", ShellWord(arg));
   return command;
@@ -160,7 +164,8 @@ std::string RelativeShellCommand(RunConfig config) {
   for (std::string& path : config.stack.archives) shorten(path);
   for (std::string& path : config.files) shorten(path);
   shorten(config.faults_file);
-  if (!config.compose.empty() || config.program.args.empty()) return ShellCommand(config);
+  if (config.serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
+  if (!config.compose.empty() || config.serves || config.program.args.empty()) return ShellCommand(config);
   // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;
   for (const std::string& arg : config.program.args) {

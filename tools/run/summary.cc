@@ -62,6 +62,7 @@ void NameFirst(const RunResult& result, RunSummary* summary) {
   if (first.anomaly != nullptr) {
     summary->anomaly = first.anomaly->kind;
     if (summary->anomaly == "command-failed") summary->site = SiteOfCommand(first.anomaly->witness);
+    if (summary->anomaly == "invariant-violated") summary->site = TextIn(first.anomaly->witness, "where");
   } else if (first.ended_early) {
     summary->anomaly = summary->reason;
   } else if (first.finding != nullptr) {
@@ -105,6 +106,18 @@ std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& hi
   std::vector<CommandSeen> commands;
   for (auto& [name, command] : seen) commands.push_back(std::move(command));
   return commands;
+}
+
+std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& history) {
+  if (WorkloadNodeOf(config) == nullptr) return {};
+  std::map<std::string_view, bool> has_succeeded;
+  for (const Op& op : history.ops()) {
+    if (op.process != kNemesis) has_succeeded[op.f.text()] |= op.type == OpType::kOk;
+  }
+  std::vector<CommandSeen> operations;
+  operations.reserve(has_succeeded.size());
+  for (const auto& [f, succeeded] : has_succeeded) operations.push_back({std::string(f), true, succeeded});
+  return operations;
 }
 
 void AddIntegers(const Json& json, std::vector<int64_t>* integers) {
@@ -193,6 +206,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.packets = result.simulation.packets;
   summary.coverage = result.simulation.coverage;
   summary.coverage.commands = CommandsSeen(config, result.simulation.history);
+  summary.coverage.operations = OperationsSeen(config, result.simulation.history);
   summary.text = result.text;
   NameFirst(result, &summary);
   summary.at_end = ShownAtEnd(config, result);

@@ -6,6 +6,7 @@
 
 #include "sim/faults/nemesis.h"
 #include "tools/trace/faults.h"
+#include "workloads/program_load.h"
 
 namespace gyre {
 namespace {
@@ -52,7 +53,9 @@ Changes ByTime(Changes changes) {
 
 }  // namespace
 
-bool IsChance(const Decision& decision) { return decision.kind != kOperationKind && decision.kind != "reseed"; }
+bool IsChance(const Decision& decision) {
+  return decision.kind != kOperationKind && decision.kind != kDrawKind && decision.kind != "reseed";
+}
 
 Changes DifferencesByChance(const Trial& run, const Trial& other) {
   const AllDrawn ours = DrawnIn(run);

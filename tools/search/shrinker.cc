@@ -19,8 +19,11 @@
 // also true of a server that was removed, never restarted, or never set up. So a run with such a test keeps all its
 // nodes and its setup commands, and each remaining fault keeps its end.
 //
-// Left out: smaller values of operations, other times of faults, and moving what is left together in time. The run
-// would be no shorter to read, and each would cost as many runs again.
+// The arguments of a workload program's operations come from draws, and a lower draw gives a simpler argument. Equal
+// draws at the same position are lowered together first, since a failure usually needs equal keys.
+//
+// Left out: smaller values in built-in workloads, other times of faults, and moving what is left together in time. The
+// run would be no shorter to read, and each would cost as many runs again.
 #include "tools/search/shrinker.h"
 
 #include <algorithm>
@@ -32,6 +35,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/search/changes.h"
+#include "workloads/program_load.h"
 
 namespace gyre {
 namespace {
@@ -147,8 +151,9 @@ bool Names(const Trial& trial, const TakenDecision& operation) {
   return std::binary_search(trial.witness.begin(), trial.witness.end(), PositionOf(operation));
 }
 
-// [key, value], as in lin-kv, or micro-operations [f, key, value].
+// [key, value], as in lin-kv, micro-operations [f, key, value], or the "key" of a workload program's operation.
 std::vector<std::string> ObjectsOf(const Json& value) {
+  if (const Json* key = value.Find("key")) return {key->Dump()};
   std::vector<std::string> objects;
   if (!value.is_array() || value.AsArray().empty()) return objects;
   if (!value.AsArray()[0].is_array()) return {value.AsArray()[0].Dump()};
@@ -194,6 +199,47 @@ std::vector<std::vector<Decision>> Guesses(const Trial& trial, const std::vector
                 guesses.end());
   std::erase_if(guesses, [&](const auto& guess) { return guess.empty() || guess.size() == operations.size(); });
   return guesses;
+}
+
+size_t CountNonzeroDraws(const Trial& trial) {
+  const auto is_nonzero = [](const TakenDecision& taken) {
+    return taken.decision.kind == kDrawKind && taken.decision.value > 0;
+  };
+  return static_cast<size_t>(std::count_if(trial.decisions.begin(), trial.decisions.end(), is_nonzero));
+}
+
+// Sets of draws with one lower value, the boldest first: zero before half, and groups before single draws.
+std::vector<std::vector<Decision>> LowerDraws(const Trial& trial) {
+  std::map<std::pair<size_t, int64_t>, std::vector<Decision>> groups;  // by position in the operation, and value
+  size_t position = 0;
+  for (const TakenDecision& taken : trial.decisions) {
+    const Decision& decision = taken.decision;
+    if (decision.kind == kOperation) position = 0;
+    if (decision.kind != kDrawKind) continue;
+    if (decision.value > 0) groups[{position, decision.value}].push_back(decision);
+    ++position;
+  }
+  std::vector<std::vector<Decision>> sets;
+  for (const auto& [unused, group] : groups) sets.push_back(group);
+  for (const auto& [unused, group] : groups) {
+    for (size_t i = 0; group.size() > 1 && i < group.size(); ++i) sets.push_back({group[i]});
+  }
+  std::vector<std::vector<Decision>> candidates;
+  for (const bool halves : {false, true}) {
+    for (std::vector<Decision> set : sets) {
+      if (halves && set[0].value == 1) continue;
+      for (Decision& draw : set) draw.value = halves ? draw.value / 2 : 0;
+      candidates.push_back(std::move(set));
+    }
+  }
+  return candidates;
+}
+
+RunConfig WithDraws(RunConfig config, const std::vector<Decision>& draws) {
+  const auto is_replaced = [&](const Decision& each) { return each.kind == kDrawKind && IsListed(draws, each); };
+  std::erase_if(config.overrides, is_replaced);
+  config.overrides.insert(config.overrides.end(), draws.begin(), draws.end());
+  return config;
 }
 
 }  // namespace
@@ -246,6 +292,10 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
     ShrinkFaults(1);
     ShrinkOperations(1);
     ShrinkNodes();
+  }
+  if (WorkloadNodeOf(best_) != nullptr) {
+    ShrinkClients();
+    ShrinkArguments();
   }
   best_.max_messages = max_messages;
   return absl::OkStatus();
@@ -396,12 +446,35 @@ void Shrinker::MinimizeItems(const Kind& kind, const std::vector<Decision>& item
 }
 
 void Shrinker::ShrinkNodes() {
-  const size_t before = best_.nodes.size();
-  while (best_.nodes.size() > 1 && !HasUsersTest(best_)) {
-    const size_t count = best_.nodes.size();
+  // The services of a stack have different jobs, and so do nodes that a workload program tells apart by name.
+  const bool has_roles = WorkloadNodeOf(best_) != nullptr && (!best_.compose.empty() || !best_.asked.empty());
+  if (HasUsersTest(best_) || has_roles) return;
+  const size_t before = size_.nodes;
+  while (ServerNames(best_.nodes).size() > 1) {
+    const size_t count = ServerNames(best_.nodes).size();
     if (!Take(count, [&](size_t i) { return WithoutNode(best_, best_.nodes[count - 1 - i].name); })) break;
   }
-  Report(ShrinkStage::kNodes, before, best_.nodes.size());
+  Report(ShrinkStage::kNodes, before, size_.nodes);
+}
+
+void Shrinker::ShrinkClients() {
+  constexpr uint32_t kMaxTried = 4;
+  const uint32_t before = best_.concurrency;
+  Take(std::min(before - 1, kMaxTried), [&](size_t i) {
+    RunConfig config = best_;
+    config.concurrency = static_cast<uint32_t>(i + 1);
+    return config;
+  });
+  Report(ShrinkStage::kClients, before, best_.concurrency);
+}
+
+void Shrinker::ShrinkArguments() {
+  const size_t before = CountNonzeroDraws(trial_);
+  for (bool has_changed = true; has_changed;) {
+    const std::vector<std::vector<Decision>> candidates = LowerDraws(trial_);
+    has_changed = Take(candidates.size(), [&](size_t i) { return WithDraws(best_, candidates[i]); });
+  }
+  Report(ShrinkStage::kDraws, before, CountNonzeroDraws(trial_));
 }
 
 void Shrinker::ShrinkKind(const Kind& kind) {

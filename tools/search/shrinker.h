@@ -37,7 +37,9 @@ struct ShrinkStage {
     kThreadSwitches,
     kThreadPauses,
     kDiskLosses,
-    kDelays
+    kDelays,
+    kClients,
+    kDraws
   };
   Kind kind;
   int64_t before;  // a count, or nanoseconds for kTime
@@ -82,6 +84,9 @@ class Shrinker {
   void GuessOperations(bool thoroughly);
   void ShrinkOperations(size_t variations);
   void ShrinkNodes();
+  // These two apply only to a workload program.
+  void ShrinkClients();
+  void ShrinkArguments();
   void ShrinkDelays();
   void ShrinkKind(const Kind& kind);
   // All decisions of the kind `otherwise`, but as few of `items` as it takes.

@@ -8,6 +8,7 @@
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
 #include "tools/run/run_options.h"
+#include "tools/run/workload_program.h"
 #include "tools/search/refusals.h"
 
 namespace gyre {
@@ -96,7 +97,10 @@ std::string RunAndSend(const RunConfig& config, int core, Describer describe, bo
   TraceRecorder recorder;
   if (report) RecordWith(&recorder, &surroundings);
   absl::StatusOr<RunResult> result = Run(config, surroundings);
-  if (!result.ok()) return Json::ObjectOf({{"failure", std::string(result.status().message())}}).Dump();
+  if (!result.ok()) {
+    const char* const field = IsWorkloadMistake(result.status()) ? "mistake" : "failure";
+    return Json::ObjectOf({{field, std::string(result.status().message())}}).Dump();
+  }
   if (describe != nullptr) describe(config, "", &*result);
   Json::Array witness;
   Json::Array earliest;
@@ -125,6 +129,7 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   absl::StatusOr<Json> json = ParseJson(ended.line);
   if (!json.ok()) return absl::InternalError("a trial run hit a bug in gyre; see the message above");
   if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
+  if (const Json* mistake = json->Find("mistake")) return absl::UnknownError(mistake->AsString());
   absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
   if (!summary.ok()) return summary.status();
   Trial trial;
@@ -243,7 +248,9 @@ absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* rep
   cpu_seconds_ += ended.cpu_seconds;
   if (progress) progress();
   absl::StatusOr<Trial> trial = Receive(ended, report);
-  failure_.Update(trial.status());
+  // A changed run may break an assumption of the user's workload, such as a nonempty history. The search skips it.
+  if (!has_trial_ || !IsWorkloadMistake(trial.status())) failure_.Update(trial.status());
+  has_trial_ = has_trial_ || trial.ok();
   return trial;
 }
 

@@ -159,6 +159,7 @@ class Trials {
   const Clock::time_point deadline_;
   Clock::time_point phase_deadline_;
   uint64_t runs_ = 0;
+  bool has_trial_ = false;  // some run ended without an error
   double cpu_seconds_ = 0;
   absl::Status failure_;
 };

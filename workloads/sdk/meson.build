@@ -1,8 +1,11 @@
 # The libraries of nodes, and the templates from which `gyre new` writes a program.
 sdk_files = files('answers.txt', 'cpp/node.h', 'cpp/program.txt', 'go/node.go', 'go/program.txt', 'java/Node.java',
   'java/program.txt', 'javascript/node.js', 'javascript/program.txt', 'python/node.py', 'python/program.txt',
-  'rust/node.rs', 'rust/program.txt', 'python/adapter.txt', 'python/server.txt', '../adapters/adapter.py')
+  'rust/node.rs', 'rust/program.txt', 'python/adapter.txt', 'python/server.txt', '../adapters/adapter.py',
+  'workload/gyre.go', 'workload/gyre.js', 'workload/gyre.py', 'workload/seatd.py', 'workload/seats.go',
+  'workload/seats.js', 'workload/seats.py')
 if not meson.is_subproject()
   install_data('cpp/node.h', 'go/node.go', 'java/Node.java', 'javascript/node.js', 'python/node.py', 'rust/node.rs',
+    'workload/gyre.go', 'workload/gyre.js', 'workload/gyre.py',
     preserve_path: true, install_dir: get_option('datadir') / 'gyre/libraries')
 endif

@@ -5,10 +5,12 @@
 
 #include "absl/strings/str_format.h"
 #include "checkers/commands.h"
+#include "checkers/user_call.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/nemesis.h"
 #include "sim/faults/some_nodes.h"
+#include "tools/base/console.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
@@ -45,6 +47,11 @@ Evidence::Evidence(const RunConfig& config, const History& history, const Trace*
 
 std::string Evidence::Does(const Operation& operation) const {
   if (!operation.command.empty()) return Concat("runs ", operation.command);
+  if (WorkloadNodeOf(config_) != nullptr) {
+    const std::string call = EscapeForTerminal(CallText(operation.f, *operation.asked));
+    if (operation.end != OpType::kOk) return Concat("calls ", call);
+    return Concat("gets ", Brief(UserResultOf(*operation.asked, *operation.value)), " from ", call);
+  }
   const WorkloadRow* row = FindWorkload(config_.workload);
   return InWords(row == nullptr ? "" : row->phrases, operation.f, *operation.value,
                  operation.end == OpType::kOk ? "nothing" : "something");

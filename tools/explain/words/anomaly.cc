@@ -10,7 +10,7 @@ namespace {
 
 constexpr AnomalyFamily (*kFamilies[])() = {
     AnswerAnomalies, CommandAnomalies, CounterAnomalies,  LinearizableAnomalies, LockAnomalies,        LogAnomalies,
-    QueueAnomalies,  SetAnomalies,     SnapshotAnomalies, SuccessAnomalies,      TransactionAnomalies,
+    QueueAnomalies,  SetAnomalies,     SnapshotAnomalies, SuccessAnomalies,      TransactionAnomalies, UserAnomalies,
 };
 
 bool IsOf(std::string_view kind, std::string_view row) {

@@ -52,6 +52,7 @@ AnomalyFamily SetAnomalies();
 AnomalyFamily SnapshotAnomalies();
 AnomalyFamily SuccessAnomalies();
 AnomalyFamily TransactionAnomalies();
+AnomalyFamily UserAnomalies();
 
 // Maps the "why" of a witness step to the reason that one operation precedes another.
 struct ReasonRow {

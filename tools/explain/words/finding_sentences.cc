@@ -300,6 +300,9 @@ constexpr Sentence kSentences[] = {
      "read init and [wrote nothing]. Is the reply still in a buffer?\nFlush stdout after each line: {flush}."},
 
     // Other reasons why a run ended early.
+    {"server-not-listening", Lead::kName,
+     "did not listen on a TCP port within {limit_ns} of virtual time. It must bind to 0.0.0.0 or to its own name, not "
+     "to localhost. Raise --init-timeout if it needs longer."},
     {"setup-failed", Lead::kNone, ""},  // a sentence for each of its failures
     {"asked-to-end", Lead::kNone, "gyre received a signal. The results up to that point are kept"},
     {"livelock", Lead::kNone,

@@ -51,6 +51,10 @@ void SweepCoverage::Add(uint64_t seed, const Coverage& coverage) {
     known.ran = known.ran || seen.ran;
     if (seen.succeeded) Count(seed, &known.succeeded);
   }
+  for (const CommandSeen& seen : coverage.operations) {
+    Seen& succeeded = operations_[seen.name];
+    if (seen.succeeded) Count(seed, &succeeded);
+  }
 }
 
 size_t SweepCoverage::NewPairs() const {
@@ -123,6 +127,14 @@ std::string SweepCoverage::UselessCommands() const {
   return absl::StrJoin(useless, ", ");
 }
 
+std::string SweepCoverage::UselessOperations() const {
+  std::vector<std::string> useless;
+  for (const auto& [f, succeeded] : operations_) {
+    if (succeeded.seeds == 0) useless.push_back(EscapeForTerminal(f));
+  }
+  return absl::StrJoin(useless, ", ");
+}
+
 std::string SweepCoverage::Table() const {
   std::vector<std::pair<Seen, std::string>> rows;
   for (const auto& [pair, seen] : pairs_) {
@@ -134,6 +146,9 @@ std::string SweepCoverage::Table() const {
   }
   for (const auto& [name, known] : commands_) {
     rows.emplace_back(known.succeeded, Concat("command: ", EscapeForTerminal(name)));
+  }
+  for (const auto& [f, succeeded] : operations_) {
+    rows.emplace_back(succeeded, Concat("operation: ", EscapeForTerminal(f)));
   }
   std::stable_sort(rows.begin(), rows.end(),
                    [](const auto& a, const auto& b) { return a.first.seeds < b.first.seeds; });

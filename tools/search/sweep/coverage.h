@@ -37,6 +37,8 @@ class SweepCoverage {
   std::vector<std::string> UnmetAssertions() const;
   // Test commands that never succeeded: "client/first_fill.sh, client/finally_read.sh (never ran)".
   std::string UselessCommands() const;
+  // Operations of a workload program that were invoked and never succeeded: "cancel, refund".
+  std::string UselessOperations() const;
   // A line for each pair, fault, assertion and command, those that the fewest seeds had first.
   std::string Table() const;
 
@@ -61,6 +63,7 @@ class SweepCoverage {
     Seen succeeded;
   };
   std::map<std::string, SeenCommand> commands_;  // by name
+  std::map<std::string, Seen> operations_;       // the seeds in which each succeeded
   std::optional<std::vector<std::string>> possible_;
   uint64_t seeds_ = 0;
   std::set<uint64_t> last_;  // the kLastSeeds greatest

@@ -1,0 +1,55 @@
+// `-w PROGRAM`: a run whose workload is the user's program. The program runs twice: inside the simulation as the node
+// with NodeConfig::Role::kWorkload, and outside as a WorkloadProgram. Errors are escaped for a terminal. One thread.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "checkers/verdict.h"
+#include "tools/run/run_options.h"
+#include "workloads/program.h"
+#include "workloads/workload.h"
+
+namespace gyre {
+
+// Whether the argument of -w is a command and not the name of a built-in workload or checker.
+bool IsWorkloadCommand(const std::string& typed);
+
+// Adds the workload's node, and names the run after the program. REQUIRES: all other nodes are resolved.
+absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words, RunOptions* options);
+
+// REQUIRES: WorkloadNodeOf(config).
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config);
+// For `gyre check -w COMMAND`.
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadCommand(const std::string& typed);
+
+// The workload program's part in one run.
+class ProgramRun {
+ public:
+  // Returns nullptr if the run has a built-in workload. `config` is borrowed.
+  static absl::StatusOr<std::unique_ptr<ProgramRun>> Start(const RunConfig& config);
+  ProgramRun(const RunConfig* config, std::unique_ptr<WorkloadProgram> program)
+      : config_(*config), program_(std::move(program)) {}
+
+  // The workload and the hooks refer to this object.
+  Workload MakeWorkload(const WorkloadOptions& options, Decisions* decisions);
+  void WatchLog(SimulationHooks* hooks);
+  // The verdict of the program's checks. An error is a mistake in the workload, at any time of the run.
+  absl::StatusOr<Verdict> Check(const SimulationResult& simulation);
+
+ private:
+  // Fails if the workload's node exited, or never got ready although the servers were fine.
+  absl::Status CheckWorkloadNode(const SimulationResult& simulation) const;
+
+  const RunConfig& config_;
+  const std::unique_ptr<WorkloadProgram> program_;
+  absl::Status mistake_;
+  std::string log_;  // the end of the log of the workload's node
+};
+
+// Whether an error of Run is a mistake in the workload, and not a problem of the machine.
+inline bool IsWorkloadMistake(const absl::Status& status) { return absl::IsUnknown(status); }
+
+}  // namespace gyre

@@ -1,0 +1,267 @@
+#include "workloads/program.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "checkers/witness.h"
+#include "sim/base/concat.h"
+
+namespace gyre {
+namespace {
+
+constexpr int kProtocolDescriptor = 3;
+constexpr size_t kShownOutputBytes = 3000;
+constexpr size_t kMaxResponseBytes = 64u << 20;
+constexpr uint64_t kMaxQuestions = 100'000;  // for one request
+
+std::vector<char*> NullTerminated(std::vector<std::string>& words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+// Runs in the child process.
+[[noreturn]] void ExecWorkload(const Program& program, const std::string& directory, int socket, int output) {
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  setpgid(0, 0);  // Ctrl-C ends the run, which is then still checked
+  socket = fcntl(socket, F_DUPFD_CLOEXEC, kProtocolDescriptor + 1);
+  dup2(output, 1);
+  dup2(output, 2);
+  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), 0);
+  dup2(socket, kProtocolDescriptor);
+  std::vector<std::string> words = program.interpreter;
+  words.push_back(program.bin);
+  words.insert(words.end(), program.args.begin(), program.args.end());
+  // Python must iterate over sets in the same order in every run, and must leave the user's directory as it is.
+  std::vector<std::string> variables = {Concat("GYRE_WORKLOAD_FD=", kProtocolDescriptor), "PYTHONDONTWRITEBYTECODE=1",
+                                        "PYTHONHASHSEED=0"};
+  for (const auto& [name, value] : program.env) {
+    if (name != "PYTHONHASHSEED") variables.push_back(Concat(name, "=", value));
+  }
+  if (chdir(directory.c_str()) == 0) {
+    execve(words[0].c_str(), NullTerminated(words).data(), NullTerminated(variables).data());
+  }
+  const char* const why = errno == ENOEXEC ? "a script must start with a #! line" : std::strerror(errno);
+  dprintf(2, "cannot run %s in %s: %s\n", words[0].c_str(), directory.c_str(), why);
+  _exit(1);
+}
+
+bool WaitUntilReadable(int fd, Duration limit) {
+  constexpr int64_t kNsPerSecond = 1'000'000'000;
+  pollfd polled{fd, POLLIN, 0};
+  timespec left{limit.ns() / kNsPerSecond, limit.ns() % kNsPerSecond};
+  // Unlike its wrapper, the system call subtracts the time that has passed. The host's watchdog keeps interrupting it.
+  long ready = 0;
+  do {
+    ready = syscall(SYS_ppoll, &polled, 1, limit == Duration() ? nullptr : &left, nullptr, 0);
+  } while (ready < 0 && errno == EINTR);
+  return ready != 0;
+}
+
+absl::Status BadDescription(std::string_view field, std::string_view expected, const Json& value) {
+  return absl::InvalidArgumentError(
+      Concat("The workload's ", field, " must be ", expected, ", but is ", Quoted(value), "."));
+}
+
+bool IsListOfStrings(const Json& list) {
+  return list.is_array() &&
+         std::all_of(list.AsArray().begin(), list.AsArray().end(), [](const Json& each) { return each.is_string(); });
+}
+
+}  // namespace
+
+std::string IndentedTail(std::string_view output) {
+  if (output.size() >= kShownOutputBytes) {
+    output.remove_prefix(output.size() - kShownOutputBytes);
+    output.remove_prefix(output.find('\n') + 1);
+  }
+  const std::string lines(absl::StripTrailingAsciiWhitespace(ToAbsl(output)));
+  return lines.empty() ? "" : absl::StrReplaceAll(Concat("\n", lines), {{"\n", "\n    "}});
+}
+
+absl::StatusOr<uint64_t> BoundOfDraw(const Json& question) {
+  const Json* bound = question.Find("draw");
+  if (bound != nullptr && bound->is_int() && bound->AsInt() > 0) return bound->AsUint();
+  if (bound != nullptr) {
+    return absl::InvalidArgumentError(Concat("The workload drew one of ", Quoted(*bound),
+                                             " values. A draw needs a whole number of values, from 1 to 2^63 - 1."));
+  }
+  return absl::InvalidArgumentError(Concat("The workload sent ", Quoted(question), ", which is not allowed here."));
+}
+
+absl::Status CheckUserOp(const Json& op, const WorkloadDescription& description, std::string_view source) {
+  const auto wrong = [&](std::string_view why) {
+    return absl::InvalidArgumentError(Concat("The workload's ", source, " gave ", Quoted(op), ". ", why));
+  };
+  const Json* f = op.Find("f");
+  const auto is_allowed = [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '_' || c == '-';
+  };
+  if (f == nullptr || !f->is_string() || f->AsString().empty() ||
+      !std::all_of(f->AsString().begin(), f->AsString().end(), is_allowed)) {
+    return wrong(R"(An operation is an object whose "f" is a name of letters, digits, '_' and '-': {"f": "read"}.)");
+  }
+  for (const auto& [name, value] : op.AsObject()) {
+    for (const std::string_view reserved : {"client", "error", "final", "index", "node", "outcome", "result", "time"}) {
+      if (name == reserved) return wrong(Concat("gyre sets the field \"", name, "\" itself. Choose another name."));
+    }
+    if (!description.checker.empty() && name != "f" && name != "value") {
+      return wrong(R"(With a built-in checker, an operation has only the fields "f" and "value".)");
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> WorkloadProgram::Start(const Program& program,
+                                                                        const std::string& directory, Duration limit) {
+  std::unique_ptr<WorkloadProgram> started(new WorkloadProgram(limit));
+  absl::Status status = started->Spawn(program, directory);
+  if (status.ok()) status = started->Describe();
+  if (!status.ok()) return status;
+  return started;
+}
+
+WorkloadProgram::~WorkloadProgram() {
+  if (pid_ <= 0) return;
+  kill(-pid_, SIGKILL);
+  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
+  }
+}
+
+absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory) {
+  int ends[2] = {-1, -1};
+  output_ = ScopedFd(memfd_create("workload-output", MFD_CLOEXEC));
+  const bool can_talk = output_.valid() && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0;
+  socket_ = ScopedFd(ends[0]);
+  const ScopedFd other_end(ends[1]);
+  if (!can_talk || (pid_ = fork()) < 0) {
+    return absl::ResourceExhaustedError(Concat("Cannot start the workload: ", std::strerror(errno), "."));
+  }
+  if (pid_ == 0) ExecWorkload(program, directory, other_end.get(), output_.get());
+  setpgid(pid_, pid_);  // the child may not have run yet
+  return absl::OkStatus();
+}
+
+absl::Status WorkloadProgram::Describe() {
+  const absl::StatusOr<Json> json = Ask(Json::ObjectOf({{"type", "describe"}}), "workload");
+  if (!json.ok()) return json.status();
+  const auto field = [&](std::string_view name, const Json& otherwise) {
+    const Json* value = json->Find(name);
+    return value == nullptr || value->is_null() ? otherwise : *value;
+  };
+  if (const Json version = field("version", {}); version != Json(kWorkloadProtocolVersion)) {
+    return BadDescription("protocol version", Concat(kWorkloadProtocolVersion), version);
+  }
+  const Json methods = field("methods", Json::Array());
+  const Json nodes = field("nodes", Json::Array());
+  const Json checker = field("checker", "");
+  const Json options = field("checker_options", Json::Object());
+  const Json final_ops = field("final", Json::Array());
+  if (!IsListOfStrings(methods)) return BadDescription("methods", "a list of names", methods);
+  if (!IsListOfStrings(nodes)) return BadDescription("nodes", "a list of names", nodes);
+  if (!checker.is_string()) return BadDescription("checker", "a name", checker);
+  if (!options.is_object()) return BadDescription("checker_options", "an object", options);
+  if (!final_ops.is_array()) return BadDescription("final", "a list of operations", final_ops);
+  const auto has = [&](const char* name) {
+    return std::count(methods.AsArray().begin(), methods.AsArray().end(), Json(name)) > 0;
+  };
+  description_ = {.generates = has("generate"),
+                  .invokes = has("invoke"),
+                  .has_model = has("step"),
+                  .checks = has("check"),
+                  .checks_final = has("check_final"),
+                  .initial = field("initial", {}),
+                  .is_timed = field("timed", false) == Json(true),
+                  .checker = checker.AsString(),
+                  .checker_options = options,
+                  .final_ops = final_ops.AsArray(),
+                  .nodes = {}};
+  for (const Json& node : nodes.AsArray()) description_.nodes.push_back(node.AsString());
+  absl::Status status;
+  for (const Json& op : description_.final_ops) status.Update(CheckUserOp(op, description_, "final"));
+  return status;
+}
+
+// A program that has exited is noticed by the next Receive.
+void WorkloadProgram::Send(const Json& message) {
+  const std::string line = message.Dump() + "\n";
+  for (size_t sent = 0; sent < line.size();) {
+    const ssize_t count = send(socket_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL);
+    if (count < 0 && errno != EINTR) return;
+    if (count > 0) sent += static_cast<size_t>(count);
+  }
+}
+
+absl::StatusOr<Json> WorkloadProgram::Receive(const Json& request) {
+  size_t end = received_.find('\n');
+  while (end == std::string::npos) {
+    if (received_.size() > kMaxResponseBytes) return Mistake(request, "sent a line of more than 64 MiB");
+    if (!WaitUntilReadable(socket_.get(), limit_)) {
+      return Mistake(request, Concat("exceeded the --step-wall-limit of ", ToString(limit_)));
+    }
+    char bytes[16384];
+    const ssize_t count = read(socket_.get(), bytes, sizeof bytes);
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return Mistake(request, "exited");
+    received_.append(bytes, static_cast<size_t>(count));
+    end = received_.find('\n', received_.size() - static_cast<size_t>(count));
+  }
+  absl::StatusOr<Json> message = ParseJson(std::string_view(received_).substr(0, end));
+  received_.erase(0, end + 1);
+  if (message.ok()) return message;
+  return Mistake(request, Concat("sent invalid JSON (", ToStd(message.status().message()), ")"));
+}
+
+absl::Status WorkloadProgram::Mistake(const Json& request, std::string_view what) const {
+  const off_t size = std::max<off_t>(lseek(output_.get(), 0, SEEK_END), 0);
+  std::string output(std::min(static_cast<size_t>(size), kShownOutputBytes), '\0');
+  const off_t from = size - static_cast<off_t>(output.size());
+  if (pread(output_.get(), output.data(), output.size(), from) < 0) output.clear();
+  const std::string& type = request.Find("type")->AsString();
+  std::string where = type == "describe" ? "at startup" : Concat("in ", type);
+  if (type == "step") {
+    where +=
+        Concat(", with the state ", Quoted(*request.Find("state")), " and the operation ", Quoted(*request.Find("op")));
+  }
+  const std::string tail = IndentedTail(output);
+  const char* const hint = type == "describe" ? ". A workload program must call its library's main function." : ".";
+  return absl::InvalidArgumentError(Concat("The workload ", what, " ", where, tail.empty() ? hint : ":", tail));
+}
+
+absl::StatusOr<Json> WorkloadProgram::Ask(const Json& request, std::string_view field, Answerer answer) {
+  Send(request);
+  for (uint64_t i = 0; i < kMaxQuestions; ++i) {
+    absl::StatusOr<Json> message = Receive(request);
+    if (!message.ok()) return message;
+    if (message->Find(field) != nullptr) return message->Take(field);
+    absl::StatusOr<Json> value = answer(*message);
+    if (!value.ok()) return value;
+    Send(Json::ObjectOf({{"value", *std::move(value)}}));
+  }
+  return Mistake(request, Concat("made more than ", kMaxQuestions, " draws"));
+}
+
+absl::StatusOr<Json> WorkloadProgram::Ask(const Json& request, std::string_view field) {
+  return Ask(request, field, [&](const Json& message) -> absl::StatusOr<Json> {
+    return Mistake(request, Concat("sent ", Quoted(message), " without the field \"", field, "\""));
+  });
+}
+
+}  // namespace gyre

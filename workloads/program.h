@@ -1,0 +1,84 @@
+// WorkloadProgram: a user's workload, running outside the simulation, where it generates operations and checks
+// histories. docs/reference/workload-programs.md has the protocol. Owns the process. One thread.
+//
+// Every error is a mistake in the workload. Its message has the program's last output, which is not escaped.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "sim/base/json.h"
+#include "sim/base/scoped_fd.h"
+#include "sim/base/time.h"
+#include "sim/node_spec.h"
+
+namespace gyre {
+
+inline constexpr int kWorkloadProtocolVersion = 1;
+
+// The response to `describe`.
+struct WorkloadDescription {
+  bool generates = false;
+  bool invokes = false;
+  bool has_model = false;
+  bool checks = false;
+  bool checks_final = false;
+  Json initial;
+  bool is_timed = false;
+  std::string checker;  // a built-in checker, or empty
+  Json checker_options;
+  Json::Array final_ops;
+  std::vector<std::string> nodes;  // that clients use; empty: all
+};
+
+class WorkloadProgram {
+ public:
+  // Returns the value for a question of the program, such as {"draw": 3}.
+  using Answerer = absl::FunctionRef<absl::StatusOr<Json>(const Json& question)>;
+
+  // Starts `program` in `directory`, and reads its description. `limit` is the real time for each response.
+  static absl::StatusOr<std::unique_ptr<WorkloadProgram>> Start(const Program& program, const std::string& directory,
+                                                                Duration limit);
+  ~WorkloadProgram();
+  WorkloadProgram(const WorkloadProgram&) = delete;
+  WorkloadProgram& operator=(const WorkloadProgram&) = delete;
+
+  const WorkloadDescription& description() const { return description_; }
+
+  // Sends a request, answers the program's questions, and returns the field `field` of its response.
+  absl::StatusOr<Json> Ask(const Json& request, std::string_view field, Answerer answer);
+  absl::StatusOr<Json> Ask(const Json& request, std::string_view field);
+
+ private:
+  explicit WorkloadProgram(Duration limit) : limit_(limit) {}
+
+  absl::Status Spawn(const Program& program, const std::string& directory);
+  absl::Status Describe();
+  void Send(const Json& message);
+  absl::StatusOr<Json> Receive(const Json& request);
+  absl::Status Mistake(const Json& request, std::string_view what) const;
+
+  const Duration limit_;
+  pid_t pid_ = 0;
+  ScopedFd socket_;
+  ScopedFd output_;  // a memory file with the program's stdout and stderr
+  std::string received_;
+  WorkloadDescription description_;
+};
+
+// The bound of the question {"draw": bound}, or an error for any other question.
+absl::StatusOr<uint64_t> BoundOfDraw(const Json& question);
+
+// Validates an operation that `source` returned: "generate" or "final".
+absl::Status CheckUserOp(const Json& op, const WorkloadDescription& description, std::string_view source);
+
+// The last lines of a program's output, indented, each after a newline.
+std::string IndentedTail(std::string_view output);
+
+}  // namespace gyre

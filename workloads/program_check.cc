@@ -1,0 +1,174 @@
+#include "workloads/program_check.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "checkers/compose.h"
+#include "checkers/linearizable/user_model.h"
+#include "checkers/user_call.h"
+#include "checkers/witness.h"
+#include "sim/base/concat.h"
+#include "workloads/judges.h"
+#include "workloads/kinds.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxOutcomes = 1000;  // of one step
+
+struct StepChoice {
+  uint64_t taken = 0;
+  uint64_t bound = 1;
+};
+
+// Calls `step` once for each combination of the choices that it makes, depth first.
+absl::StatusOr<std::vector<ModelOutcome>> AllOutcomes(WorkloadProgram& program, const Json& state, const Json& op) {
+  const Json request = Json::ObjectOf({{"type", "step"}, {"state", state}, {"op", op}});
+  std::vector<ModelOutcome> outcomes;
+  std::vector<StepChoice> choices;
+  while (outcomes.size() < kMaxOutcomes) {
+    size_t depth = 0;
+    const absl::StatusOr<Json> next = program.Ask(request, "next", [&](const Json& question) -> absl::StatusOr<Json> {
+      const absl::StatusOr<uint64_t> bound = BoundOfDraw(question);
+      if (!bound.ok()) return bound.status();
+      if (depth == choices.size()) choices.push_back({0, *bound});
+      return Json(std::min(choices[depth++].taken, *bound - 1));
+    });
+    if (!next.ok()) return next.status();
+    const Json* after = next->Find("state");
+    const Json* result = next->Find("result");
+    outcomes.push_back({after == nullptr ? Json() : *after, result == nullptr ? std::nullopt : std::optional(*result)});
+    while (!choices.empty() && ++choices.back().taken == choices.back().bound) choices.pop_back();
+    if (choices.empty()) return outcomes;
+  }
+  return absl::InvalidArgumentError(Concat("The workload's step has more than ", kMaxOutcomes,
+                                           " outcomes for the operation ", Quoted(op),
+                                           ". Use the operation's result instead of choosing among all results."));
+}
+
+Json EntryForCheck(const History& history, const UserCall& call, size_t index, const CheckOptions& options) {
+  const Op& invoked = history[call.invoke];
+  const std::string_view node = NodeOf(invoked, options);
+  Json entry = call.op;
+  entry.Set("index", static_cast<uint64_t>(index));
+  entry.Set("outcome", call.outcome == OpType::kInfo ? "unknown" : ToString(call.outcome));
+  if (call.outcome != OpType::kOk && call.completion != History::kNone) {
+    entry.Set("error", history[call.completion].error);
+  }
+  entry.Set("time", TimeSpanOf(history, call));
+  entry.Set("client", int64_t{invoked.process.value()});
+  entry.Set("node", node.empty() ? Json() : Json(node));
+  entry.Set("final", invoked.final);
+  return entry;
+}
+
+absl::StatusOr<Anomaly> AnomalyOfViolation(const Json& violation, const History& history,
+                                           const std::vector<UserCall>& calls) {
+  const Json* message = violation.Find("message");
+  const Json* indexes = violation.Find("ops");
+  const auto is_index = [&](const Json& i) { return i.is_int() && i.AsInt() >= 0 && i.AsUint() < calls.size(); };
+  if (message == nullptr || !message->is_string() || indexes == nullptr || !indexes->is_array() ||
+      !std::all_of(indexes->AsArray().begin(), indexes->AsArray().end(), is_index)) {
+    return absl::InvalidArgumentError(Concat("The workload's check reported ", Quoted(violation),
+                                             ". A violation has a message, and operations of the history."));
+  }
+  Json::Array operations;
+  for (const Json& index : indexes->AsArray()) operations.push_back(Positions(history, calls[index.AsUint()].invoke));
+  std::sort(operations.begin(), operations.end(), JsonLess());
+  operations.erase(std::unique(operations.begin(), operations.end()), operations.end());
+  Json witness = Json::ObjectOf({{"message", *message}, {"ops", std::move(operations)}});
+  if (const Json* where = violation.Find("where"); where != nullptr && where->is_string()) witness.Set("where", *where);
+  return Anomaly{"invariant-violated", std::move(witness)};
+}
+
+absl::StatusOr<Verdict> CheckInvariants(WorkloadProgram& program, const History& history,
+                                        const std::vector<UserCall>& calls, const CheckOptions& options) {
+  Verdict verdict;
+  Json::Array entries;
+  bool has_final_result = false;
+  for (const UserCall& call : calls) {
+    entries.push_back(EntryForCheck(history, call, entries.size(), options));
+    if (call.outcome != OpType::kOk) continue;
+    ++verdict.answers;
+    has_final_result = has_final_result || history[call.invoke].final;
+  }
+  const absl::StatusOr<Json> violation =
+      program.Ask(Json::ObjectOf({{"type", "check"}, {"history", std::move(entries)}}), "violation");
+  if (!violation.ok()) return violation.status();
+  if (!violation->is_null()) {
+    absl::StatusOr<Anomaly> anomaly = AnomalyOfViolation(*violation, history, calls);
+    if (!anomaly.ok()) return anomaly.status();
+    verdict.valid = Validity::kInvalid;
+    verdict.anomalies.push_back(*std::move(anomaly));
+  } else if (program.description().checks_final && !has_final_result) {
+    verdict.valid = Validity::kUnknown;
+    verdict.doubt = Anomaly{"no-final-result", Json::Object()};
+  }
+  verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}});
+  return verdict;
+}
+
+absl::StatusOr<Verdict> CheckWithBuiltIn(const WorkloadDescription& description, const History& history,
+                                         const CheckOptions& options) {
+  if (absl::Status status = CheckCheckerOf(description); !status.ok()) return status;
+  const Judge& judge = *FindJudge(description.checker);
+  const Json* keyed = description.checker_options.Find("keyed");
+  const std::string misfit = HistoryForm(history).WhyOther({&judge, keyed != nullptr && *keyed == Json(true)});
+  absl::StatusOr<Verdict> verdict = absl::InvalidArgumentError(misfit);
+  if (misfit.empty()) verdict = judge.judge(judge, history, options, description.checker_options);
+  if (verdict.ok()) return verdict;
+  return absl::InvalidArgumentError(
+      Concat("The workload does not fit its checker ", description.checker, ": ", ToStd(verdict.status().message())));
+}
+
+}  // namespace
+
+absl::Status CheckCheckerOf(const WorkloadDescription& description) {
+  if (description.checker.empty()) return absl::OkStatus();
+  const Judge* judge = FindJudge(description.checker);
+  if (judge == nullptr) {
+    return absl::InvalidArgumentError(Concat("The workload's checker '", description.checker,
+                                             "' does not exist. `gyre check --help` lists the checkers."));
+  }
+  for (const auto& [name, value] : description.checker_options.AsObject()) {
+    if (HasOption(*judge, name)) continue;
+    return absl::InvalidArgumentError(Concat("The workload's checker ", judge->kind, " has no option \"", name, "\"",
+                                             judge->options[0] == '\0' ? "" : ". It has: ", judge->options, "."));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History& history, const CheckOptions& options,
+                                         bool keyed) {
+  const WorkloadDescription& description = program.description();
+  const std::vector<UserCall> calls = UserCallsIn(history, keyed);
+  std::vector<std::pair<std::string, Verdict>> parts;
+  absl::Status status;
+  const auto add = [&](const char* name, absl::StatusOr<Verdict> verdict) {
+    status = verdict.status();
+    if (verdict.ok()) parts.emplace_back(name, *std::move(verdict));
+  };
+  if (description.has_model) {
+    const auto step = [&](const Json& state, const Json& op) { return AllOutcomes(program, state, op); };
+    add("model", CheckUserModel(history, calls, {description.initial, step, description.is_timed}));
+  }
+  if (status.ok() && (description.checks || description.checks_final)) {
+    add("invariants", CheckInvariants(program, history, calls, options));
+  }
+  if (status.ok() && !description.checker.empty()) add("checker", CheckWithBuiltIn(description, history, options));
+  if (!status.ok()) return status;
+  if (parts.size() == 1) return std::move(parts[0].second);
+
+  Verdict all = Compose(parts);
+  for (const auto& [name, part] : parts) {
+    all.answers += part.answers;
+    if (!all.doubt.has_value()) all.doubt = part.doubt;
+  }
+  // Without any check, only a crash or an assertion can fail the run.
+  const auto succeeded = [](const UserCall& call) { return call.outcome == OpType::kOk; };
+  if (parts.empty()) all.answers = std::count_if(calls.begin(), calls.end(), succeeded);
+  return all;
+}
+
+}  // namespace gyre

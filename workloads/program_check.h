@@ -1,0 +1,19 @@
+// The checks of a workload program: its model, its invariants and a built-in checker. One thread.
+#pragma once
+
+#include "absl/status/statusor.h"
+#include "checkers/check_options.h"
+#include "checkers/verdict.h"
+#include "sim/history/op.h"
+#include "workloads/program.h"
+
+namespace gyre {
+
+// Runs each check that the program has. `keyed` is as in UserCallsIn. An error is a mistake in the workload.
+absl::StatusOr<Verdict> CheckWithProgram(WorkloadProgram& program, const History& history, const CheckOptions& options,
+                                         bool keyed = false);
+
+// Rejects an unknown built-in checker, and options that the checker does not have.
+absl::Status CheckCheckerOf(const WorkloadDescription& description);
+
+}  // namespace gyre

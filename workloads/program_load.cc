@@ -1,0 +1,283 @@
+// Shrinking removes operations, so an operation must not depend on which others were invoked. Each draw is therefore a
+// decision keyed by the operation's index and the draw's position. A draw of an earlier result gives every candidate an
+// independent score and takes the best (rendezvous hashing): the choice changes only if the chosen one is removed.
+#include "workloads/program_load.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "checkers/user_call.h"
+#include "checkers/witness.h"
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "workloads/program_check.h"
+#include "workloads/registry.h"
+
+namespace gyre {
+namespace {
+
+constexpr uint64_t kRepeatedGenerates = 16;  // the first operations are generated twice, to detect hidden state
+constexpr uint64_t kMaxMixedOptions = 64;
+constexpr size_t kEarlierCandidates = 64;
+constexpr uint64_t kFinalAttempts = 5;
+constexpr Duration kFinalRetryDelay = Seconds(1);
+
+// The built-in workload whose generator replaces `generate`, or nullptr. Some workloads need their own clients.
+const WorkloadRow* GeneratingRowOf(const WorkloadDescription& description) {
+  for (const std::string_view name : {"broadcast", "commands", "kafka", "lock"}) {
+    if (description.checker == name) return nullptr;
+  }
+  return FindWorkload(description.checker);
+}
+
+// The `f` and the value of an invocation (checkers/user_call.h). REQUIRES: CheckUserOp accepts `op`.
+std::pair<Atom, Json> InvocationOf(Json op, const WorkloadDescription& description) {
+  const Atom f(op.Find("f")->AsString());
+  if (!description.checker.empty()) return {f, op.Find("value") == nullptr ? Json() : op.Take("value")};
+  std::erase_if(op.AsObject(), [](const Json::Member& member) { return member.first == "f"; });
+  return {f, std::move(op)};
+}
+
+// Half of all seeds choose uniformly. The others give each option a weight of 1, 3 or 9, as in swarm testing.
+uint64_t MixedChoice(uint64_t seed, uint64_t position, uint64_t bound, Draw& draw) {
+  if (bound > kMaxMixedOptions || Draw(seed, "mixes", 0).Below(2) == 0) return draw.Below(bound);
+  constexpr uint64_t kWeights[] = {1, 3, 9};
+  Draw of_seed(seed, "weights", Key("choice").Add(position).Add(bound).hash());
+  std::vector<uint64_t> sums;
+  for (uint64_t i = 0; i < bound; ++i) sums.push_back((i == 0 ? 0 : sums.back()) + kWeights[of_seed.Below(3)]);
+  return static_cast<uint64_t>(std::upper_bound(sums.begin(), sums.end(), draw.Below(sums.back())) - sums.begin());
+}
+
+class ProgramGenerator : public Generator {
+ public:
+  explicit ProgramGenerator(ProgramLoad load) : load_(std::move(load)) {}
+
+  Generated Next(const GeneratorContext& context) override {
+    if (!load_.mistake->ok()) return Exhausted{};
+    if (context.free_threads.empty()) return Pending{};
+    Emit emit{context.now, context.free_threads.front(), "", Json(), false, "program", index_};
+    emit.deferred = [this] {
+      absl::StatusOr<Json> op = Generate();
+      if (op.ok()) return InvocationOf(*std::move(op), load_.program->description());
+      *load_.mistake = op.status();
+      return std::pair(Atom("mistake"), Json());
+    };
+    return emit;
+  }
+
+  void Taken(const GeneratorContext& context, const Emit& emit) override {
+    now_ = context.now;
+    current_ = index_++;
+    in_flight_[emit.thread].index = current_;
+  }
+
+  void Update(const GeneratorContext&, const Op& op, int32_t thread) override {
+    Invoked& invoked = in_flight_[thread];
+    if (op.type == OpType::kInvoke) invoked.op = op.value;
+    if (op.type != OpType::kOk) return;
+    Json with_result = UserOpOf(op.f.text(), invoked.op);
+    with_result.Set("result", UserResultOf(invoked.op, op.value));
+    succeeded_[std::string(op.f.text())].push_back({invoked.index, std::move(with_result)});
+  }
+
+  GeneratorPtr Clone(std::string) const override { return std::make_unique<ProgramGenerator>(load_); }
+
+ private:
+  struct Invoked {
+    uint64_t index = 0;
+    Json op;
+  };
+
+  // A successful operation with that `f`, or null. Recent operations are more likely.
+  Json Earlier(const std::string& f, uint64_t key) {
+    const std::vector<Invoked>& candidates = succeeded_[f];
+    const Invoked* best = nullptr;
+    uint64_t best_score = UINT64_MAX;
+    for (size_t i = candidates.size() - std::min(candidates.size(), kEarlierCandidates); i < candidates.size(); ++i) {
+      Draw draw(load_.decisions->seed(), "earlier", Key("candidate").Add(key).Add(candidates[i].index).hash());
+      const uint64_t score = (current_ - candidates[i].index) * (1 + draw.Below(1u << 20));
+      if (score >= best_score) continue;
+      best_score = score;
+      best = &candidates[i];
+    }
+    return best == nullptr ? Json() : best->op;
+  }
+
+  absl::StatusOr<Json> Answer(const Json& question, uint64_t position) {
+    const uint64_t key = Key(kDrawKind).Add(current_).Add(position).hash();
+    if (const Json* f = question.Find("earlier"); f != nullptr && f->is_string()) return Earlier(f->AsString(), key);
+    const absl::StatusOr<uint64_t> bound = BoundOfDraw(question);
+    if (!bound.ok()) return bound.status();
+    const uint64_t seed = load_.decisions->seed();
+    const int64_t value = load_.decisions->Choose(kDrawKind, key, now_, -1, [&](Draw&) {
+      Draw draw(seed, kDrawKind, key);  // not the given one: a reseed must keep the operations
+      const bool is_mixed = question.Find("mix") != nullptr && *question.Find("mix") == Json(true);
+      return static_cast<int64_t>(is_mixed ? MixedChoice(seed, position, *bound, draw) : draw.Below(*bound));
+    });
+    return Json(std::clamp<int64_t>(value, 0, static_cast<int64_t>(*bound - 1)));
+  }
+
+  absl::StatusOr<Json> Generate() {
+    const Json request = Json::ObjectOf({{"type", "generate"}, {"index", current_}});
+    std::vector<std::pair<Json, Json>> answered;
+    absl::StatusOr<Json> op = load_.program->Ask(request, "op", [&](const Json& question) {
+      absl::StatusOr<Json> value = Answer(question, answered.size());
+      if (value.ok()) answered.emplace_back(question, *value);
+      return value;
+    });
+    if (!op.ok()) return op;
+    if (absl::Status status = CheckUserOp(*op, load_.program->description(), "generate"); !status.ok()) return status;
+    if (generated_++ >= kRepeatedGenerates) return op;
+    const absl::Status is_impure = absl::InvalidArgumentError(
+        "The workload's generate gave two different operations for the same draws. It must take all randomness from "
+        "its draw argument, and keep no state. For unique values, use the draw's index.");
+    size_t next = 0;
+    absl::StatusOr<Json> again = load_.program->Ask(request, "op", [&](const Json& question) -> absl::StatusOr<Json> {
+      if (next == answered.size() || answered[next].first != question) return is_impure;
+      return answered[next++].second;
+    });
+    if (again.ok() && *again != *op) return is_impure;
+    return again;
+  }
+
+  const ProgramLoad load_;
+  uint64_t index_ = 0;    // of the next operation
+  uint64_t current_ = 0;  // of the operation that was taken last
+  uint64_t generated_ = 0;
+  Instant now_;
+  std::map<int32_t, Invoked> in_flight_;                   // by thread; `op` is the invocation's value
+  std::map<std::string, std::vector<Invoked>> succeeded_;  // by f
+};
+
+// Invokes each operation on each node, one at a time, and retries an operation that does not succeed.
+class FinalOperations : public Generator {
+ public:
+  explicit FinalOperations(std::vector<std::pair<Atom, Json>> ops) : ops_(std::move(ops)) {}
+
+  Generated Next(const GeneratorContext& context) override {
+    if (context.free_threads.size() < context.all_threads.size()) return Pending{};
+    const uint64_t step = index_ / kFinalAttempts;
+    if (step == ops_.size() * std::min(context.nodes, context.concurrency)) return Exhausted{};
+    const auto& [f, value] = ops_[step % ops_.size()];
+    return Emit{
+        std::max(context.now, not_before_), static_cast<int32_t>(step / ops_.size()), f, value, true, "final", index_};
+  }
+
+  void Taken(const GeneratorContext&, const Emit&) override {
+    retry_ = index_ + 1;
+    index_ = (index_ / kFinalAttempts + 1) * kFinalAttempts;
+  }
+
+  void Update(const GeneratorContext& context, const Op& op, int32_t) override {
+    if (op.type == OpType::kInvoke || op.type == OpType::kOk) return;
+    index_ = retry_;
+    not_before_ = context.now + kFinalRetryDelay;
+  }
+
+  GeneratorPtr Clone(std::string) const override { return std::make_unique<FinalOperations>(ops_); }
+
+ private:
+  const std::vector<std::pair<Atom, Json>> ops_;
+  uint64_t index_ = 0;  // (node * operations + operation) * kFinalAttempts + attempt
+  uint64_t retry_ = 0;
+  Instant not_before_;
+};
+
+// Sends each operation to the driver. If the program has no `invoke`, the operation is itself a request to the node.
+class ProgramClient : public Client {
+ public:
+  ProgramClient(ProgramLoad load, std::string node)
+      : load_(std::move(load)), description_(load_.program->description()), node_(std::move(node)) {}
+
+  ClientAction Invoke(const Op& op) override {
+    if (!load_.mistake->ok()) return Completion{OpType::kFail, op.value, Json(), Json()};
+    Json call = description_.checker.empty() ? UserOpOf(op.f.text(), op.value)
+                                             : Json::ObjectOf({{"f", op.f.text()}, {"value", op.value}});
+    if (description_.invokes) {
+      return Rpc{Json::ObjectOf({{"type", "invoke"}, {"node", node_}, {"op", std::move(call)}}), load_.driver};
+    }
+    Json body = WithoutEnvelope(op.value);
+    body.AsObject().insert(body.AsObject().begin(), {"type", op.f.text()});
+    return Rpc{std::move(body), ""};
+  }
+
+  ClientAction OnReply(const Op& op, const Json&, Json reply) override {
+    const auto field = [&](std::string_view name) { return reply.Find(name) == nullptr ? Json() : reply.Take(name); };
+    if (!description_.invokes) {
+      if (field("type") == Json("error")) return ErrorCompletion(reply, op.value, false);
+      return Succeeded(op, WithoutEnvelope(std::move(reply)));
+    }
+    const Json outcome = field("outcome");
+    if (outcome == Json("ok")) return Succeeded(op, field("result"));
+    return Completion{outcome == Json("fail") ? OpType::kFail : OpType::kInfo, op.value, field("error"), Json()};
+  }
+
+  ClientAction OnTimeout(const Op& op, const Json&) override { return TimeoutCompletion(op.value, false); }
+
+ private:
+  static Json WithoutEnvelope(Json body) {
+    std::erase_if(body.AsObject(), [](const Json::Member& member) {
+      return member.first == "type" || member.first == "msg_id" || member.first == "in_reply_to";
+    });
+    return body;
+  }
+
+  Completion Succeeded(const Op& op, Json result) const {
+    Completion completion{OpType::kOk, op.value, Json(), Json()};
+    if (description_.checker.empty()) {
+      completion.value.Set("result", std::move(result));
+    } else if (!result.is_null()) {
+      completion.value = std::move(result);
+    }
+    return completion;
+  }
+
+  const ProgramLoad load_;
+  const WorkloadDescription& description_;
+  const std::string node_;
+};
+
+}  // namespace
+
+absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
+  if (absl::Status status = CheckCheckerOf(description); !status.ok()) return status;
+  if (!description.generates && GeneratingRowOf(description) == nullptr) {
+    return absl::InvalidArgumentError(
+        "The workload has no generate method. Only a workload whose checker is a built-in workload, such as lin-kv or "
+        "txn-list-append, can do without.");
+  }
+  if (!description.invokes && (!has_protocol_nodes || !description.checker.empty())) {
+    return absl::InvalidArgumentError(
+        "The workload has no invoke method. Only a workload for JSON-lines nodes (--bin), without a built-in checker, "
+        "can do without.");
+  }
+  if (description.checks_final && description.final_ops.empty()) {
+    return absl::InvalidArgumentError("The workload has a final check, but no final operations to check.");
+  }
+  return absl::OkStatus();
+}
+
+Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& options) {
+  const WorkloadDescription& description = load.program->description();
+  Workload workload;
+  if (description.generates) {
+    workload.generator = std::make_unique<ProgramGenerator>(load);
+  } else {
+    CHECK(GeneratingRowOf(description) != nullptr);
+    Workload built_in = GeneratingRowOf(description)->make(options);
+    workload.generator = std::move(built_in.generator);
+    workload.final_generator = std::move(built_in.final_generator);
+  }
+  std::vector<std::pair<Atom, Json>> final_ops;
+  for (const Json& op : description.final_ops) final_ops.push_back(InvocationOf(op, description));
+  if (!final_ops.empty()) workload.final_generator = std::make_unique<FinalOperations>(std::move(final_ops));
+  workload.client.make = [load](const ClientContext& context) {
+    return std::make_unique<ProgramClient>(load, context.node);
+  };
+  return workload;
+}
+
+}  // namespace gyre

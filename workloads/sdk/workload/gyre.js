@@ -1,0 +1,240 @@
+// The library for workload programs: your own operations and your own checks. Copy it next to your workload.
+//
+//   class Counter extends gyre.Workload {
+//     generate(draw) { return { f: 'add', n: draw.integer(1, 5) }; }  // the next operation
+//     async invoke(node, op) { return add(node, op.n); }              // runs inside the simulation
+//     initial = 0;
+//     step(state, op) { return [state + op.n, state + op.n]; }        // the next state and the expected result
+//   }
+//   gyre.main(Counter);
+//
+// Operations, results and states are JSON values. Only invoke, setup and connect may be async.
+// docs/reference/workload-programs.md describes all methods.
+'use strict';
+
+const fs = require('node:fs');
+const path = require('node:path');
+const readline = require('node:readline');
+
+// As the expected result of step: every result is allowed.
+const ANY = Symbol('any result');
+
+// Throw it in invoke if the operation did not take effect and never will.
+class Fail extends Error {}
+
+// Throw it in check or checkFinal, with the operations of the history that prove the violation.
+class Violation extends Error {
+  constructor(message, ...ops) {
+    super(message);
+    this.ops = ops;
+  }
+}
+
+const descriptor = Number(process.env.GYRE_WORKLOAD_FD);
+const chunk = Buffer.alloc(1 << 16);
+
+// gyre sends one line and then waits, so a chunk never has the start of the next line.
+function receive() {
+  const parts = [];
+  while (parts.at(-1)?.at(-1) !== '\n'.charCodeAt(0)) {
+    const count = fs.readSync(descriptor, chunk);
+    if (count === 0) process.exit(0);
+    parts.push(Buffer.from(chunk.subarray(0, count)));
+  }
+  return JSON.parse(Buffer.concat(parts));
+}
+
+// JSON.stringify alone would turn a Set into {} and NaN into null.
+function encode(message) {
+  return JSON.stringify(message, (key, value) => {
+    const isInstance = value instanceof Object && !Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype;
+    if (isInstance || (typeof value === 'number' && !Number.isFinite(value))) {
+      throw new TypeError(`${value} in "${key}" is not JSON`);
+    }
+    return value;
+  });
+}
+
+function send(message) {
+  fs.writeFileSync(descriptor, `${encode(message)}\n`);
+}
+
+function ask(question) {
+  send(question);
+  return receive().value;
+}
+
+function pick(options, question) {
+  if (options.length === 0) throw new RangeError('there is no option to choose');
+  return options[ask({ draw: options.length, ...question })];
+}
+
+// The only source of randomness for generate. Shrinking moves each draw towards its first possible value.
+class Draw {
+  constructor(index) {
+    this.index = index; // Unique for each operation, and unchanged by shrinking.
+  }
+
+  // Includes both bounds.
+  integer(low, high) {
+    return low + ask({ draw: high - low + 1 });
+  }
+
+  // Half of all seeds prefer some options to others.
+  choice(options) {
+    return pick(options, { mix: true });
+  }
+
+  // An earlier successful operation with that f, including its result. null if there is none yet.
+  earlier(f) {
+    return ask({ earlier: f });
+  }
+}
+
+// Define generate, invoke, and any of step, check, checkFinal, setup and connect.
+class Workload {
+  initial = null; // The model's first state, for each key.
+  timed = false; // Whether step gets op.time, for elapsed.
+  final = []; // Operations to invoke on each node after the system has recovered.
+  checker = null; // The name of a built-in checker.
+  checkerOptions = null;
+  nodes = []; // The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
+  definite = []; // Codes of errors of invoke, or of their causes, that count as Fail: 'ECONNREFUSED'.
+
+  // For step, if the system is free to pick any of the options. gyre tries all of them.
+  choose(options) {
+    return pick(options, {});
+  }
+
+  // For step: whether `seconds` have passed between two op.time. gyre tries both if both are possible.
+  elapsed(since, now, seconds) {
+    if (since[1] !== null && now[0] - since[1] > seconds) return true;
+    if (now[1] !== null && now[1] - since[0] < seconds) return false;
+    return this.choose([false, true]);
+  }
+}
+
+// Reports a mistake in the workload. The stack omits this library and Node.js.
+function exitWith(error) {
+  const lines = String(error?.stack ?? error).split('\n');
+  fs.writeSync(2, `${lines.filter((line) => !line.includes(__filename) && !line.includes('node:')).join('\n')}\n`);
+  process.exit(1);
+}
+
+function violationIn(workload, history) {
+  const returnsNothing = (value) => {
+    // `return false` would pass unnoticed.
+    if (value !== undefined) throw new TypeError(`a check must throw gyre.Violation, but it returned ${value}`);
+  };
+  let checked = [];
+  try {
+    returnsNothing(workload.check?.(history));
+    for (const final of history.filter((op) => op.final && op.outcome === 'ok')) {
+      checked = [final];
+      returnsNothing(workload.checkFinal?.(history, final));
+    }
+  } catch (error) {
+    if (!(error instanceof Violation) && error.code !== 'ERR_ASSERTION') throw error;
+    const place = error.stack.match(/\n +at .*?(\/[^\n]*:\d+):\d+/)?.[1] ?? '';
+    const ops = [...(error.ops ?? []), ...checked].map((op) => op.index);
+    return { message: error.message, ops, where: path.basename(place) };
+  }
+  return null;
+}
+
+// The workload outside the simulation.
+function serveModel(workload) {
+  const names = { generate: 'generate', invoke: 'invoke', step: 'step', check: 'check', checkFinal: 'check_final' };
+  const handlers = {
+    describe() {
+      const { initial, timed, final, checker, checkerOptions, nodes } = workload;
+      const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
+      return { workload: { version: 1, methods, initial, timed, final, checker, checker_options: checkerOptions, nodes } };
+    },
+    generate: ({ index }) => ({ op: workload.generate(new Draw(index)) ?? null }),
+    step({ state, op }) {
+      const pair = workload.step(state, op);
+      if (!Array.isArray(pair) || pair.length !== 2) throw new TypeError('step must return [next state, expected result]');
+      return { next: { state: pair[0] ?? null, result: pair[1] === ANY ? undefined : pair[1] ?? null } };
+    },
+    check: ({ history }) => ({ violation: violationIn(workload, history) }),
+  };
+  for (;;) {
+    const request = receive();
+    send(handlers[request.type](request));
+  }
+}
+
+function causesOf(error) {
+  return error instanceof Error ? [error, ...causesOf(error.cause ?? error.errors?.[0])] : [];
+}
+
+// Whether the workload's code is wrong. A library may throw almost anything: fetch reports lost connections as TypeError.
+function isMistake(error) {
+  if (error instanceof ReferenceError || error?.code === 'MODULE_NOT_FOUND' || !(error instanceof Error)) return true;
+  const frame = error.stack.split('\n').find((line) => /^ +at /.test(line)) ?? 'node:';
+  return (error instanceof TypeError || error.code === 'ERR_ASSERTION') && !error.cause && !/node:|node_modules/.test(frame);
+}
+
+function summaryOf(error) {
+  return (error instanceof Fail ? error : causesOf(error).at(-1)).message.slice(0, 200);
+}
+
+async function setUp(workload) {
+  let last = '';
+  for (const node of workload.setup ? workload.nodes : []) {
+    for (;;) {
+      try {
+        await workload.setup(node);
+        break;
+      } catch (error) {
+        if (isMistake(error) && error.code !== 'ERR_ASSERTION') throw error;
+        const line = `Waiting for ${node}: ${summaryOf(error)}`;
+        if (line !== last) console.error(line);
+        last = line;
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      }
+    }
+  }
+}
+
+// The workload inside the simulation. Each client has its own instance of the workload.
+function serveDriver(WorkloadClass) {
+  const clients = new Map();
+  let nodes = [];
+  const instance = () => Object.assign(new WorkloadClass(), { nodes });
+  async function invoke(client, { node, op }) {
+    try {
+      if (!clients.has(client)) {
+        const connecting = instance();
+        await connecting.connect?.(node);
+        clients.set(client, connecting);
+      }
+      return { outcome: 'ok', result: (await clients.get(client).invoke(node, op)) ?? null };
+    } catch (error) {
+      if (isMistake(error)) throw error;
+      const isDefinite = (cause) => clients.get(client).definite.includes(cause.code);
+      const fails = error instanceof Fail || !clients.has(client) || causesOf(error).some(isDefinite);
+      if (!fails) clients.delete(client);
+      return { outcome: fails ? 'fail' : 'unknown', error: summaryOf(error) };
+    }
+  }
+  async function answer({ src, dest, body }) {
+    nodes = body.node_ids ?? nodes;
+    const fields = body.type === 'init' ? await setUp(instance()) : await invoke(src, body);
+    console.log(encode({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields } }));
+  }
+  readline.createInterface({ input: process.stdin }).on('line', (line) => answer(JSON.parse(line)).catch(exitWith));
+}
+
+// Serves gyre's requests. Call it at the end of your program, with your subclass of Workload.
+function main(WorkloadClass) {
+  try {
+    if (descriptor) serveModel(new WorkloadClass());
+    serveDriver(WorkloadClass);
+  } catch (error) {
+    exitWith(error);
+  }
+}
+
+module.exports = { ANY, Fail, Violation, Workload, main };

@@ -1,0 +1,372 @@
+"""The library for workload programs: your own operations and your own checks. Copy it next to your workload.
+
+    class Counter(gyre.Workload):
+        def generate(self, draw):       # Returns the next operation.
+            return {"f": "add", "n": draw.integer(1, 5)}
+        def invoke(self, node, op):     # Runs inside the simulation, and returns the result.
+            return add(node, op["n"])
+        initial = 0
+        def step(self, state, op):      # The model. Returns the next state and the expected result.
+            return state + op["n"], state + op["n"]
+
+    gyre.main(Counter)
+
+Operations, results and states are JSON values. docs/reference/workload-programs.md describes all methods.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import queue
+import re
+import sys
+import threading
+import time
+
+TYPE_CHECKING = False  # Importing typing would slow down every run.
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Sequence
+    from types import TracebackType
+    from typing import Any, NoReturn
+
+    Op = dict[str, Any]
+    Ask = Callable[[dict[str, Any]], Any]
+else:
+    Op = dict
+
+ANY = object()  # As the expected result of `step`: every result is allowed.
+
+
+class Fail(Exception):
+    """Raise it in `invoke` if the operation did not take effect and never will."""
+
+
+class Violation(AssertionError):
+    """Raise it in `check` or `check_final`, with the operations of the history that prove the violation."""
+
+    def __init__(self, message: str, *ops: Op) -> None:
+        if not all(isinstance(op, dict) and "index" in op for op in ops):
+            raise TypeError("each argument after the message must be one operation of the history")
+        super().__init__(message)
+        self.ops = ops
+
+
+class Draw:
+    """The only source of randomness for `generate`. Shrinking moves each draw towards its first possible value."""
+
+    def __init__(self, ask: Ask, index: int) -> None:
+        self._ask = ask
+        self.index = index  # Unique for each operation, and unchanged by shrinking.
+
+    def integer(self, low: int, high: int) -> int:
+        """Includes both bounds."""
+        if low > high:
+            raise ValueError(f"the range from {low} to {high} is empty")
+        return low + int(self._ask({"draw": high - low + 1}))
+
+    def choice(self, options: Sequence[Any]) -> Any:
+        """Half of all seeds prefer some options to others."""
+        if not options:
+            raise ValueError("there is no option to choose")
+        return options[self._ask({"draw": len(options), "mix": True})]
+
+    def earlier(self, f: str) -> Op | None:
+        """An earlier successful operation with that "f", including its "result". None if there is none yet."""
+        op: Op | None = self._ask({"earlier": f})
+        return op
+
+
+class Workload:
+    """Define generate, invoke, and any of step, check, check_final, setup and connect."""
+
+    initial: Any = None  # The model's first state, for each key.
+    timed = False  # Whether `step` gets op["time"], for `elapsed`.
+    final: Sequence[Op] = ()  # Operations to invoke on each node after the system has recovered.
+    checker: str | None = None  # The name of a built-in checker.
+    checker_options: dict[str, Any] | None = None
+    nodes: Sequence[str] = ()  # The nodes that clients use. Inside the simulation, gyre fills it in if it is empty.
+    definite: tuple[type[BaseException], ...] = ()  # Exceptions of `invoke`, or their causes, that count as Fail.
+    _ask: Ask
+
+    def choose(self, options: Sequence[Any]) -> Any:
+        """For `step`, if the system is free to pick any of the options. gyre tries all of them."""
+        if not options:
+            raise ValueError("there is no option to choose")
+        return options[self._ask({"draw": len(options)})]
+
+    def elapsed(self, since: Sequence[Any], now: Sequence[Any], seconds: float) -> bool:
+        """For `step`: whether `seconds` have passed between two op["time"]. gyre tries both if both are possible."""
+        if since[1] is not None and now[0] - since[1] > seconds:
+            return True
+        if now[1] is not None and now[1] - since[0] < seconds:
+            return False
+        return bool(self.choose([False, True]))
+
+
+def main(workload: Callable[[], Any]) -> None:
+    """Serves gyre's requests. Call it at the end of your program, with your subclass of Workload."""
+    sys.stdout = sys.stderr  # print() must not interleave with messages.
+    if "GYRE_WORKLOAD_FD" in os.environ:
+        try:
+            instance = workload()
+        except Exception as error:
+            _exit_with(error, after="gyre.main needs a class. Its constructor also runs outside the simulation, so "
+                                    "open connections in connect().\n")
+        _Model(instance, int(os.environ["GYRE_WORKLOAD_FD"])).serve()
+    elif sys.stdin.isatty():
+        sys.exit(f"This is a workload for gyre. Run it with: gyre test -w {sys.argv[0]} --serve COMMAND")
+    else:
+        _Driver(workload).serve()
+
+
+def sweep(*options: object) -> None:
+    """For pytest and unittest: runs `gyre sweep OPTIONS`, and fails with the shrunk report of the first bad seed."""
+    __tracebackhide__ = True
+    import tempfile
+
+    with tempfile.TemporaryDirectory() as scratch:
+        status, report = _gyre("sweep", "--stop-after", 1, "--out", f"{scratch}/seeds", *options)
+        if status == 1:
+            with open(f"{scratch}/seeds", encoding="utf-8") as seeds:
+                stored = [seed["store"] for seed in map(json.loads, seeds) if seed["valid"] is False and seed["store"]]
+            for run in stored[:1]:
+                report += _gyre("shrink", run, "--store", os.path.dirname(os.path.dirname(run)))[1]
+    if status != 0:
+        raise AssertionError(report)
+
+
+def replay(path: object, *options: object) -> None:
+    """For pytest and unittest: replays a seed file, and fails with the report unless the run is valid."""
+    __tracebackhide__ = True
+    status, report = _gyre("replay", path, *options)
+    if status != 0:
+        raise AssertionError(report)
+
+
+def _gyre(*words: object) -> tuple[int, str]:
+    import subprocess
+
+    # PYTEST_CURRENT_TEST would become part of the run's environment, and of its seed file.
+    env = {name: value for name, value in os.environ.items() if name != "PYTEST_CURRENT_TEST"}
+    done = subprocess.run([os.environ.get("GYRE", "gyre"), *map(str, words)], env=env, text=True, errors="replace",
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    return done.returncode, done.stdout
+
+
+def _exit_with(error: BaseException, note: str = "", after: str = "") -> NoReturn:
+    """Reports a mistake in the workload, from any thread. The traceback omits this library."""
+    import traceback
+
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != __file__]
+    lines = ["Traceback (most recent call last):\n", *traceback.format_list(frames)] if frames and not note else []
+    lines += [note, *traceback.format_exception_only(type(error), error), after]
+    print(*lines, sep="", end="", file=sys.stderr, flush=True)
+    os._exit(1)
+
+
+def _encode(value: object, what: str) -> str:
+    try:
+        return json.dumps(value, allow_nan=False)
+    except (TypeError, ValueError) as error:
+        _exit_with(error, f"{what} is not JSON. ")
+
+
+def _as_tuple(value: Any) -> tuple[Any, ...]:
+    return tuple(value) if isinstance(value, (list, set, tuple)) else (value,)
+
+
+def _innermost(error: BaseException) -> TracebackType:
+    trace = error.__traceback__
+    assert trace is not None
+    while trace.tb_next:
+        trace = trace.tb_next
+    return trace
+
+
+class _Model:
+    """The workload outside the simulation."""
+
+    def __init__(self, workload: Any, fd: int) -> None:
+        self.workload = workload
+        self.input = open(fd, encoding="utf-8")
+        self.output = open(fd, "w", encoding="utf-8", closefd=False)
+        workload._ask = self.ask
+
+    def send(self, message: dict[str, Any], what: str) -> None:
+        self.output.write(_encode(message, what) + "\n")
+        self.output.flush()
+
+    def ask(self, question: dict[str, Any]) -> Any:
+        self.send(question, "The argument of a draw")
+        return json.loads(self.input.readline())["value"]
+
+    def serve(self) -> None:
+        while line := self.input.readline():
+            request = json.loads(line)
+            try:
+                self.send(getattr(self, request["type"])(request), f"The value from {request['type']}")
+            except Exception as error:
+                _exit_with(error)
+
+    def describe(self, _: dict[str, Any]) -> dict[str, Any]:
+        workload = self.workload
+        if not all(isinstance(each, type) for each in _as_tuple(workload.definite)):
+            raise TypeError("definite must be a tuple of exception types")
+        methods = [name for name in ("generate", "invoke", "step", "check", "check_final") if hasattr(workload, name)]
+        fields = {name: getattr(workload, name) for name in ("timed", "final", "checker", "checker_options", "nodes")}
+        return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
+
+    def generate(self, request: dict[str, Any]) -> dict[str, Any]:
+        return {"op": self.workload.generate(Draw(self.ask, request["index"]))}
+
+    @staticmethod
+    def state(state: Any) -> Any:
+        if json.loads(_encode(state, "The model's state")) != state:
+            raise TypeError(f"the state {state!r} changes as JSON: use lists instead of tuples, and strings as keys")
+        return state
+
+    def step(self, request: dict[str, Any]) -> dict[str, Any]:
+        pair = self.workload.step(request["state"], request["op"])
+        if not isinstance(pair, tuple) or len(pair) != 2:
+            raise TypeError(f"step must return (next state, expected result), but returned {pair!r}")
+        return {"next": {"state": self.state(pair[0]), **({} if pair[1] is ANY else {"result": pair[1]})}}
+
+    def check(self, request: dict[str, Any]) -> dict[str, Any]:
+        history = request["history"]
+        finals = [op for op in history if op["final"] and op["outcome"] == "ok"]
+        checked: list[Op] = []
+        try:
+            if hasattr(self.workload, "check"):
+                self.returns_nothing(self.workload.check(history))
+            for final in finals if hasattr(self.workload, "check_final") else []:
+                checked = [final]
+                self.returns_nothing(self.workload.check_final(history, final))
+        except AssertionError as error:
+            import linecache
+
+            trace = _innermost(error)
+            path, line = trace.tb_frame.f_code.co_filename, trace.tb_lineno
+            return {"violation": {"message": str(error) or linecache.getline(path, line).strip(),
+                                  "ops": [op["index"] for op in (*getattr(error, "ops", ()), *checked)],
+                                  "where": f"{os.path.basename(path)}:{line}"}}
+        return {"violation": None}
+
+    @staticmethod
+    def returns_nothing(value: object) -> None:
+        if value is not None:  # `return False` would pass unnoticed.
+            raise TypeError(f"a check must raise gyre.Violation or use assert, but it returned {value!r}")
+
+
+def _is_library(trace: TracebackType) -> bool:
+    path = trace.tb_frame.f_code.co_filename
+    return path.startswith((os.path.dirname(os.__file__), "<")) or "-packages/" in path
+
+
+def _causes(error: BaseException | None) -> Iterable[BaseException]:
+    """An exception that the workload itself handled is not a cause: the workload may have sent another request since."""
+    while error is not None:
+        yield error
+        handled = error.__context__
+        is_wrapped = handled and handled.__traceback__ and _is_library(handled.__traceback__)
+        error = error.__cause__ or (handled if is_wrapped else None)
+
+
+def _summary(error: BaseException) -> str:
+    """The root cause, without memory addresses."""
+    root = error if isinstance(error, Fail) and error.args else list(_causes(error))[-1]
+    text = str(root) if isinstance(root, Fail) else f"{type(root).__name__}: {root}"
+    return re.sub(r" at 0x[0-9a-f]+", "", text)[:200]
+
+
+def _is_mistake(error: BaseException) -> bool:
+    """Whether the workload's code is wrong. A client library may raise almost anything when its connection breaks."""
+    if isinstance(error, (ImportError, NameError, SyntaxError, SystemExit)):
+        return True
+    if isinstance(error, TypeError) and re.search("(keyword|positional) argument", str(error)):
+        return True
+    is_bug = isinstance(error, (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError))
+    return is_bug and not _is_library(_innermost(error))
+
+
+class _Driver:
+    """The workload inside the simulation. Each client has its own thread and its own instance of the workload."""
+
+    def __init__(self, make: Callable[[], Any]) -> None:
+        self.make = make
+        self.nodes: list[str] = []
+        self.lock = threading.Lock()
+        self.local = threading.local()
+
+    def result_of(self, value: Any) -> Any:
+        """Runs the coroutine of an `async def` method. A thread keeps its event loop, since connections belong to it."""
+        if not hasattr(value, "__await__"):
+            return value
+        if not hasattr(self.local, "loop"):
+            import asyncio
+
+            self.local.loop = asyncio.new_event_loop()
+        return self.local.loop.run_until_complete(value)
+
+    def instance(self) -> Any:
+        workload = self.make()
+        workload.nodes = self.nodes
+        return workload
+
+    def serve(self) -> None:
+        clients: dict[str, queue.SimpleQueue[dict[str, Any]]] = {}
+        for line in sys.stdin:
+            message = json.loads(line)
+            if message["body"]["type"] == "init":
+                self.nodes = message["body"]["node_ids"]
+                self.set_up()
+                self.reply(message, {"type": "init_ok"})
+                continue
+            if message["src"] not in clients:
+                clients[message["src"]] = queue.SimpleQueue()
+                threading.Thread(target=self.run_client, args=(clients[message["src"]],), daemon=True).start()
+            clients[message["src"]].put(message)
+
+    def reply(self, request: dict[str, Any], body: dict[str, Any]) -> None:
+        body["in_reply_to"] = request["body"]["msg_id"]
+        line = _encode({"src": request["dest"], "dest": request["src"], "body": body}, "The result of invoke") + "\n"
+        with self.lock:
+            rest = line.encode()
+            while rest:
+                rest = rest[os.write(1, rest):]
+
+    def set_up(self) -> None:
+        workload, last = self.instance(), ""
+        for node in self.nodes if hasattr(workload, "setup") else []:
+            while True:
+                try:
+                    self.result_of(workload.setup(node))
+                    break
+                except Exception as error:
+                    if _is_mistake(error) and not isinstance(error, AssertionError):
+                        _exit_with(error)
+                    if last != (last := f"Waiting for {node}: {_summary(error)}"):
+                        print(last, flush=True)
+                    time.sleep(0.1)
+
+    def run_client(self, requests: queue.SimpleQueue[dict[str, Any]]) -> None:
+        """Ends after an unknown outcome, since gyre then replaces the client."""
+        workload = None
+        outcome = "ok"
+        while outcome != "unknown":
+            message = requests.get()
+            node, op = message["body"]["node"], message["body"]["op"]
+            try:
+                if workload is None:
+                    connecting = self.instance()
+                    if hasattr(connecting, "connect"):
+                        self.result_of(connecting.connect(node))
+                    workload = connecting
+                outcome, body = "ok", {"result": self.result_of(workload.invoke(node, op))}
+            except BaseException as error:
+                if _is_mistake(error):
+                    _exit_with(error)
+                definite = (BaseException,) if workload is None else (Fail, *_as_tuple(workload.definite))
+                outcome = "fail" if any(isinstance(cause, definite) for cause in _causes(error)) else "unknown"
+                body = {"error": _summary(error)}
+            self.reply(message, {"type": "invoke_ok", "outcome": outcome, **body})

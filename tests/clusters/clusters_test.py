@@ -147,6 +147,19 @@ class Web(WithImages):
     def test_orders_survive_faults(self) -> None:
         self.run_tests("--client", "TRAFFIC_SECONDS=20 pytest -q tests", "--time-limit", "30", "--nemesis", "kill,partition")
 
+    def test_workload_program(self) -> None:
+        project = os.path.join(self.scratch, "workload")
+        shutil.copytree(os.path.join(images.HERE, self.name), project)
+        shutil.copy(os.path.join(images.HERE, "../../workloads/sdk/workload/gyre.py"), project)
+        subprocess.run(["./make-certificate.sh"], cwd=project, capture_output=True, check=True)
+        sweep = ("sweep -w ./orders.py --compose docker-compose.yaml --nemesis kill,partition --nemesis-interval 2 "
+                 "--time-limit 10 --rate 20 --rpc-timeout 120 --stop-after 1 --seeds")
+        for bug, seeds, expected in [("", "1-4", "4 valid"), ("no-lock", "1-40", "unexpected-result"),
+                                     ("no-requeue", "1-40", "was charged 0 cents")]:
+            run = subprocess.run([GYRE, *sweep.split(), seeds], cwd=project, env={**os.environ, "BUG": bug},
+                                 capture_output=True, text=True, check=False, timeout=1800)
+            self.assertIn(expected, run.stdout, run.stderr)
+
 
 class Zookeeper(ClusterTest):
     name = "zookeeper"

@@ -212,7 +212,8 @@ class Page:
         elif part["language"] == "console":
             return f"{part['head']}{self.check_console(part['body'], part['rules'])}```"
         elif part["language"] not in ("sh", "text"):
-            if not any(unindented(part["body"]) in program for program in self.programs):
+            created = [path.read_text(encoding="utf-8") for path in self.directory.glob("*.py")]  # as by `gyre new`
+            if not any(unindented(part["body"]) in program for program in [*self.programs, *map(unindented, created)]):
                 self.errors.append("No file of the page's directory has these lines:\n" + part["body"])
         return part.group()
 

@@ -39,3 +39,7 @@ foreach name, how : {'determinism': ['--runs', '3'], 'determinism_30_runs': ['--
   test(name, as_user, args: ['python3', files('../determinism'), '--gyre', gyre.full_path(), how],
     depends: gyre, suite: name == 'determinism' ? ['runs'] : ['runs', 'wide'], timeout: 2 * 3600)
 endforeach
+foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'long']], '_all': [['--all', '-k', 'Services'], ['runs', 'wide']]}
+  test('runs_own_workloads' + name, as_user, args: ['python3', files('own_workloads_test.py'), how[0]],
+    env: runs_env + {'GYRE_DATA': meson.project_source_root() / get_option('data')}, depends: gyre, suite: how[1], timeout: 3600)
+endforeach

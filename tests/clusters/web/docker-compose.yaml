@@ -6,6 +6,7 @@ x-shop: &shop
   environment:
     DATABASE_URL: postgresql://shop:secret@db/shop
     REDIS_URL: redis://queue:6379/0
+    BUG: ${BUG:-}
 
 services:
   proxy:

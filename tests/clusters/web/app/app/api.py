@@ -3,7 +3,7 @@
 from flask import Flask, abort, request
 from flask.typing import ResponseReturnValue
 
-from backends import OUTAGES, UNPAID, database, queue
+from backends import BUG, OUTAGES, UNPAID, database, queue
 
 app = Flask(__name__)
 
@@ -49,14 +49,15 @@ def place_order() -> ResponseReturnValue:
         abort(400)
     with database.transaction() as cursor:
         # The lock also makes a retry wait for the request that it repeats.
-        cursor.execute("SELECT stock FROM products WHERE sku = %s FOR UPDATE", (sku,))
+        lock = "" if BUG == "no-lock" else "FOR UPDATE"
+        cursor.execute(f"SELECT stock FROM products WHERE sku = %s {lock}", (sku,))
         product = cursor.fetchone() or abort(404)
         cursor.execute("SELECT id FROM orders WHERE idempotency_key = %s", (key,))
         if known := cursor.fetchone():
             return known, 200
         if product["stock"] < quantity:
             return {"error": "out of stock"}, 409
-        cursor.execute("UPDATE products SET stock = stock - %s WHERE sku = %s", (quantity, sku))
+        cursor.execute("UPDATE products SET stock = %s WHERE sku = %s", (product["stock"] - quantity, sku))
         cursor.execute("INSERT INTO orders (idempotency_key, sku, quantity) VALUES (%s, %s, %s) RETURNING id", (key, sku, quantity))
         order = cursor.fetchone()
     # If this fails, the worker finds the order when it is overdue.

@@ -9,6 +9,7 @@ import psycopg2.extras
 import redis
 
 UNPAID = "orders:unpaid"
+BUG = os.environ["BUG"]  # a planted bug, or empty
 # The errors after which a caller should try again.
 OUTAGES = (psycopg2.OperationalError, psycopg2.InterfaceError, redis.ConnectionError, redis.TimeoutError)
 

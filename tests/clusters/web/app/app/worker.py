@@ -3,7 +3,7 @@
 import logging
 import time
 
-from backends import OUTAGES, UNPAID, database, queue
+from backends import BUG, OUTAGES, UNPAID, database, queue
 
 OVERDUE_SECONDS = 10
 log = logging.getLogger("worker")
@@ -36,7 +36,7 @@ def main() -> None:
     next_sweep = time.monotonic()
     while True:
         try:
-            if time.monotonic() >= next_sweep:
+            if time.monotonic() >= next_sweep and BUG != "no-requeue":
                 requeue_overdue()
                 next_sweep = time.monotonic() + OVERDUE_SECONDS
             if job := queue.blpop(UNPAID, timeout=2):

@@ -50,6 +50,9 @@ class ServerNode : public Node {
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override {
     return program_->SetDiskFault(fault, chance);
   }
+  std::optional<Json> DamageFile(const FileDamage& damage) override { return program_->DamageFile(damage); }
+  Duration Terminate() override { return program_->Terminate(); }
+  std::vector<Packet> ResetsOfPeers() const override { return program_->ResetsOfPeers(); }
 
  private:
   static std::string Response(const Json& request, Json body) {

@@ -263,6 +263,8 @@ absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protoc
 Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& options) {
   const WorkloadDescription& description = load.program->description();
   Workload workload;
+  // Only the program knows whether a rejection is correct, so its final operations replace the recovery check's.
+  workload.probes_per_node = 0;
   if (description.generates) {
     workload.generator = std::make_unique<ProgramGenerator>(load);
   } else {

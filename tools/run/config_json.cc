@@ -130,8 +130,8 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   const FieldNames needed = needs_bin ? FieldNames{"bin", "seed", "workload"} : FieldNames{"seed", "workload"};
   absl::Status read = ReadMembers(
       json, described.entries(), needed,
-      {"args", "client-place", "clients", "command", "compose", "containers", "episodes", "faults", "files", "interpreter",
-       "overrides", "programs", "secrets", "serve", "stack", "test", "varied", "workload-program"});
+      {"args", "client-place", "clients", "command", "compose", "containers", "episodes", "faults", "files",
+       "interpreter", "overrides", "programs", "secrets", "serve", "stack", "test", "varied", "workload-program"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};

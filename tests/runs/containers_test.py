@@ -208,7 +208,8 @@ with urllib.request.urlopen("http://db/cgi-bin/get") as answer:
 
     def test_a_job_that_is_done_does_not_run_again(self):
         self.images({}, job="[ ! -e /done ] && touch /done")
-        done = self.compose("--seed", 1, "--time-limit", 30, "--nemesis", "kill,power", text='services: {job: {image: "job:1"}}')
+        done = self.compose("--seed", 1, "--time-limit", 30, "--nemesis", "kill,power", "--nemesis-schedule", "timetable",
+                            text='services: {job: {image: "job:1"}}')
         Message("smoke-test").assert_in(done.err)
         self.assertIn(":kill", self.read("store/latest/history.txt"))
 

@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import sys
 import textwrap
+import tempfile
 import unittest
 import unittest.mock
 
@@ -435,7 +436,8 @@ class Services(OwnWorkloadTestCase):
     @runs.wide
     def test_orders(self):
         self.needs("node")
-        self.enterContext(unittest.mock.patch.dict(os.environ, GYRE_IMAGES=self.path("store/images")))
+        images = self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True))
+        self.enterContext(unittest.mock.patch.dict(os.environ, GYRE_IMAGES=images))
         self.shell(f"{sys.executable} -B {ROOT}/tests/clusters/images.py node node.tar", status=0)
         self.gyre("images", "add", "node.tar", status=0)
         self.addCleanup(self.gyre, "images", "remove", "shop:1", "shop-client:1", "redis:7")

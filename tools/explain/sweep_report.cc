@@ -115,7 +115,7 @@ std::string SweepReport::Summary() const {
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
-      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s:\n    %s\n    %s\n", EscapeForTerminal(name),
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s: %s\n    %s\n", EscapeForTerminal(name),
                             since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
                             With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
     }

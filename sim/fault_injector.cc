@@ -9,7 +9,7 @@
 namespace gyre {
 namespace {
 
-// What a fault acts on, at one instant.
+// The state that a fault acts on, at one instant.
 class FaultTarget : public Cluster {
  public:
   FaultTarget(const std::vector<std::string>* nodes, Transit* transit, Servers* servers, Harness* harness,

@@ -15,7 +15,7 @@
 
 namespace gyre {
 
-// What a fault left to be done later.
+// An action that a fault scheduled for later.
 struct LaterAct {
   const Nemesis* nemesis;
   std::function<absl::Status(Cluster&)> act;

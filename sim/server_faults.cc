@@ -32,7 +32,7 @@ bool Servers::End(uint32_t node, const Crash& crash, Instant now) {
 void Servers::Kill(uint32_t node, bool loses_power, Instant now) {
   Server& server = servers_[node];
   ++server.faults;
-  // What it had done and not yet sent is lost with it, the end that it would have come to as well.
+  // The node's unsent output is lost with the node, and so is its pending exit.
   StepResult written;
   if (server.written.has_value()) {
     written = *std::move(server.written);
@@ -140,7 +140,7 @@ bool Servers::SetClock(uint32_t node, const ClockError& error, Instant now) {
   if (error == server.clock_error && error.drift_ppm == 0) return false;
   server.clock_error = error;
   if (error.drift_ppm != server.clock.drift_ppm()) {
-    // What the node does and waits for ends by its own time.
+    // The node's work and timeouts end by the node's own clock.
     const NodeClock before = server.clock;
     server.clock.SetDrift(error.drift_ppm, now);
     for (Instant* at : {&server.busy_until, &server.wake_at}) {

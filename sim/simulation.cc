@@ -140,7 +140,7 @@ class Simulation {
   Servers servers_;
   Harness harness_;
   ClientThreads clients_;
-  const std::vector<std::string> struck_;  // names of the nodes that faults may befall
+  const std::vector<std::string> struck_;  // names of the nodes that faults may affect
   FaultInjector faults_;
 
   Phase phase_ = Phase::kInit;

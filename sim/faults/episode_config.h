@@ -1,4 +1,4 @@
-// What the episode scheduler (episodes.h) knows about a run before it starts. Plain values.
+// The settings of the episode scheduler (episodes.h): plain values, fixed before the run starts.
 #pragma once
 
 #include <map>

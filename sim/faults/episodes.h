@@ -15,7 +15,7 @@
 
 namespace gyre {
 
-// What the scheduler sees of the system. Times count from the start of the main phase.
+// The scheduler's view of the system. Times count from the start of the main phase.
 struct SystemView {
   struct NodeView {
     bool leads = false;  // as the node reports

@@ -48,7 +48,7 @@ class Zoo(runs.RunsTestCase):
         self.write("zoo.tsv", "options\ta\t-w echo --time-limit 1\nbug\ta\tbuild/tests/nodes/cpp-echo\tlost\t1\tnothing\n"
                               "right\ta\ttests/nodes/bad/wrong-echo.py\nright\ta\t./nowhere\n")
         done = self.gyre("zoo", "zoo.tsv", "--seeds", "1-2", status=4)
-        Message("cpp-echo-not-convicted").assert_in(done.out)
+        Message("cpp-echo-not-detected").assert_in(done.out)
         self.assertEqual(done.err, Message("rows-left-out-because"))
 
     def test_programs_that_cannot_be_started(self):

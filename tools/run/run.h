@@ -88,7 +88,7 @@ struct RunResult {
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);
 
-// What the workload's own checker says of a history, or of a part of one. A mistake in a workload program makes
+// The verdict of the workload's own checker on a history, or a part of one. A mistake in a workload program makes
 // the verdict unknown.
 Verdict JudgeHistory(const RunConfig& config, const History& history);
 

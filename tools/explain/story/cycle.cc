@@ -85,7 +85,7 @@ std::string OwnedBy(const Operation& writer, const Operation& reader, const std:
   return Concat(writer.client == reader.client ? "its own" : Concat(writer.client, "'s"), " value ", value);
 }
 
-// What one of the two saw, or did, that puts `a` before `b`: "c2 at n1 did not see c3's value 4 in key 5".
+// The read or write that orders `a` before `b`: "c2 at n1 did not see c3's value 4 in key 5".
 MarkedText PlacedStep(const Json& step, const Operation& a, const Operation& b) {
   const std::string_view type = TypeOf(step);
   const std::string in_key = Concat(" in key ", MemberOf(step, "key"));

@@ -24,7 +24,7 @@ NODE = ["sim/container.h", "sim/init/random_key.h", "sim/node.h", "sim/node_spec
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "base", "containers/images", "containers/compose", "trace", "run", "run/store", "search/cause", "search/sweep", "search",
+    "base", "containers/images", "containers/compose", "wire", "trace", "run", "run/store", "search/cause", "search/sweep", "search",
     "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
@@ -42,7 +42,8 @@ MAY_INCLUDE = {
     "sim/services": ["sim/base", "sim/history", "sim/node.h"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
-    "tools/trace": SIM + CHECKERS + ["workloads", "tools/base"],
+    "tools/trace": SIM + CHECKERS + ["workloads", "tools/base", "tools/wire"],
+    "tools/wire": ["sim/base"],
     "workloads": SIM + CHECKERS,
 }
 

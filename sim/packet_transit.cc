@@ -406,6 +406,7 @@ void PacketTransit::Record(JournalRecord::Kind kind, const UnderWay& under_way, 
   record.peer = kind == JournalRecord::Kind::kPacket ? dest : src;
   record.message = under_way.id;
   record.text = text;
+  if (kind == JournalRecord::Kind::kPacket) record.facts = under_way.packet.bytes;
   hooks_->journal->Append(record);
 }
 

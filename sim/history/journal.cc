@@ -217,7 +217,7 @@ void JournalWriter::Append(const JournalRecord& record) {
   ++state.count;
   state.digest.Add(state.payload);
   CHECK(record.words.empty());
-  if (!record.facts.empty()) {
+  if (!record.facts.empty() && record.kind != RecordKind::kPacket) {
     CHECK(record.kind == RecordKind::kFinding && record.text.find(kMark) == std::string_view::npos);
     state.payload.append(2, kMark);
     state.payload.append(record.facts);

@@ -15,6 +15,9 @@ import unittest
 
 import images
 
+sys.path.append(os.path.join(os.path.dirname(images.HERE), "runs"))
+import tshark  # noqa: E402
+
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 
 
@@ -146,6 +149,35 @@ class Web(WithImages):
 
     def test_orders_survive_faults(self) -> None:
         self.run_tests("--client", "TRAFFIC_SECONDS=20 pytest -q tests", "--time-limit", "30", "--nemesis", "kill,partition")
+
+    def test_reports_start_with_the_request_that_the_fault_hit(self) -> None:
+        project = os.path.join(self.scratch, "reports")
+        shutil.copytree(os.path.join(images.HERE, self.name), project, ignore=shutil.ignore_patterns("store"))
+        subprocess.run(["./make-certificate.sh"], cwd=project, capture_output=True, check=True)
+
+        def gyre(bug: str, *words: str) -> str:
+            return subprocess.run([GYRE, *words], cwd=project, env={**os.environ, "BUG": bug}, capture_output=True, text=True,
+                                  check=False, timeout=1800).stdout
+
+        for bug, node in ("no-reconnect", "db"), ("no-requeue", "queue"), ("stale-cache", "queue"), ("late-key", "queue"):
+            with open(os.path.join(project, "faults.jsonl"), "w", encoding="utf-8") as file:
+                print(json.dumps({"at": "3s", "f": "kill", "nodes": [node]}), '{"at": "5s", "f": "start", "files": "kept"}', sep="\n", file=file)
+            gyre(bug, "test", "--compose", "docker-compose.yaml", "--date", "now", "--seed", "1", "--faults", "faults.jsonl", "--time-limit", "10",
+                 "--latency", "1", "--client", "TRAFFIC_SECONDS=8 PATIENCE_SECONDS=25 pytest -q tests -k steady")
+            report = json.loads(gyre(bug, "explain", "--json"))
+            self.assertRegex(report["output"], r"\.py:\d+: AssertionError", bug)
+            first = report["requests"][0]
+            self.assertEqual((first["title"], [fault["text"] for fault in first["faults"]]), ("POST /orders", [f"kill: {node}"]), bug)
+            self.assertLessEqual({(0, "proxy"), (1, "api"), (2, node)}, {(call["depth"], call["to"]) for call in first["calls"]}, bug)
+        calls = [(call["depth"], call["from"], call["to"]) for request in report["requests"] for call in request["calls"]]
+        self.assertIn((4, "worker", "db"), calls)
+
+        capture = os.path.join(self.scratch, "web.pcapng")
+        gyre(bug, "replay", "--pcap", capture)
+        self.assertEqual(tshark.errors(capture), [])
+        ours = tshark.requests_of_gyre(gyre(bug, "journal", "--requests", "--json"))
+        self.assertEqual(ours, tshark.requests_of_tshark(capture))
+        print(f"tshark agrees on {sum(ours.values())} requests")
 
     def test_workload_program(self) -> None:
         project = os.path.join(self.scratch, "workload")

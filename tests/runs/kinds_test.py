@@ -133,7 +133,8 @@ class Project:
         self.case.assertRegex(printed, r"is the first bad commit\n(?:.*\n){3}\n +add the bug\n")
 
     def shrink(self):
-        self.sh(f"gyre shrink {self.run} {SEARCH}", status=1)
+        result = json.loads(self.sh(f"gyre shrink {self.run} {SEARCH} --json", status=1).splitlines()[-1])
+        self.case.assertEqual(self.record(result["store"]), self.record("store/latest"))
         small, large = self.record("store/latest"), self.record(self.run)
         self.case.assertEqual([small["result"][name] for name in ("anomaly", "site")], [self.failure[name] for name in ("anomaly", "site")])
         self.case.assertLessEqual(len(small["config"]["faults"]), min(2, len(large["config"]["faults"])))
@@ -147,7 +148,8 @@ class Project:
         self.case.assertIn(fixed.returncode, (0, 2) if small["result"]["operations"] == 0 else (0,), fixed.stdout)
 
     def bisect(self):
-        printed = self.sh(f"gyre bisect {self.run} {SEARCH}")
+        printed = self.sh(f"gyre bisect {self.run} {SEARCH} --json")
+        self.case.assertIs(self.record(json.loads(printed.splitlines()[-1])["failing_run"])["result"]["valid"], False)
         if self.is_command:
             return Message("fails-only-if-late").assert_in(printed)
         self.assert_names_failure(printed.splitlines()[0])
@@ -156,6 +158,15 @@ class Project:
 
     def explain(self):
         self.assert_names_failure(self.sh(f"gyre explain {self.run}").splitlines()[0])
+        self.assert_names_failure(json.loads(self.sh(f"gyre explain {self.run} --json"))["headline"])
+
+    def look_in(self):
+        records = [json.loads(line) for line in self.sh(f"gyre journal {self.run} --json").splitlines()]
+        main = next(record["time"] for record in records if record["kind"] == "phase" and record["text"] == "main")
+        node = next(record["node"] for record in records if record["kind"] == "start")
+        printed = self.sh(f"gyre replay {self.run} --until {main / 1e9:.9f} --exec '{node}=echo $((6 * 7))' --pcap store/run.pcapng")
+        self.case.assertEqual(printed, "42\n")
+        self.sh(f"grep -q {node} store/run.pcapng")
 
     def page(self):
         with subprocess.Popen([runs.GYRE, "serve", "--port", "0"], cwd=self.home, env=self.env, text=True,
@@ -190,7 +201,7 @@ class Project:
 
 
 CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",
-         "bisect", "explain", "page", "junit", "against", "db_after_a_change")
+         "bisect", "explain", "look_in", "page", "junit", "against", "db_after_a_change")
 
 
 class Kinds(runs.RunsTestCase):

@@ -12,6 +12,11 @@ foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'sh
     suite: ['runs', 'long'], timeout: 900)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
+foreach name : ['evidence', 'requests']
+  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
+endforeach
+test('servers_tshark', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'tshark'], env: runs_env, depends: gyre,
+  suite: ['runs', 'servers'], timeout: 900)
 foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
     depends: gyre, suite: 'runs', timeout: 1800)

@@ -15,3 +15,5 @@ test('web_story', find_program('python3'), args: files('story_test.py'), env: se
   suite: 'page', is_parallel: false)
 test('web_packets', find_program('python3'), args: files('packets_test.py'), env: serve_env, depends: gyre, timeout: 600,
   suite: 'page', is_parallel: false)
+test('web_waterfall', find_program('python3'), args: files('waterfall_test.py'), env: serve_env, depends: gyre, timeout: 600,
+  suite: 'page', is_parallel: false)

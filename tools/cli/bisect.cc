@@ -14,6 +14,7 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/flip_words.h"
+#include "tools/explain/story/report_json.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
@@ -25,6 +26,7 @@ namespace {
 struct BisectOptions {
   SearchOptions search;
   StoreOptions place;
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
 // Reads the censuses that a sweep has left in the directory of a stored run.
@@ -44,11 +46,7 @@ class BisectRun {
     const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
     if (!runnable.ok()) return Refuse(runnable.status());
     const RunConfig& config = *runnable;
-    if (LoneTestOf(config) != nullptr) {
-      const absl::Status told =
-          TellWhyLate(config, {line_.options.search, line_.options.place.store}, console_).status();
-      return told.ok() ? ExitStatus::kValid : Refuse(told);
-    }
+    if (LoneTestOf(config) != nullptr) return BisectPauses(config);
     // The search would be for nothing.
     const absl::Status can_store = StoreEntry::Create(line_.options.place.store, config.workload).status();
     if (!can_store.ok()) return Refuse(can_store);
@@ -71,11 +69,15 @@ class BisectRun {
     }
     if (!status.ok()) return Refuse(status);
     console_.Print(Concat(bisector.failure().anomaly, ": ", bisector.headline(), "\n\n"));
-    PrintCause(bisector.cause());
+    console_.Print(NeededFaultsInWords(bisector.cause()));
+    is_decided_by_fault_ = bisector.cause().flip.has_value() && !bisector.cause().blame.has_value();
+    if (!is_decided_by_fault_) PrintCause(bisector.cause());
     sought = "a decision that makes the run pass";
     bisector.FindDecision();
     progress_.Clear();
-    if (!Interrupted() && !bisector.cause().is_elsewhere) PrintWhenVisible(config, bisector.failure());
+    if (!Interrupted() && !bisector.cause().is_elsewhere && !is_decided_by_fault_) {
+      PrintWhenVisible(config, bisector.failure());
+    }
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
     } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
@@ -85,10 +87,30 @@ class BisectRun {
     const ExitStatus end = Conclude(bisector, *recorded);
     console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
                                    std::chrono::duration<double>(Trials::Clock::now() - start).count()));
+    PrintJson(bisector.cause());
     return Interrupted() ? ExitStatus::kInterrupted : Worst(end, StatusOf(trials.failure()));
   }
 
  private:
+  ExitStatus BisectPauses(const RunConfig& config) {
+    const std::string& store = line_.options.place.store;
+    const absl::StatusOr<Cause> cause = TellWhyLate(config, {line_.options.search, store}, console_);
+    if (!cause.ok()) return Refuse(cause.status());
+    failing_run_ = BehindLink(LatestIn(store));
+    PrintJson(*cause);
+    return ExitStatus::kValid;
+  }
+
+  void PrintJson(const Cause& cause) const {
+    if (!line_.options.json) return;
+    Json json = CauseReportToJson(cause);
+    const bool has_decision = cause.flip.has_value() && !cause.blame.has_value();
+    json.Set("decision", has_decision ? Json(InWords(cause.flip->decision).what) : Json());
+    json.Set("failing_run", failing_run_);
+    json.Set("passing_run", passing_run_);
+    console_.PrintLines(Concat(json.Dump(), "\n"));
+  }
+
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
@@ -128,7 +150,7 @@ class BisectRun {
   }
 
   // Stores the two runs, and the cause with each run that fails by it.
-  ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) const {
+  ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) {
     const std::optional<Flip>& flip = bisector.cause().flip;
     Cause cause = bisector.cause();
     // The files of a run that does something else today say nothing about this cause.
@@ -138,7 +160,7 @@ class BisectRun {
       Keep(cause, given);
       return ExitStatus::kUnknown;
     }
-    if (!cause.blame.has_value()) console_.Print(InWords(*flip));
+    if (!cause.blame.has_value() && !is_decided_by_fault_) console_.Print(InWords(*flip));
     const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
     const absl::StatusOr<std::string> failing = is_given ? given : Store(bisector.runs().failing);
     const absl::StatusOr<std::string> passing = failing.ok() ? Store(bisector.runs().passing) : failing;
@@ -148,6 +170,8 @@ class BisectRun {
       console_.Complain(passing.status());
       return ExitStatus::kValid;
     }
+    failing_run_ = *failing;
+    passing_run_ = *passing;
     const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
     if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
     console_.Print(Concat(is_clean ? "Passing run: " : "Run without this failure: ", ShellWord(*passing),
@@ -164,7 +188,7 @@ class BisectRun {
 
   // Whether there was something to write, and it is written.
   bool Keep(const Cause& cause, const std::string& directory) const {
-    if (directory.empty() || InWords(cause).label.empty()) return false;
+    if (directory.empty() || (InWords(cause).label.empty() && cause.faults.empty())) return false;
     const absl::Status written = WriteCause(directory, cause);
     if (!written.ok()) console_.Complain(written);
     return written.ok();
@@ -184,6 +208,9 @@ class BisectRun {
   const CommandLine<BisectOptions>& line_;
   const Console& console_;
   StatusLine progress_{console_};
+  bool is_decided_by_fault_ = false;
+  Json failing_run_;  // paths, or null
+  Json passing_run_;
 };
 
 ExitStatus Bisect(CommandLine<BisectOptions>& line, const Console& console) {
@@ -195,8 +222,10 @@ const Subcommand<BisectOptions> kBisectCommand(
     {.name = "bisect",
      .words = "[DIR|FILE]",
      .summary = "Find out why a run failed",
-     .about = "Finds the root cause of the failure in the stored run DIR (default: store/latest) or the seed file "
-              "FILE, and shows that the run passes without it. If there is no clear root cause, it reports when the "
+     .about = "Reruns the stored run DIR (default: store/latest) or the seed file FILE without each of its faults, and "
+              "reports which ones the failure needs. For containers and test commands, that may end the search. "
+              "Otherwise it looks for the root "
+              "cause, and shows that the run passes without it. If there is no clear root cause, it reports when the "
               "failure became inevitable, and looks for one change, such as a shorter delay, that makes the run pass. "
               "The passing run is "
               "stored, and `gyre explain` and `gyre serve` show the result from then on. Exits with 0 if it found a "

@@ -1,9 +1,12 @@
 // `gyre explain`: what went wrong in a stored run, from cause to effect, as Markdown.
+#include <algorithm>
+
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/explain/story/markdown.h"
+#include "tools/explain/story/report_json.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/store/store.h"
@@ -20,14 +23,32 @@ struct ExplainOptions {
   std::string html = Option(&html, "", {.name = "html",
                                         .takes = "FILE",
                                         .help = "Write a self-contained web page to FILE"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the report as one JSON object"});
 };
 
+void PrintReportJson(const ToldRun& told, size_t failure, const std::string& directory, const Console& console) {
+  Json::Array failures;
+  for (const Story& story : told.stories) {
+    failures.push_back(Json::ObjectOf({{"kind", story.kind}, {"headline", story.headline.text}}));
+  }
+  Json report = failures.empty() ? Json::Object() : ReportToJson(told.stories[failure], *told.evidence, directory);
+  report.Set("failures", std::move(failures));
+  console.PrintLines(Concat(report.Dump(), "\n"));
+}
+
 ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
+  if (line.options.json && !line.options.html.empty()) {
+    return Refuse(absl::InvalidArgumentError("Give --html or --json, not both."), console);
+  }
   // A report outlives what store/latest is now.
   const std::string directory = BehindLink(line.positional[0]);
   const absl::StatusOr<std::unique_ptr<ToldRun>> told = TellRun(directory);
   if (!told.ok()) return Refuse(told.status(), console);
   const std::vector<Story>& stories = (*told)->stories;
+  if (line.options.json && (stories.empty() || line.options.failure <= stories.size())) {
+    PrintReportJson(**told, line.options.failure - 1, directory, console);
+    return ExitStatus::kValid;
+  }
   if (stories.empty()) {
     console.Print("This run has no failures.\n");
     return ExitStatus::kValid;
@@ -44,7 +65,8 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     return written.ok() ? ExitStatus::kValid : Refuse(written, console);
   }
   console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
-  if (!stories[0].cause.has_value() && (*told)->record.result.valid == Validity::kInvalid) {
+  const auto has_cause = [](const Story& story) { return story.cause.has_value(); };
+  if (std::none_of(stories.begin(), stories.end(), has_cause) && (*told)->record.result.valid == Validity::kInvalid) {
     console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
   }
   if (stories.size() > 1) {
@@ -62,8 +84,8 @@ const Subcommand<ExplainOptions> kExplain(
      .words = "[DIR]",
      .summary = "Explain what went wrong in a stored run",
      .about = "Explains how the run in DIR (default: store/latest) failed. The report has a one-sentence summary, the "
-              "key events, and the relevant operations, messages, faults and log lines in order of virtual time. The "
-              "output is Markdown that you can attach to a bug report. With --html, it is the page "
+              "key events, and the operations, messages, requests, faults and log lines that involve the failure's "
+              "values. The output is Markdown that you can attach to a bug report. With --html, it is the page "
               "that `gyre serve` shows.",
      .example = "gyre explain > report.md",
      .takes_run = true,

@@ -7,7 +7,7 @@ commit_lib = static_library('commit', vcs_tag(input: 'commit.cc.in', output: 'co
 cli_lib = static_library('cli',
   'all_options.cc', 'bisect.cc', 'chapters.cc', 'check.cc', 'check_judgement.cc', 'check_source.cc', 'command.cc',
   'completion.cc', 'diff.cc', 'doc.cc', 'doctor.cc', 'explain.cc', 'first_program.cc', 'help.cc', 'images.cc',
-  'journal.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
+  'journal.cc', 'look_in.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
   text_source, include_directories: root, dependencies: [web])

@@ -3,26 +3,33 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
+#include "sim/host/run_addresses.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/look_in.h"
 #include "tools/cli/replay_seeds.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/results.h"
 #include "tools/run/interpreter.h"
+#include "tools/run/run_files.h"
 #include "tools/run/run_options.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
+#include "tools/trace/pcap.h"
 
 namespace gyre {
 namespace {
+
+constexpr size_t kMaxPcapBytes = 1u << 30;
 
 struct ReplayOptions {
   JobOptions pool;
@@ -31,16 +38,25 @@ struct ReplayOptions {
                                       .help = "Run this program instead of the recorded one"});
   bool bisect = Option(&bisect, false, {.name = "bisect",
                                         .help = "For git bisect: exit with 125 if inconclusive"});
+  std::string exec = Option(&exec, "", {.name = "exec",
+                                        .takes = "NODE=COMMAND",
+                                        .help = "At --until, run a shell command in this node"});
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
                                                          .help = "Run the images in these archives instead"});
   bool as_recorded = Option(&as_recorded, false, {.name = "as-recorded",
                                                   .help = "Use the recorded images and services"});
+  std::string keep_files = Option(&keep_files, "", {.name = "keep-files",
+                                                    .takes = "DIR",
+                                                    .help = "Copy the nodes' files to DIR when the run stops"});
   bool log_stderr = Option(&log_stderr, false, {.name = "log-stderr",
                                                 .help = "Print the nodes' stderr, with virtual times"});
   std::string override_file = Option(&override_file, "", {.name = "override",
                                                           .takes = "FILE",
                                                           .help = "Force these decisions, as in decisions.jsonl"});
+  std::string pcap = Option(&pcap, "", {.name = "pcap",
+                                        .takes = "FILE",
+                                        .help = "Write the run's traffic to FILE, for Wireshark"});
   std::string store = Option(&store, "", {.name = "store",
                                           .takes = "DIR",
                                           .help = "Also store the new run in DIR"});
@@ -129,19 +145,42 @@ std::string Unmatched(const RunResult& result) {
 
 // Prints the stopped processes, and waits for Ctrl-C.
 void Stand(const std::vector<StandingProcess>& standing, Duration until, const Console& console) {
-  std::string text = Concat("Stopped at ", FormatSeconds(until.ns()),
-                            " of virtual time. These processes are paused, so you can attach a debugger:\n\n");
-  for (const StandingProcess& process : standing) {
-    // A node has its own mounts, so gdb finds its program and libraries only through /proc.
-    const std::string proc = Concat("/proc/", process.pid);
-    text += Concat("  ", process.node, "  process ", process.node_pid, ", ", process.threads,
-                   process.threads == 1 ? " thread" : " threads", ":  gdb -iex 'set sysroot ", proc, "/root' ", proc,
-                   "/exe -p ", process.pid, "\n");
-  }
-  text += "\nIf you continue a process, it leaves the simulation and its system calls fail with ENOSYS. To end all "
-          "processes, press Ctrl-C.\n";
-  console.Print(text);
+  console.Print(Concat("Stopped at ", FormatSeconds(until.ns()),
+                       " of virtual time. These processes are paused, so you can attach a debugger:\n"));
+  console.PrintLines(DescribeStoppedNodes(standing));
+  console.Print("\nIf you continue a process, it leaves the simulation and its system calls fail with ENOSYS. To end "
+                "all processes, press Ctrl-C.\n");
   while (!Interrupted()) usleep(50'000);
+}
+
+absl::Status CheckLookIn(const ReplayOptions& flags, const RunConfig& config) {
+  if (!flags.keep_files.empty() && Exists(flags.keep_files)) {
+    return absl::AlreadyExistsError(
+        Concat("--keep-files: ", EscapeForTerminal(flags.keep_files), " already exists. Name a new directory."));
+  }
+  if (flags.exec.empty()) return absl::OkStatus();
+  const size_t equals = flags.exec.find('=');
+  if (!flags.until.has_value() || equals == std::string::npos) {
+    return absl::InvalidArgumentError("--exec needs a time and a node. For example: --until 2.5 --exec 'n0=ls -l'.");
+  }
+  return CheckIsNode("--exec", flags.exec.substr(0, equals), NodeNames(config.nodes));
+}
+
+// REQUIRES: the run in `directory` is this process's last one.
+absl::Status WritePcap(const std::string& path, const std::string& directory, const RunConfig& config,
+                       const Payloads& payloads) {
+  const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
+  if (!trace.ok()) return trace.status();
+  const absl::StatusOr<std::string> bytes = PcapOf(**trace, payloads, AddressesOfLastRun(config.nodes.size()));
+  return bytes.ok() ? WriteFileAtomically(path, *bytes) : bytes.status();
+}
+
+absl::Status CopyNodeFiles(const std::string& directory, const std::string& to) {
+  const std::string from = Concat(directory, "/", kNodeFiles);
+  if (absl::Status made = MakeDirectories(to); !made.ok() || !Exists(from)) return made;
+  std::error_code error;
+  std::filesystem::copy(from, to, std::filesystem::copy_options::recursive, error);
+  return error ? FileError("copy files to", to, error.value()) : absl::OkStatus();
 }
 
 // What `git bisect run` needs: 125 for a program that could not be judged.
@@ -165,11 +204,12 @@ class Replay {
       const absl::Status status = CheckIsNode("--strace", flags_.strace, ServerNames(config->nodes));
       if (!status.ok()) return Refuse(status, ExitStatus::kUsage);
     }
+    if (absl::Status status = CheckLookIn(flags_, *config); !status.ok()) return Refuse(status, ExitStatus::kUsage);
     if (!flags_.store.empty()) return RunAndStore(*recorded, *config);
     const absl::StatusOr<OwnedDirectory> scratch = OwnedDirectory::CreateTemporary("gyre-replay-");
     if (!scratch.ok()) return Refuse(scratch.status(), ExitStatus::kUsage);
     absl::StatusOr<StoredRun> run = RunIn(*config, scratch->path());
-    if (run.ok() && stood_) return ExitStatus::kInterrupted;
+    if (run.ok() && stopped_.has_value()) return *stopped_;
     if (!run.ok()) return Refuse(run.status(), Cannot());
     // The stored run is only named if this was the same run.
     if (IsTheRecordedRun() && run->record.result.digest == recorded->record.result.digest) {
@@ -184,10 +224,33 @@ class Replay {
   }
 
   absl::StatusOr<StoredRun> RunIn(const RunConfig& config, const std::string& directory) {
-    console_.Print(FormatStart(config));
+    if (flags_.exec.empty()) console_.Print(FormatStart(config));
     absl::StatusOr<StoredRun> run = RunAndWrite(config, OptionsFor(directory));
     progress_.Clear();
+    if (!run.ok() || (Interrupted() && !stopped_.has_value())) return run;
+    absl::Status status;
+    if (!flags_.pcap.empty()) status.Update(WritePcap(flags_.pcap, directory, config, payloads_));
+    if (!flags_.keep_files.empty()) status.Update(CopyNodeFiles(directory, flags_.keep_files));
+    if (!flags_.exec.empty() && !stopped_.has_value()) {
+      status.Update(absl::OutOfRangeError(Concat("--exec: the run ended at ",
+                                                 FormatSeconds(run->record.result.virtual_time.ns()),
+                                                 ". Choose an earlier time with --until.")));
+    }
+    if (!status.ok()) return status;
     return run;
+  }
+
+  // Waits for a debugger only if there is nothing else to do.
+  ExitStatus AtUntil(const std::vector<StandingProcess>& standing) const {
+    if (!flags_.exec.empty()) {
+      const size_t equals = flags_.exec.find('=');
+      const absl::StatusOr<int> status =
+          RunInStoppedNode(standing, flags_.exec.substr(0, equals), flags_.exec.substr(equals + 1));
+      return status.ok() ? static_cast<ExitStatus>(*status) : Refuse(status.status(), ExitStatus::kUsage);
+    }
+    if (!flags_.keep_files.empty() || !flags_.pcap.empty()) return ExitStatus::kValid;
+    Stand(standing, *flags_.until, console_);
+    return ExitStatus::kInterrupted;
   }
 
   // The new run becomes one of the store.
@@ -195,7 +258,7 @@ class Replay {
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(flags_.store, config.workload);
     if (!entry.ok()) return Refuse(entry.status(), ExitStatus::kUsage);
     absl::StatusOr<StoredRun> run = RunIn(config, entry->path());
-    if (run.ok() && stood_) return ExitStatus::kInterrupted;
+    if (run.ok() && stopped_.has_value()) return *stopped_;
     const absl::Status status = !run.ok() ? run.status() : run->files;
     if (!status.ok()) return Refuse(status, Cannot());
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
@@ -239,6 +302,11 @@ class Replay {
     options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(place_));
     options.surroundings.progress = [this](const Progress& now) { progress_.Update(now); };
     options.surroundings.interrupted = InterruptFlag();
+    options.surroundings.keep_files = !flags_.keep_files.empty();
+    if (!flags_.pcap.empty()) {
+      options.surroundings.recorded = [this](const JournalRecord& record) { payloads_.Record(record); };
+    }
+    options.decode_valid = !flags_.store.empty();
     options.surroundings.trace_node = flags_.strace;
     options.surroundings.log_stderr = flags_.log_stderr;
     options.surroundings.console = [this](std::string_view told) {
@@ -249,8 +317,7 @@ class Replay {
       options.surroundings.until = Instant() + *flags_.until;
       options.surroundings.at_until = [this](const std::vector<StandingProcess>& standing) {
         progress_.Clear();
-        stood_ = true;
-        Stand(standing, *flags_.until, console_);
+        stopped_ = AtUntil(standing);
       };
     }
     return options;
@@ -286,7 +353,8 @@ class Replay {
   const std::string& place_;
   const Console& console_;
   ProgressLine progress_;
-  bool stood_ = false;
+  Payloads payloads_{kMaxPcapBytes};
+  std::optional<ExitStatus> stopped_;  // set once the run has reached --until
   bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
@@ -296,7 +364,7 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
   const ReplayOptions& options = line.options;
   if (!options.bin.empty() || !options.override_file.empty() || !options.strace.empty() || !options.store.empty() ||
       options.until.has_value() || options.bisect || options.log_stderr || line.has_program_arguments ||
-      options.as_recorded) {
+      options.as_recorded || !options.exec.empty() || !options.keep_files.empty() || !options.pcap.empty()) {
     return Refuse(absl::InvalidArgumentError(
                       Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
                              "--jobs and --strict apply to all of them; give one file to use other options.")),

@@ -24,6 +24,7 @@ namespace {
 struct ShrinkOptions {
   SearchOptions search;
   StoreOptions place;
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
 const char* StageName(ShrinkStage::Kind kind) {
@@ -52,6 +53,11 @@ std::string StageRow(const ShrinkStage& stage) {
                          is_time ? " s" : "");
 }
 
+Json RunSizeToJson(const RunSize& size) {
+  return Json::ObjectOf(
+      {{"operations", size.operations}, {"faults", size.faults}, {"nodes", size.nodes}, {"time", size.time.ns()}});
+}
+
 class ShrinkRun {
  public:
   ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console) : line_(line), console_(console) {}
@@ -65,6 +71,7 @@ class ShrinkRun {
     if (LoneTestOf(*config) != nullptr) {
       const absl::Status told =
           TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
+      if (told.ok()) PrintJson(BehindLink(LatestIn(line_.options.place.store)), Json(), Json());
       return told.ok() ? ExitStatus::kInvalid : Refuse(told);
     }
     // Under other rules a run need not fail as it did: the search is for today's failure.
@@ -104,6 +111,11 @@ class ShrinkRun {
   ExitStatus Refuse(const absl::Status& why) const {
     console_.Complain(why);
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
+  }
+
+  void PrintJson(const std::string& run, const Json& before, const Json& after) const {
+    if (!line_.options.json) return;
+    console_.PrintLines(Concat(Json::ObjectOf({{"store", run}, {"before", before}, {"after", after}}).Dump(), "\n"));
   }
 
   void PrintRow(std::string_view row) {
@@ -151,6 +163,7 @@ class ShrinkRun {
     console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Stored in ",
                           ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
                           "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
+    PrintJson(*path, RunSizeToJson(shrinker.original_size()), RunSizeToJson(shrinker.size()));
     return ExitStatus::kInvalid;
   }
 

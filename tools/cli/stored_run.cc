@@ -17,6 +17,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/call_file.h"
+#include "tools/run/store/requests_file.h"
 #include "tools/web/plot/cycle_picture.h"
 
 namespace gyre {
@@ -26,6 +27,8 @@ namespace {
 constexpr size_t kMostComparedCalls = 1u << 20;
 // Messages and packets of a failed run from which on its stories are written with it: they take longer than 200 ms.
 constexpr uint64_t kManyMessages = 200'000;
+// Bytes of packets that a run keeps in memory, to decode them if it fails.
+constexpr size_t kMaxDecodedBytes = 128u << 20;
 
 // What surrounds the second run of a doublecheck and must not matter: variables in gyre's own environment and
 // shifted descriptors. The host does the rest (RunSurroundings::differ).
@@ -110,6 +113,13 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   RunSurroundings surroundings = options.surroundings;
   if (!surroundings.directory.empty()) surroundings.keep_calls = kMostRecordedCalls;
   if (options.doublecheck) surroundings.keep_calls = kMostComparedCalls;
+  Payloads payloads(kMaxDecodedBytes);
+  if (!surroundings.directory.empty()) {
+    surroundings.recorded = [&](const JournalRecord& record) {
+      payloads.Record(record);
+      if (options.surroundings.recorded) options.surroundings.recorded(record);
+    };
+  }
   timespec start = {};
   clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
@@ -139,6 +149,10 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
       Concat(directory, "/", kPicturesDirectory), run.result.simulation.history, run.result.anomalies, &counts);
   run.files.Update(pictures.status());
   if (pictures.ok() && !pictures->empty()) run.picture = pictures->front().substr(directory.size());
+  const bool needs_requests = !interrupted && (run.status != ExitStatus::kValid || options.decode_valid);
+  if (run.files.ok() && needs_requests && run.result.simulation.packets > 0) {
+    run.files.Update(WriteRequestsFile(directory, payloads, config.secrets));
+  }
   const uint64_t sent = run.record.result.messages + run.result.simulation.packets;
   if (run.files.ok() && run.status != ExitStatus::kValid && !interrupted && sent >= kManyMessages) {
     run.files.Update(WriteStories(directory));

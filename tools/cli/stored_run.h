@@ -16,6 +16,7 @@ struct StoredRunOptions {
   bool doublecheck = false;
   std::string second_directory;  // for the second run's files; empty: none
   bool write_valid = true;       // false: only failing runs get more than their streamed files
+  bool decode_valid = false;     // true: a passing run gets its requests.jsonl too
 };
 
 struct StoredRun {

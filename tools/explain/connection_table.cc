@@ -54,6 +54,20 @@ ConnectionRow RowOf(const Roster& roster, const TraceConnection& connection) {
           PacketText(connection.start, kStartColumns)};
 }
 
+Json ConnectionToJson(const Roster& roster, const TraceConnection& connection) {
+  const bool is_open = connection.is_tcp() && connection.end == TraceConnection::End::kOpen;
+  return Json::ObjectOf({{"began", connection.began.ns()},
+                         {"ended", is_open ? Json() : Json(connection.ended.ns())},
+                         {"protocol", connection.protocol},
+                         {"from", NameIn(roster, connection.from.node)},
+                         {"from_port", int{connection.from.number}},
+                         {"to", NameIn(roster, connection.to.node)},
+                         {"to_port", int{connection.to.number}},
+                         {"outcome", connection.is_tcp() ? Json(EndOfConnection(roster, connection)) : Json()},
+                         {"bytes_sent", connection.bytes_from},
+                         {"bytes_received", connection.bytes_to}});
+}
+
 bool Wants(const ConnectionFilter& filter, const Roster& roster, const TraceConnection& connection) {
   const Instant last =
       connection.is_tcp() && connection.end == TraceConnection::End::kOpen ? Instant::Max() : connection.ended;
@@ -88,8 +102,10 @@ absl::Status PrintConnections(const std::string& path, const ConnectionFilter& f
   const Roster& roster = connections->roster;
   std::vector<ConnectionRow> rows = {kTableHeading};
   for (const TraceConnection& connection : connections->all) {
-    if (Wants(filter, roster, connection)) rows.push_back(RowOf(roster, connection));
+    if (!Wants(filter, roster, connection)) continue;
+    filter.json ? print(ConnectionToJson(roster, connection).Dump()) : rows.push_back(RowOf(roster, connection));
   }
+  if (filter.json) return absl::OkStatus();
   if (rows.size() == 1) {
     print("No matching connections.");
   } else {

@@ -15,6 +15,7 @@ struct ConnectionFilter {
   std::string node;  // is one of the two ends
   Instant from;      // open at some time between the two, both included
   Instant to = Instant::Max();
+  bool json = false;  // each line is a JSON object, and there is no heading
 };
 
 // Calls `print` with each line of the table (without newline, escaped for terminals): its heading, and a line for each

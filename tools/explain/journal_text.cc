@@ -64,6 +64,31 @@ std::string RecordLine(const RecordReader& source, const JournalRecord& record, 
   return absl::StrFormat("%14s  %-8s  %s", ToString(record.time), ToString(record.kind), what);
 }
 
+Json RecordToJson(const RecordReader& source, const JournalRecord& record, const Wording& wording) {
+  using Kind = JournalRecord::Kind;
+  Json json = Json::ObjectOf({{"time", record.time.ns()}, {"kind", ToString(record.kind)}});
+  if (IsMessage(record.kind)) {
+    const bool is_sent = record.kind == Kind::kSend || record.kind == Kind::kPacket;
+    json.Set("from", source.Name(is_sent ? record.node : record.peer));
+    json.Set("to", source.Name(is_sent ? record.peer : record.node));
+    json.Set("number", uint64_t{NumberOf(record)});
+  } else if (record.kind != Kind::kFault && record.kind != Kind::kPhase) {
+    json.Set("node", source.Name(record.node));
+  }
+  if (PacketSummary packet; record.kind == Kind::kPacket && ParseSummary(record.text, &packet)) {
+    json.Set("packet", ToString(packet.kind));
+    json.Set("from_port", int{packet.src_port});
+    json.Set("to_port", int{packet.dest_port});
+    json.Set("size", ContentOf(packet).size);
+    json.Set("text", PacketText(ContentOf(packet).start, kPacketColumns));
+  } else if (record.kind == Kind::kSend || record.kind == Kind::kFault) {
+    json.Set("body", ParseJson(record.text).value_or(Json(record.text)));
+  } else {
+    json.Set("text", InWords(record, source.Name(record.node), wording));
+  }
+  return json;
+}
+
 // Decides record by record, in order: only a send has the body, so what becomes of a message later is chosen by
 // whether its send was.
 class RecordFilter {
@@ -110,7 +135,9 @@ absl::Status PrintJournal(const std::string& path, const JournalFilter& filter,
     if (!more.ok()) return more.status();
     if (!*more) return filter.node.empty() ? absl::OkStatus() : CheckName(source->roster(), filter.node);
     if (!filter.facts) record.facts = record.words = {};
-    if (chooser.Wants(record)) print(RecordLine(*source, record, filter.wording));
+    if (!chooser.Wants(record)) continue;
+    print(filter.json ? RecordToJson(*source, record, filter.wording).Dump()
+                      : RecordLine(*source, record, filter.wording));
   }
 }
 

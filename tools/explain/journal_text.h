@@ -21,6 +21,7 @@ struct JournalFilter {
   Instant to = Instant::Max();
   bool facts = true;  // of findings, in words; false: only what digests cover
   Wording wording = {};
+  bool json = false;  // each line is a JSON object
 };
 
 // Calls `print` with a line (without newline, escaped for terminals) for each record that passes.

@@ -3,12 +3,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "tools/explain/story/cause_story.h"
+#include "tools/explain/story/request_story.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/findings.h"
@@ -79,6 +81,21 @@ void PutCauseFirst(const Cause& cause, ToldRun* told) {
   AddCause(cause, *told->evidence, stories.data());
 }
 
+// Passing runs and the runs of earlier releases have no requests file.
+absl::StatusOr<CallGraph> ReadCallGraph(const std::string& directory, const Trace* trace) {
+  const std::string path = Concat(directory, "/", kRequestsFile);
+  if (trace == nullptr || !Exists(path)) return CallGraph();
+  absl::StatusOr<std::vector<ServiceCall>> calls = ReadServiceCalls(path, *trace);
+  if (!calls.ok()) return calls.status();
+  return LinkCalls(*std::move(calls), *trace);
+}
+
+// The user's own assertion or exception points to a line of code, so it comes before the anomalies that follow from it.
+bool IsUsersOwn(std::string_view kind) {
+  constexpr std::string_view kKinds[] = {"assertion", "command-failed", "exit", "invariant-violated", "signal"};
+  return std::find(std::begin(kKinds), std::end(kKinds), kind) != std::end(kKinds);
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, const Trace* trace,
@@ -105,12 +122,15 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
     if (built.ok()) told->trace = *std::move(built);
     trace = told->trace.get();
   }
-  told->evidence = std::make_unique<Evidence>(told->record.config, *history, trace, directory);
+  absl::StatusOr<CallGraph> calls = ReadCallGraph(directory, trace);
+  if (!calls.ok()) return calls.status();
+  told->evidence = std::make_unique<Evidence>(told->record.config, *history, trace, directory, *std::move(calls));
   std::vector<Story>& stories = told->stories;
   std::vector<RunFinding> findings;
   for (const Json& json : ListIn(*results, "findings")) findings.push_back(FindingIn(json));
+  const bool has_finding = std::any_of(findings.begin(), findings.end(), std::mem_fn(&RunFinding::invalidates));
   for (const Json& anomaly : ListIn(*results, "anomalies")) {
-    if (stories.size() == kMostStories) break;
+    if (stories.size() == kMostStories - (has_finding ? 1 : 0)) break;
     stories.push_back(TellAnomaly(AnomalyIn(anomaly), TextIn(anomaly, "text"), *told->evidence));
     TellWhyNoSuccess(findings, *told->evidence, &stories.back());
   }
@@ -131,6 +151,8 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   const absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok()) PutCauseFirst(*cause, told.get());
+  std::stable_partition(stories.begin(), stories.end(), [](const Story& story) { return IsUsersOwn(story.kind); });
+  for (Story& story : stories) AddRequests(*told->evidence, &story);
   return told;
 }
 
@@ -164,9 +186,10 @@ absl::Status WriteCause(const std::string& directory, Cause cause) {
   if (written.ok() && !cause.passing_run.empty()) {
     const absl::StatusOr<std::unique_ptr<ToldRun>> failing = TellRun(directory);
     const absl::StatusOr<std::unique_ptr<ToldRun>> passing = TellRun(cause.passing_run);
-    if (failing.ok() && passing.ok() && !(*failing)->stories.empty() && (*failing)->stories[0].cause.has_value()) {
+    for (size_t i = 0; failing.ok() && passing.ok() && i < (*failing)->stories.size(); ++i) {
+      if (!(*failing)->stories[i].cause.has_value()) continue;
       const Evidence& other = *(*passing)->evidence;
-      cause.passing_picture = ToJson(PassingStory((*failing)->stories[0], *(*failing)->evidence, other), other);
+      cause.passing_picture = ToJson(PassingStory((*failing)->stories[i], *(*failing)->evidence, other), other);
       written = write();
     }
   }

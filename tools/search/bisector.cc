@@ -1,5 +1,7 @@
 // How the decision is found. Keys do not count anything, so any set of decisions of one run can be forced upon another.
 //
+// 0. Each fault is left out in turn. For containers and test commands, a fault that is needed ends the search: their
+//    runs are expensive, and the inquiry's patterns know nothing about their traffic.
 // 1. The inquiry (inquiry.h) looks for a cause that can be named. Its remedy is the decision. The rest is for failures
 //    that have none.
 // 2. From the turning point backwards, or else from the failure, one thing at a time is decided otherwise, with all
@@ -121,6 +123,10 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   }
   digest_ = trial_.summary.digest;
   headline_ = trial_.first.headline;
+  const bool is_stack = !config_.compose.empty() || trial_.summary.anomaly == "command-failed";
+  trials_->BeginPhase(is_stack ? 1 : 0.2);
+  FindNeededFaults(is_stack);
+  if (cause_.flip.has_value()) return absl::OkStatus();
   FindWitnesses();
   const std::string options = OptionsOf(config_);
   trials_->BeginPhase(0.25);
@@ -137,7 +143,9 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   Inquiry inquiry(config_, trial_, time_limit_, trials_);
   // The counts of a program that has changed since say nothing.
   const bool is_unchanged = recorded != nullptr && recorded->digest == digest_;
+  std::vector<FaultNeed> faults = std::move(cause_.faults);
   cause_ = inquiry.Find(is_unchanged ? swept : std::vector<Census>(), options);
+  cause_.faults = std::move(faults);
   trials_->BeginPhase(1);
   // Faults end at the cut, so from there on the short run is not the given one.
   const bool is_behind_cut = config_.time_limit < time_limit_ && cause_.blame.has_value() &&
@@ -153,6 +161,31 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
     if (cause_.is_elsewhere) headline_ = trial_.first.headline;
   }
   return absl::OkStatus();
+}
+
+// Tests the last faults first, in case time runs out. With `is_enough`, a needed fault becomes the flip.
+void Bisector::FindNeededFaults(bool is_enough) {
+  cause_.anomaly = trial_.summary.anomaly;
+  cause_.subject = trial_.first.subject;
+  Changes changes = BeginningsLeftOut(config_, trial_);
+  const Instant end = std::min(trial_.first.shown, Instant() + trial_.summary.virtual_time);
+  std::erase_if(changes, [&](const Change& each) { return each.at > end || !FindNemesisAct(each.left_out.f); });
+  std::reverse(changes.begin(), changes.end());
+  for (const Change& change : changes) {
+    const NemesisAct& act = *FindNemesisAct(change.left_out.f);
+    const std::string targets = act.words(change.left_out);
+    cause_.faults.push_back({change.at, Concat(NemesisOf(act).name, targets.empty() ? "" : ": ", targets)});
+  }
+  const auto without = [&](size_t i) { return With(config_, changes, {i}); };
+  for (const Trials::Examined& run : trials_->Examine(changes.size(), without, nullptr)) {
+    const RunSummary& summary = run.trial.summary;
+    const bool passes = Reaches(Bar::kPasses, summary);
+    cause_.faults[run.number].without = passes                                   ? FaultNeed::kPasses
+                                        : IsSameFailure(trial_.summary, summary) ? FaultNeed::kFails
+                                                                                 : FaultNeed::kDiffers;
+    if (passes && is_enough) Keep({changes[run.number]}, {config_, without(run.number)});
+  }
+  std::reverse(cause_.faults.begin(), cause_.faults.end());
 }
 
 void Bisector::FindDecision() {
@@ -371,7 +404,8 @@ void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
   const std::optional<RunSummary> end = try_first(changes.size());
   if (!end.has_value()) return;
   if (!Reaches(bar, *end)) {
-    cause_.no_flip = NoFlip::kFailsAnyway;
+    // A client whose long operation is left out has time for operations that the given run lacks.
+    cause_.no_flip = end->operations > 0 ? NoFlip::kOtherFailure : NoFlip::kFailsAnyway;
     return;
   }
   size_t fails = 0;

@@ -48,6 +48,7 @@ class Bisector {
   Reruns Rerun(const RunConfig& base, Instant from, size_t times) const;
   std::optional<uint64_t> PassingSeed(Instant from, size_t times, uint64_t first) const;
   std::optional<RunSummary> Summary(const RunConfig& config) const;
+  void FindNeededFaults(bool is_enough);
   void FindWitnesses();
   bool EndAt(Duration time_limit);
   void CutShort();

@@ -53,6 +53,12 @@ std::string MeaningOfLogLine(std::string_view words) {
   return "";
 }
 
+bool IsAccessLogLine(std::string_view line) {
+  const size_t version = line.find(" HTTP/");
+  return version != std::string_view::npos &&
+         line.find("\" ", version) == version + std::string_view(" HTTP/1.1").size();
+}
+
 LoggedRole RoleInLogLine(std::string_view words) {
   for (const KnownLine& known : kKnownLines) {
     if (words.find(known.part) != std::string_view::npos) return known.role;

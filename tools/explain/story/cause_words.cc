@@ -280,6 +280,11 @@ std::string ShareInWords(const Share& share) { return Concat(share.count, " of "
 
 std::string CutShort(const Cause& cause) { return Concat("stopped at ", SecondsOf(*cause.cut_short, 3)); }
 
+// Correct programs go through these patterns all the time. They mostly trigger a bug that is somewhere else.
+bool IsWeak(const Blame& blame) {
+  return blame.pattern == "cut-off" || blame.pattern == "interleaved" || blame.pattern == "overtaken";
+}
+
 std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
   const Blame& blame = *cause.blame;
   std::string text =
@@ -326,7 +331,8 @@ CauseWords InWords(const Cause& cause) {
     const std::string remedy = writer.Write(kRemedySentences, cause.blame->remedy);
     const bool is_elsewhere = cause.cut_short.has_value() && cause.is_elsewhere;
     const std::string where = is_elsewhere ? Concat(" (This describes the run when it is ", CutShort(cause), ".)") : "";
-    if (!why.empty() && !remedy.empty()) return {"Why", Concat(why, where), EvidenceOf(cause, remedy), remedy};
+    const char* const label = IsWeak(*cause.blame) ? "Observed" : "Why";
+    if (!why.empty() && !remedy.empty()) return {label, Concat(why, where), EvidenceOf(cause, remedy), remedy};
   }
   if (cause.needs_no_luck()) {
     return {"When", "In normal operation. The failure does not need a fault, message loss or reordering.",
@@ -342,6 +348,33 @@ CauseWords InWords(const Cause& cause) {
             ""};
   }
   return {};
+}
+
+bool ShowsSummary(const Story& story) {
+  if (story.why.empty()) return false;
+  return story.operations.empty() || CauseWordsOf(story).remedy.empty() || IsWeak(*story.cause->blame);
+}
+
+std::string NeededFaultsInWords(const Cause& cause) {
+  const auto count = [&](const char* outcome) {
+    const auto has = [&](const FaultNeed& need) { return need.without == outcome; };
+    return static_cast<size_t>(std::count_if(cause.faults.begin(), cause.faults.end(), has));
+  };
+  const size_t tested = cause.faults.size() - count(FaultNeed::kUntested);
+  if (tested == 0) return "";
+  const size_t needed = count(FaultNeed::kPasses);
+  std::string text = Concat("Needed faults: ", needed, " of ", tested, ".");
+  if (tested < cause.faults.size()) text += Concat(" There was no time for ", cause.faults.size() - tested, " more.");
+  if (const size_t differing = count(FaultNeed::kDiffers); differing > 0) {
+    text += Concat(" For ", differing, ", the run without it fails differently or is inconclusive.");
+  }
+  if (needed == 0) return text + " Leaving out a single fault does not make the run pass.\n\n";
+  text += needed == 1 ? " The run passes without this one:\n\n" : " The run passes without any one of these:\n\n";
+  for (const FaultNeed& need : cause.faults) {
+    if (need.without != FaultNeed::kPasses) continue;
+    text += Concat("    ", SecondsOf(need.at, 3), "  ", EscapeForTerminal(need.fault), "\n");
+  }
+  return text + "\n";
 }
 
 CauseWords CauseWordsOf(const Story& story) {

@@ -10,11 +10,16 @@
 #include "sim/base/concat.h"
 #include "sim/faults/nemesis.h"
 #include "sim/faults/some_nodes.h"
+#include "sim/history/packet.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/call_words.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
 #include "tools/trace/chains.h"
+#include "tools/trace/log_line.h"
+#include "tools/trace/tokens.h"
+#include "tools/wire/credentials.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -36,13 +41,65 @@ std::vector<uint32_t> PacketsOf(const std::vector<CommandRequest>& requests) {
   return packets;
 }
 
+// Whether the line has all of the body, and little more than an envelope and a timestamp.
+bool OnlyRepeats(std::string_view line, std::string_view body) {
+  constexpr size_t kMaxOtherTokens = 14;
+  std::vector<std::string_view> logged = TokensOf(line);
+  std::vector<std::string_view> sent = TokensOf(body);
+  // Each language prints these in its own way.
+  std::erase_if(sent, [](std::string_view token) { return token == "true" || token == "false" || token == "null"; });
+  if (sent.empty() || logged.size() > sent.size() + kMaxOtherTokens) return false;
+  std::sort(logged.begin(), logged.end());
+  std::sort(sent.begin(), sent.end());
+  return std::includes(logged.begin(), logged.end(), sent.begin(), sent.end());
+}
+
 }  // namespace
 
 Evidence::Evidence(const RunConfig& config, const History& history, const Trace* trace,
-                   const std::string& directory)
-    : config_(config), history_(history), trace_(trace), options_(CheckOptionsOf(config)) {
+                   const std::string& directory, CallGraph calls)
+    : config_(config), history_(history), trace_(trace), options_(CheckOptionsOf(config)), calls_(std::move(calls)) {
   if (!directory.empty()) log_ = ReadNodeLogs(Concat(directory, "/", kNodeLogs), ServerNames(config.nodes));
   faults_ = FaultSpansOf(config.faults, history, trace);
+  // An access log has the credentials of a URL too.
+  for (size_t i = 0; i < log_.size() && !calls_.calls.empty(); ++i) MaskCredentials(&log_[i].text);
+}
+
+bool Evidence::HasCredentials(uint32_t packet) const {
+  return calls_.CallOf(packet) != kNoCall && calls_.calls[calls_.CallOf(packet)].has_credentials;
+}
+
+std::string Evidence::BodyOf(uint32_t message) const {
+  std::string body = trace_->Body(message).value_or("");
+  PacketSummary packet;
+  if (!HasCredentials(message) || !ParseSummary(body, &packet)) return body;
+  packet.start = {};
+  return ToText(packet);
+}
+
+std::optional<std::string> Evidence::DecodedTextOf(uint32_t packet) const {
+  if (calls_.CallOf(packet) == kNoCall || trace_->messages[packet].size == 0) return std::nullopt;
+  const ServiceCall& call = calls_.calls[calls_.CallOf(packet)];
+  if (call.is_opaque()) return std::nullopt;
+  if (trace_->messages[packet].from == call.from) return RequestInWords(call);
+  // One packet of a stream says more than the whole stream.
+  const bool is_whole = call.outcome <= ServiceCall::Outcome::kError && trace_->messages[packet].sent == call.answered;
+  return is_whole ? std::optional(ResponseInWords(call)) : std::nullopt;
+}
+
+bool Evidence::RepeatsMessage(const LogLine& line) const {
+  if (trace_ == nullptr) return false;
+  constexpr size_t kMaxSent = 64;
+  std::vector<uint32_t> near = CausesOf(*trace_, line.node, line.time.ns(), 1);
+  const size_t first = trace_->FirstSent((line.time - kReaction).ns());
+  const size_t end = std::min(first + kMaxSent, trace_->FirstSent((line.time + kReaction).ns()));
+  for (auto i = static_cast<uint32_t>(first); i < end; ++i) {
+    if (trace_->messages[i].from == line.node) near.push_back(i);
+  }
+  return std::any_of(near.begin(), near.end(), [&](uint32_t number) {
+    if (!trace_->messages[number].is_packet) return OnlyRepeats(line.text, BodyOf(number));
+    return calls_.CallOf(number) != kNoCall && IsAccessLogLine(line.text);
+  });
 }
 
 std::string Evidence::Does(const Operation& operation) const {
@@ -89,7 +146,14 @@ std::vector<CommandRequest> Evidence::RequestsOf(const Operation& command) const
     const std::optional<CommandRun> other = ParseCommandRun(history_[i]);
     alone = alone && (!other.has_value() || other->node != command.node);
   }
-  return gyre::RequestsOf(*trace_, {node, static_cast<uint32_t>(order), command.to.ns(), alone});
+  std::vector<CommandRequest> requests =
+      gyre::RequestsOf(*trace_, {node, static_cast<uint32_t>(order), command.to.ns(), alone});
+  for (CommandRequest& request : requests) {
+    if (!HasCredentials(request.asked)) continue;
+    constexpr size_t kRequestColumns = 40;
+    request.words = Shortened(EscapeForTerminal(calls_.calls[calls_.CallOf(request.asked)].request), kRequestColumns);
+  }
+  return requests;
 }
 
 std::vector<uint32_t> Evidence::NodesReachedBy(const Operation& operation) const {

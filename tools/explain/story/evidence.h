@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/op.h"
 #include "tools/run/config.h"
+#include "tools/trace/call_graph.h"
 #include "tools/trace/command_requests.h"
 #include "tools/trace/faults.h"
 #include "tools/trace/node_log.h"
@@ -21,7 +23,8 @@ namespace gyre {
 class Evidence {
  public:
   // All but the directory is borrowed. Without an trace or a directory, what the journal and the logs tell is left out.
-  Evidence(const RunConfig& config, const History& history, const Trace* trace, const std::string& directory);
+  Evidence(const RunConfig& config, const History& history, const Trace* trace, const std::string& directory,
+           CallGraph calls = {});
 
   const RunConfig& config() const { return config_; }
   const History& history() const { return history_; }
@@ -29,6 +32,14 @@ class Evidence {
   const Trace* trace() const { return trace_; }  // nullptr: there is none
   const std::vector<LogLine>& log() const { return log_; }
   const std::vector<FaultSpan>& faults() const { return faults_; }
+  const CallGraph& calls() const { return calls_; }
+
+  // As Trace::Body, but a packet with credentials has no bytes. REQUIRES: there is a trace.
+  std::string BodyOf(uint32_t message) const;
+  // The request or the response that a packet is part of, if it was decoded.
+  std::optional<std::string> DecodedTextOf(uint32_t packet) const;
+  // Whether the line only repeats a message or a request that its node had just sent or received.
+  bool RepeatsMessage(const LogLine& line) const;
 
   // The operation that has an entry at `position`. REQUIRES: it is a client's.
   Operation OperationAt(size_t position) const { return gyre::OperationAt(history_, position, options_); }
@@ -47,10 +58,13 @@ class Evidence {
   std::vector<uint32_t> NodesReachedBy(const Operation& operation) const;
 
  private:
+  bool HasCredentials(uint32_t packet) const;
+
   const RunConfig& config_;
   const History& history_;
   const Trace* trace_;
   const CheckOptions options_;
+  const CallGraph calls_;
   std::vector<LogLine> log_;
   std::vector<FaultSpan> faults_;
 };

@@ -85,7 +85,7 @@ std::string_view InWords(NoFlip reason) {
   constexpr std::string_view kReasons[] = {"the time budget ran out", "a run in the search produced no result",
                                            "it fails before the first operation or fault",
                                            "it fails even without operations and faults",
-                                           "the runs closest to a passing run fail differently"};
+                                           "the changed runs fail too, in another way or by other operations"};
   return kReasons[static_cast<size_t>(reason)];
 }
 

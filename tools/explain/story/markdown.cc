@@ -3,15 +3,14 @@
 #include <algorithm>
 #include <vector>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
-#include "sim/history/packet_text.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/phrases.h"
+#include "tools/explain/story/report_events.h"
 #include "tools/explain/words/layout.h"
 #include "tools/run/run_options.h"
 #include "tools/trace/traffic.h"
@@ -19,117 +18,43 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kColumns = 110;
 constexpr size_t kMostTraffic = 20;  // lines
+constexpr uint32_t kMaxCallIndent = 5;
 
-struct StoryLine {
-  int64_t time = 0;  // ns
-  int order = 0;     // of what happens at one time
-  std::string text;
-  std::string detail = {};  // follows `text`, or moves to its own line if the row is too wide
-  std::string fate = {};    // always ends the first line
-};
-
-std::string TimeText(int64_t ns) { return absl::StrFormat("%.6f s", static_cast<double>(ns) / 1e9); }
-
-std::string Row(const StoryLine& line, size_t time_width) {
+std::string Row(const ReportEvent& event, size_t time_width) {
+  using Kind = ReportEvent::Kind;
   constexpr size_t kMinIndent = 5;  // stays inside the Markdown code block
-  const std::string time = TimeText(line.time);
-  const std::string prefix = Concat(std::string(4 + time_width - std::min(time_width, time.size()), ' '), time, "  ");
-  const std::string row = Concat(prefix, line.text, line.detail, line.fate);
-  if (WidthOf(row) <= kTerminalColumns || line.detail.empty()) return Concat(row, "\n");
-  const std::string_view detail = ToStd(absl::StripLeadingAsciiWhitespace(line.detail));
-  size_t indent = prefix.size() + 4;
-  // Indent less if that keeps the detail on one line.
-  if (WidthOf(detail) + kMinIndent <= kTerminalColumns) indent = std::min(indent, kTerminalColumns - WidthOf(detail));
-  return Concat(prefix, line.text, line.fate, "\n", Folded(std::string(indent, ' '), detail, kTerminalColumns));
-}
-
-void AddOperations(const Story& story, const Evidence& evidence, std::vector<StoryLine>* lines) {
-  for (const uint32_t invoke : story.operations) {
-    const Operation operation = evidence.OperationAt(invoke);
-    if (!operation.command.empty()) {
-      lines->push_back({operation.from.ns(), 0, Concat(operation.node, " ", evidence.Does(operation))});
-      const std::string end = Concat(operation.command, " exits with status ", operation.status);
-      if (operation.end == OpType::kOk) lines->push_back({operation.to.ns(), 3, end});
-      continue;
+  const bool is_sent = event.kind == Kind::kMessage || event.kind == Kind::kCall;
+  const std::string time = ReportTime(event.time);
+  const std::string prefix = Concat(std::string(4 + time_width - std::min(time_width, time.size()), ' '), time, "  ",
+                                    std::string(size_t{2} * std::min(event.depth, kMaxCallIndent), ' '));
+  const auto below = [&](const std::string& text) {
+    size_t indent = prefix.size() + 4;
+    // Indent less if that keeps the text on one line.
+    if (event.kind != Kind::kCall && WidthOf(text) + kMinIndent <= kTerminalColumns) {
+      indent = std::min(indent, kTerminalColumns - WidthOf(text));
     }
-    const std::string asked =
-        Shortened(EscapeForTerminal(Concat(operation.f, " ", operation.asked->Dump())), kColumns / 2);
-    lines->push_back({operation.from.ns(), 0, Concat(operation.client, " at ", operation.node, " invokes:"),
-                      Concat(" ", asked)});
-    const History& history = evidence.history();
-    const uint32_t end = history.pair(invoke);
-    if (end == History::kNone) continue;
-    const Op& op = history[end];
-    const Json& said = op.type == OpType::kOk || op.error.is_null() ? op.value : op.error;
-    lines->push_back({operation.to.ns(), 3,
-                      Concat(operation.client, " at ", operation.node, " completes: ", ToString(op.type)),
-                      Concat(" ", Shortened(EscapeForTerminal(said.Dump()), kColumns / 2))});
-  }
-}
-
-std::string BodyOf(const Trace& trace, uint32_t number) {
-  const absl::StatusOr<std::string> body = trace.Body(number);
-  if (!body.ok()) return "";
-  PacketSummary packet;
-  const TraceMessage& m = trace.messages[number];
-  const bool is_packet = m.is_packet && ParseSummary(*body, &packet);
-  const std::string words = is_packet ? Concat(PortOf(trace, m), ": ", PacketInWords(packet)) : *body;
-  return Shortened(EscapeForTerminal(words), kColumns / 2 + 20);
-}
-
-// "(arrives 5.1 ms later)", "LOST: partition"; of a packet that was lost at first both.
-std::string FateOf(const Trace& trace, const TraceMessage& m, int64_t end) {
-  const bool is_lost = m.fate == Fate::kLost || m.sent_again;
-  const bool is_taken = m.fate == Fate::kTaken && (!m.sent_again || m.ended <= end);
-  return Concat(is_lost ? Concat("  LOST: ", EscapeForTerminal(trace.reasons[m.lost])) : "",
-                is_taken ? Concat("  (arrives ", LengthInWords(Duration(m.ended - m.sent)), " later)") : "");
-}
-
-void AddMessages(const Story& story, const Evidence& evidence, std::vector<StoryLine>* lines) {
-  if (evidence.trace() == nullptr) return;
-  const Trace& trace = *evidence.trace();
-  for (const uint32_t number : story.messages) {
-    const TraceMessage& m = trace.messages[number];
-    const bool is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number);
-    std::string text = Concat(is_blamed ? "* " : "  ", trace.endpoints[m.from].name, " -> ",
-                              trace.endpoints[m.to].name);
-    const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
-    lines->push_back({m.sent, 1, std::move(text), Concat("  ", BodyOf(trace, number)), FateOf(trace, m, end)});
-  }
+    return text.empty() ? "" : Folded(std::string(indent, ' '), text, kTerminalColumns);
+  };
+  const auto after = [](const char* gap, const std::string& text) { return text.empty() ? "" : gap + text; };
+  const char* const mark = event.is_blamed ? "* " : is_sent || event.kind == Kind::kLog ? "  " : "";
+  const std::string head = Concat(prefix, mark, event.text);
+  const std::string fate = after("  ", event.fate);
+  const std::string row = Concat(head, after(is_sent ? "  " : " ", event.body), after("  => ", event.response), fate);
+  if (WidthOf(row) <= kTerminalColumns) return Concat(row, "\n", below(event.note));
+  return Concat(head, fate, "\n", below(event.body), below(after("=> ", event.response)), below(event.note));
 }
 
 std::string Timeline(const Story& story, const Evidence& evidence) {
-  std::vector<StoryLine> lines;
-  AddOperations(story, evidence, &lines);
-  AddMessages(story, evidence, &lines);
-  for (const uint32_t i : story.lines) {
-    const LogLine& line = evidence.log()[i];
-    lines.push_back({line.time.ns(), 2, Concat("  ", evidence.config().nodes[line.node].name, " logs:"),
-                     Concat(" ", Shortened(EscapeForTerminal(AsText(line)), kColumns))});
-  }
-  if (lines.empty()) return "";
-  const auto [first, last] = std::minmax_element(
-      lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) { return a.time < b.time; });
-  const int64_t from = first->time;
-  const int64_t to = last->time;
-  for (const FaultSpan& fault : evidence.faults()) {
-    if (fault.to.ns() < from || fault.from.ns() > to) continue;
-    lines.push_back({fault.from.ns(), -1, "fault begins:", Concat(" ", InWords(fault))});
-    if (fault.to.ns() <= to) lines.push_back({fault.to.ns(), -1, "fault ends:", Concat(" ", InWords(fault))});
-  }
-  std::stable_sort(lines.begin(), lines.end(), [](const StoryLine& a, const StoryLine& b) {
-    return std::pair(a.time, a.order) < std::pair(b.time, b.order);
-  });
+  const std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
   std::string text;
-  for (const StoryLine& line : lines) text += Row(line, TimeText(to).size());
+  for (const ReportEvent& event : events) text += Row(event, ReportTime(events.back().time).size());
   return text;
 }
 
 // What else was sent between nodes that have sockets: a line for each direction and port.
 std::string OtherTraffic(const Story& story, const Evidence& evidence) {
-  if (evidence.trace() == nullptr || story.moments.size() < 2) return "";
+  if (evidence.trace() == nullptr || story.moments.size() < 2 || !story.requests.empty()) return "";
   const Trace& trace = *evidence.trace();
   const std::vector<Traffic> all =
       TrafficOf(trace, story.moments.front().time, story.moments.back().time, story.messages);
@@ -155,8 +80,9 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   std::string text = Concat("# ", story.headline.text, "\n\n");
   if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
   const CauseWords cause = CauseWordsOf(story);
+  if (ShowsSummary(story)) text += Concat(story.why, "\n\n");
+  if (story.cause.has_value()) text += NeededFaultsInWords(*story.cause);
   if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
-  if (!story.why.empty() && cause.remedy.empty()) text += Concat(story.why, "\n\n");
   const size_t servers = ServerNames(config.nodes).size();
   text += Concat("Workload ", config.workload, ", ", servers, servers == 1 ? " node" : " nodes",
                  ", seed ", ToString(SeedOf(config)), ": ", story.kind, ".\n\n");
@@ -175,6 +101,8 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   text += "\n## Reproduce this run\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
   text += Concat("    ", ProgramName(), " replay ", ShellWord(std::string(directory)), "\n");
+  text += "\nTo try a fix, change the program or rebuild its image, and run that replay. It exits with 0 if the run "
+          "passes.\n";
   text += Concat("\n## What the checker says\n\n", Indented(story.reason));
   return text;
 }

@@ -7,6 +7,7 @@
 #include "sim/base/concat.h"
 #include "sim/error_line.h"
 #include "sim/recovery.h"
+#include "sim/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/dead_thread.h"
 #include "tools/explain/story/tellers.h"
@@ -22,6 +23,7 @@ namespace {
 constexpr size_t kMostMessages = 60;
 constexpr size_t kMostOfOne = 16;  // messages of one operation
 constexpr size_t kMostLines = 16;
+constexpr size_t kMaxComparedLines = 64;  // with the messages near them
 constexpr size_t kMostObjects = 4;  // keys, and as many elements
 constexpr size_t kMostCauses = 6;
 constexpr size_t kLogColumns = 120;
@@ -68,9 +70,11 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
   const std::vector<LogLine>& log = evidence.log();
   std::vector<uint32_t> near;
   // What the commands of a container print is in its log, too.
-  const std::string teller = story->printed.empty() ? "" : evidence.OperationAt(story->operations.back()).node;
+  const std::string teller =
+      is_finding || story->printed.empty() ? "" : evidence.OperationAt(story->operations.back()).node;
   for (uint32_t i = 0; i < log.size(); ++i) {
     if (log[i].time < stretch.from || log[i].time > stretch.to) continue;
+    if (log[i].time == stretch.to && story->printed.find(log[i].text) != std::string::npos) continue;
     if (evidence.config().nodes[log[i].node].name != teller) near.push_back(i);
   }
   if (near.size() > kMostLines) {
@@ -81,6 +85,8 @@ void AddLog(const Evidence& evidence, const Stretch& stretch, bool is_finding, S
     return std::tuple(!log[a].is_known, log[a].alike, log[b].time) <
            std::tuple(!log[b].is_known, log[b].alike, log[a].time);
   });
+  near.resize(std::min(near.size(), kMaxComparedLines));
+  std::erase_if(near, [&](uint32_t i) { return evidence.RepeatsMessage(log[i]); });
   if (near.size() > kMostLines) near.resize(kMostLines);
   // Start-up lines are rare but explain nothing, except those of real servers, which tell their roles.
   const bool has_packets = evidence.trace() != nullptr && evidence.trace()->has_packets;
@@ -179,6 +185,31 @@ std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
   return last == nullptr ? "" : Concat("Its last log line: ", EscapeForTerminal(AsText(*last)));
 }
 
+// The lines that a node wrote as it died: its exception, with the stack trace.
+std::string DyingOutput(const RunFinding& finding, const Evidence& evidence) {
+  constexpr size_t kMaxLines = 24;
+  std::vector<std::string_view> lines;
+  for (const LogLine& line : evidence.log()) {
+    const bool is_last = line.time <= finding.time && line.time + kReaction >= finding.time;
+    if (!is_last || evidence.config().nodes[line.node].name != finding.node) continue;
+    if (lines.size() > kMaxLines || !evidence.RepeatsMessage(line)) lines.push_back(line.text);
+  }
+  // Python prints the error last, and most other runtimes print it first.
+  if (lines.size() > kMaxLines) *lines.erase(lines.begin() + kMaxLines / 2, lines.end() - kMaxLines / 2) = "...";
+  std::string text;
+  for (const std::string_view line : lines) text += Concat(text.empty() ? "" : "\n", line);
+  return lines.size() > 1 ? text : "";
+}
+
+// `facts` are those of a finding, or a witness.
+std::string AssertionIn(const Json& facts) {
+  std::string text = FailureField(facts, "headline");
+  for (const char* name : {"message", "details"}) {
+    if (const Json* part = facts.Find(name); part != nullptr && part->is_string()) text += " " + part->AsString();
+  }
+  return text;
+}
+
 void AddObjects(const Json& witness, Story* story) {
   if (witness.is_array()) {
     for (const Json& each : witness.AsArray()) AddObjects(each, story);
@@ -212,6 +243,8 @@ Story TellAnomaly(const Anomaly& anomaly, const std::string& text, const Evidenc
   Story story;
   story.kind = anomaly.kind;
   story.reason = text;
+  story.witness = anomaly.witness;
+  story.assertion = AssertionIn(anomaly.witness);
   AddObjects(anomaly.witness, &story);
   if (!TellWell(anomaly, evidence, &story) && !TellCommand(anomaly, evidence, &story)) {
     TellPlainly(anomaly, evidence, &story);
@@ -234,7 +267,12 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
   story.headline.text = AsSentence(std::move(story.headline.text));
   story.moments.push_back({finding.time, Moment::Kind::kWrong,
                            AsSentence(Concat(finding.node, finding.node.empty() ? "" : ": ", finding.kind))});
-  if (finding.kind == "exit" || finding.kind == "signal") story.why = LastWords(finding, evidence);
+  if (finding.kind == "exit" || finding.kind == "signal") {
+    story.why = LastWords(finding, evidence);
+    story.printed = DyingOutput(finding, evidence);
+    story.assertion = ErrorLineOf(story.printed);
+  }
+  story.assertion += AssertionIn(finding.facts);
   if (evidence.trace() != nullptr) {
     const uint32_t node = evidence.trace()->EndpointOf(finding.node);
     if (node != kNoEndpoint) story.messages = CausesOf(*evidence.trace(), node, finding.time.ns(), kMostCauses);

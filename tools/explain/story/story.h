@@ -12,6 +12,7 @@
 #include "sim/findings.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/possible_values.h"
+#include "tools/explain/story/request_trace.h"
 #include "tools/explain/words/marked_text.h"
 #include "tools/search/cause/cause.h"
 
@@ -40,7 +41,7 @@ struct Story {
   Json::Array elements;  // and elements or ids
   MarkedText headline;   // "Key 1 had become 4. 345 ms later, a read at n3 returned 1."
   std::vector<PossibleValues> values;  // of the key that the story is about
-  std::string printed;   // the end of what the command printed that failed, in lines; else empty
+  std::string printed;   // the end of the failed command's or node's output, in lines; else empty
   std::string expected;  // "4": what the wrong operation should have shown; may be empty
   std::string why;       // a sentence or two more; empty: nothing is known
   std::vector<Moment> moments;       // two to five, in order
@@ -53,6 +54,10 @@ struct Story {
   std::string reason;                // what the checker says, whole
   std::optional<Cause> cause;        // if `gyre bisect` has looked for it
   std::vector<uint32_t> blamed;      // the messages that it names, ascending
+
+  Json witness;                        // of an anomaly
+  std::string assertion;               // the user's failed assertion or exception, with its values; may be empty
+  std::vector<RequestTrace> requests;  // the one to look at first comes first
 };
 
 // `text`: the anomaly in words, as the run's results have it.

@@ -11,15 +11,18 @@
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/excerpt.h"
 #include "tools/explain/story/phrases.h"
+#include "tools/explain/story/report_events.h"
+#include "tools/explain/story/request_story.h"
 #include "tools/explain/words/findings.h"
 #include "tools/run/run_options.h"
 #include "tools/trace/log_line.h"
 #include "tools/trace/traffic.h"
+#include "tools/wire/exchange.h"
 
 namespace gyre {
 namespace {
 
-constexpr size_t kMostBody = 400;  // bytes given of one body
+constexpr size_t kMostBody = kMaxWireText;  // bytes given of one body
 constexpr size_t kMostCommon = 40;  // lines
 constexpr size_t kMostRare = 16;    // packets between two moments
 constexpr size_t kMostExcerpts = 3;  // stories that get one: each reads thousands of bodies
@@ -94,12 +97,13 @@ Json SightsOf(const Story& story) {
 }
 
 // `end`: of the story. What will be sent again after it is lost as far as it goes.
-Json MessagesOf(const Trace& trace, const std::vector<uint32_t>& numbers, int64_t end) {
+Json MessagesOf(const Evidence& evidence, const std::vector<uint32_t>& numbers, int64_t end) {
+  if (evidence.trace() == nullptr) return Json::Array();
+  const Trace& trace = *evidence.trace();
   Json::Array messages;
   for (const uint32_t number : numbers) {
     const TraceMessage& m = trace.messages[number];
-    const absl::StatusOr<std::string> read = trace.Body(number);
-    const std::string body = read.ok() ? *read : "";
+    const std::string body = evidence.BodyOf(number);
     const bool is_lost = m.fate == Fate::kLost || (m.sent_again && (m.fate != Fate::kTaken || m.ended > end));
     Json json = Json::ObjectOf({{"number", uint64_t{number}},
                                 {"sent", m.sent},
@@ -188,7 +192,9 @@ Json FaultsOf(const Story& story, const Evidence& evidence) {
 }
 
 // What else was sent between nodes that have sockets, from each moment to the next.
-Json TrafficBetween(const Story& story, const Trace& trace) {
+Json TrafficBetween(const Story& story, const Evidence& evidence) {
+  if (evidence.trace() == nullptr) return Json::Array();
+  const Trace& trace = *evidence.trace();
   Json::Array parts;
   for (size_t i = 0; i + 1 < story.moments.size() && trace.has_packets; ++i) {
     const Instant from = story.moments[i].time;
@@ -207,7 +213,7 @@ Json TrafficBetween(const Story& story, const Trace& trace) {
     }
     parts.push_back(Json::ObjectOf({{"from", from.ns()},
                                     {"to", to.ns()},
-                                    {"rare", MessagesOf(trace, rare, story.moments.back().time.ns())},
+                                    {"rare", MessagesOf(evidence, rare, story.moments.back().time.ns())},
                                     {"packets", packets},
                                     {"directions", std::move(directions)}}));
   }
@@ -237,14 +243,18 @@ Json WholeRun(const Evidence& evidence) {
   return Json::ObjectOf({{"end", end}, {"ends", std::move(ends)}, {"faults", std::move(faults)}});
 }
 
-Json ExcerptIn(const Story& story, const Evidence& evidence) {
+Json ExcerptIn(Story story, const Evidence& evidence) {
+  if (evidence.trace() == nullptr || evidence.trace()->has_packets) return {};
+  const ValueTrail trail = FollowValues(story, evidence);
+  story.messages.insert(story.messages.end(), trail.messages.begin(), trail.messages.end());
   const Excerpt excerpt = ExcerptOf(story, evidence);
   if (excerpt.messages.empty()) return {};
   const Trace& trace = *evidence.trace();
   Json::Array messages;
   for (const auto& [number, repeats] : excerpt.messages) {
-    messages.push_back(MessagesOf(trace, {number}, INT64_MAX).AsArray()[0]);
+    messages.push_back(MessagesOf(evidence, {number}, INT64_MAX).AsArray()[0]);
     messages.back().Set("repeats", repeats);
+    messages.back().Set("note", DeliveryNote(trace, number, trail));
   }
   Json::Array events;
   const auto add = [&](Instant time, const std::string& node, const std::string& text) {
@@ -298,7 +308,6 @@ Json CauseIn(const Story& story) {
 }  // namespace
 
 Json ToJson(const Story& story, const Evidence& evidence) {
-  const Trace* trace = evidence.trace();
   const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
   Json::Array blamed;
   for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
@@ -309,15 +318,18 @@ Json ToJson(const Story& story, const Evidence& evidence) {
                          {"headline", HeadlineOf(story)},
                          {"printed", story.printed},
                          {"why", story.why},
+                         {"shows_why", ShowsSummary(story)},
+                         {"needed_faults", story.cause.has_value() ? NeededFaultsInWords(*story.cause) : ""},
                          {"reason", story.reason},
                          {"expected", story.expected},
                          {"values", ValuesOf(story)},
                          {"moments", MomentsOf(story)},
                          {"operations", OperationsOf(story, evidence)},
                          {"sights", SightsOf(story)},
-                         {"messages", trace == nullptr ? Json(Json::Array()) : MessagesOf(*trace, story.messages, end)},
+                         {"messages", MessagesOf(evidence, story.messages, end)},
                          {"lines", LinesOf(story, evidence)},
-                         {"traffic", trace == nullptr ? Json(Json::Array()) : TrafficBetween(story, *trace)},
+                         {"traffic", TrafficBetween(story, evidence)},
+                         {"requests", RequestsToJson(story, evidence)},
                          {"faults", FaultsOf(story, evidence)}});
 }
 

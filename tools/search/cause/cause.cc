@@ -19,6 +19,8 @@ void ForMembers(T& of, Visit visit) {
     visit("kind", of.kind), visit("time", of.time), visit("node", of.node), visit("text", of.text);
     visit("details", of.details), visit("peer", of.peer), visit("message", of.message), visit("sent", of.sent);
     visit("is_packet", of.is_packet), visit("dropped", of.dropped), visit("client", of.client);
+  } else if constexpr (std::is_same_v<Type, FaultNeed>) {
+    visit("at", of.at), visit("fault", of.fault), visit("without", of.without);
   } else if constexpr (std::is_same_v<Type, Share>) {
     visit("count", of.count), visit("of", of.of);
   } else if constexpr (std::is_same_v<Type, TurningPoint>) {
@@ -37,7 +39,7 @@ void ForMembers(T& of, Visit visit) {
     visit("number", of.number), visit("lanes", of.lanes), visit("passing_lanes", of.passing_lanes);
   } else {
     visit("anomaly", of.anomaly), visit("subject", of.subject), visit("cut_short", of.cut_short);
-    visit("is_elsewhere", of.is_elsewhere);
+    visit("is_elsewhere", of.is_elsewhere), visit("faults", of.faults);
     visit("blame", of.blame), visit("turning_point", of.turning_point), visit("calm", of.calm);
     visit("passing_run", of.passing_run), visit("passing_picture", of.passing_picture);
   }

@@ -2,6 +2,7 @@
 // (docs/reference/file-formats.md). Plain values.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -74,6 +75,18 @@ struct Blame {
   std::string number;  // the field that the lanes show; empty if there are no lanes
   std::vector<ValueLane> lanes;
   std::vector<ValueLane> passing_lanes;
+};
+
+// The result of a run that lacks one fault.
+struct FaultNeed {
+  static constexpr char kPasses[] = "passes";
+  static constexpr char kFails[] = "fails";      // in the same way
+  static constexpr char kDiffers[] = "differs";  // it fails in another way, or its verdict is unknown
+  static constexpr char kUntested[] = "untested";
+
+  Instant at;
+  std::string fault;  // "kill: db"
+  std::string without = kUntested;
 };
 
 // The outcome of a decision.
@@ -160,6 +173,7 @@ struct Cause {
   // The end of the main phase in the runs of the experiment, if the whole run has further failures.
   std::optional<Instant> cut_short;
   bool is_elsewhere = false;  // the failure or its cause appears only in the shortened run
+  std::vector<FaultNeed> faults;  // that began before the failure, in order
   std::optional<Blame> blame;
   std::optional<TurningPoint> turning_point;
   // These are not in cause.json. A run keeps `pauses` in pauses.json, and `gap` as a sentence in its results.
@@ -172,6 +186,9 @@ struct Cause {
   std::string passing_run;  // its directory; empty: it is not stored
   Json passing_picture;     // that run as the page draws it (tools/explain/story/story_json.h), or null
 
+  bool needs_a_fault() const {
+    return std::any_of(faults.begin(), faults.end(), [](const auto& one) { return one.without == FaultNeed::kPasses; });
+  }
   bool needs_no_luck() const { return calm.of > 0 && calm.count == calm.of; }
 };
 

@@ -9,6 +9,7 @@ import {eventsOf, aboutFault, aboutLine, aboutMessage, aboutOperation, secondsTe
 import {excerptElement} from "./story_excerpt.js";
 import {StoryLog} from "./story_log.js";
 import {Strip} from "./strip.js";
+import {waterfallElement} from "./waterfall.js";
 
 const OWN = ["failure", "at", "steps", "passes"];  // members of the address
 const MOST_TABS = 6;                               // until asked for more
@@ -26,13 +27,14 @@ export class StoryView {
     this.cause = el("div", {id: "cause"});
     this.why = el("p", {class: "why"});
     this.moments = el("ol", {class: "moments"});
+    this.requests = el("div", {});
     this.stage = el("div", {class: "stage"});
     this.bubble = el("div", {class: "bubble", role: "status", hidden: true});
     this.excerpt = el("div", {});
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
-    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.cause, this.printed, this.why, this.moments, this.stage,
-      this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
+    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.moments, this.requests,
+      this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
     replace(place, this.element);
     this.read();
     this.show();
@@ -71,8 +73,11 @@ export class StoryView {
     replace(this.headline, story.headline.map(({text, is}) => is ? el("em", {class: is}, visible(text)) : visible(text)));
     this.printed.hidden = !story.printed;  // reports of earlier releases have none
     replace(this.printed, visible(story.printed ?? ""));
-    replace(this.cause, causeElements(story.cause));
-    replace(this.why, story.cause?.remedy ? "" : visible(story.why));  // one answer
+    replace(this.cause, story.needed_faults ? el("p", {class: "words"}, visible(story.needed_faults.trim().replace("\n\n", "\n"))) : null,
+      causeElements(story.cause));
+    replace(this.requests, waterfallElement(story));
+    this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
+    replace(this.why, story.shows_why ?? !story.cause?.remedy ? visible(story.why) : "");  // one answer
     replace(this.checker, visible(story.reason));
     replace(this.excerpt, excerptElement(story, this.links));
     this.moments.hidden = story.moments.length < 2;  // the headline says it

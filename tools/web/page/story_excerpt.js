@@ -8,7 +8,7 @@ function messageRow(message, story, links) {
   const kind = story.blamed?.includes(message.number) ? "blamed" : message.fate === "lost" ? "lost" : "";
   const again = message.repeats ? `; repeated ${message.repeats === 1 ? "once" : `${message.repeats} times`}` : "";
   const who = links ? el("button", {title: "Show in the whole run", onclick: () => links.message(message.number)}, visible(title)) : visible(title);
-  return {time: message.sent, kind, who, what: [body, " ", el("i", {}, fate + again)]};
+  return {time: message.sent, kind, who, what: [body, " ", el("i", {}, fate + again + (message.note ? `; ${visible(message.note)}` : ""))]};
 }
 
 // Returns null if the story has no excerpt, as with real servers and in reports from earlier releases. The table starts expanded

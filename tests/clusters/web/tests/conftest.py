@@ -1,5 +1,6 @@
 """A client of the order service, as it is published on localhost."""
 
+import os
 import pathlib
 import time
 import uuid
@@ -8,7 +9,7 @@ import pytest
 import requests
 
 CERTIFICATE = str(pathlib.Path(__file__).parents[1] / "certs/localhost.crt")
-PATIENCE_SECONDS = 120
+PATIENCE_SECONDS = int(os.environ.get("PATIENCE_SECONDS", "120"))
 
 
 class Shop:

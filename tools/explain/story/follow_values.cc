@@ -1,0 +1,342 @@
+// gyre does not know the format of the nodes' messages, so it searches them for tokens. A *probe* is one write, such as
+// key 3 with value 7, and the time of its invocation. A later message carries the write if it has all of these tokens.
+//
+// Gossip repeats a value thousands of times, and small numbers match by accident. So a message counts most if it is the
+// first of its type to carry the value on its link, and if the network dropped, duplicated or reordered it. It brings
+// along its response and the message that it overtook. The report has the best of them, within a fixed budget.
+#include "tools/explain/story/follow_values.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "sim/history/packet_text.h"
+#include "tools/trace/delivery_order.h"
+#include "tools/trace/tokens.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kTrailEvents = 52;  // leaves room for faults in a report of 60 events
+constexpr size_t kMinTrailEvents = 6;
+constexpr size_t kMaxNamedValues = 4;
+constexpr size_t kMaxWriters = 3;
+constexpr size_t kMaxProbes = 12;
+constexpr size_t kMaxProbeTokens = 4;
+constexpr size_t kMaxScannedMessages = 20'000;  // after each write, and before the failure
+constexpr size_t kMaxScannedBytes = 64 << 20;
+constexpr std::ptrdiff_t kNearTokens = 6;
+
+// The first message that carries a value on a link has a score of 1.
+constexpr double kMinTrailScore = 0.2;
+constexpr double kScoreForStory = 0.7;
+constexpr double kScoreForDisturbed = 0.5;
+constexpr double kScoreForKeyOnly = 0.4;
+constexpr double kScoreForRequired = 10;
+
+struct ValueProbe {
+  std::vector<std::string> tokens;
+  Instant since;
+  double weight = 1;
+};
+
+void AddScalarTokens(const Json& json, std::vector<std::string>* tokens) {
+  if (json.is_array()) {
+    // The first element of ["append", 3, 7] is not data.
+    const Json::Array& list = json.AsArray();
+    for (size_t i = list.size() > 1 && list[0].is_string() && !HasDigit(list[0].AsString()) ? 1 : 0; i < list.size();
+         ++i)
+      AddScalarTokens(list[i], tokens);
+  } else if (json.is_object()) {
+    for (const auto& [name, value] : json.AsObject()) AddScalarTokens(value, tokens);
+  } else if (json.is_number() || json.is_string()) {
+    const std::string text = json.is_string() ? json.AsString() : json.Dump();
+    for (const std::string_view token : TokensOf(text)) tokens->emplace_back(token);
+  }
+}
+
+// The arguments of each step of a transaction, or those of a plain operation.
+std::vector<std::vector<std::string>> ArgumentsOf(const Json& request) {
+  const bool has_steps = request.is_array() && !request.AsArray().empty() && request.AsArray()[0].is_array();
+  std::vector<std::vector<std::string>> steps;
+  for (const Json& step : has_steps ? request.AsArray() : Json::Array{request})
+    AddScalarTokens(step, &steps.emplace_back());
+  std::erase_if(steps, [](const auto& tokens) { return tokens.empty() || tokens.size() > kMaxProbeTokens; });
+  return steps;
+}
+
+// Collects the values in a witness, each after the key that it belongs to.
+void AddWitnessValues(const Json& witness, const Json* key, std::vector<std::vector<std::string>>* values) {
+  constexpr std::string_view kFields[] = {"element", "id", "skipped", "token", "value", "value2"};
+  if (witness.is_array()) {
+    for (const Json& each : witness.AsArray()) AddWitnessValues(each, key, values);
+  }
+  if (!witness.is_object()) return;
+  if (const Json* own = witness.Find("key")) key = own;
+  for (const auto& [name, value] : witness.AsObject()) {
+    AddWitnessValues(value, key, values);
+    if ((!value.is_number() && !value.is_string()) || std::count(std::begin(kFields), std::end(kFields), name) == 0)
+      continue;
+    std::vector<std::string> tokens;
+    if (key != nullptr) AddScalarTokens(*key, &tokens);
+    AddScalarTokens(value, &tokens);
+    if (tokens.empty() || values->size() == kMaxNamedValues) continue;
+    if (std::count(values->begin(), values->end(), tokens) == 0) values->push_back(std::move(tokens));
+  }
+}
+
+// Returns 1 if the text has the probe's tokens close together, less if they are far apart, and 0 if one is missing.
+double CarryingOf(const std::vector<std::string_view>& text, const ValueProbe& probe) {
+  const auto has_all = [&](auto begin, auto end) {
+    return std::all_of(probe.tokens.begin(), probe.tokens.end(), [&](const std::string& token) {
+      return std::count(begin, end, token) >= std::count(probe.tokens.begin(), probe.tokens.end(), token);
+    });
+  };
+  if (!has_all(text.begin(), text.end())) return 0;
+  for (auto at = text.begin(); (at = std::find(at, text.end(), probe.tokens.back())) != text.end(); ++at) {
+    if (has_all(at - std::min(kNearTokens, at - text.begin()), at + std::min(kNearTokens, text.end() - at))) return 1;
+  }
+  return 0.5;
+}
+
+std::vector<std::string_view> TokensWithoutIds(std::string_view text) {
+  std::vector<std::string_view> tokens = TokensOf(text);
+  for (size_t i = 1; i < tokens.size(); ++i) {
+    if (tokens[i - 1] == "msg_id" || tokens[i - 1] == "in_reply_to") tokens[i] = "";
+  }
+  return tokens;
+}
+
+class ValueFollower {
+ public:
+  // REQUIRES: the story has moments, and the evidence has a trace.
+  ValueFollower(const Story& story, const Evidence& evidence)
+      : story_(story), evidence_(evidence), trace_(*evidence.trace()), end_(story.moments.back().time) {}
+
+  ValueTrail Follow() {
+    trail_.operations = story_.operations;
+    if (evidence_.config().network.duplicate.num > 0 || !evidence_.config().overrides.empty())
+      trail_.second_deliveries = SecondDeliveries(trace_);
+    AddProbes();
+    ScoreCarriers();
+    ScoreDisturbed();
+    ScoreNeighbors();
+    ScoreStory();
+    ScoreLines();
+    Choose();
+    return std::move(trail_);
+  }
+
+ private:
+  using Link = std::tuple<uint32_t, uint32_t, uint16_t, Fate>;
+
+  Link LinkOf(uint32_t number) const {
+    const TraceMessage& m = trace_.messages[number];
+    return {m.from, IsOfClient(m) ? kNoEndpoint : m.to, m.type, m.fate};
+  }
+  bool IsOfClient(const TraceMessage& m) const {
+    return !m.is_packet && (trace_.IsClient(m.from) || trace_.IsClient(m.to));
+  }
+  void Raise(uint32_t number, double score) {
+    if (number != kNoMessageNumber && trace_.messages[number].sent <= end_.ns())
+      messages_[number] = std::max(messages_[number], score);
+  }
+
+  void AddProbe(ValueProbe probe) {
+    const auto is_same = [&](const ValueProbe& other) {
+      return other.tokens == probe.tokens && other.since <= probe.since;
+    };
+    if (probe.tokens.empty() || probes_.size() == kMaxProbes || std::any_of(probes_.begin(), probes_.end(), is_same))
+      return;
+    probes_.push_back(std::move(probe));
+  }
+
+  // Prefers one of the story's operations, because a register gets the same value many times.
+  std::optional<uint32_t> WriterOf(const std::vector<std::string>& value) const {
+    const History& history = evidence_.history();
+    const auto writes = [&](uint32_t i) {
+      if (history[i].type != OpType::kInvoke || history[i].process == kNemesis || history[i].time > end_) return false;
+      const std::vector<std::vector<std::string>> steps = ArgumentsOf(history[i].value);
+      return std::any_of(steps.begin(), steps.end(), [&](const std::vector<std::string>& step) {
+        return step.size() >= value.size() && step.front() == value.front() && step.back() == value.back();
+      });
+    };
+    const auto known = std::find_if(story_.operations.begin(), story_.operations.end(), writes);
+    if (known != story_.operations.end()) return *known;
+    for (auto i = static_cast<uint32_t>(history.size()); i-- > 0;) {
+      if (writes(i)) return i;
+    }
+    return std::nullopt;
+  }
+
+  void AddProbes() {
+    std::vector<std::vector<std::string>> values;
+    AddWitnessValues(story_.witness, nullptr, &values);
+    std::vector<uint32_t>& operations = trail_.operations;
+    for (std::vector<std::string>& value : values) {
+      const std::optional<uint32_t> writer = WriterOf(value);
+      AddProbe({std::move(value), writer.has_value() ? evidence_.history()[*writer].time : Instant()});
+      const bool is_new = writer.has_value() && std::count(operations.begin(), operations.end(), *writer) == 0;
+      if (is_new && operations.size() < story_.operations.size() + kMaxWriters) operations.push_back(*writer);
+    }
+    std::sort(operations.begin(), operations.end());
+    for (const std::string_view token : TokensOf(story_.assertion)) {
+      if (HasDigit(token) && trace_.EndpointOf(token) == kNoEndpoint) AddProbe({{std::string(token)}, Instant()});
+    }
+    if (operations.empty() || !evidence_.OperationAt(operations[0]).command.empty()) return;
+    std::vector<std::string> keys;
+    for (const Json& key : story_.keys) AddScalarTokens(key, &keys);
+    for (const std::string& key : keys)
+      AddProbe({{"key", key}, evidence_.history()[operations[0]].time, kScoreForKeyOnly});
+    for (const uint32_t invoke : operations) {
+      const Op& op = evidence_.history()[invoke];
+      for (std::vector<std::string>& step : ArgumentsOf(op.value)) {
+        const bool writes_key = step.size() > 1 && std::count(keys.begin(), keys.end(), step[0]) > 0;
+        if (keys.empty() || writes_key) AddProbe({std::move(step), op.time});
+      }
+    }
+  }
+
+  bool IsDisturbed(uint32_t number) const {
+    const TraceMessage& m = trace_.messages[number];
+    return m.fate == Fate::kLost || m.sent_again || trail_.second_deliveries.contains(number) ||
+           MessageThatOvertook(trace_, number) != kNoMessageNumber;
+  }
+
+  std::string TextOf(uint32_t number, BodyReader* bodies) const {
+    const std::string_view body = bodies->Read(number).value_or("");
+    PacketSummary packet;
+    if (!trace_.messages[number].is_packet || !ParseSummary(body, &packet)) return std::string(body);
+    // The story's requests are a better selection of the decoded packets.
+    if (!story_.requests.empty() && evidence_.calls().CallOf(number) != kNoCall) return "";
+    return evidence_.DecodedTextOf(number).value_or(TextIn(ContentOf(packet).start));
+  }
+
+  void ScoreCarriers() {
+    const size_t end = trace_.FirstSent(end_.ns() + 1);
+    std::set<size_t> starts = {end - std::min(end, kMaxScannedMessages)};
+    for (const ValueProbe& probe : probes_) starts.insert(trace_.FirstSent(probe.since.ns()));
+    std::map<std::pair<size_t, Link>, double> earlier;  // by probe
+    BodyReader bodies(trace_);
+    size_t bytes = 0;
+    uint32_t number = 0;
+    for (const size_t start : starts) {
+      number = std::max(number, static_cast<uint32_t>(start));
+      for (; number < std::min(end, start + kMaxScannedMessages) && bytes < kMaxScannedBytes; ++number) {
+        const TraceMessage& m = trace_.messages[number];
+        const auto applies = [&](const ValueProbe& probe) { return probe.since.ns() <= m.sent; };
+        if (IsOfClient(m) || std::none_of(probes_.begin(), probes_.end(), applies)) continue;
+        const std::string text = TextOf(number, &bodies);
+        bytes += text.size();
+        const std::vector<std::string_view> tokens = TokensWithoutIds(text);
+        for (size_t i = 0; i < probes_.size(); ++i) {
+          const double carrying = applies(probes_[i]) ? CarryingOf(tokens, probes_[i]) : 0;
+          if (carrying == 0) continue;
+          const double repetition = ++earlier[{i, LinkOf(number)}];
+          const double score =
+              1 / (repetition * repetition) + (IsDisturbed(number) ? kScoreForDisturbed / repetition : 0);
+          Raise(number, score * carrying * probes_[i].weight);
+        }
+      }
+    }
+  }
+
+  // A counter's value is a sum, which no message carries. Without a trail, the best leads are the last messages that
+  // the network disturbed.
+  void ScoreDisturbed() {
+    if (!messages_.empty() || trace_.has_packets) return;
+    const size_t end = trace_.FirstSent(end_.ns() + 1);
+    std::map<std::pair<Link, bool>, double> later;
+    for (auto i = static_cast<uint32_t>(end); i-- > end - std::min(end, kMaxScannedMessages);) {
+      if (IsOfClient(trace_.messages[i]) || !IsDisturbed(i)) continue;
+      Raise(i, kScoreForDisturbed / ++later[{LinkOf(i), trail_.second_deliveries.contains(i)}]);
+    }
+  }
+
+  void ScoreNeighbors() {
+    std::erase_if(messages_, [](const auto& each) { return each.second < kMinTrailScore; });
+    const std::map<uint32_t, double> carriers = messages_;
+    for (const auto& [number, score] : carriers) {
+      const TraceMessage& m = trace_.messages[number];
+      if (m.is_packet) continue;
+      Raise(MessageOvertakenBy(trace_, number), 0.8 * score);
+      Raise(MessageThatOvertook(trace_, number), 0.8 * score);
+      Raise(m.cause, 0.5 * score);
+    }
+    for (uint32_t i = 0; i < trace_.messages.size(); ++i) {
+      const auto request = trace_.messages[i].is_response ? carriers.find(trace_.messages[i].cause) : carriers.end();
+      if (request != carriers.end()) Raise(i, (IsDisturbed(i) ? 1 : 0.6) * request->second);
+    }
+  }
+
+  void ScoreStory() {
+    std::map<Link, double> later;
+    for (size_t i = story_.messages.size(); i-- > 0;) {
+      const uint32_t number = story_.messages[i];
+      const bool is_required =
+          IsOfClient(trace_.messages[number]) || std::binary_search(story_.blamed.begin(), story_.blamed.end(), number);
+      messages_[number] +=
+          is_required ? kScoreForRequired : std::max(kScoreForStory / ++later[LinkOf(number)], kMinTrailScore);
+    }
+    for (const RequestTrace& request : story_.requests) {
+      for (const CallSpan& span : request.spans) {
+        for (const uint32_t packet : evidence_.calls().calls[span.call].packets) messages_.erase(packet);
+      }
+    }
+  }
+
+  void ScoreLines() {
+    const std::vector<LogLine>& log = evidence_.log();
+    double later = 0;
+    for (size_t i = story_.lines.size(); i-- > 0;) {
+      const bool is_required = !story_.requests.empty() || log[story_.lines[i]].is_known;
+      lines_[story_.lines[i]] = is_required ? kScoreForRequired : std::max(1 / (1 + later++ / 4), kMinTrailScore);
+    }
+    std::map<std::tuple<size_t, uint32_t, uint32_t>, double> earlier;  // by probe, node and kind of line
+    for (uint32_t i = 0; i < log.size() && log[i].time < end_ && story_.requests.empty(); ++i) {
+      const std::vector<std::string_view> tokens = TokensWithoutIds(log[i].text);
+      for (size_t probe = 0; probe < probes_.size(); ++probe) {
+        if (log[i].time < probes_[probe].since || CarryingOf(tokens, probes_[probe]) < 1) continue;
+        const double score = kScoreForStory * probes_[probe].weight / ++earlier[{probe, log[i].node, log[i].alike}];
+        if (score >= kMinTrailScore && !evidence_.RepeatsMessage(log[i])) lines_[i] += score;
+      }
+    }
+  }
+
+  void Choose() {
+    size_t used = 2 * trail_.operations.size();
+    for (const RequestTrace& request : story_.requests) used += request.spans.size();
+    const size_t budget = std::max(kTrailEvents - std::min(used, kTrailEvents), kMinTrailEvents);
+    std::vector<std::tuple<double, bool, uint32_t>> ranked;  // the negated score, whether it is a line, and its number
+    for (const auto& [number, score] : messages_) ranked.emplace_back(-score, false, number);
+    for (const auto& [number, score] : lines_) ranked.emplace_back(-score, true, number);
+    std::sort(ranked.begin(), ranked.end());
+    for (size_t i = 0; i < ranked.size(); ++i) {
+      const auto& [rank, is_line, number] = ranked[i];
+      if (-rank >= (i < budget ? kMinTrailScore : kScoreForRequired))
+        (is_line ? trail_.lines : trail_.messages).push_back(number);
+    }
+    std::sort(trail_.messages.begin(), trail_.messages.end());
+    std::sort(trail_.lines.begin(), trail_.lines.end());
+  }
+
+  const Story& story_;
+  const Evidence& evidence_;
+  const Trace& trace_;
+  const Instant end_;
+  std::vector<ValueProbe> probes_;
+  std::map<uint32_t, double> messages_;  // scores
+  std::map<uint32_t, double> lines_;
+  ValueTrail trail_;
+};
+
+}  // namespace
+
+ValueTrail FollowValues(const Story& story, const Evidence& evidence) {
+  if (evidence.trace() == nullptr || story.moments.empty()) return {story.operations, story.messages, story.lines, {}};
+  return ValueFollower(story, evidence).Follow();
+}
+
+}  // namespace gyre

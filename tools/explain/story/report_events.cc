@@ -1,0 +1,174 @@
+#include "tools/explain/story/report_events.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "sim/history/packet_text.h"
+#include "tools/base/console.h"
+#include "tools/explain/story/call_words.h"
+#include "tools/trace/delivery_order.h"
+#include "tools/trace/traffic.h"
+#include "tools/wire/exchange.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kOperationValueColumns = 55;  // if a message has the whole value
+constexpr size_t kMaxUnrelatedFaults = 4;
+
+std::string WholeText(std::string_view text) { return Shortened(EscapeForTerminal(text), kMaxWireText); }
+
+void AddOperationEvents(const Operation& operation, size_t columns, const Evidence& evidence,
+                        std::vector<ReportEvent>* events) {
+  using Kind = ReportEvent::Kind;
+  if (!operation.command.empty()) {
+    events->push_back({operation.from.ns(), Kind::kInvoke, Concat(operation.node, " ", evidence.Does(operation))});
+    const std::string end = Concat(operation.command, " exits with status ", operation.status);
+    if (operation.end == OpType::kOk) events->push_back({operation.to.ns(), Kind::kCompletion, end});
+    return;
+  }
+  events->push_back({operation.from.ns(), Kind::kInvoke, Concat(operation.Who(), " invokes:"),
+                     Shortened(EscapeForTerminal(Concat(operation.f, " ", operation.asked->Dump())), columns)});
+  if (operation.completion == History::kNone) return;
+  const Op& op = evidence.history()[operation.completion];
+  const Json& result = op.type == OpType::kOk || op.error.is_null() ? op.value : op.error;
+  events->push_back({operation.to.ns(), Kind::kCompletion, Concat(operation.Who(), " completes: ", ToString(op.type)),
+                     Shortened(EscapeForTerminal(result.Dump()), columns)});
+}
+
+ReportEvent MessageEvent(uint32_t number, const Story& story, const Evidence& evidence) {
+  const Trace& trace = *evidence.trace();
+  const TraceMessage& m = trace.messages[number];
+  std::string body = evidence.BodyOf(number);
+  if (PacketSummary packet; m.is_packet && ParseSummary(body, &packet)) {
+    body = Concat(PortOf(trace, m), ": ", evidence.DecodedTextOf(number).value_or(PacketInWords(packet)));
+  }
+  std::vector<std::string> fates;
+  if (m.fate == Fate::kLost || m.sent_again)
+    fates.push_back(Concat("LOST: ", EscapeForTerminal(trace.reasons[m.lost])));
+  if (m.fate == Fate::kTaken && (!m.sent_again || story.moments.empty() || m.ended <= story.moments.back().time.ns())) {
+    fates.push_back(Concat("(arrives ", LengthInWords(Duration(m.ended - m.sent)), " later)"));
+  }
+  return {.time = m.sent,
+          .text = Concat(trace.endpoints[m.from].name, " -> ", trace.endpoints[m.to].name),
+          .body = WholeText(body),
+          .fate = absl::StrJoin(fates, "  "),
+          .is_blamed = std::binary_search(story.blamed.begin(), story.blamed.end(), number)};
+}
+
+ReportEvent CallEvent(const RequestTrace& request, const CallSpan& span, const Story& story, const Evidence& evidence) {
+  const ServiceCall& call = evidence.calls().calls[span.call];
+  const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
+  const int64_t start = evidence.calls().StartOf(span.call);
+  std::vector<std::string> notes;
+  if (span.fault.has_value()) notes.push_back(Concat("FAULT: ", InWords(evidence.faults()[*span.fault])));
+  if (!span.fault.has_value() && !call.dropped.empty())
+    notes.push_back(Concat("a packet was dropped: ", EscapeForTerminal(call.dropped)));
+  if (span.depth == 0 && request.repeats > 0) {
+    notes.push_back(Concat("repeated ", request.repeats == 1 ? "once" : Concat(request.repeats, " times"),
+                           " with the same result"));
+  }
+  if (span.depth == 0 && request.left_out > 0) notes.push_back(Concat("without ", request.left_out, " of its calls"));
+  return {.time = start,
+          .kind = ReportEvent::Kind::kCall,
+          .text = Concat(nodes[call.from].name, " -> ", nodes[call.to].name),
+          .body = RequestInWords(call),
+          .fate = Concat("(", LengthInWords(Duration(call.ended - start)), ")"),
+          .note = absl::StrJoin(notes, "; "),
+          .response = ResponseInWords(call),
+          .depth = span.depth,
+          .is_blamed = std::find_first_of(call.packets.begin(), call.packets.end(), story.blamed.begin(),
+                                          story.blamed.end()) != call.packets.end()};
+}
+
+// Adds the faults in `shown`, and those in force at an event. Of the others between the events, it adds the first few:
+// a restart between a write and a read needs no event to do damage.
+void AddFaultEvents(std::set<size_t> shown, const Story& story, const Evidence& evidence,
+                    std::vector<ReportEvent>* events) {
+  std::set<int64_t> times;
+  for (const ReportEvent& event : *events) times.insert(event.time);
+  if (times.empty()) return;
+  size_t unrelated = 0;
+  for (size_t i = 0; i < evidence.faults().size(); ++i) {
+    const FaultSpan& fault = evidence.faults()[i];
+    const auto is_this = [&](const FaultNeed& need) {
+      return need.at == fault.from && need.without == FaultNeed::kPasses;
+    };
+    if (story.cause.has_value() && std::any_of(story.cause->faults.begin(), story.cause->faults.end(), is_this))
+      shown.insert(i);
+    const auto next = times.lower_bound(fault.from.ns());
+    const bool is_within = next != times.end() && fault.to.ns() >= *times.begin();
+    if (!shown.contains(i) && (!is_within || (*next > fault.to.ns() && ++unrelated > kMaxUnrelatedFaults))) continue;
+    events->push_back({fault.from.ns(), ReportEvent::Kind::kFault, "fault begins:", InWords(fault)});
+    if (fault.to.ns() <= *times.rbegin())
+      events->push_back({fault.to.ns(), ReportEvent::Kind::kFault, "fault ends:", InWords(fault)});
+  }
+}
+
+}  // namespace
+
+std::string ReportTime(int64_t ns) { return absl::StrFormat("%.6f s", static_cast<double>(ns) / 1e9); }
+
+std::string DeliveryNote(const Trace& trace, uint32_t number, const ValueTrail& trail) {
+  std::vector<std::string> notes;
+  for (const auto& [verb, other] : {std::pair("arrives before", MessageOvertakenBy(trace, number)),
+                                    std::pair("arrives after", MessageThatOvertook(trace, number))}) {
+    if (other == kNoMessageNumber) continue;
+    const TraceMessage& m = trace.messages[other];
+    const std::string type = trace.types[m.type].empty() ? "message" : EscapeForTerminal(trace.types[m.type]);
+    notes.push_back(Concat("REORDERED: ", verb, " the ", type, " sent at ", ReportTime(m.sent)));
+  }
+  if (const auto again = trail.second_deliveries.find(number); again != trail.second_deliveries.end()) {
+    notes.push_back(Concat("DUPLICATED: arrives again at ", ReportTime(again->second)));
+  }
+  return absl::StrJoin(notes, "; ");
+}
+
+std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evidence) {
+  const ValueTrail trail = FollowValues(story, evidence);
+  std::vector<ReportEvent> events;
+  for (const uint32_t invoke : trail.operations) {
+    const bool has_messages = std::count(story.operations.begin(), story.operations.end(), invoke) > 0;
+    AddOperationEvents(evidence.OperationAt(invoke), has_messages ? kOperationValueColumns : kMaxWireText, evidence,
+                       &events);
+  }
+  for (const uint32_t number : trail.messages) {
+    events.push_back(MessageEvent(number, story, evidence));
+    events.back().note = DeliveryNote(*evidence.trace(), number, trail);
+  }
+  std::set<size_t> faults;
+  for (const RequestTrace& request : story.requests) {
+    for (const CallSpan& span : request.spans) {
+      events.push_back(CallEvent(request, span, story, evidence));
+      if (span.fault.has_value()) faults.insert(*span.fault);
+    }
+  }
+  for (const uint32_t i : trail.lines) {
+    const LogLine& line = evidence.log()[i];
+    events.push_back({line.time.ns(), ReportEvent::Kind::kLog,
+                      Concat(evidence.config().nodes[line.node].name, " logs:"), WholeText(AsText(line))});
+  }
+  AddFaultEvents(std::move(faults), story, evidence, &events);
+  std::stable_sort(events.begin(), events.end(), [](const ReportEvent& a, const ReportEvent& b) {
+    return std::pair(a.time, a.kind) < std::pair(b.time, b.kind);
+  });
+  return events;
+}
+
+Json ToJson(const ReportEvent& event) {
+  constexpr std::string_view kKinds[] = {"fault", "invoke", "message", "call", "log", "completion"};
+  return Json::ObjectOf({{"time", event.time},
+                         {"kind", kKinds[static_cast<size_t>(event.kind)]},
+                         {"text", event.text},
+                         {"body", event.body},
+                         {"fate", event.fate},
+                         {"note", event.note},
+                         {"response", event.response},
+                         {"depth", uint64_t{event.depth}},
+                         {"blamed", event.is_blamed}});
+}
+
+}  // namespace gyre

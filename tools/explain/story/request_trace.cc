@@ -1,0 +1,134 @@
+#include "tools/explain/story/request_trace.h"
+
+#include <algorithm>
+
+#include "sim/faults/some_nodes.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxTracedCalls = 50'000;
+constexpr Duration kSlowCall = Milliseconds(200);
+constexpr Duration kJobAfterLastCall = Seconds(2);  // a worker that dies within this time was still at its job
+constexpr Duration kRestartTime = Seconds(5);       // a server may fail requests this long after its restart
+
+bool MentionsNode(const Json& json, const std::string& node) {
+  if (json.is_array()) {
+    return std::any_of(json.AsArray().begin(), json.AsArray().end(),
+                       [&](const Json& each) { return MentionsNode(each, node); });
+  }
+  if (!json.is_object()) return json.is_string() && json.AsString() == node;
+  return std::any_of(json.AsObject().begin(), json.AsObject().end(), [&](const Json::Member& member) {
+    return member.first == node || MentionsNode(member.second, node);
+  });
+}
+
+class CallFaults {
+ public:
+  explicit CallFaults(const Evidence& evidence)
+      : graph_(evidence.calls()), trace_(*evidence.trace()), faults_(evidence.faults()) {
+    for (const TraceEvent& event : trace_.events) {
+      if (event.kind != TraceEvent::Kind::kDeath || event.node >= trace_.endpoints.size()) continue;
+      for (size_t i = 0; i < faults_.size(); ++i) {
+        const bool is_during = faults_[i].from <= event.time && event.time <= faults_[i].to;
+        if (is_during && HasNodes(i) && Targets(i, event.node)) deaths_.push_back({event.time.ns(), event.node, i});
+      }
+    }
+  }
+
+  // A fault hit a call if it was in force at one of the call's ends, and the call failed or was delayed.
+  std::optional<size_t> Hitting(uint32_t number) const {
+    const ServiceCall& call = graph_.calls[number];
+    const CallLinks& links = graph_.links[number];
+    const int64_t start = graph_.StartOf(number);
+    if (const std::optional<size_t> death = DeathDuringJob(number)) return death;
+    const bool is_slow = call.ended - start > kSlowCall.ns() && call.response != "(nil)";
+    if (!call.has_failed() && call.dropped.empty() && !is_slow) return std::nullopt;
+    // The request arrived and was still waiting at the end of the run, as a blocking read does.
+    if (call.outcome == ServiceCall::Outcome::kNoResponse && call.dropped.empty() && call.protocol == "redis")
+      return std::nullopt;
+    for (size_t i = faults_.size(); i-- > 0;) {
+      if (faults_[i].from.ns() > call.ended || faults_[i].to.ns() < start) continue;
+      if (faults_[i].name == "partition" && call.dropped.empty()) continue;
+      if (Targets(i, call.from) || Targets(i, call.to)) return i;
+    }
+    // A pooled connection fails at its first use after the server's death, however much later that is.
+    for (size_t i = deaths_.size(); call.has_failed() && links.children.empty() && i-- > 0;) {
+      const Death& death = deaths_[i];
+      const bool is_recent =
+          call.outcome <= ServiceCall::Outcome::kRefused && start - kRestartTime.ns() <= faults_[death.fault].to.ns();
+      if (death.node == call.to && death.time <= start && (is_recent || call.outcome == ServiceCall::Outcome::kClosed))
+        return death.fault;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  struct Death {
+    int64_t time = 0;
+    uint32_t node = 0;
+    size_t fault = 0;
+  };
+
+  bool HasNodes(size_t fault) const { return faults_[fault].fault.details.Find(kNodes) != nullptr; }
+  bool Targets(size_t fault, uint32_t node) const {
+    return MentionsNode(faults_[fault].fault.details, trace_.endpoints[node].name);
+  }
+
+  std::optional<size_t> DeathDuringJob(uint32_t number) const {
+    if (!graph_.links[number].takes_job) return std::nullopt;
+    const std::vector<uint32_t>& children = graph_.links[number].children;
+    const uint32_t last = children.empty() ? number : children.back();
+    const ServiceCall& call = graph_.calls[last];
+    for (const Death& death : deaths_) {
+      if (death.node != call.from || death.time < call.sent || death.time > call.ended + kJobAfterLastCall.ns())
+        continue;
+      const auto next = std::find_if(graph_.calls.begin() + last + 1, graph_.calls.end(),
+                                     [&](const ServiceCall& each) { return each.from == call.from; });
+      if (next == graph_.calls.end() || next->sent > death.time) return death.fault;
+    }
+    return std::nullopt;
+  }
+
+  const CallGraph& graph_;
+  const Trace& trace_;
+  const std::vector<FaultSpan>& faults_;
+  std::vector<Death> deaths_;
+};
+
+}  // namespace
+
+std::vector<RequestTrace> RequestTracesOf(const Evidence& evidence, Instant until) {
+  const CallGraph& graph = evidence.calls();
+  if (graph.calls.empty()) return {};
+  const CallFaults faults(evidence);
+  std::vector<RequestTrace> requests;
+  size_t traced = 0;
+  for (auto root = static_cast<uint32_t>(graph.calls.size()); root-- > 0 && traced < kMaxTracedCalls;) {
+    if (graph.links[root].parent != kNoCall || graph.StartOf(root) > until.ns()) continue;
+    RequestTrace& request = requests.emplace_back();
+    request.from = graph.StartOf(root);
+    for (std::vector<CallSpan> stack = {{root}}; !stack.empty(); ++traced) {
+      CallSpan& span = request.spans.emplace_back(stack.back());
+      stack.pop_back();
+      span.fault = faults.Hitting(span.call);
+      request.to = std::max(request.to, std::min(graph.calls[span.call].ended, until.ns()));
+      const std::vector<uint32_t>& children = graph.links[span.call].children;
+      for (size_t i = children.size(); i-- > 0;) {
+        if (graph.StartOf(children[i]) <= until.ns()) stack.push_back({children[i], span.depth + 1});
+      }
+    }
+  }
+  std::reverse(requests.begin(), requests.end());
+  return requests;
+}
+
+const ServiceCall& MainCallOf(const RequestTrace& request, const Evidence& evidence) {
+  const std::vector<ServiceCall>& calls = evidence.calls().calls;
+  for (const CallSpan& span : request.spans) {
+    if (!calls[span.call].is_opaque()) return calls[span.call];
+  }
+  return calls[request.spans[0].call];
+}
+
+}  // namespace gyre

@@ -1,0 +1,34 @@
+// RequestTrace: a request with all the calls that were made for it, and the faults that hit them. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/explain/story/evidence.h"
+
+namespace gyre {
+
+struct CallSpan {
+  uint32_t call = 0;  // in the evidence's call graph
+  uint32_t depth = 0;
+  std::optional<size_t> fault = {};  // of the evidence's faults
+  bool has_value = false;            // it carries a value that the failure names
+};
+
+struct RequestTrace {
+  std::vector<CallSpan> spans;  // each parent before its children; never empty
+  int64_t from = 0;             // ns
+  int64_t to = 0;
+  uint64_t repeats = 0;   // later requests with the same calls and responses
+  uint64_t left_out = 0;  // calls
+};
+
+// One trace for each call without a parent that started by `until`, in order. Of a long run, only the last ones.
+std::vector<RequestTrace> RequestTracesOf(const Evidence& evidence, Instant until);
+
+// The first decoded call, which names the request.
+const ServiceCall& MainCallOf(const RequestTrace& request, const Evidence& evidence);
+
+}  // namespace gyre

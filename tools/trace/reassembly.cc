@@ -1,0 +1,189 @@
+// The simulated network delivers the packets of one direction once and in order, so a stream is the concatenation of
+// its packets. Streams are taken at the sender. A request that never arrived is therefore decoded too.
+#include "tools/trace/reassembly.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "tools/wire/decode.h"
+
+namespace gyre {
+namespace {
+
+// A client that closes sooner after its request only shuts down its own direction, as wget does.
+constexpr Duration kHalfCloseWithin = Milliseconds(20);
+
+// The packets of one direction of a connection.
+struct StreamPackets {
+  std::vector<std::pair<size_t, uint32_t>> data;  // the offset after each packet, and its number
+  uint32_t open = kNoMessageNumber;               // the syn or the accept
+  uint32_t close = kNoMessageNumber;              // the first fin, reset or refusal
+
+  std::vector<uint32_t> Carrying(const WireMessage& message) const {
+    std::vector<uint32_t> numbers;
+    auto packet = std::upper_bound(data.begin(), data.end(), std::pair(message.begin, UINT32_MAX));
+    for (; message.exists() && packet != data.end(); ++packet) {
+      numbers.push_back(packet->second);
+      if (packet->first >= message.end) break;
+    }
+    return numbers;
+  }
+};
+
+class TcpStreams {
+ public:
+  explicit TcpStreams(const Trace& trace) : trace_(trace) {}
+
+  void Add(uint32_t number, const PacketSummary& packet, std::string_view bytes) {
+    using Kind = Packet::Kind;
+    const bool is_from_client = At(number).from == packet.connection.initiator;
+    StreamPackets& side = is_from_client ? client_ : server_;
+    port_ = is_from_client ? packet.dest_port : packet.src_port;
+    if (packet.kind == Kind::kSyn || packet.kind == Kind::kAccept) side.open = std::min(side.open, number);
+    if (packet.kind == Kind::kFin || packet.kind == Kind::kReset || packet.kind == Kind::kRefuse) {
+      side.close = std::min(side.close, number);
+    }
+    if (packet.kind != Kind::kData || packet.size == 0) return;
+    is_truncated_ |= bytes.size() < packet.size;
+    if (is_truncated_) return;
+    is_from_client ? conversation_.ClientSends(bytes) : conversation_.ServerSends(bytes);
+    side.data.emplace_back((is_from_client ? conversation_.client() : conversation_.server()).size(), number);
+  }
+
+  void Decode(std::vector<ServiceCall>* calls) const {
+    if (client_.open == kNoMessageNumber) return;
+    if (client_.data.empty() && !is_truncated_ && DeliveryOf(server_.open) >= SendingOf(client_.close)) {
+      return calls->push_back(FailedConnect());
+    }
+    DecodedConversation decoded = DecodeConversation(conversation_);
+    size_t decoded_bytes = 0;  // of the server
+    for (const WireExchange& each : decoded.exchanges) decoded_bytes = std::max(decoded_bytes, each.response.end);
+    for (WireExchange& exchange : decoded.exchanges) {
+      // A response that could not be decoded is not a missing response. HTTP/2 also has frames outside of responses.
+      const size_t known = std::max(decoded_bytes, conversation_.ServerBytesBefore(exchange.request.begin));
+      const bool has_more = is_truncated_ || (decoded.protocol != "http2" && known < conversation_.server().size());
+      if (has_more && !exchange.response.exists() && !exchange.is_one_way) continue;
+      calls->push_back(CallOf(std::move(exchange)));
+      calls->back().protocol = decoded.protocol;
+    }
+  }
+
+ private:
+  using Outcome = ServiceCall::Outcome;
+
+  const TraceMessage& At(uint32_t number) const { return trace_.messages[number]; }
+  // These return INT64_MAX for never.
+  int64_t SendingOf(uint32_t number) const { return number == kNoMessageNumber ? INT64_MAX : At(number).sent; }
+  int64_t DeliveryOf(uint32_t number) const {
+    return number == kNoMessageNumber || At(number).fate != Fate::kTaken ? INT64_MAX : At(number).ended;
+  }
+
+  ServiceCall FailedConnect() const {
+    ServiceCall call{At(client_.open).from, At(client_.open).to, port_, "tcp", Concat("connect to port ", port_)};
+    call.sent = At(client_.open).sent;
+    call.packets = {client_.open};
+    if (server_.open != kNoMessageNumber) call.packets.push_back(server_.open);
+    EndWithoutResponse(client_.open, &call);
+    if (call.outcome == Outcome::kClosed && server_.open == kNoMessageNumber) call.outcome = Outcome::kRefused;
+    SetDropped(&call);
+    return call;
+  }
+
+  ServiceCall CallOf(WireExchange exchange) const {
+    const bool is_push = !exchange.request.exists();
+    if (is_push) std::swap(exchange.request, exchange.response);
+    const std::vector<uint32_t> asked = (is_push ? server_ : client_).Carrying(exchange.request);
+    const std::vector<uint32_t> answer = server_.Carrying(exchange.response);
+    ServiceCall call{At(asked[0]).from, At(asked[0]).to, port_};
+    call.request = std::move(exchange.request.head);
+    call.request_body = std::move(exchange.request.body);
+    call.has_credentials = exchange.request.has_credentials || exchange.response.has_credentials;
+    std::merge(asked.begin(), asked.end(), answer.begin(), answer.end(), std::back_inserter(call.packets));
+    if (!is_push && asked[0] == client_.data[0].second &&
+        At(asked[0]).sent - kReaction.ns() <= DeliveryOf(server_.open) && server_.open < asked[0]) {
+      call.packets.insert(call.packets.begin(), {client_.open, server_.open});
+    }
+    call.sent = At(call.packets[0]).sent;
+    if (DeliveryOf(asked[0]) != INT64_MAX) call.received = DeliveryOf(asked[0]);
+    if (!answer.empty()) {
+      AddResponse(std::move(exchange.response), asked.back(), answer, &call);
+    } else if (is_push || exchange.is_one_way) {
+      call.outcome = call.received == ServiceCall::kNever ? Outcome::kLost : Outcome::kOneWay;
+      call.ended = At(asked.back()).ended;
+    } else if (exchange.request.is_error) {  // the client reset its HTTP/2 stream
+      call.outcome = Outcome::kAbandoned;
+      call.ended = At(asked.back()).sent;
+    } else {
+      EndWithoutResponse(asked.back(), &call);
+    }
+    SetDropped(&call);
+    return call;
+  }
+
+  void AddResponse(WireMessage response, uint32_t request, const std::vector<uint32_t>& packets,
+                   ServiceCall* call) const {
+    call->response = std::move(response.head);
+    call->response_body = std::move(response.body);
+    // A server may send more on an idle connection, such as a TLS alert, and a stream has no last packet.
+    auto last = response.is_complete ? packets.end() - 1 : packets.begin();
+    while (last != packets.begin() && *last > client_.close && AbandonedAt(request) != INT64_MAX) --last;
+    call->answered = At(*last).sent;
+    call->ended = DeliveryOf(*last);
+    call->outcome = response.is_error ? Outcome::kError : response.is_complete ? Outcome::kOk : Outcome::kStreaming;
+    if (call->ended == INT64_MAX || call->ended > AbandonedAt(request)) EndWithoutResponse(request, call);
+  }
+
+  int64_t AbandonedAt(uint32_t request) const {
+    const int64_t closed = SendingOf(client_.close);
+    return closed - At(request).sent > kHalfCloseWithin.ns() ? closed : INT64_MAX;
+  }
+
+  void EndWithoutResponse(uint32_t request, ServiceCall* call) const {
+    const int64_t closed = std::max(DeliveryOf(server_.close), At(request).sent);
+    const int64_t lost = At(request).fate == Fate::kLost ? At(request).ended : INT64_MAX;
+    call->ended = std::min({closed, AbandonedAt(request), lost, trace_.end});
+    call->outcome = call->ended == closed                 ? Outcome::kClosed
+                    : call->ended == AbandonedAt(request) ? Outcome::kAbandoned
+                    : call->ended == lost                 ? Outcome::kLost
+                                                          : Outcome::kNoResponse;
+    if (call->ended == closed && server_.close > call->packets.back()) call->packets.push_back(server_.close);
+  }
+
+  void SetDropped(ServiceCall* call) const {
+    for (const uint32_t number : call->packets) {
+      const TraceMessage& packet = At(number);
+      const bool was_dropped = packet.sent <= call->ended && (packet.sent_again || packet.fate == Fate::kLost);
+      if (was_dropped && call->dropped.empty()) call->dropped = trace_.reasons[packet.lost];
+    }
+  }
+
+  const Trace& trace_;
+  Conversation conversation_;
+  StreamPackets client_;
+  StreamPackets server_;
+  uint16_t port_ = 0;
+  bool is_truncated_ = false;
+};
+
+}  // namespace
+
+std::vector<ServiceCall> DecodeServiceCalls(const Trace& trace, const Payloads& payloads) {
+  std::map<ConnectionId, TcpStreams> connections;
+  BodyReader bodies(trace);
+  for (uint32_t i = 0; i < trace.messages.size(); ++i) {
+    PacketSummary packet;
+    if (!trace.messages[i].is_packet || !ParseSummary(bodies.Read(i).value_or(""), &packet)) continue;
+    if (packet.kind == Packet::Kind::kDatagram) continue;
+    TcpStreams& streams = connections.try_emplace(packet.connection, trace).first->second;
+    streams.Add(i, packet, payloads.BytesOf(trace.messages[i].id, packet));
+  }
+  std::vector<ServiceCall> calls;
+  for (const auto& [id, streams] : connections) streams.Decode(&calls);
+  std::stable_sort(calls.begin(), calls.end(),
+                   [](const auto& a, const auto& b) { return a.packets[0] < b.packets[0]; });
+  return calls;
+}
+
+}  // namespace gyre

@@ -14,7 +14,10 @@ import signal
 import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import groupby
 from pathlib import Path
+
+LABELS = ("Why: ", "Observed: ", "When: ")
 
 
 @dataclass
@@ -57,13 +60,16 @@ def answer_of(bisect: list[str]) -> list[str]:
     """The answer and its evidence. Ctrl-C ends the search for a decision that follows where no cause is named."""
     with subprocess.Popen(bisect, stdout=subprocess.PIPE, text=True) as process:
         assert process.stdout is not None
-        lines = [process.stdout.readline().strip() for _ in range(4)]  # the failure and an empty line come first
-        if not lines[2].startswith("Why: "):
+        output = process.stdout
+        paragraphs = (" ".join(line.strip() for line in lines) for is_text, lines in groupby(output, lambda line: line != "\n") if is_text)
+        answer = next((text for text in paragraphs if text.startswith((*LABELS, "No root cause"))), "")
+        said = [answer, next(paragraphs, "")] if answer.startswith(LABELS) else ["nothing"]
+        if not answer.startswith(("Why: ", "Observed: ")):
             process.send_signal(signal.SIGINT)
         process.stdout.read()
     if process.returncode not in (0, 2, 128 + signal.SIGINT):
         return ["bisect failed"]
-    return lines[2:] if lines[2].startswith(("Why: ", "When: ")) else ["nothing"]
+    return said
 
 
 def used_seconds() -> float:

@@ -31,10 +31,10 @@ class Cause(runs.RunsTestCase):
     def fail_once(self, program: str, bug: str, options: str, seed: int) -> None:
         self.gyre("sweep", *options.split(), "--seeds", f"{seed}-{seed}", "--bin", runs.built(program), "--", "--bug", bug, status=1)
 
-    def answer(self, *words: str) -> tuple[str, str, str]:
+    def answer(self, *words: str, label: str = "Observed") -> tuple[str, str, str]:
         """The sentence, the evidence and the whole output."""
         out = self.gyre("bisect", *words, "--time-budget", "200", status=0, timeout=300).out
-        said = re.search(r"\n\nWhy: (.*(?:\n     .*)*)\n\n     (.*(?:\n     .*)*)\n\n", out)
+        said = re.search(rf"\n\n{label}: (.*(?:\n     .*)*)\n\n     (.*(?:\n     .*)*)\n\n", out)
         self.assertTrue(said, out)
         return " ".join(said[1].split()), " ".join(said[2].split()), out
 
@@ -42,7 +42,7 @@ class Cause(runs.RunsTestCase):
         for program, bug, options, seed, sentence, experiment in ROWS:
             with self.subTest(bug):
                 self.fail_once(program, bug, options, seed)
-                why, evidence, out = self.answer()
+                why, evidence, out = self.answer(label="Why")
                 sentence.assert_in(why)
                 experiment.assert_in(evidence)
                 self.assertIn(f"\n\n**Why:** {why}\n\n{evidence}\n\n", unwrapped(self.gyre("explain", status=0).out))

@@ -51,7 +51,7 @@ TEST_CASE("words that mean nothing") {
        {Words{"tset"}, Words{"\x1b[2J"}, Words{"test"}, Words{"test", "-w", "echo"}, Words{"version", "now"},
         Words{"doctor", "x"}, Words{"doc", "x"}, Words{"doc", "echo", "broadcast"}, Words{"check"},
         Words{"check", "/nonexistent"}, Words{"replay"}, Words{"replay", "/nonexistent"}, Words{"replay", "a", "b"},
-        Words{"replay", "--json", "x"}, Words{"replay", "/proc/self/task"}, Words{"replay", "/etc/passwd"},
+        Words{"replay", "--junit", "x"}, Words{"replay", "/proc/self/task"}, Words{"replay", "/etc/passwd"},
         Words{"save", "x"},
         Words{"save", "/nonexistent", "x.json"}, Words{"journal"}, Words{"journal", "/nonexistent"},
         Words{"plot"}, Words{"plot", "/nonexistent"}, Words{"serve", "/nonexistent"}, Words{"serve", "a", "b"},

@@ -91,9 +91,9 @@ absl::StatusOr<CallGraph> ReadCallGraph(const std::string& directory, const Trac
 }
 
 // The user's own assertion or exception points to a line of code, so it comes before the anomalies that follow from it.
-bool IsUsersOwn(std::string_view kind) {
-  constexpr std::string_view kKinds[] = {"assertion", "command-failed", "exit", "invariant-violated", "signal"};
-  return std::find(std::begin(kKinds), std::end(kKinds), kind) != std::end(kKinds);
+bool IsUsersOwn(const Story& story) {
+  if (story.kind == "exit" || story.kind == "signal") return !story.assertion.empty();
+  return story.kind == "assertion" || story.kind == "command-failed" || story.kind == "invariant-violated";
 }
 
 }  // namespace
@@ -151,7 +151,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   const absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
   if (cause.ok()) PutCauseFirst(*cause, told.get());
-  std::stable_partition(stories.begin(), stories.end(), [](const Story& story) { return IsUsersOwn(story.kind); });
+  std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
   for (Story& story : stories) AddRequests(*told->evidence, &story);
   return told;
 }

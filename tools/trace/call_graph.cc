@@ -53,9 +53,12 @@ class CallLinker {
     if (!is_push || !links.takes_job) links.parent = RequestBehind(call, trigger, &node);
     if (links.parent == kNoCall && AsksForJob(call)) {
       if (links.takes_job) links.parent = ProducerOf(call);
-      nodes_[is_push ? call.to : call.from].job = links.takes_job ? number : kNoCall;
+      if (!is_push) node.job = links.takes_job ? number : kNoCall;
     } else if (links.parent == kNoCall) {
-      links.parent = JobBehind(links.previous, node);
+      // A subscriber never asks for its next job, so only its immediate reaction counts.
+      const bool is_reaction = trigger < number && graph_.links[trigger].takes_job &&
+                               calls_[trigger].outcome == ServiceCall::Outcome::kOneWay;
+      links.parent = is_reaction ? trigger : JobBehind(links.previous, node);
     }
     if (links.parent != kNoCall) graph_.links[links.parent].children.push_back(number);
     if (call.received == ServiceCall::kNever || AsksForJob(call)) return;

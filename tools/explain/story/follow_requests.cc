@@ -95,8 +95,14 @@ class RequestSelector {
   // Returns false if the story has nothing to do with any request.
   bool AddCandidates() {
     const std::set<uint32_t> own = OwnCalls();
-    const auto is_decoded = [&](uint32_t i) { return !graph_.calls[i].is_opaque(); };
-    if (!IsOfTest() && std::none_of(own.begin(), own.end(), is_decoded)) return false;
+    // Between the replicas of one server, calls are mostly heartbeats. FollowValues finds the few that matter.
+    const RunConfig& config = evidence_.config();
+    const auto is_of_client = [&](uint32_t i) {
+      const uint32_t from = graph_.calls[i].from;
+      return from < config.nodes.size() && config.nodes[from].role != NodeConfig::Role::kServer;
+    };
+    const bool is_of_stack = IsOfTest() && (!story_.operations.empty() || !config.compose.empty());
+    if (!is_of_stack && std::none_of(own.begin(), own.end(), is_of_client)) return false;
     std::map<std::string, std::pair<uint64_t, size_t>> latest;  // by main request: its content and its candidate
     for (RequestTrace& request : RequestTracesOf(evidence_, story_.moments.back().time)) {
       Candidate candidate{std::move(request)};

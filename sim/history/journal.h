@@ -48,7 +48,8 @@ struct JournalRecord {
   NodeId peer;
   MessageId message;
   std::string_view text;
-  // Of kFinding only, and in no digest: what happened, as a JSON object; or the sentence that earlier releases wrote.
+  // Of kFinding, and in no digest: what happened, as a JSON object; or the sentence that earlier releases wrote.
+  // For the listener of a running simulation, `facts` of a kPacket has all of its bytes. They are not written.
   std::string_view facts;
   std::string_view words;
 };

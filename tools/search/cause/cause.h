@@ -172,7 +172,7 @@ struct Cause {
   std::string subject;
   // The end of the main phase in the runs of the experiment, if the whole run has further failures.
   std::optional<Instant> cut_short;
-  bool is_elsewhere = false;  // the failure or its cause appears only in the shortened run
+  bool is_elsewhere = false;      // the failure or its cause appears only in the shortened run
   std::vector<FaultNeed> faults;  // that began before the failure, in order
   std::optional<Blame> blame;
   std::optional<TurningPoint> turning_point;

@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/digest.h"
+#include "sim/host/source/line_report.h"
 #include "sim/host/start/capabilities.h"
 #include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/host_config.h"

@@ -31,6 +31,7 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/scheduler.h"
 #include "sim/host/threads/standstill.h"
@@ -118,6 +119,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     node.trace = std::make_shared<CallTrace>(config_.choose == nullptr, config_.trace);
   }
   if (config_.watch) node.watch = std::make_shared<PauseWatch>(&node);
+  if (LineStops::IsWanted(config_)) node.lines = std::make_shared<LineStops>(&node);
   node.clock.Start(now.ns());
   node.clock.page->realtime = real_time_;
   // The second run of a double check does without the fast path: it must make no difference. Where threads are
@@ -232,6 +234,7 @@ int64_t ProcessNode::LimitCommand(int64_t next) {
     return std::min(next, limit);
   }
   const char* const kind = is_deadlock ? "deadlock" : "time-limit";
+  if (node.watch != nullptr) node.watch->Hang();
   node.Find(kind, kind, {{"now_ns", is_deadlock ? node.now() : limit}, {"threads", WaitingThreads(node)}}, true);
   node.death = KilledByUs();
   return kNever;
@@ -445,6 +448,9 @@ void ProcessNode::SearchJitCode() {
 void ProcessNode::LeaveStanding(std::vector<StandingProcess>* standing) {
   if (state_ == nullptr) return;
   NodeState& node = *state_;
+  for (const auto& thread : node.threads) {
+    if (node.lines != nullptr && thread->state != ThreadState::kDead) node.lines->Remove(*thread);
+  }
   for (const auto& process : node.processes) {
     if (!process->alive) continue;
     // A stop that awaits it as soon as it is let go.

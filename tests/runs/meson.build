@@ -11,6 +11,10 @@ foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'sh
   test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
     suite: ['runs', 'long'], timeout: 900)
 endforeach
+foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'languages']]}
+  test('runs_races' + name, as_user, args: ['python3', files('races_test.py'), how[0]], env: runs_env, depends: gyre,
+    suite: how[1], timeout: 900)
+endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
 foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},

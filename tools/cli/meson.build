@@ -10,6 +10,7 @@ cli_lib = static_library('cli',
   'journal.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
+  'coverage_file.cc',
   text_source, include_directories: root, dependencies: [web])
 # Whole, as each command registers itself.
 cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [web, workloads])

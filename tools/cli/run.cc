@@ -12,12 +12,15 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/coverage_file.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/results.h"
 #include "tools/explain/story/evidence.h"
+#include "tools/explain/story/pause_story.h"
+#include "tools/explain/suite_report.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/run_options.h"
 #include "tools/run/seed_range.h"
@@ -41,6 +44,15 @@ struct RunCommandOptions {
   SeedRange seeds = Option(&seeds, {1, 100}, {.name = "seeds", .takes = "A-B", .help = "Seeds to try, in order"});
   bool doublecheck =
       Option(&doublecheck, false, {.name = "doublecheck", .help = "With --seed: run twice and compare the runs"});
+  bool keep_going =
+      Option(&keep_going, false, {.name = "keep-going", .help = "Try all seeds, and list each flaky test"});
+  std::vector<std::string> ignore = Option(&ignore, {},
+                                           {.name = "ignore",
+                                            .takes = "TEXT",
+                                            .help = "Ignore tests with TEXT in their names (repeatable)",
+                                            .form = ListForm::kRepeated});
+  std::string coverage =
+      Option(&coverage, "", {.name = "coverage", .takes = "FILE", .help = "Write line coverage in lcov format"});
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
 
@@ -90,11 +102,16 @@ class CommandRuns {
   ExitStatus RunAll() {
     const absl::StatusOr<ExitStatus> status = options_.seed ? RunOneSeed(options_.seed->number) : Search();
     if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
+    console_.Print(suite_.IgnoredText());
+    if (const absl::Status written = ReportLines(lines_, config_, options_.coverage, console_); !written.ok()) {
+      return Refuse(written, console_);
+    }
     const std::string name = config_.program.bin.substr(config_.program.bin.rfind('/') + 1);
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(name));
     if (options_.json && last_.has_value()) console_.PrintLines(Concat(ToJson(*last_).Dump(), "\n"));
     if (!options_.report.junit.empty()) {
-      const absl::Status written = WriteFileAtomically(options_.report.junit, report_.JUnit(name));
+      const absl::Status written =
+          WriteFileAtomically(options_.report.junit, options_.keep_going ? suite_.JUnit(name) : report_.JUnit(name));
       if (!written.ok()) return Refuse(written, console_);
     }
     return Interrupted() ? ExitStatus::kInterrupted : *status;
@@ -126,6 +143,7 @@ class CommandRuns {
     options.surroundings.directory = entry->path();
     options.surroundings.command = ShellCommand(config);
     options.surroundings.interrupted = InterruptFlag();
+    if (lines_.wants_coverage) options.surroundings.line_report = &lines_;
     options.surroundings.logged = [&](size_t, Instant, std::string_view bytes) { output.Add(bytes); };
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     output.Finish();
@@ -163,12 +181,13 @@ class CommandRuns {
     return run->status;
   }
 
-  // Runs the seeds in order, up to the first that does not pass. A running seed may finish after the time budget.
+  // Runs the seeds in order, up to the first that ends the search. A running seed may finish after the time budget.
   absl::StatusOr<std::map<uint64_t, RunSummary>> TrySeeds() {
     StatusLine progress(console_);
     progress.Show(Concat("Running seed ", options_.seeds.first));
     Trials trials(options_.search.pool, Clock::time_point::max());
     trials.describe = Describe;
+    trials.lines = &lines_;
     std::map<uint64_t, RunSummary> runs;
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
     const std::optional<size_t> last = trials.First(
@@ -176,7 +195,7 @@ class CommandRuns {
         [&](const RunSummary& run) {
           runs[run.seed] = run;
           progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
-          return run.valid != Validity::kValid ||
+          return (!options_.keep_going && !suite_.Accepts(run)) ||
                  Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
         });
     if (!trials.failure().ok() && !Interrupted()) return trials.failure();
@@ -187,10 +206,11 @@ class CommandRuns {
   absl::StatusOr<ExitStatus> Search() {
     const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = TrySeeds();
     if (!runs.ok()) return runs.status();
+    for (const auto& [seed, run] : *runs) suite_.Add(run);
     uint64_t passed = 0;
     const RunSummary* leaky = nullptr;
     for (const auto& [seed, run] : *runs) {
-      if (run.valid != Validity::kValid) return TellFailure(run, passed);
+      if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, passed);
       Count(run, ExitStatus::kValid);
       ++passed;
       if (leaky == nullptr && !run.leak.empty()) leaky = &run;
@@ -202,6 +222,50 @@ class CommandRuns {
       console_.Print("To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
     if (leaky != nullptr) PrintLeak(*leaky);
     return ExitStatus::kValid;
+  }
+
+  ExitStatus ListFailures() {
+    console_.Print(absl::StrFormat("Ran %d %s (%.1f s). These tests failed:\n", suite_.seeds(),
+                                   suite_.seeds() == 1 ? "seed" : "seeds", seconds()));
+    std::fflush(console_.out);
+    for (SuiteReport::Test& test : suite_.tests()) {
+      if (!test.is_ignored) Count(test.first, Examine(&test));
+    }
+    console_.Print(suite_.FailedText());
+    return report_.status();
+  }
+
+  // Finds the cause of the test's first failure.
+  ExitStatus Examine(SuiteReport::Test* test) {
+    const RunSummary& first = test->first;
+    test->command = ShellCommand(WithSeed(first.seed));
+    test->why = EscapeForTerminal(first.text);
+    if (first.valid != Validity::kInvalid || Interrupted()) return StatusOf(first);
+    const WhyLateRequest request{options_.search, options_.place.store, test->failures < suite_.seeds(), test->name};
+    const absl::StatusOr<StoredCause> found = FindWhyLate(Aimed(WithSeed(first.seed)), request, console_);
+    const bool differs = found.ok() ? found->digest != first.digest : absl::IsFailedPrecondition(found.status());
+    if (differs && first.leak.empty()) {
+      test->why = "NOT REPRODUCED: a second run of this seed behaved differently.";
+      return ExitStatus::kNotReproduced;
+    }
+    if (found.ok()) {
+      test->why = PauseSentence(*found->cause.pauses);
+      test->table = PauseTable(*found->cause.pauses);
+    }
+    if (found.ok() && found->run.ok()) {
+      test->replay = Concat(ProgramName(), " replay ", ShellWord(*found->run));
+    } else {
+      console_.Complain(found.ok() ? found->run.status() : found.status());
+    }
+    return ExitStatus::kInvalid;
+  }
+
+  // The test to explain if the run's first failure may be an ignored one.
+  std::string FirstTestNotIgnored() {
+    for (const SuiteReport::Test& test : suite_.tests()) {
+      if (!test.is_ignored && !options_.ignore.empty()) return test.name;
+    }
+    return "";
   }
 
   absl::StatusOr<ExitStatus> TellFailure(const RunSummary& first, uint64_t passed) {
@@ -233,11 +297,13 @@ class CommandRuns {
     console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
     std::fflush(console_.out);
     const absl::StatusOr<Cause> cause =
-        TellWhyLate(config, {options_.search, options_.place.store, passed > 0}, console_);
+        TellWhyLate(config, {options_.search, options_.place.store, passed > 0, FirstTestNotIgnored()}, console_);
     if (!cause.ok()) console_.Complain(cause.status());
     if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
       console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
+    } else if (!first.failed_tests.empty()) {
+      console_.Print("To look for more flaky tests, add --keep-going.\n");
     }
     return ExitStatus::kInvalid;
   }
@@ -247,6 +313,8 @@ class CommandRuns {
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
   SweepReport report_{true};
+  SuiteReport suite_{options_.ignore};
+  LineReport lines_{!options_.coverage.empty()};
   std::optional<RunSummary> last_;
 };
 
@@ -259,7 +327,13 @@ absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
   if (line.options.doublecheck && !is_given("seed")) {
     return absl::InvalidArgumentError("--doublecheck needs --seed N; a failing seed is always run twice.");
   }
-  return absl::OkStatus();
+  if (is_given("seed") && (is_given("keep-going") || is_given("ignore"))) {
+    return absl::InvalidArgumentError("--keep-going and --ignore apply to a search; use --seeds instead of --seed.");
+  }
+  if (std::count(line.options.ignore.begin(), line.options.ignore.end(), "") > 0) {
+    return absl::InvalidArgumentError("--ignore needs a part of a test's name.");
+  }
+  return CheckCoveragePath(line.options.coverage);
 }
 
 ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& console) {
@@ -280,7 +354,8 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
      .words = "[options] -- COMMAND",
      .summary = "Reproduce a flaky test and find out why it fails",
      .about = "Runs COMMAND in virtual time with one seed after another, using your working directory and environment "
-              "variables. Each seed pauses different threads. At the first failure, gyre prints the output, a command "
+              "variables. Each seed pauses threads at different lines. At the first failure, gyre prints the output, a "
+              "command "
               "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
               "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
               "and with 1 if a seed fails.",

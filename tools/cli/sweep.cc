@@ -22,6 +22,7 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
+#include "tools/cli/coverage_file.h"
 #include "tools/cli/named_tests.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/sweep_engine.h"
@@ -35,6 +36,7 @@
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
 #include "tools/search/sweep/db.h"
+#include "tools/search/sweep/line_coverage.h"
 #include "tools/search/sweep/old_version.h"
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
@@ -215,6 +217,8 @@ class Sweep {
     if (place.second.has_value()) options.second_directory = place.second->path();
     options.doublecheck = RunsTwice(options_, seed);
     options.write_valid = false;
+    LineReport lines = lines_;
+    options.surroundings.line_report = &lines;
     const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
     TraceRecorder recorder(kMaxCountedEvents);
     if (is_counted) RecordWith(&recorder, &options.surroundings);
@@ -230,6 +234,7 @@ class Sweep {
     return Json::ObjectOf(
                {{"status", static_cast<int>(run->status)},
                 {"against", *against},
+                {"lines", NewLines(lines_, lines)},
                 {"counted", ToJson(counted)},
                 {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
                 {"result", ToJsonWithCoverage(run->record.result)},
@@ -301,6 +306,7 @@ class Sweep {
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
     for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
+    MergeLines(*json->Find("lines"), &lines_);
     Json read = *json->Find("read");
     std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
     outcome->files = read_files_.Add(read);
@@ -440,6 +446,9 @@ class Sweep {
       status = Worst(status, ExitStatus::kInterrupted);
     }
     console_.Print(report_.Summary());
+    if (absl::Status written = ReportLines(lines_, options_.run.config, options_.coverage, console_); !written.ok()) {
+      status = Worst(status, Refuse(written, console_));
+    }
     PointToFirstFailure();
     console_.Print(hint_);
     if (!known_.empty() && options_.engine == "local") {
@@ -478,6 +487,7 @@ class Sweep {
   std::unique_ptr<SweepRecord> record_;
   std::set<uint64_t> known_;  // seeds that had ended before
   SweepReport report_;
+  LineReport lines_{!options_.coverage.empty()};
   // The first failure: whether it is not invalid, its seed, and its directory.
   std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
   std::vector<std::string> stored_;  // the directories of all failures
@@ -522,6 +532,10 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   if (options.seed.has_value() && options.seeds.has_value()) {
     status.Update(absl::InvalidArgumentError("Give --seed or --seeds, not both."));
   }
+  if (!options.coverage.empty() && (!options.db.empty() || options.engine != "local")) {
+    status.Update(absl::InvalidArgumentError("--coverage needs all seeds to run here; omit --db and --engine."));
+  }
+  status.Update(CheckCoveragePath(options.coverage));
   if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
   if (status.ok() && !options.seeds.has_value()) {
     status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");

@@ -13,7 +13,7 @@
 namespace gyre {
 namespace {
 
-absl::Status StoreWithCause(const FoundPauses& found, const std::string& store, StoreEntry* entry) {
+absl::StatusOr<std::string> StoreWithCause(const FoundPauses& found, const std::string& store, StoreEntry* entry) {
   StoredRunOptions options;
   options.surroundings.directory = entry->path();
   options.surroundings.interrupted = InterruptFlag();
@@ -23,13 +23,16 @@ absl::Status StoreWithCause(const FoundPauses& found, const std::string& store, 
   absl::Status written =
       WriteFileAtomically(Concat(entry->path(), "/", kPausesFile), ToJson(*found.cause.pauses).Dump());
   if (!written.ok()) return written;
-  const absl::StatusOr<std::string> path = entry->Commit(found.smallest.seed);
-  return path.ok() ? PointLatest(store, *path) : path.status();
+  absl::StatusOr<std::string> path = entry->Commit(found.smallest.seed);
+  written = path.ok() ? PointLatest(store, *path) : path.status();
+  if (!written.ok()) return written;
+  return path;
 }
 
 }  // namespace
 
-absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request,
+                                        const Console& console) {
   absl::StatusOr<StoreEntry> entry = StoreEntry::Create(request.store, config.workload);
   if (!entry.ok()) return entry.status();
   StatusLine progress(console);
@@ -37,13 +40,19 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   trials.progress = [&] {
     progress.Show(Concat("Looking for the pause that triggers the failure: ", trials.runs(), " runs"));
   };
-  const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials);
+  const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials, request.test);
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
+  return StoredCause{found->cause, found->failure.digest, StoreWithCause(*found, request.store, &*entry)};
+}
+
+absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+  const absl::StatusOr<StoredCause> found = FindWhyLate(config, request, console);
+  if (!found.ok()) return found.status();
   const CauseWords words = InWords(found->cause);
   console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence));
-  if (absl::Status stored = StoreWithCause(*found, request.store, &*entry); !stored.ok()) return stored;
+  if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
     console.Print(Concat("\nReplay with no other pauses:  ", ProgramName(), " replay", run, "\n"));

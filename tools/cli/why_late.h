@@ -14,7 +14,16 @@ struct WhyLateRequest {
   SearchOptions search;
   std::string store;
   bool others_pass = false;  // a run of another seed is known to pass
+  std::string test = {};     // the failed test to explain; empty: the run's first failure
 };
+
+struct StoredCause {
+  Cause cause;
+  std::string digest;               // of the given run, when it was repeated
+  absl::StatusOr<std::string> run;  // its directory
+};
+// Like TellWhyLate, but prints only its progress.
+absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 
 // Finds and prints the pauses that trigger the failure. Stores a run with only those pauses as the latest run.
 // REQUIRES: LoneTestOf(config).

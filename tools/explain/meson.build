@@ -1,5 +1,6 @@
 explain_lib = static_library('explain',
   'command_hints.cc', 'comparison.cc', 'connection_table.cc', 'describe.cc', 'hints.cc', 'journal_text.cc',
   'replay_judgement.cc', 'results.cc', 'search_text.cc', 'sweep_report.cc', 'timeline.cc', 'told_run.cc',
+  'suite_report.cc',
   include_directories: root, dependencies: [search, story])
 explain = declare_dependency(link_with: explain_lib, dependencies: [search, story])

@@ -97,6 +97,11 @@ Json ShowOption(const OptionSpec&, LatencyDistribution value) {
   CHECK(false);
 }
 
+absl::Status CheckSourcePattern(const std::string& text) {
+  if (!text.empty() && text != "+" && text != "-") return absl::OkStatus();
+  return absl::InvalidArgumentError(Concat("'", text, "' needs a part of a path, such as src/ or +vendor/raft"));
+}
+
 absl::Status CheckAvailabilityText(const std::string& text) {
   if (text.empty() || text == "total") return absl::OkStatus();
   const absl::StatusOr<Ratio> fraction = ParseDecimal(text);

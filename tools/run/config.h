@@ -39,6 +39,7 @@ Json ShowOption(const OptionSpec& spec, const Environment& value);
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, LatencyDistribution* value);
 Json ShowOption(const OptionSpec& spec, LatencyDistribution value);
 absl::Status CheckAvailabilityText(const std::string& text);
+absl::Status CheckSourcePattern(const std::string& text);
 std::vector<std::string> ConsistencyModelChoices();
 std::vector<std::string> DiskFaultChoices();
 std::vector<std::string> NemesisChoices();
@@ -363,6 +364,11 @@ struct RunConfig {
                                              .takes = "MS",
                                              .help = "Longest pause for --thread-schedule late",
                                              .page = HelpPage::kFaults});
+  std::vector<std::string> sources = Option(&sources, {}, {.name = "sources",
+                                                           .takes = "A,+B,-C",
+                                                           .help = "Source paths for pauses and coverage",
+                                                           .page = HelpPage::kFaults,
+                                                           .check = CheckSourcePattern});
   bool has_aimed_pauses = false;  // only overrides make long pauses (tools/search/aim.h)
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,

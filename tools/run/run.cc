@@ -13,6 +13,7 @@
 #include "sim/server_node.h"
 #include "sim/services/services.h"
 #include "tools/run/containers.h"
+#include "tools/run/failed_tests.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/serve.h"
@@ -97,6 +98,8 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.trace = surroundings.console;
   host.watch = surroundings.watch;
   host.at_point = surroundings.at_point;
+  host.sources = config.sources;
+  host.line_report = surroundings.line_report;
   host.thread_priorities = config.thread_schedule == "pct";
   if (config.thread_schedule == kLateSchedule) host.late = config.late;
   host.draws_long_pauses = !config.has_aimed_pauses;
@@ -198,6 +201,13 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
     };
   }
   return hooks;
+}
+
+void WatchForFailedTests(FailedTests* failed, SimulationHooks* hooks) {
+  hooks->log = [failed, log = hooks->log](size_t node, Instant time, std::string_view bytes) {
+    failed->Add(bytes);
+    log(node, time, bytes);
+  };
 }
 
 // A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
@@ -304,6 +314,8 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks = HooksOf(config, surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
+  FailedTests failed;
+  if (LoneTestOf(config) != nullptr) WatchForFailedTests(&failed, &hooks);
   hooks.until = surroundings.until;
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until((*host)->LeaveStanding()); };
   absl::StatusOr<SimulationResult> simulation =
@@ -321,6 +333,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
       program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(result.simulation);
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), &result);
+  if (result.valid == Validity::kInvalid) result.failed_tests = failed.names();
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(**host, config, &result);

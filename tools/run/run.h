@@ -41,6 +41,7 @@ struct RunSurroundings {
   // Gets what threads do around each pause. It slows the run down, and a program could notice its single steps.
   std::function<void(const ThreadEvent&)> watch;
   std::function<void(const PassedPoint&)> at_point;  // gets each point at which a pause could begin
+  LineReport* line_report = nullptr;                 // borrowed; the run adds to it
   const volatile int* interrupted = nullptr;
   std::string trace_node;  // the node whose system calls go to `console`; empty: none
   // The run stops after that instant. `at_until` gets the stopped processes of the nodes, and
@@ -80,6 +81,7 @@ struct RunResult {
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;
+  std::vector<std::string> failed_tests;  // in the output of a failed `gyre run`
   double wall_seconds = 0;  // from the first event to the verdict
   // Whether all that went to RunSurroundings.directory was written: a full disk costs the files, not the verdict.
   absl::Status files;

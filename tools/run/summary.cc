@@ -208,6 +208,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.coverage.commands = CommandsSeen(config, result.simulation.history);
   summary.coverage.operations = OperationsSeen(config, result.simulation.history);
   summary.text = result.text;
+  summary.failed_tests = result.failed_tests;
   NameFirst(result, &summary);
   summary.at_end = ShownAtEnd(config, result);
   return summary;

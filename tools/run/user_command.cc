@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
@@ -31,6 +32,10 @@ Words WordsOf(const UserCommandOptions& options) {
     const std::string option = Concat("--", given.entries()[i].spec.name);
     if (value.is_bool()) {
       words.push_back(option);
+      continue;
+    }
+    if (value.is_array() && given.entries()[i].spec.form == ListForm::kCommas) {
+      words.push_back(Concat(option, "=", absl::StrJoin(TextsOf(value), ",")));  // the list may begin with a dash
       continue;
     }
     for (const std::string& text : TextsOf(value)) words.insert(words.end(), {option, text});
@@ -97,6 +102,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   config.service_time = Duration();
   config.thread_schedule = kLateSchedule;
   config.late = options.late;
+  config.sources = options.sources;
   config.time_limit = options.time_limit;
   config.step_wall_limit = options.step_wall_limit;
   config.allow_network = options.allow_network;

@@ -36,6 +36,11 @@ struct UserCommandOptions {
   std::string prepare =
       Option(&prepare, "",
              {.name = "prepare", .takes = "COMMAND", .help = "Shell command to run first, outside the simulation"});
+  std::vector<std::string> sources = Option(&sources, {},
+                                            {.name = "sources",
+                                             .takes = "A,+B,-C",
+                                             .help = "Source paths to pause in: only A, also B, not C",
+                                             .check = CheckSourcePattern});
   Duration step_wall_limit =
       Option(&step_wall_limit, Seconds(30),
              {.name = "step-wall-limit", .takes = "SECONDS", .help = "Real-time limit on one step"});

@@ -10,6 +10,7 @@
 #include "tools/base/interrupt.h"
 #include "tools/search/aim.h"
 #include "tools/search/delta_debugging.h"
+#include "tools/search/source_text.h"
 
 namespace gyre {
 namespace {
@@ -49,9 +50,23 @@ std::vector<int64_t> LengthsBelow(int64_t length) {
   return length > lengths[0] ? lengths : std::vector<int64_t>();
 }
 
+// The failure that the search preserves.
+struct WantedFailure {
+  bool HasTest(const RunSummary& run) const {
+    return std::count(run.failed_tests.begin(), run.failed_tests.end(), test) > 0;
+  }
+  bool IsIn(const RunSummary& run) const { return HasTest(given) ? HasTest(run) : FailsLike(given, run); }
+  bool Passes(const RunSummary& run) const {
+    return run.valid == Validity::kValid || (HasTest(given) && !run.failed_tests.empty() && !HasTest(run));
+  }
+
+  RunSummary given;
+  std::string test;
+};
+
 class PauseSearch {
  public:
-  PauseSearch(const RunConfig& config, const RunSummary& failure, Trials* trials)
+  PauseSearch(const RunConfig& config, const WantedFailure& failure, Trials* trials)
       : config_(config), failure_(failure), trials_(*trials) {}
 
   Pauses Fewest(const Pauses& all) {
@@ -110,7 +125,7 @@ class PauseSearch {
       };
       const auto passes = [&](const RunSummary& run) {
         seeds = std::max(seeds, run.seed - base.seed + 1);
-        return run.valid == Validity::kValid;
+        return failure_.Passes(run);
       };
       return trials_.First(count, next_seed, passes).has_value();
     };
@@ -135,46 +150,51 @@ class PauseSearch {
   std::optional<size_t> FirstFailing(size_t count, absl::FunctionRef<Pauses(size_t)> make) {
     return trials_.First(
         count, [&](size_t i) { return WithPauses(config_, make(i)); },
-        [&](const RunSummary& run) { return FailsLike(failure_, run); });
+        [&](const RunSummary& run) { return failure_.IsIn(run); });
   }
 
   const RunConfig& config_;
-  const RunSummary& failure_;
+  const WantedFailure& failure_;
   Trials& trials_;
 };
 
-// Returns none if the run behaves differently when traced: a program can detect single-stepping.
-std::vector<ThreadEvent> Watch(const RunConfig& config, const RunSummary& failure) {
+// Returns none if the run behaves differently when traced: a program can detect breakpoints.
+std::vector<ThreadEvent> Watch(const RunConfig& config, const WantedFailure& failure) {
   std::vector<ThreadEvent> events;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.watch = [&](const ThreadEvent& event) { events.push_back(event); };
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
-  if (!result.ok() || !FailsLike(failure, Summarize(config, *result))) return {};
+  if (!result.ok() || !failure.IsIn(Summarize(config, *result))) return {};
   // A thread that was paused inside a runtime is attributed to the line that it runs next.
   for (auto event = events.begin(); event != events.end(); ++event) {
     if (!event->is_pause() || !event->line.file.empty()) continue;
     const auto next = std::find_if(event, events.end(), [&](const ThreadEvent& later) {
       return later.thread == event->thread && !later.line.file.empty();
     });
-    if (next != events.end()) event->line = next->line;
+    if (next == events.end()) continue;
+    event->line = next->line;
+    event->goroutine = next->goroutine;
   }
+  AddSourceText(LoneTestOf(config)->workspace->directory, &events);
   return events;
 }
 
 }  // namespace
 
-absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials) {
+absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials,
+                                       const std::string& test) {
   const absl::StatusOr<Trial> given = trials->Once(config);
   if (!given.ok()) return given.status();
   if (given->summary.valid != Validity::kInvalid) return absl::FailedPreconditionError("This run does not fail.");
   FoundPauses found{config, given->summary, {}};
   found.cause.pauses.emplace().directory = LoneTestOf(config)->workspace->directory;
-  PauseSearch search(config, found.failure, trials);
+  const WantedFailure failure{found.failure, test};
+  PauseSearch search(config, failure, trials);
   // This run ignores the time budget, because there is no result without it.
   const absl::StatusOr<Trial> plain = trials->Once(WithPauses(config, {}));
   if (!plain.ok()) return plain.status();
-  if (FailsLike(found.failure, plain->summary)) {
+  if (failure.IsIn(plain->summary)) {
     found.smallest = WithPauses(config, {});
     found.cause.pauses = search.WhatElseDecides(others_pass);
     return found;
@@ -193,7 +213,7 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
   }
   found.smallest = WithPauses(config, pauses);
   found.cause.pauses->is_smallest = !trials->stopped() && pauses.size() <= kMaxShortened;
-  found.cause.pauses->events = Watch(found.smallest, found.failure);
+  found.cause.pauses->events = Watch(found.smallest, failure);
   return found;
 }
 

@@ -15,6 +15,8 @@ struct FoundPauses {
 
 // `others_pass`: a run of another seed is known to pass. Returns FailedPrecondition if the run does not fail. If
 // `trials` stops, the result is the best so far. REQUIRES: LoneTestOf(config).
-absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials);
+// If `test` is one of the run's failed tests, only that test's result counts.
+absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials,
+                                       const std::string& test = "");
 
 }  // namespace gyre

@@ -10,6 +10,7 @@
 #include "tools/run/run_options.h"
 #include "tools/run/workload_program.h"
 #include "tools/search/refusals.h"
+#include "tools/search/sweep/line_coverage.h"
 
 namespace gyre {
 namespace {
@@ -88,8 +89,11 @@ Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunS
 
 // In a child. REQUIRES: not both `named` and `report`.
 std::string RunAndSend(const RunConfig& config, int core, Describer describe, bool named,
-                       const std::function<Json(Trace recorded)>& report = nullptr, FailureLocator locate = nullptr) {
+                       const std::function<Json(Trace recorded)>& report = nullptr, FailureLocator locate = nullptr,
+                       const LineReport* known_lines = nullptr) {
   RunSurroundings surroundings;
+  LineReport lines = known_lines == nullptr ? LineReport() : *known_lines;
+  surroundings.line_report = &lines;
   surroundings.core = core;
   surroundings.command = ShellCommand(config);
   DecisionLog log;
@@ -114,6 +118,8 @@ std::string RunAndSend(const RunConfig& config, int core, Describer describe, bo
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
                          {"site_by_last_line", summary.site_by_last_line},
+                         {"failed_tests", Json::Array(summary.failed_tests.begin(), summary.failed_tests.end())},
+                         {"lines", known_lines == nullptr ? Json() : NewLines(*known_lines, lines)},
                          {"main_start", result->simulation.main_start.ns()},
                          {"witness", std::move(witness)},
                          {"earliest_witness", std::move(earliest)},
@@ -125,7 +131,7 @@ std::string RunAndSend(const RunConfig& config, int core, Describer describe, bo
       .Dump();
 }
 
-absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
+absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report, LineReport* lines) {
   absl::StatusOr<Json> json = ParseJson(ended.line);
   if (!json.ok()) return absl::InternalError("a trial run hit a bug in gyre; see the message above");
   if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
@@ -136,6 +142,8 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report) {
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
   trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
+  trial.summary.failed_tests = TextsOf(*json->Find("failed_tests"));
+  if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);
   for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(DecisionFromJson(each));
   if (const std::string& text = json->Find("history")->AsString(); !text.empty()) {
     absl::StatusOr<History> history = ParseHistory(text, HistoryFormat::kJsonLines);
@@ -247,7 +255,7 @@ absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* rep
   ++runs_;
   cpu_seconds_ += ended.cpu_seconds;
   if (progress) progress();
-  absl::StatusOr<Trial> trial = Receive(ended, report);
+  absl::StatusOr<Trial> trial = Receive(ended, report, lines);
   // A changed run may break an assumption of the user's workload, such as a nonempty history. The search skips it.
   if (!has_trial_ || !IsWorkloadMistake(trial.status())) failure_.Update(trial.status());
   has_trial_ = has_trial_ || trial.ok();
@@ -273,7 +281,9 @@ std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(si
 
 std::optional<size_t> Trials::FirstTrial(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                          absl::FunctionRef<bool(const Trial& trial)> wanted) {
-  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, describe, false); });
+  WorkerPool pool(jobs_, [&](uint64_t i, int core) {
+    return RunAndSend(make(i), core, describe, false, nullptr, nullptr, lines);
+  });
   std::optional<size_t> best;
   size_t next = 0;
   std::vector<size_t> open;  // begun and not ended

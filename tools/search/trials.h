@@ -150,6 +150,7 @@ class Trials {
   std::function<void()> progress;
   // Called in the child process, to give a summary its `text` and `leak`. Without it, both are empty.
   Describer describe = nullptr;
+  LineReport* lines = nullptr;  // borrowed; First adds the report of each run
 
  private:
   absl::StatusOr<Trial> ResultOf(const WorkerPool::Ended& ended, Json* report = nullptr);

@@ -285,7 +285,7 @@ Outcome OnPidfdSendSignal(Call& call) {
 Outcome OnSigaction(Call& call) {
   // The kernel's struct: handler, flags, restorer, mask.
   uint64_t action[2];
-  if (call.args[1] != 0 && ReadValue(call.pid(), call.args[1], &action)) {
+  if (static_cast<int>(call.args[0]) == SIGCHLD && call.args[1] != 0 && ReadValue(call.pid(), call.args[1], &action)) {
     call.thread.process->quiet_children = (action[1] & SA_NOCLDSTOP) != 0;
   }
   return Pass();
@@ -351,6 +351,7 @@ absl::Span<const CallRow> SignalCalls() {
       TRAP(pause, OnPause, kMayBlock),
       TRAP(pidfd_send_signal, OnPidfdSendSignal, kSignals),
       TrapIf(SYS_rt_sigaction, "rt_sigaction", 0, ArgTest::kEqual, SIGCHLD, OnSigaction, "news of stops"),
+      Undigested(TrapIf(SYS_rt_sigaction, "rt_sigaction", 0, ArgTest::kEqual, SIGTRAP, OnSigaction, "breakpoints")),
       TRAP(rt_sigqueueinfo, OnTgkill, kSignals),
       TRAP(rt_sigsuspend, OnSigsuspend, kMayBlock),
       TRAP(rt_sigtimedwait, OnSigtimedwait, kMayBlock),

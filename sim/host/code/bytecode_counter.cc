@@ -24,17 +24,19 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kOpcodes = 256;
 constexpr size_t kMinTargets = 32;  // distinct targets in the loop; more than any other table has
 // Next to the clock page (vdso_page.cc), far from where the kernel puts anything.
 constexpr uint64_t kJumpsAddress = 0x600000100000;
 constexpr uint64_t kJumpsBytes = kOpcodes * kCountingJumpBytes;
 constexpr uint64_t kCounterAddress = 0x600000200000;
 
-struct DispatchTable {
-  uint64_t address = 0;
-  std::vector<uint64_t> entries;
-};
+bool MapAt(Thread& thread, uint64_t address, uint64_t size, uint64_t protection) {
+  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+  return InjectCall(thread, SYS_mmap, {address, size, protection, kFlags, ~uint64_t{0}, 0}) ==
+         static_cast<int64_t>(address);
+}
+
+}  // namespace
 
 bool IsInLoop(const PythonRuntime& runtime, uint64_t address) {
   return address >= runtime.loop && address < runtime.loop_end;
@@ -73,19 +75,16 @@ std::optional<DispatchTable> FindDispatchTable(pid_t pid, const PythonRuntime& r
   return table;
 }
 
-bool MapAt(Thread& thread, uint64_t address, uint64_t size, uint64_t protection) {
-  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
-  return InjectCall(thread, SYS_mmap, {address, size, protection, kFlags, ~uint64_t{0}, 0}) ==
-         static_cast<int64_t>(address);
-}
-
-}  // namespace
-
 void InstallBytecodeCounter(Thread& thread) {
   Process& process = *thread.process;
   if (std::exchange(process.bytecodes.is_sought, true)) return;
   const std::optional<PythonRuntime> runtime = FindPython(process.pid);
-  std::optional<DispatchTable> table = runtime.has_value() ? FindDispatchTable(process.pid, *runtime) : std::nullopt;
+  if (!runtime.has_value()) return;
+  std::optional<DispatchTable> table = DispatchTable{process.bytecodes.moved_table, std::vector<uint64_t>(kOpcodes)};
+  if (table->address == 0 ||
+      !ReadMemory(process.pid, table->address, table->entries.data(), kOpcodes * sizeof(uint64_t))) {
+    table = FindDispatchTable(process.pid, *runtime);
+  }
   if (!table.has_value()) return;
   std::vector<uint8_t> jumps;
   for (uint64_t& entry : table->entries) {

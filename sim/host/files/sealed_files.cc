@@ -22,6 +22,7 @@
 #include "sim/base/rng.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/call_desk.h"
+#include "sim/host/arch/watching_jump.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/files/cgroup_files.h"
 #include "sim/host/files/constant_files.h"
@@ -232,12 +233,11 @@ uint64_t NumberOf(NodeState& node, uint64_t device, uint64_t inode, mode_t mode 
 }
 
 // The address space with the node's own numbers of devices and files in it.
-// The handler's pages come when it pays (code/handler_planting.cc).
+// The handler's pages come when it pays (code/handler_planting.cc), and Python's marks only with coverage.
 bool IsOfHandler(const Detours& detours, absl::string_view line) {
   const auto begins_at = [&](uint64_t address) { return absl::StartsWith(line, absl::StrFormat("%08x-", address)); };
   const auto is_island = [&](const Detours::Island& island) { return island.used != 0 && begins_at(island.address); };
-  return detours.has_handler &&
-         (begins_at(kHandlerAddress) || std::any_of(detours.islands.begin(), detours.islands.end(), is_island));
+  return begins_at(kMarksAddress) || begins_at(kHandlerAddress) || std::ranges::any_of(detours.islands, is_island);
 }
 
 std::string ProcessMaps(NodeState& node, const Subject& subject) {

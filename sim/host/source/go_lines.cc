@@ -2,7 +2,9 @@
 // and for each function tables that give file and line as steps along its code.
 #include "sim/host/source/go_lines.h"
 
+#include <algorithm>
 #include <cstring>
+#include <map>
 
 namespace gyre {
 namespace {
@@ -55,7 +57,7 @@ std::optional<GoLines> GoLines::Parse(std::string_view table, uint64_t text) {
   return lines;
 }
 
-int64_t GoLines::ValueAt(uint64_t steps, uint64_t distance) const {
+std::vector<GoLines::Range> GoLines::RangesOf(uint64_t steps) const {
   uint64_t at = steps_ + steps;
   const auto varint = [&] {
     uint64_t number = 0;
@@ -66,14 +68,43 @@ int64_t GoLines::ValueAt(uint64_t steps, uint64_t distance) const {
     }
     return number;
   };
-  int64_t value = -1;
-  for (uint64_t covered = 0; covered <= distance;) {
+  std::vector<Range> ranges;
+  for (Range range;; ranges.push_back(range)) {
     const uint64_t change = varint();
-    if (steps == 0 || at > table_.size() || (change == 0 && covered > 0)) return -1;
-    value += static_cast<int64_t>((change & 1) != 0 ? ~(change >> 1) : change >> 1);
-    covered += varint() * Load<uint8_t>(kInstructionSizeAt);
+    if (steps == 0 || at > table_.size() || (change == 0 && !ranges.empty())) return ranges;
+    range.value += static_cast<int64_t>((change & 1) != 0 ? ~(change >> 1) : change >> 1);
+    range.end += varint() * Load<uint8_t>(kInstructionSizeAt);
   }
-  return value;
+}
+
+int64_t GoLines::ValueAt(uint64_t steps, uint64_t distance) const {
+  for (const Range& range : RangesOf(steps)) {
+    if (distance < range.end) return range.value;
+  }
+  return -1;
+}
+
+void GoLines::VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::string& path)> select,
+                         absl::FunctionRef<void(uint64_t address, uint32_t file, int64_t line)> visit) const {
+  std::map<uint32_t, std::optional<uint32_t>> selected;  // by the offset of the file's name
+  for (uint64_t entry = functions_; entry < functions_ + count_ * kIndexEntry; entry += kIndexEntry) {
+    const uint64_t record = functions_ + Load<uint32_t>(entry + 4);
+    std::vector<Range> lines;
+    uint64_t at = 0;
+    for (const Range& file : RangesOf(Load<uint32_t>(record + kFunctionFiles))) {
+      const uint64_t in_units = Load<uint32_t>(record + kFunctionUnit) + static_cast<uint64_t>(file.value);
+      const auto [known, is_new] = selected.try_emplace(Load<uint32_t>(units_ + 4 * in_units));
+      if (is_new) known->second = select(std::string(Name(files_ + known->first)));
+      if (known->second.has_value() && file.value >= 0) {
+        if (lines.empty()) lines = RangesOf(Load<uint32_t>(record + kFunctionLines));
+        auto line = std::partition_point(lines.begin(), lines.end(), [&](const Range& each) { return each.end <= at; });
+        for (; line != lines.end() && at < file.end; at = line++->end) {
+          visit(text_ + Load<uint32_t>(entry) + at, *known->second, line->value);
+        }
+      }
+      at = file.end;
+    }
+  }
 }
 
 SourceLine GoLines::LineAt(uint64_t address) const {

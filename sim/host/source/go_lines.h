@@ -6,7 +6,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/host/tracee/thread_event.h"
 
 namespace gyre {
@@ -20,6 +22,10 @@ class GoLines {
   SourceLine LineAt(uint64_t address) const;
   // Whether the line is in Go's runtime or its standard library.
   bool IsOfGo(const SourceLine& line) const;
+  // Visits each address at which the line changes. `select` is called once for each file, and returns the number that
+  // `visit` gets for it, or nullopt to skip the file.
+  void VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::string& path)> select,
+                  absl::FunctionRef<void(uint64_t address, uint32_t file, int64_t line)> visit) const;
 
  private:
   explicit GoLines(std::string_view table) : table_(table) {}
@@ -27,6 +33,12 @@ class GoLines {
   template <typename T>
   T Load(uint64_t offset) const;
   std::string_view Name(uint64_t offset) const;
+  // A pc-value table has this value up to `end` bytes into its function.
+  struct Range {
+    uint64_t end = 0;
+    int64_t value = -1;
+  };
+  std::vector<Range> RangesOf(uint64_t steps) const;
   // The value of a pc-value table at `distance` bytes into its function, or -1.
   int64_t ValueAt(uint64_t steps, uint64_t distance) const;
 

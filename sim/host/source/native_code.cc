@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/source/dwarf_index.h"
+#include "sim/host/source/elf_sections.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -44,26 +45,6 @@ const Dwfl_Thread_Callbacks kStoppedThread = {
     .detach = nullptr,
     .thread_detach = nullptr};
 
-// nullptr if the file has no section of that name.
-Elf_Scn* SectionOf(Elf* elf, std::string_view name, GElf_Shdr* header) {
-  size_t names = 0;
-  if (elf == nullptr || elf_getshdrstrndx(elf, &names) != 0) return nullptr;
-  for (Elf_Scn* section = elf_nextscn(elf, nullptr); section != nullptr; section = elf_nextscn(elf, section)) {
-    const char* found = gelf_getshdr(section, header) == nullptr ? nullptr : elf_strptr(elf, names, header->sh_name);
-    if (found != nullptr && found == name) return section;
-  }
-  return nullptr;
-}
-
-std::optional<GoLines> GoLinesOf(Elf* elf) {
-  GElf_Shdr header{};
-  Elf_Scn* section = SectionOf(elf, ".gopclntab", &header);
-  if (section == nullptr) section = SectionOf(elf, ".data.rel.ro.gopclntab", &header);
-  const Elf_Data* data = section == nullptr ? nullptr : elf_rawdata(section, nullptr);
-  if (data == nullptr || data->d_buf == nullptr || SectionOf(elf, ".text", &header) == nullptr) return std::nullopt;
-  return GoLines::Parse({static_cast<const char*>(data->d_buf), data->d_size}, header.sh_addr);
-}
-
 }  // namespace
 
 NativeCode::NativeCode(pid_t pid) : unwinding_{pid}, dwfl_(dwfl_begin(&kOnlyMappedFiles)) { AddModules(); }
@@ -82,10 +63,8 @@ void NativeCode::AddModules() {
         is_elf ? dwfl_report_elf(dwfl_, mapping.path.c_str(), file.c_str(), -1, mapping.start, false) : nullptr;
     if (module == nullptr) continue;
     GElf_Addr moved = 0;
-    GElf_Shdr header{};
     Elf* elf = dwfl_module_getelf(module, &moved);
     if (std::optional<GoLines> lines = GoLinesOf(elf)) go_.emplace(module, *std::move(lines));
-    has_lines_ = has_lines_ || go_.contains(module) || SectionOf(elf, ".debug_line", &header) != nullptr;
   }
   dwfl_report_end(dwfl_, nullptr, nullptr);
 }

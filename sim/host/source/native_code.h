@@ -34,8 +34,6 @@ class NativeCode {
   // The line of the instruction, then the call sites that it was inlined into. Empty without debug information, and
   // within Go's own library.
   std::vector<SourceLine> LinesAt(uint64_t address);
-  // Whether any mapped file has line information.
-  bool has_lines() const { return has_lines_; }
 
   // The state of libdw's callbacks.
   struct Unwinding {
@@ -53,7 +51,6 @@ class NativeCode {
   std::map<Dwfl_Module*, GoLines> go_;
   std::map<Dwfl_Module*, std::unique_ptr<DwarfIndex>> indexes_;  // built on first use
   bool is_attached_ = false;
-  bool has_lines_ = false;
 };
 
 }  // namespace gyre

@@ -34,6 +34,8 @@ constexpr PythonLayout kPythonLayouts[] = {
 // Offsets that all of these versions share.
 constexpr uint64_t kNextThread = 8;
 constexpr uint64_t kFrameInstruction = 56;
+constexpr uint64_t kObjectType = 8;
+constexpr uint64_t kCodeConstants = 24;
 constexpr uint64_t kCodeFile = 112;
 constexpr uint64_t kCodeName = 120;
 constexpr uint64_t kCodeLines = 136;
@@ -68,9 +70,29 @@ class Interpreter {
     int32_t first = 0;
     const bool is_in_code = offset >= -2 && offset < static_cast<int64_t>(Word(code + kObjectLength)) * 2;
     if (!is_in_code || !ReadValue(pid_, code + layout_.first_line, &first)) return {};
-    const uint64_t table = Word(code + kCodeLines);
-    return {Text(Word(code + kCodeFile)), first + LinesUpTo(Bytes(table, kBytesContent), offset / 2),
-            Text(Word(code + kCodeName))};
+    const std::vector<int64_t> lines = LinesOf(code, first);
+    int64_t index = std::min<int64_t>(offset / 2, std::ssize(lines) - 1);
+    while (index > 0 && lines[static_cast<size_t>(index)] == 0) --index;
+    return {FileOf(code), index < 0 ? first : lines[static_cast<size_t>(index)], Text(Word(code + kCodeName))};
+  }
+
+  std::string FileOf(uint64_t code) const { return Text(Word(code + kCodeFile)); }
+
+  std::vector<PythonCode> WithNested(uint64_t module) const {
+    const uint64_t items = layout_.version < 0x030e ? 24 : 32;  // of a tuple, which caches its hash since 3.14
+    const uint64_t code_type = Word(module + kObjectType);
+    std::vector<PythonCode> found;
+    for (std::vector<uint64_t> codes = {module}; found.size() < std::min<uint64_t>(codes.size(), kMaxObjectLength);) {
+      const uint64_t code = codes[found.size()];
+      const auto first = static_cast<int32_t>(Word(code + layout_.first_line));
+      found.push_back({code + layout_.bytecodes, FileOf(code), LinesOf(code, first)});
+      const uint64_t constants = Word(code + kCodeConstants);
+      for (uint64_t i = std::min(Word(constants + kObjectLength), kMaxObjectLength); i-- > 0;) {
+        const uint64_t constant = Word(constants + items + 8 * i);
+        if (Word(constant + kObjectType) == code_type) codes.push_back(constant);
+      }
+    }
+    return found;
   }
 
  private:
@@ -99,28 +121,29 @@ class Interpreter {
     return text;
   }
 
-  // The line of the bytecode at `index`, relative to the first line. A table entry begins with a byte whose highest bit
-  // is set. The next four bits are the entry's form. The lowest three are the number of bytecodes that it covers, minus
-  // one.
-  static int64_t LinesUpTo(const std::string& table, int64_t index) {
+  // The line of each bytecode, given the first line. A table entry begins with a byte whose highest bit is set. The
+  // next four bits are the entry's form. The lowest three are the number of bytecodes that it covers, minus one.
+  std::vector<int64_t> LinesOf(uint64_t code, int64_t line) const {
     constexpr int kOneLine = 10;  // this form and the next two advance by 0, 1 and 2 lines
     constexpr int kNoColumns = 13;
     constexpr int kLong = 14;
-    int64_t lines = 0;
-    for (size_t at = 0; at < table.size() && index >= 0; ++at) {
+    constexpr int kNoLine = 15;
+    const std::string table = Bytes(Word(code + kCodeLines), kBytesContent);
+    std::vector<int64_t> lines;
+    for (size_t at = 0; at < table.size(); ++at) {
       const auto head = static_cast<uint8_t>(table[at]);
       if ((head & 0x80) == 0) continue;
       const int form = head >> 3 & 15;
-      if (form >= kOneLine && form < kNoColumns) lines += form - kOneLine;
+      if (form >= kOneLine && form < kNoColumns) line += form - kOneLine;
       if (form == kNoColumns || form == kLong) {
         int64_t number = 0;
         for (int shift = 0; at + 1 < table.size() && shift < 36; shift += 6) {
           number |= int64_t{table[++at] & 63} << shift;
           if ((table[at] & 64) == 0) break;
         }
-        lines += (number & 1) != 0 ? -(number >> 1) : number >> 1;
+        line += (number & 1) != 0 ? -(number >> 1) : number >> 1;
       }
-      index -= (head & 7) + 1;
+      lines.insert(lines.end(), (head & 7U) + 1, form == kNoLine ? 0 : line);
     }
     return lines;
   }
@@ -129,15 +152,29 @@ class Interpreter {
   const PythonLayout& layout_;
 };
 
+// nullptr if it is not known.
+const PythonLayout* LayoutOf(const PythonRuntime& runtime, pid_t pid) {
+  uint64_t version = 0;
+  if (runtime.version == 0 || !ReadValue(pid, runtime.version, &version)) return nullptr;
+  const auto* layout = std::find_if(std::begin(kPythonLayouts), std::end(kPythonLayouts),
+                                    [&](const PythonLayout& each) { return each.version == version >> 16; });
+  return layout == std::end(kPythonLayouts) ? nullptr : layout;
+}
+
 }  // namespace
+
+std::vector<PythonCode> PythonModule(const PythonRuntime& runtime, pid_t pid, uint64_t address,
+                                     absl::FunctionRef<bool(const std::string& file)> is_wanted) {
+  const PythonLayout* layout = LayoutOf(runtime, pid);
+  if (layout == nullptr) return {};
+  const Interpreter interpreter(pid, *layout);
+  return is_wanted(interpreter.FileOf(address)) ? interpreter.WithNested(address) : std::vector<PythonCode>();
+}
 
 std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread) {
   const pid_t pid = thread.process->pid;
-  uint64_t version = 0;
-  if (runtime.version == 0 || !ReadValue(pid, runtime.version, &version)) return {};
-  const auto* layout = std::find_if(std::begin(kPythonLayouts), std::end(kPythonLayouts),
-                                    [&](const PythonLayout& each) { return each.version == version >> 16; });
-  if (layout == std::end(kPythonLayouts)) return {};
+  const PythonLayout* layout = LayoutOf(runtime, pid);
+  if (layout == nullptr) return {};
   const Interpreter interpreter(pid, *layout);
   std::vector<SourceLine> lines;
   uint64_t frame = interpreter.FrameOf(runtime.state, thread.ns_tid);

@@ -12,4 +12,14 @@ namespace gyre {
 // The innermost first. Empty if the thread runs no Python code, or the layout of this version is not known.
 std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread& thread);
 
+// A code object: the body of a module, class or function.
+struct PythonCode {
+  uint64_t bytecodes = 0;  // the address of the first
+  std::string file;
+  std::vector<int64_t> lines;  // of each bytecode; 0: none
+};
+// The code object at `address`, then all that are nested in it. Empty unless its file is wanted.
+std::vector<PythonCode> PythonModule(const PythonRuntime& runtime, pid_t pid, uint64_t address,
+                                     absl::FunctionRef<bool(const std::string& file)> is_wanted);
+
 }  // namespace gyre

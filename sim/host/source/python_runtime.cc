@@ -26,6 +26,7 @@ std::optional<PythonRuntime> RuntimeIn(pid_t pid, const Mapping& code) {
   image->VisitSymbols(SHT_DYNSYM, [&](const ElfImage::Symbol& symbol) {
     if (symbol.name == "_PyRuntime") runtime.state = symbol.address;
     if (symbol.name == "Py_Version") runtime.version = symbol.address;
+    if (symbol.name == "PyEval_EvalCode") runtime.eval_code = symbol.address;
     if (symbol.name != "_PyEval_EvalFrameDefault") return;
     runtime.loop = symbol.address;
     runtime.loop_end = symbol.address + symbol.size;
@@ -34,7 +35,7 @@ std::optional<PythonRuntime> RuntimeIn(pid_t pid, const Mapping& code) {
   if (runtime.loop == runtime.loop_end || !image->OffsetOf(runtime.loop, offset)) return std::nullopt;
   if (offset < code.offset || offset - code.offset >= code.end - code.start) return std::nullopt;
   const uint64_t moved = code.start + (offset - code.offset) - runtime.loop;
-  for (uint64_t* address : {&runtime.loop, &runtime.loop_end, &runtime.state, &runtime.version}) {
+  for (uint64_t* address : {&runtime.loop, &runtime.loop_end, &runtime.state, &runtime.version, &runtime.eval_code}) {
     if (*address != 0) *address += moved;
   }
   return runtime;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 
+#include "sim/host/source/own_code.h"
 #include "sim/host/tracee/node_state.h"
 #include "sim/host/tracee/thread_event.h"
 
@@ -14,7 +15,8 @@ namespace gyre {
 // An unknown line has an empty file.
 class SourceFinder {
  public:
-  SourceFinder();
+  // `sources` is as in HostConfig.
+  explicit SourceFinder(const std::vector<std::string>& sources);
   ~SourceFinder();
   SourceFinder(const SourceFinder&) = delete;
   SourceFinder& operator=(const SourceFinder&) = delete;
@@ -23,16 +25,15 @@ class SourceFinder {
   SourceLine LineOf(const Thread& thread);
   // The same, but falls back to the innermost library line for a Python thread that is not in the program's own code.
   SourceLine AnyLineOf(const Thread& thread);
-  // The line of its next instruction: cheap enough to ask after each single step.
+  // The line of its next instruction: cheap enough to ask at each breakpoint.
   SourceLine LineOfInstruction(const Thread& thread);
-  // Whether LineOfInstruction can succeed for any instruction of the process.
-  bool HasCompiledLines(const Process& process);
 
  private:
   struct Image;
   Image& ImageOf(const Process& process);
   const SourceLine& LineAt(Image& image, uint64_t address);
 
+  const OwnCode own_;
   std::map<uint64_t, std::unique_ptr<Image>> images_;  // by address space
 };
 

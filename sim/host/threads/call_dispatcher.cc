@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "sim/base/check.h"
+#include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_table.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/go_runtime.h"
@@ -120,7 +121,9 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
   Call call = CallOf(node_, thread);
   const CallRow* row = FindCall(call.nr, call.args);
   ConsiderDetour(call);
-  only_closes_ = row != nullptr && row->stops_for == StopsFor::kCopies && !SeesAll();
+  // The action of SIGTRAP matters only to line_stops.h, so this stop must have no effect either.
+  const bool is_for_lines = call.nr == SYS_rt_sigaction && call.args[0] == SIGTRAP;
+  only_closes_ = row != nullptr && (row->stops_for == StopsFor::kCopies || is_for_lines) && !SeesAll();
   if (only_closes_) return std::nullopt;
   if (node_.trace != nullptr && IsOnlyTraced(thread, row)) return std::nullopt;
   if (node_.spec->limits.memory_bytes != 0 && IsMemoryCall(call.nr)) {

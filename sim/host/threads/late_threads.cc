@@ -5,7 +5,8 @@
 //
 // A pause is drawn (pause_draws.cc) at a point: the start of a turn, a system call, some reads of the clock, or a tick
 // of Python's bytecodes. It begins there or further on: by single steps, or in Python by the counter of bytecodes. It
-// begins at the next call if the steps come to one.
+// begins at the next call if the steps come to one. The user's lines are points too (line_stops.cc, line_draws.cc).
+// A process that has them makes no more than a few single steps.
 //
 // A decision is named by its thread, its site (kind of point, system call) and the visit to that site. It keeps its
 // name when other pauses are taken out, which the search for the pauses that matter relies on. For the same reason
@@ -22,6 +23,7 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/code/bytecode_counter.h"
+#include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/pause_draws.h"
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/tracee/deadlines.h"
@@ -70,11 +72,11 @@ bool WouldBeNoticed(const NodeState& node, const Thread& thread) {
          node.now() != thread.lateness.last_point || NextDeadline(node) != kNever;
 }
 
-// The longest pause that the process can still afford.
-int64_t AffordablePause(const NodeState& node, ProcessLateness& budget) {
+// For how long the process may still be paused.
+int64_t BudgetLeft(const NodeState& node, ProcessLateness& budget) {
   const int64_t passed = node.now() - std::exchange(budget.at, node.now());
   budget.paused = std::max<int64_t>(0, budget.paused - passed / kTimeForEachPaused);
-  return std::min(kPausesInBudget * node.config->late.ns() - budget.paused, node.config->late.ns());
+  return kPausesInBudget * node.config->late.ns() - budget.paused;
 }
 
 bool IsBeforeAtomic(const Thread& thread) {
@@ -134,14 +136,15 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
   Process& process = *thread.process;
   const auto call = static_cast<uint16_t>(thread.at_call ? thread.regs.call() : UINT16_MAX);
   const uint32_t site = static_cast<uint32_t>(kind) << 16 | call;
-  const bool has_steps = thread.lateness.steps_spent < kStepsOfThread && process.pauses.steps < kStepsOfProcess;
+  const bool has_steps = thread.lateness.steps_spent < kStepsOfThread && process.pauses.steps < kStepsOfProcess &&
+                         !node.lines->HasPoints(process);
   return {.thread = thread.ordinal,
           .site = site,
           .visit = ++thread.lateness.visits[site],
           .wakes = kind == PointKind::kCall && MayWake(node, thread),
           .may_go_far = has_steps && !process.bytecodes.is_installed && HasSiblings(node, thread),
           .has_bytecodes = process.bytecodes.is_installed && process.bytecodes.next_pause == kNever,
-          .longest = AffordablePause(node, process.pauses)};
+          .longest = std::min(BudgetLeft(node, process.pauses), node.config->late.ns())};
 }
 
 void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key) {
@@ -157,6 +160,9 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   Process& process = *thread.process;
   const PausePoint point = Visit(node, thread, kind);
   const bool is_noticed = kind == PointKind::kTurn || point.wakes || WouldBeNoticed(node, thread);
+  // Python's own threads race between bytecodes, whatever lines its extension modules have.
+  const bool is_drawn = is_noticed && (node.lines->draws().pauses_at_calls() || !node.lines->HasLines(process) ||
+                                       process.bytecodes.is_installed);
   lateness.last_point = node.now();
   lateness.steps_made = 0;
   const Key of_node = Key("late").Add(node.index).Add(node.incarnation);
@@ -165,7 +171,7 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   const PauseDraws draws(node.config->seed, of_node.hash(), node.config->draws_long_pauses);
   for (uint64_t i = 0; i < draws.pauses_of_point(); ++i) {
     const DrawnPause pause = ChoosePause(node, Key(of_point).Add(i).hash(), [&](Draw& draw) {
-      return is_noticed ? draws.At(point, i, draw) : DrawnPause();
+      return is_drawn ? draws.At(point, i, draw) : DrawnPause();
     });
     if (pause.span == 0) continue;
     process.pauses.paused += std::min(pause.span, node.config->late.ns());
@@ -185,6 +191,10 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   // A call that was let pass, as it could not block, might block once others have run.
   const bool is_passed = kind == PointKind::kTurn && thread.at_call && !thread.call_is_new && thread.wait == nullptr &&
                          !thread.answer.has_value();
+  if (node.lines->HandlesTraps(process)) {
+    const PlannedPause first = std::exchange(lateness.planned, {}).back();
+    return !is_passed && BeginPause(node, thread, first);
+  }
   const PlannedPause& next = lateness.planned.back();
   return next.atomics == 0 && next.steps == 0 && !is_passed && BeginPlannedPause(node, thread);
 }
@@ -242,6 +252,29 @@ bool IsLateAfterStep(NodeState& node, Thread& thread) {
   if (next.atomics > 0 && IsBeforeAtomic(thread) && --next.atomics == 0) next.steps += lateness.steps_made;
   const bool is_there = next.atomics == 0 && lateness.steps_made >= next.steps;
   return (is_there || lateness.steps_made >= kFarthestStep) && BeginPlannedPause(node, thread);
+}
+
+bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point) {
+  ThreadLateness& lateness = thread.lateness;
+  ProcessLateness& budget = thread.process->pauses;
+  if (node.config->at_point) ReportPoint(node, thread, point.key);
+  const int64_t left = BudgetLeft(node, budget);
+  const DrawnPause pause =
+      ChoosePause(node, point.key, [&](Draw& draw) { return node.lines->draws().At(point, left, draw); });
+  if (pause.span == 0) return false;
+  budget.paused += std::min(pause.span, node.config->late.ns());
+  if (pause.distance.steps == 0 || !point.may_step || !lateness.planned.empty()) {
+    return BeginPause(node, thread, {pause.span, pause.of_process});
+  }
+  lateness.steps_made = 0;
+  lateness.planned = {{pause.span, pause.of_process, 0, std::min(pause.distance.steps, kFarthestStep)}};
+  if (node.watch != nullptr) node.watch->PlanPause(thread);
+  return false;
+}
+
+void SpendTime(NodeState& node, Thread& thread, int64_t span) {
+  thread.lateness.has_paused = true;
+  StandStillUntil(node, thread, node.clock.DeadlineAfter(span));
 }
 
 bool IsLateAtBytecode(NodeState& node, Thread& thread) {

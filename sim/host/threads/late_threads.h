@@ -2,6 +2,7 @@
 // time-outs expire. Nothing here acts unless HostConfig::late is set.
 #pragma once
 
+#include "sim/host/threads/line_draws.h"
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {
@@ -15,5 +16,10 @@ bool IsLateForCall(NodeState& node, Thread& thread);
 bool IsLateAfterStep(NodeState& node, Thread& thread);
 // The counter of bytecodes has stopped the thread. Moves L on by the time that they stand for.
 bool IsLateAtBytecode(NodeState& node, Thread& thread);
+// The thread has reached one of the user's lines (line_stops.h).
+bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point);
+
+// Ends the thread's turn for `span` ns, which its computation stands for. This is not a decision.
+void SpendTime(NodeState& node, Thread& thread, int64_t span);
 
 }  // namespace gyre

@@ -6,15 +6,17 @@
 
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_text.h"
+#include "sim/host/threads/line_stops.h"
 
 namespace gyre {
 namespace {
 
-// Bounds on the cost of one pause. Go's scheduler takes some thousand instructions from a wake-up to a goroutine.
+// Bounds on the cost of one pause.
 constexpr int64_t kLooksOfPause = 20'000;
 constexpr int64_t kLooksOfTurn = 2'000;
-constexpr int64_t kStepsOfPause = 100'000;
-constexpr int64_t kStepsOfTurn = 10'000;
+constexpr int64_t kLinesOfPause = 400;
+constexpr size_t kLinesBeforePause = 40;
+constexpr int kMaxRewatches = 12;
 // Python's switch interval, and how far a wait for its lock may differ from that.
 constexpr int64_t kSwitchInterval = 5'000'000;
 constexpr int64_t kClockReadTime = 5'000;
@@ -34,17 +36,24 @@ ThreadEvent::Kind KindOfExpiry(const Thread& thread, int64_t span) {
 
 }  // namespace
 
-void PauseWatch::Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span) {
+SourceLine PauseWatch::LineOf(const Thread& thread) {
+  const SourceLine java = node_.lines == nullptr ? SourceLine() : node_.lines->JavaLineOf(thread);
+  return java.file.empty() ? finder_.LineOf(thread) : java;
+}
+
+ThreadEvent PauseWatch::EventOf(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span) {
   std::string& name = names_[thread.ordinal];
-  if (thread.state != ThreadState::kDead) name = StatusField(thread.process->pid, thread.tid, "Name");
+  const bool may_be_renamed = kind != ThreadEvent::Kind::kRuns || of_thread_[thread.ordinal].turn != node_.turns;
+  if (thread.state != ThreadState::kDead && may_be_renamed) name = StatusField(thread.process->pid, thread.tid, "Name");
   const bool is_before_call = thread.at_call && thread.wait == nullptr && !thread.answer.has_value();
-  last_ = {kind,
-           node_.now(),
-           span,
-           thread.ordinal,
-           name,
-           std::move(line),
-           is_before_call ? CallName(thread.regs.call()) : ""};
+  const std::string call = is_before_call ? CallName(thread.regs.call()) : "";
+  const uint64_t goroutine = line.file.empty() ? 0 : of_thread_[thread.ordinal].goroutine.id;
+  return {kind, node_.now(), span, thread.ordinal, name, std::move(line), call, goroutine};
+}
+
+void PauseWatch::Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span) {
+  for (const ThreadEvent& event : std::exchange(recent_, {})) node_.config->watch(event);
+  last_ = EventOf(kind, thread, std::move(line), span);
   node_.config->watch(last_);
 }
 
@@ -53,17 +62,24 @@ void PauseWatch::ReportLine(const Thread& thread, SourceLine line) {
   Report(ThreadEvent::Kind::kRuns, thread, std::move(line));
 }
 
-void PauseWatch::PlanPause(const Thread& thread) { planned_[thread.ordinal] = finder_.LineOf(thread); }
+void PauseWatch::PlanPause(const Thread& thread) { planned_[thread.ordinal] = LineOf(thread); }
 
 void PauseWatch::BeginPause(const Thread& thread, const PlannedPause& pause) {
   turns_left_[thread.ordinal] = 2;
   looks_left_ = kLooksOfPause;
-  steps_left_ = kStepsOfPause;
+  if (++pauses_ <= kMaxRewatches) node_.lines->WatchAll(thread);
+  lines_left_ = kLinesOfPause;
+  const LastLine& last = of_thread_[thread.ordinal];
+  const bool has_run_line = last.turn == node_.turns;
+  Registers registers;
+  const bool is_at_line = has_run_line && registers.Read(thread.tid) && registers.instruction() == last.address;
+  SourceLine line = is_at_line ? last.event.line : LineOf(thread);
+  if (line.file.empty()) line = finder_.AnyLineOf(thread);
   // Some instructions have no stack that could be walked, such as those right after a clone.
-  const SourceLine line = finder_.AnyLineOf(thread);
   const SourceLine before = std::exchange(planned_[thread.ordinal], {});
   const auto kind = pause.of_process ? ThreadEvent::Kind::kStalls : ThreadEvent::Kind::kLate;
   Report(kind, thread, line.file.empty() ? before : line, pause.span);
+  last_pauses_[thread.ordinal] = last_.line;
 }
 
 void PauseWatch::BeginTurn(const Thread& thread) {
@@ -74,13 +90,19 @@ void PauseWatch::BeginTurn(const Thread& thread) {
   names_[thread.ordinal] = StatusField(thread.process->pid, thread.tid, "Name");
   if (!wait.empty() && wait.mapped().deadline <= node_.now()) {
     const int64_t span = wait.mapped().deadline - wait.mapped().since;
-    Report(KindOfExpiry(thread, span), thread, finder_.LineOf(thread), span);
+    Report(KindOfExpiry(thread, span), thread, LineOf(thread), span);
   }
-  steps_of_turn_ = finder_.HasCompiledLines(*thread.process) ? std::min(steps_left_, kStepsOfTurn) : 0;
+  if (!turns_left_.contains(thread.ordinal)) return;
+  lines_left_ = kLinesOfPause;
+  // The thread continues with the line at which it was paused, whose breakpoint it has already passed.
+  if (last_pauses_.contains(thread.ordinal)) {
+    const SourceLine line = last_pauses_.extract(thread.ordinal).mapped();
+    if (!line.file.empty()) Report(ThreadEvent::Kind::kRuns, thread, line);
+  }
 }
 
 void PauseWatch::EndTurn(const Thread& thread) {
-  steps_of_turn_ = looks_of_turn_ = 0;
+  looks_of_turn_ = 0;
   if (thread.state == ThreadState::kHeld && thread.wait->deadline != kNever) {
     waits_.try_emplace(thread.ordinal, TimedWait{node_.now(), thread.wait->deadline});
   }
@@ -91,16 +113,47 @@ void PauseWatch::EndTurn(const Thread& thread) {
 }
 
 void PauseWatch::Look(const Thread& thread) {
-  if (!is_open() || looks_of_turn_ == 0) return;
+  if (thread.at_call && thread.regs.call() == SYS_exit_group) ReportBlockedGoroutines(*thread.process);
+  const bool has_breakpoints = node_.lines->HasLines(*thread.process) && !thread.process->bytecodes.is_installed;
+  if (!is_open() || looks_of_turn_ == 0 || has_breakpoints) return;
   --looks_left_;
   --looks_of_turn_;
   ReportLine(thread, finder_.LineOf(thread));
 }
 
-void PauseWatch::Stepped(const Thread& thread) {
-  --steps_left_;
-  --steps_of_turn_;
-  ReportLine(thread, finder_.LineOfInstruction(thread));
+void PauseWatch::AtLine(const Thread& thread, SourceLine line, const Goroutine& goroutine) {
+  if (line.function.empty()) line.function = finder_.LineOfInstruction(thread).function;
+  LastLine& last = of_thread_[thread.ordinal];
+  const bool is_repeated = last.turn == node_.turns && last.event.line == line && last.goroutine.id == goroutine.id;
+  last.goroutine = goroutine;
+  last = {EventOf(ThreadEvent::Kind::kRuns, thread, line), goroutine, node_.turns, thread.regs.instruction()};
+  if (goroutine.id != 0) of_goroutine_[{thread.process->pid, goroutine.id}] = last;
+  if (is_repeated) return;
+  if (lines_left_ > 0) {
+    --lines_left_;
+    return Report(ThreadEvent::Kind::kRuns, thread, std::move(line));
+  }
+  recent_.push_back(last.event);
+  if (recent_.size() > kLinesBeforePause) recent_.pop_front();
+}
+
+// A blocked goroutine has no thread, so it is reported at the last line that it reached.
+void PauseWatch::ReportBlockedGoroutines(const Process& process) {
+  for (const auto& [id, last] : of_goroutine_) {
+    if (id.first != process.pid || !IsBlocked(process.pid, last.goroutine)) continue;
+    ThreadEvent event = last.event;
+    event.kind = ThreadEvent::Kind::kWaits;
+    event.time = node_.now();
+    node_.config->watch(event);
+  }
+}
+
+void PauseWatch::Hang() {
+  for (const auto& thread : node_.threads) {
+    if (thread->state != ThreadState::kHeld) continue;
+    if (SourceLine line = LineOf(*thread); !line.file.empty()) Report(ThreadEvent::Kind::kWaits, *thread, line);
+  }
+  for (const auto& process : node_.processes) ReportBlockedGoroutines(*process);
 }
 
 int64_t PauseWatch::NextLook(int64_t count) const { return is_open() && looks_of_turn_ > 0 ? count + 1 : kNever; }

@@ -55,6 +55,7 @@
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/threads/call_dispatcher.h"
 #include "sim/host/threads/late_threads.h"
+#include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/step_limits.h"
 #include "sim/host/threads/stop_waiter.h"
@@ -103,9 +104,11 @@ class Runner {
   bool IsOver() const { return node_.death.has_value() || node_.stuck.has_value(); }
   void StartWithTheWoken();
   bool MadeRoom();
-  bool IsStepped(const Thread& thread) const {
-    const bool is_watched = node_.watch != nullptr && node_.watch->wants_steps();
-    return steps_left_ > 0 || !thread.lateness.planned.empty() || is_watched;
+  bool IsStepped(const Thread& thread) const { return steps_left_ > 0 || !thread.lateness.planned.empty(); }
+  void CountStop(Thread& thread) {
+    ++node_.stops;
+    thread.loop_steps = 0;
+    if (node_.awaits_packets) AwaitPackets();
   }
   void BeginTurn() {
     node_.clock.turn_end = node_.now() + kLongestTurn;
@@ -123,7 +126,7 @@ class Runner {
 // A single step that we asked for, and no trap of the program's own.
 bool Runner::IsStep(const Thread& thread, int status) const {
   siginfo_t info;
-  return node_.config->choose != nullptr && WIFSTOPPED(status) && status >> 8 == SIGTRAP &&
+  return (node_.config->choose != nullptr || node_.lines != nullptr) && WIFSTOPPED(status) && status >> 8 == SIGTRAP &&
          ptrace(PTRACE_GETSIGINFO, thread.tid, nullptr, &info) == 0 &&
          IsSingleStep(info);
 }
@@ -144,7 +147,10 @@ bool Runner::Continue(Thread& thread) {
   DropCopiesBeforeRun(thread, signal);
   counter_faults_.Follow(thread);
   const bool to_exit = thread.stops_at_exit || !thread.at_exit.empty();
-  const auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  auto request = to_exit ? PTRACE_SYSCALL : IsStepped(thread) ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  if (request == PTRACE_CONT && node_.lines != nullptr && node_.lines->RequestExitStop(thread)) {
+    request = PTRACE_SYSCALL;
+  }
   if (request == PTRACE_CONT) OpenDesk(node_, thread, calls_.CallsLeftInTurn());
   thread.stops_at_exit = false;
   thread.at_call = false;
@@ -158,6 +164,7 @@ Turn Runner::RunThread(Thread& thread) {
   thread.free_polls = FreePollsOf(node_, thread);
   ++node_.turns;
   ShowClock(node_, thread);
+  if (node_.lines != nullptr) node_.lines->BeginTurn(thread);
   if (IsLateForTurn(node_, thread)) return Turn::kLate;
   BeginTurn();
   if (thread.call_is_new) {
@@ -173,6 +180,7 @@ Turn Runner::RunThread(Thread& thread) {
 
 // Lets the thread run until it stops, with `status` as of waitpid(2). If it does not, its turn has ended.
 std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
+  if (node_.lines != nullptr && node_.lines->StepOver(thread, status)) return std::nullopt;
   CHECK(Continue(thread));
   if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
   const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
@@ -198,6 +206,12 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     if (!is_atomic) {
       if (const std::optional<Turn> ended = RunToStop(thread, &status)) return *ended;
       if (IsLateInterruption(status)) continue;
+      const auto stop = node_.lines == nullptr ? LineStops::Stop::kOther : node_.lines->OnStop(thread, status);
+      if (stop == LineStops::Stop::kPaused) {
+        CountStop(thread);
+        return Turn::kLate;
+      }
+      if (stop == LineStops::Stop::kHandled) continue;
     }
     is_stepping = is_atomic ? status == 0 : IsStep(thread, status);
     if (is_stepping) {
@@ -209,9 +223,7 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
       if (const std::optional<Turn> ended = OnStep(thread)) return *ended;
       continue;
     }
-    ++node_.stops;
-    thread.loop_steps = 0;
-    if (node_.awaits_packets) AwaitPackets();
+    CountStop(thread);
     const bool is_bytecode = status >> 8 == SIGTRAP && IsAtBytecodeStop(thread);
     const int64_t before = node_.now();
     if (const std::optional<Turn> ended = is_bytecode ? OnBytecode(thread) : OnStop(thread, status)) return *ended;
@@ -242,7 +254,6 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
 }
 
 std::optional<Turn> Runner::OnStep(Thread& thread) {
-  if (node_.watch != nullptr && node_.watch->wants_steps()) node_.watch->Stepped(thread);
   if (!thread.lateness.planned.empty() && IsLateAfterStep(node_, thread)) return Turn::kLate;
   if (steps_left_ == 0 || --steps_left_ > 0) return std::nullopt;
   node_.run_queue.push_back(&thread);

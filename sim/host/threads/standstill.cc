@@ -4,12 +4,13 @@
 
 #include "sim/host/calls/call_text.h"
 #include "sim/host/source/source_finder.h"
+#include "sim/host/threads/line_stops.h"
 
 namespace gyre {
 
 Json WaitingThreads(const NodeState& node) {
   constexpr size_t kMostListed = 12;
-  SourceFinder finder;
+  SourceFinder finder(node.config->sources);
   Json::Array threads;
   for (const auto& thread : node.threads) {
     if (thread->state == ThreadState::kDead) continue;
@@ -18,7 +19,9 @@ Json WaitingThreads(const NodeState& node) {
                                  {"thread", int64_t{thread->ordinal}},
                                  {"name", StatusField(thread->process->pid, thread->tid, "Name")}});
     if (waits) facts.Set("call", CallName(thread->regs.call()));
-    if (const SourceLine line = finder.AnyLineOf(*thread); !line.file.empty()) {
+    SourceLine line = node.lines == nullptr ? SourceLine() : node.lines->JavaLineOf(*thread);
+    if (line.file.empty()) line = finder.AnyLineOf(*thread);
+    if (!line.file.empty()) {
       facts.Set("file", line.file.substr(line.file.rfind('/') + 1));
       facts.Set("number", line.number);
       if (!line.function.empty()) facts.Set("function", line.function);

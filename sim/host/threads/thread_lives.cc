@@ -23,6 +23,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/image.h"
+#include "sim/host/threads/line_stops.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -86,6 +87,7 @@ void Adopt(NodeState& node, pid_t main) {
     if (std::strcmp(path, "proc") == 0) node.proc_device = status.st_dev;
   }
   PrepareImage(node, thread);
+  if (node.lines != nullptr) node.lines->OnExec(thread);
   node.run_queue.push_back(&thread);
 }
 
@@ -142,6 +144,7 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
   child.regs.Read(born);
   if (!node.pid_namespace) HideBornId(thread, child, arguments);
   if (node.trace != nullptr) node.trace->End(node, thread, child.ns_tid, "passed");
+  if (node.lines != nullptr) node.lines->OnBirth(thread, child);
   node.run_queue.push_back(&child);
   if (event != PTRACE_EVENT_VFORK) return false;
   thread.state = ThreadState::kHeld;
@@ -174,6 +177,7 @@ void OnExec(NodeState& node, Thread& thread) {
   process.pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, process.pid, 0)));
   ReleaseVforkParent(node, process);
   PrepareImage(node, thread);
+  if (node.lines != nullptr) node.lines->OnExec(thread);
 }
 
 bool ReapSiblings(NodeState& node, const Thread& thread, int options) {

@@ -66,6 +66,8 @@ struct PortOfNode {
 // How a node is attached to the network of the run.
 enum class Attachment : uint8_t { kBoth, kIpv4, kNone };
 
+struct LineReport;
+
 struct HostConfig {
   Attachment AttachmentOf(uint32_t node) const {
     return node < attachments.size() ? attachments[node] : Attachment::kBoth;
@@ -95,6 +97,8 @@ struct HostConfig {
   bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
+  std::vector<std::string> sources;           // selects the user's own files (source/own_code.h)
+  LineReport* line_report = nullptr;          // borrowed; optional
   DiskUse disk_use;                           // of the run's faults
   DiskModel disk_model = DiskModel::kExt4;
   Chooser decide_loss;                        // how much a power failure takes; empty: nothing

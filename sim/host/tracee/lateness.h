@@ -49,6 +49,8 @@ struct BytecodeCounter {
   int64_t next_tick = 0;   // the count at which L next advances
   int64_t next_pause = kNever;
   int64_t pause = 0;  // the length of the next pause
+
+  uint64_t moved_table = 0;  // the address of the opcode table, if line coverage has moved it
 };
 
 }  // namespace gyre

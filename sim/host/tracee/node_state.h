@@ -250,6 +250,7 @@ class ReportedFindings {
 class CallTrace;
 class Disk;
 class FutexWait;
+class LineStops;
 class NodeNetwork;
 class PauseWatch;
 
@@ -340,6 +341,7 @@ struct NodeState {
   Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
+  std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   bool reaches_outside = false;  // has a socket that reaches beyond it
   bool listens = false;          // as in NodeProgress

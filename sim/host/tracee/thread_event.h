@@ -23,6 +23,7 @@ struct ThreadEvent {
     kTimesOut,   // in a wait of `span`
     kWantsLock,  // has waited long enough for Python's GIL to request it
     kEnds,       // the last thread of its process exits
+    kWaits,      // is still blocked when the command ends or hangs
   };
   bool is_pause() const { return kind == Kind::kLate || kind == Kind::kStalls; }
 
@@ -33,6 +34,9 @@ struct ThreadEvent {
   std::string name;     // the thread's name; by default its program's
   SourceLine line;      // the innermost line of the program's own code, if any
   std::string call;     // the system call that it is about to make; empty: none
+
+  uint64_t goroutine = 0;  // the id of the goroutine that the thread runs; 0: none, or unknown
+  std::string text = {};   // of the line; the pause search reads it from the source file
 };
 
 }  // namespace gyre

@@ -2,5 +2,6 @@ story_lib = static_library('story',
   'answers.cc', 'cause_story.cc', 'cause_words.cc', 'command.cc', 'cycle.cc', 'dead_thread.cc', 'elements.cc',
   'evidence.cc', 'excerpt.cc', 'flip_words.cc', 'markdown.cc', 'old_value.cc', 'outage.cc', 'pause_story.cc', 'phrases.cc',
   'possible_values.cc', 'story.cc', 'story_json.cc', 'tellers.cc', 'transaction.cc',
+  'race_table.cc',
   include_directories: root, dependencies: [cause, words])
 story = declare_dependency(link_with: story_lib, dependencies: [cause, words])

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/race_table.h"
 #include "tools/explain/words/layout.h"
 
 namespace gyre {
@@ -49,32 +50,6 @@ std::string PlaceInWords(const PauseRow& row, const std::string& directory) {
   return Concat(FileInWords(row.event.line.file, directory), ":", absl::StrJoin(ranges, ","));
 }
 
-std::string ThreadInWords(const ThreadEvent& event) {
-  return Concat("thread ", event.thread, event.name.empty() ? "" : Concat(" (", EscapeForTerminal(event.name), ")"));
-}
-
-std::string ActionInWords(const ThreadEvent& event) {
-  const std::string span = LengthInWords(Duration(event.span));
-  switch (event.kind) {
-    case EventKind::kLate:
-      return Concat("is paused for ", span,
-                    event.call.empty() ? "" : Concat(" before ", EscapeForTerminal(event.call)));
-    case EventKind::kStalls:
-      return Concat("is paused for ", span, " (whole process)");
-    case EventKind::kRuns:
-      return "runs";
-    case EventKind::kWakes:
-      return Concat("wakes from a sleep of ", span);
-    case EventKind::kTimesOut:
-      return Concat("times out after ", span);
-    case EventKind::kWantsLock:
-      return "requests the interpreter lock";
-    case EventKind::kEnds:
-      return "exits the process";
-  }
-  return "";
-}
-
 // `events` starts with the pause. Runtime threads wake up constantly, so wakeups without a source line are skipped if
 // any source lines are known. Repeated wakeups are shown once.
 std::vector<PauseRow> RowsAround(absl::Span<const ThreadEvent> events) {
@@ -88,7 +63,7 @@ std::vector<PauseRow> RowsAround(absl::Span<const ThreadEvent> events) {
     if (is_expiry && !told.emplace(event.thread, event.kind, event.line.number).second) continue;
     const ThreadEvent* last = rows.empty() ? nullptr : &rows.back().event;
     const bool goes_on = event.kind == EventKind::kRuns && last != nullptr && last->kind == EventKind::kRuns &&
-                         last->thread == event.thread && last->line.file == event.line.file;
+                         ThreadInWords(*last) == ThreadInWords(event) && last->line.file == event.line.file;
     if (!goes_on) rows.push_back({event, {}});
     rows.back().lines.insert(event.line.number);
   }
@@ -172,6 +147,7 @@ std::string PauseSentence(const PauseCause& cause) {
 }
 
 std::string PauseTable(const PauseCause& cause) {
+  if (std::string race = RaceTable(cause.events); !race.empty()) return race;
   const std::string& directory = cause.directory;
   std::vector<std::array<std::string, 4>> cells;
   std::array<size_t, 3> widths{};
@@ -206,8 +182,8 @@ void AddPauses(const PauseCause& cause, Story* story) {
     const std::string& function = row.event.line.function;
     moments.push_back(
         {Instant(row.event.time), row.event.is_pause() ? Moment::Kind::kCause : Moment::Kind::kLog,
-         Concat("T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event), place.empty() ? "" : ": ",
-                place, function.empty() ? "" : ", in ", EscapeForTerminal(function), ".")});
+         Concat(row.event.goroutine != 0 ? "G" : "T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event),
+                place.empty() ? "" : ": ", place, function.empty() ? "" : ", in ", EscapeForTerminal(function), ".")});
   }
   if (moments.empty()) return;
   // The command's exit has the start time of its last step, which may be earlier than these events.

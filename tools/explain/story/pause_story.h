@@ -14,8 +14,8 @@ namespace gyre {
 
 // Both texts are safe for a terminal.
 std::string PauseSentence(const PauseCause& cause);
-// An indented table of thread events: thread, source line, function and action. If the table is too wide for a
-// terminal, each event takes two lines.
+// The table of race_table.h. Without source text, a table of thread, source line, function and action. If that is too
+// wide for a terminal, each event takes two lines.
 std::string PauseTable(const PauseCause& cause);
 
 // Makes the sentence the story's reason, and the table its moments.

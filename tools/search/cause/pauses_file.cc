@@ -9,7 +9,7 @@ namespace {
 
 // In the orders of the enumerations.
 constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
-constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends"};
+constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends", "waits"};
 
 template <typename Kind, size_t kCount>
 bool ReadKind(const Json& json, const char* const (&names)[kCount], Kind* kind) {
@@ -42,7 +42,9 @@ Json ToJson(const PauseCause& cause) {
                                      {"file", event.line.file},
                                      {"line", event.line.number},
                                      {"function", event.line.function},
-                                     {"call", event.call}}));
+                                     {"call", event.call},
+                                     {"goroutine", event.goroutine},
+                                     {"text", event.text}}));
   }
   return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
                          {"seeds", cause.seeds},
@@ -67,7 +69,9 @@ absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& direct
                             static_cast<uint32_t>(IntegerIn(each, "thread")),
                             StringIn(each, "name"),
                             {StringIn(each, "file"), IntegerIn(each, "line"), StringIn(each, "function")},
-                            StringIn(each, "call")});
+                            StringIn(each, "call"),
+                            static_cast<uint64_t>(IntegerIn(each, "goroutine")),
+                            StringIn(each, "text")});
   }
   return whole;
 }

@@ -38,6 +38,10 @@ struct SweepOptions {
                                       .help = "Write a JSON line for each seed",
                                       .letter = 'o',
                                       .page = HelpPage::kReports});
+  std::string coverage = Option(&coverage, "", {.name = "coverage",
+                                                .takes = "FILE",
+                                                .help = "Write line coverage in lcov format",
+                                                .page = HelpPage::kReports});
   uint64_t keep = Option(&keep, 100, {.name = "keep",
                                       .takes = "N",
                                       .help = "Runs to store per failure group",

@@ -1,0 +1,176 @@
+#include "sim/host/source/line_table.h"
+
+#include <dwarf.h>
+#include <elfutils/libdw.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstring>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "absl/container/flat_hash_map.h"
+#include "sim/base/rng.h"
+#include "sim/host/arch/breakpoint.h"
+#include "sim/host/source/elf_sections.h"
+#include "sim/host/source/sync_sites.h"
+#include "sim/host/source/v8_frames.h"
+#include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/mapped_file.h"
+
+namespace gyre {
+namespace {
+
+// The end of each address range of a compilation unit, by its start. The linker moves dropped code to 0 or 1.
+std::map<uint64_t, uint64_t> RangesOfUnit(Dwarf_Die* unit) {
+  std::map<uint64_t, uint64_t> ranges;
+  Dwarf_Addr base = 0;
+  Dwarf_Addr begin = 0;
+  Dwarf_Addr end = 0;
+  for (ptrdiff_t next = 0; (next = dwarf_ranges(unit, next, &base, &begin, &end)) > 0;) {
+    if (begin > 1 && end > begin) ranges[begin] = end;
+  }
+  return ranges;
+}
+
+class LineTableReader {
+ public:
+  LineTableReader(const BinaryFile& binary, const OwnCode& own, const ElfImage& image, absl::Span<const uint8_t> bytes)
+      : binary_(binary), own_(own), image_(image), bytes_(bytes) {}
+
+  LineTable Read(Elf* elf) {
+    table_.binary = binary_.path;
+    if (const std::optional<GoLines> go = GoLinesOf(elf)) {
+      ReadGo(*go);
+    } else if (!ReadDwarf(elf) && own_.Has(binary_.path, binary_.is_own) && table_.sites.empty()) {
+      table_.has_lines = false;
+      table_.files = {binary_.path};
+      for (const uint64_t offset : FindSyncSites(elf, image_, bytes_)) table_.sites.push_back({offset});
+    }
+    std::stable_sort(table_.sites.begin(), table_.sites.end(),
+                     [](const auto& a, const auto& b) { return a.offset < b.offset; });
+    if (!table_.is_go && !table_.sites.empty()) KeepInstructionStarts();
+    std::erase_if(table_.sites, [&](const auto& site) { return !CanBreakAt(bytes_, site.offset); });
+    NameSites();
+    return std::move(table_);
+  }
+
+ private:
+  // Returns the file's index, or nullopt if it is not the user's.
+  std::optional<uint32_t> AddFile(const std::string& path, bool is_library) {
+    if (!own_.Has(path, binary_.is_own && !is_library)) return std::nullopt;
+    const auto [known, is_new] = indexes_.try_emplace(path, table_.files.size());
+    if (is_new) table_.files.push_back(path);
+    return known->second;
+  }
+
+  void AddSite(uint64_t address, uint32_t file, int64_t line) {
+    uint64_t offset = 0;
+    if (line > 0 && image_.OffsetOf(address, offset))
+      table_.sites.push_back({offset, file, static_cast<uint32_t>(line)});
+  }
+
+  void ReadGo(const GoLines& go) {
+    table_.is_go = true;
+    go.VisitLines([&](const std::string& path) { return AddFile(path, go.IsOfGo({path}) || IsLibraryPath(path)); },
+                  [&](uint64_t address, uint32_t file, int64_t line) { AddSite(address, file, line); });
+  }
+
+  // Returns false if only libraries have debug information, as in a Rust program that was built without it.
+  bool ReadDwarf(Elf* elf) {
+    const std::unique_ptr<Dwarf, int (*)(Dwarf*)> dwarf(dwarf_begin_elf(elf, DWARF_C_READ, nullptr), dwarf_end);
+    bool has_own_unit = false;
+    Dwarf_CU* unit = nullptr;
+    Dwarf_Die entry{};
+    while (dwarf != nullptr && dwarf_get_units(dwarf.get(), unit, &unit, nullptr, nullptr, &entry, nullptr) == 0) {
+      Dwarf_Attribute attribute{};
+      const char* name = dwarf_formstring(dwarf_attr(&entry, DW_AT_comp_dir, &attribute));
+      const std::filesystem::path directory = name == nullptr ? "" : name;
+      const bool is_library = IsLibraryPath((directory / "").native());
+      has_own_unit = has_own_unit || !is_library;
+      if (!is_library || own_.may_add()) ReadUnit(&entry, directory);
+    }
+    return has_own_unit;
+  }
+
+  void ReadUnit(Dwarf_Die* unit, const std::filesystem::path& directory) {
+    Dwarf_Lines* rows = nullptr;
+    size_t count = 0;
+    if (dwarf_getsrclines(unit, &rows, &count) != 0) return;
+    const std::map<uint64_t, uint64_t> ranges = RangesOfUnit(unit);
+    absl::flat_hash_map<const void*, std::optional<uint32_t>> files_by_name;
+    for (size_t i = 0; i < count; ++i) {
+      Dwarf_Line* row = dwarf_onesrcline(rows, i);
+      const char* name = dwarf_linesrc(row, nullptr, nullptr);
+      bool is_statement = false;
+      bool is_end = false;
+      dwarf_linebeginstatement(row, &is_statement);
+      dwarf_lineendsequence(row, &is_end);
+      if (name == nullptr || !is_statement || is_end) continue;
+      const auto [file, is_new] = files_by_name.try_emplace(name);
+      if (is_new) {
+        const std::string path = (directory / name).lexically_normal();
+        file->second = AddFile(path, IsLibraryPath(path));
+      }
+      Dwarf_Addr address = 0;
+      int line = 0;
+      if (!file->second.has_value() || dwarf_lineaddr(row, &address) != 0 || dwarf_lineno(row, &line) != 0) continue;
+      const auto after = ranges.upper_bound(address);
+      if (after != ranges.begin() && address < std::prev(after)->second) AddSite(address, *file->second, line);
+    }
+  }
+
+  // The rows of dropped code can overlap real code, and a breakpoint inside an instruction would corrupt the program.
+  void KeepInstructionStarts() {
+    const std::vector<uint64_t> functions = image_.FunctionStarts();
+    auto next = functions.begin();
+    uint64_t at = UINT64_MAX;
+    std::vector<LineTable::Site> kept;
+    for (const LineTable::Site& site : table_.sites) {
+      for (; next != functions.end() && *next <= site.offset; ++next) at = *next;
+      while (at < std::min<uint64_t>(site.offset, bytes_.size())) {
+        const std::optional<ControlFlow> flow = ControlFlowOf(bytes_.subspan(at), at);
+        at = flow.has_value() ? at + flow->length : UINT64_MAX;
+      }
+      if (at == site.offset) kept.push_back(site);
+    }
+    table_.sites = std::move(kept);
+  }
+
+  void NameSites() {
+    absl::flat_hash_map<uint64_t, uint64_t> sites_of_line;
+    for (LineTable::Site& site : table_.sites) {
+      const std::string_view path = table_.files[site.file];
+      Key key = Key(path.substr(path.rfind('/') + 1)).Add(site.line);
+      const uint64_t ordinal = sites_of_line[key.hash()]++;
+      site.name = key.Add(ordinal).hash();
+      std::memcpy(&site.original, &bytes_[site.offset], BreakpointInstruction().size());
+    }
+  }
+
+  const BinaryFile& binary_;
+  const OwnCode& own_;
+  const ElfImage& image_;
+  const absl::Span<const uint8_t> bytes_;
+  LineTable table_;
+  std::map<std::string, uint32_t> indexes_;  // into table_.files
+};
+
+}  // namespace
+
+LineTable ReadLineTable(const BinaryFile& binary, const OwnCode& own) {
+  struct stat status {};
+  if (fstat(binary.fd, &status) != 0) return {};
+  const MappedFile file(binary.fd, static_cast<size_t>(status.st_size));
+  if (!file.ok()) return {};
+  const absl::StatusOr<ElfImage> image = ElfImage::Parse(file.bytes());
+  // Node.js is recognized by its symbols, because users call their own programs "node" too.
+  if (!image.ok() || HasV8(*image)) return {};
+  elf_version(EV_CURRENT);
+  const std::unique_ptr<Elf, int (*)(Elf*)> elf(elf_begin(binary.fd, ELF_C_READ_MMAP, nullptr), elf_end);
+  return elf == nullptr ? LineTable() : LineTableReader(binary, own, *image, file.bytes()).Read(elf.get());
+}
+
+}  // namespace gyre

@@ -1,0 +1,27 @@
+// The JavaScript frames of a stopped Node.js thread, read from its memory. One thread: the tracer.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/host/arch/registers.h"
+#include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/thread_event.h"
+
+namespace gyre {
+
+// The offsets and type numbers that V8 exports for debuggers, by name without "v8dbg_".
+using V8Constants = std::map<std::string, int32_t>;
+
+bool HasV8(const ElfImage& image);
+// Looks into the mapped files that have "node" in their names.
+std::optional<V8Constants> FindV8(pid_t pid);
+// The innermost first, without Node's own modules. Empty if the layout of this version is not known.
+std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers);
+
+}  // namespace gyre

@@ -1,0 +1,54 @@
+// A seed makes all, a half, a quarter or an eighth of the sites slow. The lengths of the pauses are log-uniform, so a
+// few pauses outlast all others, and act like the priority changes of PCT: Burckhardt and others, "A randomized
+// scheduler with probabilistic guarantees of finding bugs" (ASPLOS 2010). A seed draws the lengths in one of three
+// ways:
+//
+//   by site   every thread waits equally long at a line, so that many threads gather in the same window
+//   by visit  threads that run the same code overtake each other
+//   by actor  some threads are slow throughout
+#include "sim/host/threads/line_draws.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace gyre {
+namespace {
+
+constexpr int64_t kShortestLinePause = 16'000;  // ns
+constexpr uint64_t kBriefDoublings = 9;         // up to 4 ms
+constexpr uint64_t kLongDoublings = 15;         // up to 262 ms
+constexpr int64_t kMaxStepsIntoLine = 6;
+// A pause takes at most this fraction of the budget. Pauses then get shorter in a long run, instead of ending.
+constexpr int64_t kBudgetShares = 4;
+
+}  // namespace
+
+LineDraws::LineDraws(uint64_t seed, uint64_t node_key, bool has_long_pauses)
+    : seed_(Key("lines").Add(seed).Add(node_key).hash()) {
+  constexpr Lengths kLengths[] = {Lengths::kBySite, Lengths::kBySite, Lengths::kByVisit, Lengths::kByVisit,
+                                  Lengths::kByActor};
+  Draw draw(seed_, "style", 0);
+  const uint64_t mix = draw.Below(8);
+  pauses_at_calls_ = mix < 3;
+  sites_for_slow_ = mix == 0 ? 0 : uint64_t{1} << draw.Below(4);
+  visits_for_pause_ = 1U << 2 * draw.Below(4);
+  lengths_ = kLengths[draw.Below(std::size(kLengths))];
+  doublings_ = draw.Below(2) == 0 && has_long_pauses ? kLongDoublings : kBriefDoublings;
+  steps_ = draw.Below(4) == 0;
+}
+
+bool LineDraws::IsSlow(uint64_t site) const {
+  return sites_for_slow_ != 0 && Draw(seed_, "slow", site).Below(sites_for_slow_) == 0;
+}
+
+DrawnPause LineDraws::At(const LinePoint& point, int64_t budget, Draw& draw) const {
+  if (draw.Below(std::min(point.visit, visits_for_pause_)) != 0) return {};
+  Draw shared(seed_, "length", lengths_ == Lengths::kBySite ? point.site : point.actor);
+  Draw& length = lengths_ == Lengths::kByVisit ? draw : shared;
+  const int64_t top = std::min(kShortestLinePause << length.Below(doublings_), budget / kBudgetShares);
+  if (top < kShortestLinePause) return {};
+  const int64_t span = (lengths_ == Lengths::kBySite ? shared : draw).Between(top / 2, top);
+  return {span, {.steps = steps_ && point.may_step ? length.Between(0, kMaxStepsIntoLine) : 0}};
+}
+
+}  // namespace gyre

@@ -1,0 +1,346 @@
+// The window of a race is a few instructions of the user's code, and lies thousands of instructions of a runtime after
+// the last system call. A breakpoint gets there with one ptrace stop.
+//
+// A breakpoint at which no pause begins has no effect on the run. It takes no virtual time, ends no turn, and does not
+// count as a single step. Coverage and the report of a race therefore leave the digest unchanged.
+//
+// A hit costs two stops, so each pause point has a limited number of hits. Exhausted points come back one at a time:
+// when new code runs, as at the next test of a suite, and as turns pass, as in a server.
+//
+// A process loses its breakpoints once it could be harmed by them. If a trap is raised while SIGTRAP is blocked or
+// ignored, the kernel resets the signal's action. And a program that generates code may copy or patch its own.
+#include "sim/host/threads/line_stops.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "sim/host/arch/breakpoint.h"
+#include "sim/host/arch/call_numbers.h"
+#include "sim/host/source/goroutine.h"
+#include "sim/host/threads/endless_loop.h"
+#include "sim/host/threads/late_threads.h"
+#include "sim/host/threads/pause_watch.h"
+
+namespace gyre {
+namespace {
+
+// A new pause point has kFirstHits, halved for every kHitsPerHalving that its process has had.
+constexpr uint16_t kFirstHits = 128;
+constexpr uint64_t kHitsPerHalving = 4096;
+constexpr uint64_t kMaxHitHalvings = 6;
+constexpr uint16_t kRevivedHits = 4;
+constexpr uint64_t kTurnsPerRevival = 8;
+constexpr uint16_t kWatchedHits = 32;
+constexpr int64_t kJavaTick = 250'000;  // ns; about what compiled code takes between two ticks of the agent
+constexpr uint64_t kAnyActor = UINT64_MAX;
+
+bool IgnoresTraps(const Thread& thread) {
+  const uint64_t ignored = std::strtoull(StatusField(thread.process->pid, thread.tid, "SigIgn").c_str(), nullptr, 16);
+  return (ignored >> (SIGTRAP - 1) & 1) != 0;
+}
+
+}  // namespace
+
+bool LineStops::IsWanted(const HostConfig& config) {
+  return config.late > Duration() || (config.line_report != nullptr && config.line_report->wants_coverage);
+}
+
+LineStops::LineStops(NodeState* node)
+    : node_(*node),
+      report_(node->config->line_report),
+      own_(node->config->sources),
+      draws_(node->config->seed, Key("node").Add(node->index).Add(node->incarnation).hash(),
+             node->config->draws_long_pauses) {}
+
+bool LineStops::HasPoints(const Process& process) const {
+  const Space& space = SpaceOf(process);
+  return space.is_java || (space.pauses && !space.breakpoints.empty());
+}
+
+bool LineStops::HasLines(const Process& process) const { return HasPoints(process) && SpaceOf(process).has_lines; }
+
+bool LineStops::HandlesTraps(const Process& process) const { return SpaceOf(process).handles_traps; }
+
+SourceLine LineStops::JavaLineOf(const Thread& thread) const {
+  const auto found = java_lines_.find(thread.ordinal);
+  return found == java_lines_.end() ? SourceLine() : found->second;
+}
+
+// Returns nullptr if the file cannot have any of the user's lines.
+const LineTable* LineStops::TableOf(const Process& process, const Mapping& mapping) {
+  const std::string& path = mapping.path;
+  // An installed program is a tool when a test runs it, but it is the system under test when a node does.
+  const bool is_server = !node_.spec->command.has_value() && path.find(".so") == std::string::npos;
+  const bool is_own = is_server || !IsLibraryPath(path);
+  if (!path.starts_with('/') || IsRuntimeBinary(path) || (!is_own && !own_.may_add())) return nullptr;
+  const ScopedFd file(open(absl::StrCat("/proc/", process.pid, "/root", path).c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat status {};
+  if (fstat(file.get(), &status) != 0) return nullptr;
+  const auto [known, is_new] =
+      tables_.try_emplace({path, {static_cast<int64_t>(status.st_ino), status.st_size, FromTimespec(status.st_ctim)}});
+  if (is_new) known->second = ReadLineTable({file.get(), path, is_own}, own_);
+  if (report_ != nullptr && !known->second.has_lines && !IsLibraryPath(path)) report_->without_lines.insert(path);
+  return &known->second;
+}
+
+void LineStops::ArmForPauses(Breakpoint& breakpoint) const {
+  if (draws_.IsSlow(breakpoint.sites.back().name)) breakpoint.pause_hits_left = kFirstHits;
+}
+
+void LineStops::Scan(const Thread& thread, uint64_t start, uint64_t end) {
+  Space& space = SpaceOf(thread);
+  if (space.is_given_up) return;
+  space.is_scanned = true;
+  space.breakpoints.Forget(start, end);
+  for (Mapping mapping : ReadMappings(thread.tid, start, end)) {
+    if (!mapping.executable || mapping.writable || mapping.shared) continue;
+    if (covers() && mapping.path.find("python") != std::string::npos) space.may_have_python = true;
+    const LineTable* table = TableOf(*thread.process, mapping);
+    if (table == nullptr || table->sites.empty()) continue;
+    // The kernel may have merged the new mapping with its neighbors.
+    mapping.offset += std::max(mapping.start, start) - mapping.start;
+    mapping.start = std::max(mapping.start, start);
+    mapping.end = std::min(mapping.end, end);
+    space.breakpoints.Add(mapping, table);
+  }
+  space.breakpoints.Change(thread.tid, start, end, [&](Breakpoint& breakpoint) {
+    if (space.pauses) ArmForPauses(breakpoint);
+    if (!breakpoint.table->has_lines) return;
+    space.has_lines = space.has_lines || space.pauses;
+    if (node_.watch != nullptr) breakpoint.watch_hits_left = kWatchedHits;
+    if (!covers()) return;
+    for (const LineTable::Site& site : breakpoint.sites) {
+      if (!report_->files[breakpoint.table->files[site.file]][site.line]) breakpoint.covers = true;
+    }
+  });
+}
+
+void LineStops::OnExec(Thread& thread) {
+  std::erase_if(spaces_, [&](const auto& space) {
+    return std::none_of(node_.processes.begin(), node_.processes.end(),
+                        [&](const auto& process) { return process->address_space == space.first; });
+  });
+  Space& space = SpaceOf(thread);
+  space.handles_traps = IgnoresTraps(thread);
+  space.is_java = node_.config->late > Duration() && !own_.is_empty() && AddJavaAgent(node_, thread);
+  space.is_given_up = space.handles_traps || space.is_java || own_.is_empty();
+  if (covers() || node_.watch != nullptr) Scan(thread, 0, UINT64_MAX);
+}
+
+// Until a process shares its memory, its system calls are the only places where a pause can matter.
+void LineStops::StartPauses(const Thread& thread) {
+  Space& space = SpaceOf(thread);
+  if (node_.config->late == Duration() || std::exchange(space.pauses, true)) return;
+  if (!space.is_scanned) return Scan(thread, 0, UINT64_MAX);
+  // A run that scans only now does not know the libraries that were unloaded.
+  uint64_t end = 0;
+  for (const Mapping& mapping : ReadMappings(thread.tid)) {
+    if (mapping.executable) space.breakpoints.Forget(std::exchange(end, mapping.end), mapping.start);
+  }
+  space.breakpoints.Change(thread.tid, 0, UINT64_MAX, [&](Breakpoint& breakpoint) {
+    ArmForPauses(breakpoint);
+    space.has_lines = space.has_lines || breakpoint.table->has_lines;
+  });
+}
+
+void LineStops::OnBirth(const Thread& parent, const Thread& child) {
+  spaces_.try_emplace(child.process->address_space, SpaceOf(parent));
+  if (parent.process != child.process && !parent.process->shares_memory) return;
+  StartPauses(parent);
+  StartPauses(child);
+}
+
+void LineStops::Revive(const Thread& thread) {
+  Space& space = SpaceOf(thread);
+  if (space.exhausted.empty()) return;
+  Breakpoint* breakpoint = space.breakpoints.At(space.exhausted.front());
+  space.exhausted.pop_front();
+  if (breakpoint == nullptr) return;
+  space.breakpoints.Change(thread.tid, breakpoint->address, breakpoint->address + 1,
+                           [](Breakpoint& each) { each.pause_hits_left = kRevivedHits; });
+}
+
+void LineStops::BeginTurn(const Thread& thread) {
+  if (++SpaceOf(thread).turns % kTurnsPerRevival == 0) Revive(thread);
+}
+
+void LineStops::WatchAll(const Thread& thread) {
+  SpaceOf(thread).breakpoints.Change(thread.tid, 0, UINT64_MAX, [](Breakpoint& breakpoint) {
+    if (breakpoint.table->has_lines) breakpoint.watch_hits_left = kWatchedHits;
+  });
+}
+
+void LineStops::GiveUp(const Thread& thread) {
+  Space& space = SpaceOf(thread);
+  space.is_given_up = true;
+  space.breakpoints.Change(thread.tid, 0, UINT64_MAX, [&](Breakpoint& breakpoint) {
+    if (report_ != nullptr && breakpoint.table->has_lines) report_->given_up.insert(breakpoint.table->binary);
+    breakpoint.covers = false;
+    breakpoint.pause_hits_left = breakpoint.watch_hits_left = 0;
+  });
+  space.breakpoints.Forget(0, UINT64_MAX);
+}
+
+void LineStops::Remove(const Thread& thread) {
+  GiveUp(thread);
+  if (Space& space = SpaceOf(thread); space.python.has_value()) space.python->Remove(thread.tid);
+}
+
+bool LineStops::RequestExitStop(const Thread& thread) {
+  const auto pending = maps_code_.find(thread.ordinal);
+  if (pending != maps_code_.end()) pending->second.has_own_stop = true;
+  return pending != maps_code_.end();
+}
+
+bool LineStops::StepOver(Thread& thread, int* status) {
+  const auto at = at_breakpoint_.extract(thread.ordinal);
+  if (at.empty()) return false;
+  Space& space = SpaceOf(thread);
+  Breakpoint* breakpoint = space.breakpoints.At(at.mapped());
+  if (space.python.has_value() && space.python->entry().address == at.mapped()) breakpoint = &space.python->entry();
+  if (breakpoint == nullptr || !breakpoint->is_set) return false;
+  SetBreakpoint(thread.tid, false, breakpoint);
+  do {
+    ptrace(PTRACE_SINGLESTEP, thread.tid, nullptr, nullptr);
+    *status = 0;
+    while (waitpid(thread.tid, status, __WALL) < 0 && errno == EINTR) {
+    }
+  } while (IsLateInterruption(*status));
+  SetBreakpoint(thread.tid, true, breakpoint);
+  return true;
+}
+
+LineStops::Stop LineStops::OnStop(Thread& thread, int status) {
+  if (!WIFSTOPPED(status)) return Stop::kOther;
+  if (const auto pending = maps_code_.extract(thread.ordinal); !pending.empty()) {
+    if (Registers registers; registers.Read(thread.tid) && registers.result() > 0) {
+      const auto start = static_cast<uint64_t>(registers.result());
+      Scan(thread, start, start + pending.mapped().length);
+    }
+    node_.plain_code.clear();  // otherwise the fast path would map this file without a stop next time
+    if (pending.mapped().has_own_stop && WSTOPSIG(status) == (SIGTRAP | 0x80)) return Stop::kHandled;
+  }
+  if (status >> 8 == SIGTRAP) return OnTrap(thread);
+  return status >> 16 == PTRACE_EVENT_SECCOMP && thread.regs.Read(thread.tid) ? OnCall(thread) : Stop::kOther;
+}
+
+LineStops::Stop LineStops::OnCall(Thread& thread) {
+  Space& space = SpaceOf(thread);
+  if (space.is_java) {
+    if (const std::optional<AgentRequest> request = ReadAgentRequest(thread)) return OnAgentRequest(thread, *request);
+  }
+  if (std::exchange(space.may_have_python, false) && !space.python.has_value()) {
+    space.python = PythonCoverage::Install(thread, &own_, report_);
+  }
+  const uint64_t call = thread.regs.call();
+  const std::array<uint64_t, 6> arguments = thread.regs.arguments();
+  if (call == SYS_rt_sigaction && arguments[0] == SIGTRAP) OnTrapAction(thread);
+  const bool maps = call == SYS_mmap || call == SYS_mprotect || call == SYS_pkey_mprotect;
+  if (!maps || (arguments[2] & PROT_EXEC) == 0) return Stop::kOther;
+  // On arm64, the loader enables branch protection with mprotect.
+  if (call != SYS_mmap && (arguments[2] & ~uint64_t{PROT_READ | PROT_WRITE | PROT_EXEC}) != 0) return Stop::kOther;
+  if (call != SYS_mmap || (arguments[2] & PROT_WRITE) != 0) {
+    GiveUp(thread);
+  } else if (space.is_scanned) {
+    maps_code_[thread.ordinal] = {arguments[1]};
+  }
+  return Stop::kOther;
+}
+
+// Go handles every signal, but never runs the user's code with SIGTRAP blocked.
+void LineStops::OnTrapAction(const Thread& thread) {
+  uint64_t handler = 0;
+  if (thread.process->linked_by_go || !ReadValue(thread.tid, thread.regs.arguments()[1], &handler) || handler == 0)
+    return;
+  SpaceOf(thread).handles_traps = true;
+  Remove(thread);
+  for (const auto& other : node_.threads) {
+    if (other->process == thread.process) other->lateness.planned.clear();
+  }
+}
+
+LineStops::Stop LineStops::OnTrap(Thread& thread) {
+  Space& space = SpaceOf(thread);
+  if (space.breakpoints.empty() && !space.python.has_value()) return Stop::kOther;
+  siginfo_t info;
+  if (ptrace(PTRACE_GETSIGINFO, thread.tid, nullptr, &info) != 0 || !thread.regs.Read(thread.tid)) return Stop::kOther;
+  const std::optional<uint64_t> address = BreakpointAddress(info, thread.regs);
+  if (space.python.has_value() && PythonCoverage::IsInJumps(thread.regs.instruction())) {
+    if (address.has_value()) space.python->OnJump(thread);
+    return Stop::kHandled;
+  }
+  if (!address.has_value()) return Stop::kOther;
+  const bool is_entry = space.python.has_value() && space.python->entry().address == *address;
+  Breakpoint* breakpoint = is_entry ? &space.python->entry() : space.breakpoints.At(*address);
+  if (breakpoint == nullptr || !breakpoint->is_set) return Stop::kOther;
+  SetInstruction(*address, &thread.regs);
+  thread.regs.WriteChanges(thread.tid);
+  at_breakpoint_[thread.ordinal] = *address;
+  if (!is_entry) return OnBreakpoint(thread, *breakpoint);
+  space.python->OnEntry(thread);
+  return Stop::kHandled;
+}
+
+// A decision keeps its key when other pauses are removed. A goroutine's thread and id depend on those pauses, so its
+// decisions are named by the order of arrival.
+LinePoint LineStops::Visit(const Thread& thread, uint64_t site, uint64_t goroutine) {
+  LinePoint point{.site = site, .actor = goroutine != 0 ? goroutine : thread.ordinal};
+  point.visit = ++visits_[{site, point.actor}];
+  point.arrival = ++visits_[{site, kAnyActor}];
+  Key key = Key("line").Add(node_.index).Add(node_.incarnation).Add(site);
+  point.key = (goroutine != 0 ? key.Add(point.arrival) : key.Add(point.actor).Add(point.visit)).hash();
+  return point;
+}
+
+LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) {
+  Space& space = SpaceOf(thread);
+  const LineTable& table = *breakpoint.table;
+  const LineTable::Site& site = breakpoint.sites.back();
+  const Goroutine goroutine = table.is_go ? RunningGoroutine(thread.tid, GoroutineRegister(thread.regs)) : Goroutine();
+  if (std::exchange(breakpoint.covers, false)) {
+    for (const LineTable::Site& each : breakpoint.sites) report_->files[table.files[each.file]][each.line] = true;
+  }
+  if (breakpoint.watch_hits_left > 0) --breakpoint.watch_hits_left;
+  if (node_.watch != nullptr && table.has_lines)
+    node_.watch->AtLine(thread, {table.files[site.file], site.line}, goroutine);
+  const bool is_point = breakpoint.pause_hits_left > 0;
+  if (is_point && !std::exchange(breakpoint.was_pause_point, true)) {
+    breakpoint.pause_hits_left = kFirstHits >> std::min(space.hits / kHitsPerHalving, kMaxHitHalvings);
+    Revive(thread);
+  }
+  if (is_point && --breakpoint.pause_hits_left == 0) space.exhausted.push_back(breakpoint.address);
+  SetBreakpoint(thread.tid, breakpoint.is_needed(), &breakpoint);
+  if (!is_point) return Stop::kHandled;
+  ++space.hits;
+  LinePoint point = Visit(thread, site.name, goroutine.id);
+  point.may_step = true;
+  return IsLateAtLine(node_, thread, point) ? Stop::kPaused : Stop::kHandled;
+}
+
+LineStops::Stop LineStops::OnAgentRequest(Thread& thread, const AgentRequest& request) {
+  using Kind = AgentRequest::Kind;
+  const bool is_class = request.kind == Kind::kOwnClass || request.kind == Kind::kLibraryClass;
+  const bool is_selected = is_class && own_.Has(request.line.file, request.kind == Kind::kOwnClass);
+  thread.regs.SkipCall(is_selected ? 0 : -ENOENT);
+  thread.regs.WriteChanges(thread.tid);
+  if (is_selected) SpaceOf(thread).has_lines = true;
+  if (is_class) return Stop::kHandled;
+  if (request.kind == Kind::kTick) {
+    SpendTime(node_, thread, kJavaTick);
+    return Stop::kPaused;
+  }
+  java_lines_[thread.ordinal] = request.line;
+  if (node_.watch != nullptr) node_.watch->AtLine(thread, request.line, {});
+  const bool pauses = draws_.IsSlow(request.name) && IsLateAtLine(node_, thread, Visit(thread, request.name, 0));
+  return pauses ? Stop::kPaused : Stop::kHandled;
+}
+
+}  // namespace gyre

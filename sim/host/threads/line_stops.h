@@ -1,0 +1,106 @@
+// LineStops: stops the threads of one node at the user's source lines, to pause them, to report what they do, and to
+// record line coverage. NodeState owns it. One thread: the tracer.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+
+#include "absl/container/flat_hash_map.h"
+#include "sim/host/code/breakpoints.h"
+#include "sim/host/code/java_agent.h"
+#include "sim/host/code/python_coverage.h"
+#include "sim/host/threads/line_draws.h"
+
+namespace gyre {
+
+class LineStops {
+ public:
+  enum class Stop : uint8_t {
+    kOther,    // the scheduler handles it
+    kHandled,  // the thread continues as if it had not stopped
+    kPaused,
+  };
+
+  // Whether a run needs the class at all.
+  static bool IsWanted(const HostConfig& config);
+  // `node` is borrowed.
+  explicit LineStops(NodeState* node);
+
+  // REQUIRES: PrepareImage was called.
+  void OnExec(Thread& thread);
+  void OnBirth(const Thread& parent, const Thread& child);
+  void BeginTurn(const Thread& thread);
+  // Sees each ptrace stop first. `status` is as of waitpid(2).
+  Stop OnStop(Thread& thread, int status);
+  // If the thread is at a breakpoint that was already handled, single-steps it and returns true.
+  bool StepOver(Thread& thread, int* status);
+  // Call it if the thread would run freely. Returns true if it must stop at the end of its system call instead.
+  bool RequestExitStop(const Thread& thread);
+  // Makes every line of the thread's process report to NodeState::watch for a while.
+  void WatchAll(const Thread& thread);
+  // Restores the program's code for good.
+  void Remove(const Thread& thread);
+
+  const LineDraws& draws() const { return draws_; }
+  // Whether the process has lines to pause at.
+  bool HasPoints(const Process& process) const;
+  // Whether it has source lines for those points.
+  bool HasLines(const Process& process) const;
+  // Such a process must not be single-stepped.
+  bool HandlesTraps(const Process& process) const;
+  // The line that a Java thread reported last; no file for other threads.
+  SourceLine JavaLineOf(const Thread& thread) const;
+
+ private:
+  struct Space {
+    Breakpoints breakpoints;
+    bool is_scanned = false;  // new mappings are scanned too
+    bool pauses = false;      // it has had a second thread
+    bool has_lines = false;
+    bool is_given_up = false;
+    bool handles_traps = false;
+    bool is_java = false;
+    bool may_have_python = false;
+    std::optional<PythonCoverage> python;
+    uint64_t hits = 0;  // at pause points
+    uint64_t turns = 0;
+    std::deque<uint64_t> exhausted;  // the addresses of pause points without hits left, oldest first
+  };
+  struct PendingMap {
+    uint64_t length = 0;
+    bool has_own_stop = false;
+  };
+
+  Space& SpaceOf(const Thread& thread) { return spaces_[thread.process->address_space]; }
+  const Space& SpaceOf(const Process& process) const { return spaces_.at(process.address_space); }
+  bool covers() const { return report_ != nullptr && report_->wants_coverage; }
+  const LineTable* TableOf(const Process& process, const Mapping& mapping);
+  void Scan(const Thread& thread, uint64_t start, uint64_t end);
+  void StartPauses(const Thread& thread);
+  void ArmForPauses(Breakpoint& breakpoint) const;
+  void Revive(const Thread& thread);
+  void GiveUp(const Thread& thread);
+  Stop OnCall(Thread& thread);
+  void OnTrapAction(const Thread& thread);
+  Stop OnTrap(Thread& thread);
+  Stop OnBreakpoint(Thread& thread, Breakpoint& breakpoint);
+  Stop OnAgentRequest(Thread& thread, const AgentRequest& request);
+  LinePoint Visit(const Thread& thread, uint64_t site, uint64_t goroutine);
+
+  NodeState& node_;
+  LineReport* const report_;
+  const OwnCode own_;
+  const LineDraws draws_;
+  std::map<std::pair<std::string, std::array<int64_t, 3>>, LineTable> tables_;  // by path and the file's identity
+  std::map<uint64_t, Space> spaces_;
+  absl::flat_hash_map<std::pair<uint64_t, uint64_t>, uint32_t> visits_;  // by site and actor; looked up only
+  // By thread ordinal.
+  std::map<uint32_t, uint64_t> at_breakpoint_;
+  std::map<uint32_t, PendingMap> maps_code_;
+  std::map<uint32_t, SourceLine> java_lines_;
+};
+
+}  // namespace gyre

@@ -1,0 +1,237 @@
+#!/usr/bin/env python3
+"""Line breakpoints: the races of tests/races, whole suites, line coverage, and programs that breakpoints could break."""
+
+from __future__ import annotations
+
+import json
+import os
+import platform
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+import xml.etree.ElementTree as ElementTree
+from pathlib import Path
+
+import runs
+from golden import Message
+
+RACES = Path(__file__).resolve().parents[1] / "races"
+DATE = ("--date", "2031-05-17")
+IDS = ("-w", "unique-ids", "--bin", "./ids", "--node-count", 1, "--time-limit", 2)
+
+LOADS_LIBRARY = """#include <dlfcn.h>
+#include <pthread.h>
+static void *nothing(void *p) { return p; }
+int main(void) {
+  pthread_t first;
+  pthread_create(&first, 0, nothing, 0);
+  dlclose(dlopen("./librace.so", RTLD_NOW));
+  return ((int (*)(void))dlsym(dlopen("./librace.so", RTLD_NOW), "main"))();
+}
+"""
+BRANCHES = """import threading
+def sign(n):
+    if n < 0:
+        return -1
+    if n == 99:
+        return 99
+    return 1
+def unused():
+    print("never")
+thread = threading.Thread(target=lambda: [sign(n) for n in range(100)])
+thread.start()
+thread.join()
+print(id(object()), len(open("/proc/self/maps").readlines()))
+"""
+DEADLINE_JS = """const fs = require("fs");
+const start = Date.now();
+for (let i = 0; i < 20; i++) fs.statSync(".");
+if (Date.now() - start > 50) throw new Error("slow");
+"""
+# One failed test as each framework prints it.
+HEADINGS = {
+    "TestA/sub": "--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/sub (0.00s)",
+    "t.py::test_b[1]": "FAILED t.py::test_b[1] - assert 1 == 2",
+    "test_c (t.T.test_c)": "FAIL: test_c (t.T.test_c)",
+    "tests::d": "---- tests::d stdout ----",
+    "Suite.E": "[  FAILED  ] Suite.E (0 ms)\n[  FAILED  ] 1 test, listed below:",
+    "f(a.FTest)": "1) f(a.FTest)",
+    "GTest:g()": "  JUnit Jupiter:GTest:g()",
+    "a.HTest.h": "[ERROR] Tests run: 1, Failures: 1 <<< FAILURE!\n[ERROR] a.HTest.h -- Time elapsed: 0 s <<< FAILURE!",
+    "ITest > i()": "ITest > i() FAILED\n> Task :test FAILED",
+    "adds j": "not ok 1 - adds j\nnot ok 2 - later # todo",
+    "sum › k": "  ● sum › k\n  ● Console",
+}
+
+
+class RacesTestCase(runs.RunsTestCase):
+    def build(self, source: str, command: str = "") -> None:
+        words = (command or f"cc -g -pthread {source} -o {Path(source).stem}").split()
+        if not shutil.which(words[0]):
+            self.skipTest(f"{words[0]} is not installed")
+        shutil.copy(RACES / source, self.scratch)
+        subprocess.run(words, cwd=self.scratch, check=True)
+
+    def run_command(self, *words: object, status: int = 1) -> runs.Done:
+        return self.gyre("run", *DATE, "--time-budget", 1800, "--json", *words, status=status, timeout=1800)
+
+    def assert_found(self, place: str, *command: object) -> str:
+        """The search pauses at `place`, and its seed and its smallest run both repeat."""
+        done = self.run_command(*command)
+        self.assertRegex(" ".join(done.out.split()), rf"is paused for \S+ \S+ at {place}\b")
+        Message("reproduced-digest-2").assert_in(self.gyre("replay", "--strict", status=1).out)
+        again = self.run_command("--seed", done.json()["seed"], "--doublecheck", *command).json()
+        self.assertEqual((again["digest"], again["doublecheck"], again["grade"]), (done.json()["digest"], "equal", "exact"))
+        return done.out
+
+    def covered(self, source: str) -> dict[int, bool]:
+        record = self.read("lcov.info").split(f"SF:{self.path(source)}\n")[1].split("end_of_record")[0]
+        return {int(line): count == "1" for line, count in re.findall(r"^DA:(\d+),(\d)$", record, re.M)}
+
+
+class Races(RacesTestCase):
+    def test_a_deadlock_shows_both_threads(self) -> None:
+        self.build("lock_order.c")
+        out = self.assert_found("lock_order.c:[56]", "./lock_order")
+        self.assertRegex(out, r"lock_order.c:5 +\|[ |]+pthread_mutex_lock\(&from->lock\);\n")
+        Message("races-still-blocked").assert_in(out)
+
+    def test_without_debug_information(self) -> None:
+        self.build("lock_order.c", "cc -O2 -s -pthread lock_order.c -o stripped")
+        done = self.run_command("./stripped")
+        self.assertEqual(done.json()["anomaly"], "deadlock")
+        Message("races-compile-with-g").assert_in(done.out)
+
+    def test_optimized_code_in_a_child_process(self) -> None:
+        self.build("half_published.c", "cc -g -O2 -pthread half_published.c -o race")
+        self.assert_found("half_published.c:8", "sh", "-c", "./race || exit 1")
+
+    def test_a_library_needs_sources(self) -> None:
+        os.mkdir(self.path("vendor"))
+        shutil.copy(RACES / "half_published.c", self.path("vendor"))
+        self.write("main.c", LOADS_LIBRARY)
+        self.build("half_published.c", "cc -g -shared -fPIC vendor/half_published.c -o librace.so")
+        self.build("half_published.c", "cc -g -pthread main.c -o main")
+        self.assert_found("vendor/half_published.c:8", "--sources=-main.c,+vendor/", "./main")
+        for sources, files in ((), ["main.c"]), (("--sources", "vendor/"), ["half_published.c"]), (("--sources", "none"), []):
+            self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", *sources, "./main", status=0)
+            self.assertEqual(re.findall(r"^SF:.*/(.*)", self.read("lcov.info"), re.M), files)
+
+    def test_a_node(self) -> None:
+        self.build("ids.c")
+        sweep = ("sweep", *IDS, "--fixed", "--seeds", "1-30", *runs.FIRST_FAILURE)
+        self.gyre(*sweep, status=0)
+        self.gyre(*sweep, "--thread-schedule", "late", "--sources", "ids.c", status=1)
+        self.gyre("shrink", status=1)
+        self.gyre("save", "store/latest", "kept.json", status=0)
+        Message("expected").assert_in(self.gyre("replay", "kept.json", status=1).out)
+
+    def test_unusual_programs_pass(self) -> None:
+        self.build("unusual.c")
+        for what, seeds in ("handles", 20), ("ignores", 20), ("patches", 20), ("forks", 20), ("spins", 3):
+            with self.subTest(what):
+                done = self.run_command("--seeds", f"1-{seeds}", "--coverage", "lcov.info", "./unusual", what, status=0)
+                self.assertEqual(done.json()["grade"], "exact")
+                if what in ("handles", "patches"):
+                    Message("races-breakpoints-removed").assert_in(done.out)
+
+    @runs.long
+    def test_go(self) -> None:
+        self.build("reread_test.go", "go test -vet=off -c -o reread reread_test.go")
+        out = self.assert_found("reread_test.go:(1[34]|2[123])", "./reread")
+        self.assertRegex(out, r"goroutine \d+ at reread_test.go:14 +t.mu.RLock")
+        self.assertRegex(out, r"goroutine \d+ at reread_test.go:30 +tb.mu.Lock")
+
+    @runs.long
+    def test_rust(self) -> None:
+        self.build("tickets.rs", "rustc -g tickets.rs")
+        self.assert_found("tickets.rs:[78]", "./tickets")
+
+    @runs.long
+    def test_java(self) -> None:
+        self.build("Account.java", "javac Account.java")
+        self.assertIn("balance -= 10;", self.assert_found("Account.java:8", "java", "Account"))
+
+    @runs.long
+    def test_javascript(self) -> None:
+        if not re.match(r"v(18|20)\.", subprocess.getoutput("node --version")):
+            self.skipTest("needs Node.js 18 or 20")
+        self.write("deadline.js", DEADLINE_JS)
+        self.assert_found("deadline.js:[234]", "node", "deadline.js")
+
+
+class Suites(RacesTestCase):
+    def cases(self) -> dict[str, ElementTree.Element]:
+        return {case.attrib["name"]: case[0] for case in ElementTree.parse(self.path("junit.xml")).iter("testcase")}
+
+    def test_each_flaky_test_is_listed_once(self) -> None:
+        self.build("suite.c")
+        out = self.run_command("--keep-going", "--ignore", "Known", "--seeds", "1-40", "--junit", "junit.xml", "./suite").out
+        Message("races-listed-test").assert_in(out)
+        Message("races-ignored-test").assert_in(out)
+        cases = self.cases()
+        self.assertEqual({name: case.tag for name, case in cases.items()},
+                         {"TestKnown": "skipped", "TestSell": "failure", "TestBook/<a&b>": "failure"})
+        for name, lines in ("TestSell", "[67]"), ("TestBook/<a&b>", "1[12]"):
+            self.assertRegex(cases[name].attrib["message"], rf"suite.c:{lines}\b")
+            self.assertIn(f"FAIL: {name}", self.gyre(*cases[name].text.split()[1:], status=1).out)
+
+    def test_ignored_tests_do_not_end_the_search(self) -> None:
+        self.build("suite.c")
+        self.assertRegex(self.run_command("--ignore", "Known", "--ignore", "Sell", "./suite").out, r"at\s+suite.c:1[12]")
+        self.run_command("--ignore", "Test", "--seeds", "1-5", "./suite", status=0)
+
+    def test_names_in_each_framework(self) -> None:
+        self.write("output", "\n".join(HEADINGS.values()) + "\n")
+        ignore = [word for name in HEADINGS for word in ("--ignore", name)]
+        self.run_command("--keep-going", *ignore, "--seeds", "1-1", "--junit", "junit.xml", "sh", "-c", "! cat output", status=0)
+        self.assertEqual(list(self.cases()), list(HEADINGS))
+
+    def test_bad_input(self) -> None:
+        self.build("ids.c")
+        for words, sentence in (
+                (("run", "--ignore", "", "true"), Message("races-empty-ignore")),
+                (("run", "--seed", 1, "--keep-going", "true"), Message("races-keep-going-one-seed")),
+                (("run", "--sources", "+", "true"), Message("races-empty-sources")),
+                (("run", "--coverage", "no/lcov.info", "true"), Message("races-coverage-directory")),
+                (("sweep", *IDS, "--seed", 1, "--coverage", "x", "--db", "y"), Message("races-coverage-db"))):
+            with self.subTest(words):
+                sentence.assert_in(self.gyre(*words, status=254).err)
+
+
+class Coverage(RacesTestCase):
+    def test_it_agrees_with_gcov(self) -> None:
+        self.build("unusual.c")
+        self.run_command("--seeds", "1-2", "--coverage", "lcov.info", "./unusual", "plain", status=0)
+        self.build("unusual.c", "gcc --coverage -pthread unusual.c -o unusual")
+        report = subprocess.check_output("./unusual plain && gcov --json-format --stdout unusual.c", shell=True, cwd=self.scratch)
+        expected = {line["line_number"]: line["count"] > 0 for line in json.loads(report)["files"][0]["lines"]}
+        del expected[35]  # __builtin___clear_cache has no instruction on x86-64
+        covered = self.covered("unusual.c")
+        self.assertEqual({line: covered.get(line) for line in expected}, expected)
+
+    def test_a_sweep_keeps_its_digests(self) -> None:
+        self.build("ids.c")
+        for schedule in "fifo", "late", "random":
+            digests = []
+            for coverage in (), ("--coverage", "lcov.info"):
+                done = self.gyre("sweep", *IDS, "--fixed", "--seeds", "1-4", "--thread-schedule", schedule, "-o", "out", *coverage)
+                digests.append(re.findall(r'digest": ?"(\w+)', self.read("out")))
+            self.assertEqual((len(digests[0]), digests[0]), (8, digests[1]), schedule)
+            Message("races-unreached-lines").assert_in(done.out)
+
+    @unittest.skipUnless(platform.machine() == "x86_64", "CPython is covered on x86-64")
+    def test_python(self) -> None:
+        self.write("branches.py", BRANCHES)
+        for seed in 1, 3, 5:
+            plain, covered = (self.run_command("--seed", seed, *coverage, "/usr/bin/python3", "branches.py", status=0).json()
+                              for coverage in ((), ("--coverage", "lcov.info")))
+            self.assertEqual((plain["digest"], plain["call_digest"]), (covered["digest"], covered["call_digest"]))
+            self.assertEqual(self.covered("branches.py"), {line: line not in (4, 9) for line in range(1, 14)})
+            os.remove(self.path("lcov.info"))
+
+
+if __name__ == "__main__":
+    sys.exit(unittest.main())

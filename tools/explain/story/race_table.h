@@ -1,0 +1,18 @@
+// Shows racing threads side by side, with their source lines in the order in which they ran. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/host/host.h"
+
+namespace gyre {
+
+// All texts are safe for a terminal.
+std::string ThreadInWords(const ThreadEvent& event);
+std::string ActionInWords(const ThreadEvent& event);
+
+// An indented table with a column for each thread or goroutine. Empty if no event has source text.
+std::string RaceTable(const std::vector<ThreadEvent>& events);
+
+}  // namespace gyre

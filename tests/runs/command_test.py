@@ -192,7 +192,7 @@ class Failures(CommandTestCase):
         Message("run-fails-only-if").assert_in(done.out)
         late = re.search(r"\(python3\)\D+(\d+) ms at \S+\.py:\d+", " ".join(done.out.split()))
         self.assertTrue(late and 79 <= int(late.group(1)) <= 91, done.out)
-        self.assertRegex(done.out, r"thread 0 \(python3\) +runs\s+sleeps.py:\S*11 +in <module>")
+        self.assertRegex(done.out, r"\n  sleeps.py:11 [ |]+assert done.is_set\(\)")
 
         again = ElementTree.parse(self.path("junit.xml")).find("testcase/failure").text
         self.assertRegex(again, "^gyre run ")
@@ -218,7 +218,7 @@ class Failures(CommandTestCase):
         self.write("wakes.cc", WAKES_READER)
         out = self.search("./wakes", options=("--prepare", "c++ -g -O1 -pthread wakes.cc -o wakes")).out
         Message("fails-only-if-thread").assert_in(out)
-        self.assertRegex(out, r"\n  thread 1 \(wakes\) +wakes.cc:7\S* +Read +runs\n")
+        self.assertRegex(out, r"\n  wakes.cc:7 +\| +return read\(")
 
     @counts_bytecodes
     def test_threads_of_python_change_between_bytecodes(self):

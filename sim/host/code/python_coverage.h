@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 
 #include "sim/host/code/breakpoints.h"
 #include "sim/host/source/line_report.h"

@@ -99,6 +99,8 @@ void GoLines::VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::st
         if (lines.empty()) lines = RangesOf(Load<uint32_t>(record + kFunctionLines));
         auto line = std::partition_point(lines.begin(), lines.end(), [&](const Range& each) { return each.end <= at; });
         for (; line != lines.end() && at < file.end; at = line++->end) {
+          // Saving an argument and growing the stack have the function's first line, wherever they are.
+          if (at > 0 && line->value == lines[0].value) continue;
           visit(text_ + Load<uint32_t>(entry) + at, *known->second, line->value);
         }
       }

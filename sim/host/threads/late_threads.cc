@@ -163,6 +163,8 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   // Python's own threads race between bytecodes, whatever lines its extension modules have.
   const bool is_drawn = is_noticed && (node.lines->draws().pauses_at_calls() || !node.lines->HasLines(process) ||
                                        process.bytecodes.is_installed);
+  const bool exits = kind == PointKind::kCall && thread.regs.call() == SYS_exit_group &&
+                     node.lines->HasPoints(process) && HasSiblings(node, thread);
   lateness.last_point = node.now();
   lateness.steps_made = 0;
   const Key of_node = Key("late").Add(node.index).Add(node.incarnation);
@@ -171,6 +173,7 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   const PauseDraws draws(node.config->seed, of_node.hash(), node.config->draws_long_pauses);
   for (uint64_t i = 0; i < draws.pauses_of_point(); ++i) {
     const DrawnPause pause = ChoosePause(node, Key(of_point).Add(i).hash(), [&](Draw& draw) {
+      if (exits && i == 0) return node.lines->draws().AtExit(BudgetLeft(node, process.pauses), draw);
       return is_drawn ? draws.At(point, i, draw) : DrawnPause();
     });
     if (pause.span == 0) continue;

@@ -6,6 +6,9 @@
 //   by site   every thread waits equally long at a line, so that many threads gather in the same window
 //   by visit  threads that run the same code overtake each other
 //   by actor  some threads are slow throughout
+//
+// Threads race only while they overlap. So half of the seeds do not delay a thread that starts others, and half let
+// the other threads finish before the process exits.
 #include "sim/host/threads/line_draws.h"
 
 #include <algorithm>
@@ -35,6 +38,7 @@ LineDraws::LineDraws(uint64_t seed, uint64_t node_key, bool has_long_pauses)
   lengths_ = kLengths[draw.Below(std::size(kLengths))];
   doublings_ = draw.Below(2) == 0 && has_long_pauses ? kLongDoublings : kBriefDoublings;
   steps_ = draw.Below(4) == 0;
+  skips_starters_ = draw.Below(2) == 0;
 }
 
 bool LineDraws::IsSlow(uint64_t site) const {
@@ -42,6 +46,7 @@ bool LineDraws::IsSlow(uint64_t site) const {
 }
 
 DrawnPause LineDraws::At(const LinePoint& point, int64_t budget, Draw& draw) const {
+  if (skips_starters_ && point.has_started_threads) return {};
   if (draw.Below(std::min(point.visit, visits_for_pause_)) != 0) return {};
   Draw shared(seed_, "length", lengths_ == Lengths::kBySite ? point.site : point.actor);
   Draw& length = lengths_ == Lengths::kByVisit ? draw : shared;
@@ -49,6 +54,11 @@ DrawnPause LineDraws::At(const LinePoint& point, int64_t budget, Draw& draw) con
   if (top < kShortestLinePause) return {};
   const int64_t span = (lengths_ == Lengths::kBySite ? shared : draw).Between(top / 2, top);
   return {span, {.steps = steps_ && point.may_step ? length.Between(0, kMaxStepsIntoLine) : 0}};
+}
+
+DrawnPause LineDraws::AtExit(int64_t budget, Draw& draw) const {
+  const int64_t span = std::min(kShortestLinePause << (doublings_ + 1), budget / kBudgetShares);
+  return {draw.Below(2) == 0 ? std::max<int64_t>(span, 0) : 0, {}};
 }
 
 }  // namespace gyre

@@ -10,12 +10,12 @@ namespace gyre {
 
 // A thread's arrival at a line breakpoint, or at a site of the Java agent.
 struct LinePoint {
-  uint64_t site = 0;     // its name
-  uint64_t key = 0;      // of the decision
-  uint64_t actor = 0;    // the thread or goroutine
-  uint32_t visit = 0;    // of that actor to the site, from 1
-  uint32_t arrival = 0;  // of any actor at the site, from 1
+  uint64_t site = 0;   // its name
+  uint64_t key = 0;    // of the decision
+  uint64_t actor = 0;  // the thread or goroutine
+  uint32_t visit = 0;  // of that actor to the site, from 1
   bool may_step = false;
+  bool has_started_threads = false;
 };
 
 // The style of one seed in one node.
@@ -29,6 +29,8 @@ class LineDraws {
   bool IsSlow(uint64_t site) const;
   // `budget` is the time, in ns, for which the process may still be paused. `draw` is the decision's own.
   DrawnPause At(const LinePoint& point, int64_t budget, Draw& draw) const;
+  // The pause of a thread that is about to end a process with other threads.
+  DrawnPause AtExit(int64_t budget, Draw& draw) const;
 
  private:
   enum class Lengths : uint8_t { kBySite, kByVisit, kByActor };
@@ -38,8 +40,9 @@ class LineDraws {
   uint64_t sites_for_slow_ = 1;    // one in so many sites is slow; 0: none
   uint32_t visits_for_pause_ = 1;  // the n-th visit pauses with 1/n, until n reaches this
   Lengths lengths_ = Lengths::kBySite;
-  uint64_t doublings_ = 1;  // the shortest pause is doubled fewer times than this
-  bool steps_ = false;      // pauses may begin a few instructions into the line
+  uint64_t doublings_ = 1;       // the shortest pause is doubled fewer times than this
+  bool skips_starters_ = false;  // a thread that has started others does not pause at lines
+  bool steps_ = false;           // pauses may begin a few instructions into the line
 };
 
 }  // namespace gyre

@@ -154,6 +154,7 @@ void LineStops::StartPauses(const Thread& thread) {
 void LineStops::OnBirth(const Thread& parent, const Thread& child) {
   spaces_.try_emplace(child.process->address_space, SpaceOf(parent));
   if (parent.process != child.process && !parent.process->shares_memory) return;
+  if (!parent.process->linked_by_go) starters_.insert(parent.ordinal);
   StartPauses(parent);
   StartPauses(child);
 }
@@ -293,10 +294,10 @@ LineStops::Stop LineStops::OnTrap(Thread& thread) {
 // decisions are named by the order of arrival.
 LinePoint LineStops::Visit(const Thread& thread, uint64_t site, uint64_t goroutine) {
   LinePoint point{.site = site, .actor = goroutine != 0 ? goroutine : thread.ordinal};
+  point.has_started_threads = starters_.contains(thread.ordinal);
   point.visit = ++visits_[{site, point.actor}];
-  point.arrival = ++visits_[{site, kAnyActor}];
   Key key = Key("line").Add(node_.index).Add(node_.incarnation).Add(site);
-  point.key = (goroutine != 0 ? key.Add(point.arrival) : key.Add(point.actor).Add(point.visit)).hash();
+  point.key = (goroutine != 0 ? key.Add(++visits_[{site, kAnyActor}]) : key.Add(point.actor).Add(point.visit)).hash();
   return point;
 }
 

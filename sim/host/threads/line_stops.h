@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "absl/container/flat_hash_map.h"
 #include "sim/host/code/breakpoints.h"
@@ -100,6 +101,7 @@ class LineStops {
   // By thread ordinal.
   std::map<uint32_t, uint64_t> at_breakpoint_;
   std::map<uint32_t, PendingMap> maps_code_;
+  std::set<uint32_t> starters_;  // of other threads, except in Go
   std::map<uint32_t, SourceLine> java_lines_;
 };
 

@@ -110,12 +110,12 @@ class Races(RacesTestCase):
 
     def test_a_library_needs_sources(self) -> None:
         os.mkdir(self.path("vendor"))
-        shutil.copy(RACES / "half_published.c", self.path("vendor"))
+        shutil.copy(RACES / "lock_order.c", self.path("vendor"))
         self.write("main.c", LOADS_LIBRARY)
-        self.build("half_published.c", "cc -g -shared -fPIC vendor/half_published.c -o librace.so")
-        self.build("half_published.c", "cc -g -pthread main.c -o main")
-        self.assert_found("vendor/half_published.c:8", "--sources=-main.c,+vendor/", "./main")
-        for sources, files in ((), ["main.c"]), (("--sources", "vendor/"), ["half_published.c"]), (("--sources", "none"), []):
+        self.build("lock_order.c", "cc -g -shared -fPIC vendor/lock_order.c -o librace.so")
+        self.build("lock_order.c", "cc -g -pthread main.c -o main")
+        self.assert_found("vendor/lock_order.c:[56]", "--sources=-main.c,+vendor/", "./main")
+        for sources, files in ((), ["main.c"]), (("--sources", "vendor/"), ["lock_order.c"]), (("--sources", "none"), []):
             self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", *sources, "./main", status=0)
             self.assertEqual(re.findall(r"^SF:.*/(.*)", self.read("lcov.info"), re.M), files)
 

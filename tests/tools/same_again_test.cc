@@ -64,6 +64,7 @@ const std::map<std::string, std::vector<std::string>> kTyped = {
     {"nemesis-interval", {"50ms", "2.5", "10"}},
     {"partition-kinds", {"one", "one,bridge"}},
     {"seed", {"0", "7", "18446744073709551615"}},
+    {"sources", {"src/,-gen/"}},
     {"time-limit", {"0.5", "12.345678901", "60", "700ms"}}};
 
 // As `gyre test` has them.

@@ -92,6 +92,10 @@ void PauseWatch::BeginTurn(const Thread& thread) {
     const int64_t span = wait.mapped().deadline - wait.mapped().since;
     Report(KindOfExpiry(thread, span), thread, LineOf(thread), span);
   }
+  // A thread that returns from a system call continues in the middle of a line. Python reports its lines in Look.
+  const bool is_in_line =
+      thread.at_call && !thread.process->bytecodes.is_installed && of_thread_[thread.ordinal].turn != 0;
+  if (is_in_line) ReportLine(thread, LineOf(thread));
   if (!turns_left_.contains(thread.ordinal)) return;
   lines_left_ = kLinesOfPause;
   // The thread continues with the line at which it was paused, whose breakpoint it has already passed.

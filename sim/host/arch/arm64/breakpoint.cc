@@ -42,11 +42,6 @@ bool CanBreakAt(absl::Span<const uint8_t> code, size_t offset) {
   return true;
 }
 
-void SetInstruction(uint64_t address, Registers* regs) { regs->Change().pc = address; }
-void SetStack(uint64_t address, Registers* regs) { regs->Change().sp = address; }
-uint64_t FramePointer(const Registers& regs) { return regs.machine().regs[29]; }
-uint64_t GoroutineRegister(const Registers& regs) { return regs.machine().regs[28]; }
-
 std::optional<ControlFlow> ControlFlowOf(absl::Span<const uint8_t> code, uint64_t address) {
   using Kind = ControlFlow::Kind;
   const uint32_t word = InstructionWordAt(code, 0);

@@ -4,6 +4,8 @@
 #include <sys/ptrace.h>
 #include <sys/uio.h>
 
+#include "sim/host/arch/breakpoint.h"
+
 namespace gyre {
 namespace {
 
@@ -70,5 +72,10 @@ void Registers::StartCall(uint64_t instruction, uint64_t nr, const std::array<ui
   regs.pc = instruction;
   SetCall(kNoCall);
 }
+
+void SetInstruction(uint64_t address, Registers* regs) { regs->Change().pc = address; }
+void SetStack(uint64_t address, Registers* regs) { regs->Change().sp = address; }
+uint64_t FramePointer(const Registers& regs) { return regs.machine().regs[29]; }
+uint64_t GoroutineRegister(const Registers& regs) { return regs.machine().regs[28]; }
 
 }  // namespace gyre

@@ -46,11 +46,6 @@ bool CanBreakAt(absl::Span<const uint8_t> code, size_t offset) {
          std::find(std::begin(kUnsafe), std::end(kUnsafe), instruction.mnemonic) == std::end(kUnsafe);
 }
 
-void SetInstruction(uint64_t address, Registers* regs) { regs->Change().rip = address; }
-void SetStack(uint64_t address, Registers* regs) { regs->Change().rsp = address; }
-uint64_t FramePointer(const Registers& regs) { return regs.machine().rbp; }
-uint64_t GoroutineRegister(const Registers& regs) { return regs.machine().r14; }
-
 std::optional<ControlFlow> ControlFlowOf(absl::Span<const uint8_t> code, uint64_t address) {
   ZydisDecodedInstruction instruction;
   if (!DecodeFirst(code, &instruction)) return std::nullopt;

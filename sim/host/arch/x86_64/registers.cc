@@ -2,6 +2,8 @@
 
 #include <sys/ptrace.h>
 
+#include "sim/host/arch/breakpoint.h"
+
 namespace gyre {
 namespace {
 
@@ -55,5 +57,10 @@ void Registers::ClearTrapFlag() {
   constexpr uint64_t kTrapFlag = 0x100;
   if ((machine_.eflags & kTrapFlag) != 0) Change().eflags &= ~kTrapFlag;
 }
+
+void SetInstruction(uint64_t address, Registers* regs) { regs->Change().rip = address; }
+void SetStack(uint64_t address, Registers* regs) { regs->Change().rsp = address; }
+uint64_t FramePointer(const Registers& regs) { return regs.machine().rbp; }
+uint64_t GoroutineRegister(const Registers& regs) { return regs.machine().r14; }
 
 }  // namespace gyre

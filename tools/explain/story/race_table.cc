@@ -7,8 +7,8 @@
 #include <set>
 
 #include "sim/base/concat.h"
-#include "sim/base/time.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/evidence.h"
 #include "tools/explain/words/layout.h"
 
 namespace gyre {

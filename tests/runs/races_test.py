@@ -212,6 +212,13 @@ class Coverage(RacesTestCase):
         covered = self.covered("unusual.c")
         self.assertEqual({line: covered.get(line) for line in expected}, expected)
 
+    @runs.long
+    def test_go_lines_after_an_inlined_lock(self) -> None:
+        self.build("reread_test.go", "go test -vet=off -c -o reread reread_test.go")
+        self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./reread", status=0)
+        reached = {line for line, is_reached in self.covered("reread_test.go").items() if is_reached}
+        self.assertLessEqual({14, 15, 16, 21, 22, 23, 30, 31, 32, 33, 35, 36}, reached)
+
     def test_a_sweep_keeps_its_digests(self) -> None:
         self.build("ids.c")
         for schedule in "fifo", "late", "random":

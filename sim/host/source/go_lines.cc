@@ -85,23 +85,33 @@ int64_t GoLines::ValueAt(uint64_t steps, uint64_t distance) const {
 }
 
 void GoLines::VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::string& path)> select,
+                         absl::FunctionRef<std::set<uint64_t>(uint64_t begin, uint64_t end)> branch_targets,
                          absl::FunctionRef<void(uint64_t address, uint32_t file, int64_t line)> visit) const {
   std::map<uint32_t, std::optional<uint32_t>> selected;  // by the offset of the file's name
   for (uint64_t entry = functions_; entry < functions_ + count_ * kIndexEntry; entry += kIndexEntry) {
     const uint64_t record = functions_ + Load<uint32_t>(entry + 4);
+    const uint64_t begin = text_ + Load<uint32_t>(entry);
     std::vector<Range> lines;
+    std::set<uint64_t> targets;
     uint64_t at = 0;
     for (const Range& file : RangesOf(Load<uint32_t>(record + kFunctionFiles))) {
       const uint64_t in_units = Load<uint32_t>(record + kFunctionUnit) + static_cast<uint64_t>(file.value);
       const auto [known, is_new] = selected.try_emplace(Load<uint32_t>(units_ + 4 * in_units));
       if (is_new) known->second = select(std::string(Name(files_ + known->first)));
       if (known->second.has_value() && file.value >= 0) {
-        if (lines.empty()) lines = RangesOf(Load<uint32_t>(record + kFunctionLines));
+        if (lines.empty()) {
+          lines = RangesOf(Load<uint32_t>(record + kFunctionLines));
+          if (!lines.empty()) targets = branch_targets(begin, begin + lines.back().end);
+        }
         auto line = std::partition_point(lines.begin(), lines.end(), [&](const Range& each) { return each.end <= at; });
         for (; line != lines.end() && at < file.end; at = line++->end) {
           // Saving an argument and growing the stack have the function's first line, wherever they are.
           if (at > 0 && line->value == lines[0].value) continue;
-          visit(text_ + Load<uint32_t>(entry) + at, *known->second, line->value);
+          visit(begin + at, *known->second, line->value);
+          const uint64_t end = begin + std::min(line->end, file.end);
+          for (auto target = targets.upper_bound(begin + at); target != targets.end() && *target < end; ++target) {
+            visit(*target, *known->second, line->value);
+          }
         }
       }
       at = file.end;

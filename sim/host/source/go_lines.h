@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,7 +25,9 @@ class GoLines {
   bool IsOfGo(const SourceLine& line) const;
   // Visits each address at which the line changes. `select` is called once for each file, and returns the number that
   // `visit` gets for it, or nullopt to skip the file.
+  // Also visits the `branch_targets` of each function, because a branch can skip the first instructions of a line.
   void VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::string& path)> select,
+                  absl::FunctionRef<std::set<uint64_t>(uint64_t begin, uint64_t end)> branch_targets,
                   absl::FunctionRef<void(uint64_t address, uint32_t file, int64_t line)> visit) const;
 
  private:

@@ -72,9 +72,21 @@ class LineTableReader {
       table_.sites.push_back({offset, file, static_cast<uint32_t>(line)});
   }
 
+  std::set<uint64_t> BranchTargets(uint64_t address, uint64_t end) const {
+    std::set<uint64_t> targets;
+    for (uint64_t offset = 0; address < end && image_.OffsetOf(address, offset) && offset < bytes_.size();) {
+      const std::optional<ControlFlow> flow = ControlFlowOf(bytes_.subspan(offset), address);
+      if (!flow.has_value()) break;
+      if (flow->target != 0) targets.insert(flow->target);
+      address += flow->length;
+    }
+    return targets;
+  }
+
   void ReadGo(const GoLines& go) {
     table_.is_go = true;
     go.VisitLines([&](const std::string& path) { return AddFile(path, go.IsOfGo({path}) || IsLibraryPath(path)); },
+                  [&](uint64_t begin, uint64_t end) { return BranchTargets(begin, end); },
                   [&](uint64_t address, uint32_t file, int64_t line) { AddSite(address, file, line); });
   }
 

@@ -48,8 +48,8 @@ class FaultTarget : public Cluster {
   }
   bool IsEndedByDisk(uint32_t node) override { return servers_->IsEndedByDisk(node); }
   bool DamageFile(uint32_t node, const FileDamage& damage) override { return servers_->DamageFile(node, damage, now_); }
-  bool Stop(uint32_t node) override { return servers_->Stop(node, now_); }
-  bool IsStopped(uint32_t node) override { return servers_->IsStopped(node); }
+  bool Stop(uint32_t node, Successor successor) override { return servers_->Stop(node, successor, now_); }
+  bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_->successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_->ResetConnections(node, now_); }
   bool Pause(uint32_t node) override { return servers_->Pause(node, now_); }
   bool Resume(uint32_t node) override { return servers_->Resume(node, now_); }
@@ -139,13 +139,15 @@ SystemView FaultInjector::ViewAt(Instant now) const {
   if (const std::optional<Instant> since = clients_->watch().ServedSince()) {
     view.served_since = std::max(*since, start_) - start_;
   }
-  for (const NodeNameList& group : config_->episodes->groups) {
-    for (const std::string& name : group) {
+  const auto add = [&](const NodeNameList& names) {
+    for (const std::string& name : names) {
       const auto node = static_cast<uint32_t>(std::find(nodes_->begin(), nodes_->end(), name) - nodes_->begin());
       const bool is_up = !servers_->IsKilled(node) && !servers_->IsStopped(node) && !harness_->IsReviving(node);
       view.nodes[name] = {servers_->leads(node), is_up, transit_->sent_by(NodeId(node))};
     }
-  }
+  };
+  for (const NodeNameList& group : config_->episodes->groups) add(group);
+  add(config_->episodes->upgrade_order);
   return view;
 }
 

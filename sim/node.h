@@ -83,6 +83,13 @@ enum class Files : uint8_t {
   kKept,  // what its last incarnation left there
 };
 
+// How the incarnation that follows a graceful stop differs from the stopped one.
+enum class Successor : uint8_t {
+  kSame,
+  kNewAddress,  // its name does not resolve until it starts, and nothing responds at the old address
+  kNewVersion,  // NodeSpec::upgrade
+};
+
 // How far a node has come with its input and output.
 struct NodeProgress {
   uint64_t lines_read = 0;      // of its stdin
@@ -152,6 +159,8 @@ class Node {
   virtual std::optional<Json> DamageFile(const FileDamage& /*damage*/) { return std::nullopt; }
   // Asks the node to shut down in its next Step. Returns the grace period. REQUIRES: started, alive.
   virtual Duration Terminate() { return Duration(); }
+  // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
+  virtual bool Replace(Successor /*successor*/) { return false; }
   // For each open TCP connection, a reset as the peer would send it.
   virtual std::vector<Packet> ResetsOfPeers() const { return {}; }
 };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -50,6 +51,8 @@ struct NodeSpec {
   std::optional<Container> container = {};  // none: the program sees this machine's files
   std::optional<UserCommand> command = {};  // none: the program is a node of a cluster
   std::vector<std::string> files = {};      // absolute paths to copy into its working directory
+  // The version that an upgrade switches to; nullptr: none.
+  std::shared_ptr<const NodeSpec> upgrade = {};
 };
 
 }  // namespace gyre

@@ -144,8 +144,8 @@ void PacketTransit::Lose(Flow& flow, std::string_view reason, Instant now) {
     return Lose(flow, reason, now);
   }
   Record(JournalRecord::Kind::kHold, first, now, reason);
-  const bool is_sought = packet.kind == Packet::Kind::kSyn && IsOff(packet.dest) && !flow.unfound.has_value() &&
-                         !neighbours_.Finds(packet.src, packet.dest, first.sent);
+  const bool is_sought =
+      packet.kind == Packet::Kind::kSyn && !flow.unfound.has_value() && IsUnreachable(packet, first.sent);
   if (is_sought) flow.unfound = first.sent;
   if (!flow.unheard.has_value()) Schedule(flow, now);
 }
@@ -179,6 +179,22 @@ void PacketTransit::Schedule(Flow& flow, Instant now) {
 std::string_view PacketTransit::Admit(uint32_t src, uint32_t dest) const {
   if (IsOff(dest)) return "no-power";
   return transit_->network().Admit(NodeId(src), NodeId(dest));
+}
+
+std::string_view PacketTransit::Admit(const Packet& packet) const {
+  return packet.is_to_old_address ? "old-address" : Admit(packet.src, packet.dest);
+}
+
+bool PacketTransit::IsUnreachable(const Packet& packet, Instant now) {
+  return packet.is_to_old_address || (IsOff(packet.dest) && !neighbours_.Finds(packet.src, packet.dest, now));
+}
+
+void PacketTransit::RetireAddress(uint32_t node) {
+  const auto mark = [node](UnderWay& each) { each.packet.is_to_old_address |= each.packet.dest == node; };
+  for (Flow& flow : flows_) {
+    std::for_each(flow.packets.begin(), flow.packets.end(), mark);
+    if (flow.unheard.has_value()) mark(*flow.unheard);
+  }
 }
 
 bool PacketTransit::IsOpen(uint32_t src, uint32_t dest, Instant now) const {
@@ -226,7 +242,7 @@ std::vector<Packet> PacketTransit::Advance(uint32_t index, Instant now) {
   std::vector<Packet> arrived;
   while (flow.in_flight > 0 && flow.packets.front().at <= now) {
     const Packet& packet = flow.packets.front().packet;
-    const std::string_view cut = Admit(packet.src, packet.dest);
+    const std::string_view cut = Admit(packet);
     if (!cut.empty() && !IsSentOnce(flow.packets.back().packet)) {
       // What is behind it waits for it, even if it arrives.
       flow.in_flight = 0;
@@ -279,7 +295,7 @@ void PacketTransit::ArriveAgain(Flow& flow, Instant now, std::vector<Packet>* ar
   UnderWay& first = *flow.unheard;
   const Packet& packet = first.packet;
   first.at = Instant::Max();
-  if (Admit(packet.src, packet.dest).empty()) {
+  if (Admit(packet).empty()) {
     Log(false, first, now);
     if (!IsSetUp(packet) && IsOpen(packet.dest, packet.src, now)) return Acknowledge(flow, now);
     if (IsSetUp(packet) && !RepeatAnswer(packet, now)) arrived->push_back(packet);
@@ -333,10 +349,10 @@ void PacketTransit::TryAgain(Flow& flow, Instant now, std::vector<Packet>* arriv
   const Packet& packet = oldest.packet;
   if (flow.unfound.has_value() && now >= *flow.unfound + kSearch) {
     flow.unfound.reset();
-    if (IsOff(packet.dest)) return GiveUp(flow, Packet::Kind::kUnreachable, now, arrived);
+    if (IsOff(packet.dest) || packet.is_to_old_address) return GiveUp(flow, Packet::Kind::kUnreachable, now, arrived);
   }
   if (IsGivenUp(packet, flow.tries, now)) {
-    const bool is_gone = IsOff(packet.dest) && !neighbours_.Finds(packet.src, packet.dest, now);
+    const bool is_gone = IsUnreachable(packet, now);
     return GiveUp(flow, is_gone ? Packet::Kind::kUnreachable : Packet::Kind::kTimeOut, now, arrived);
   }
   const size_t first = FirstHeld(flow);

@@ -42,6 +42,8 @@ class PacketTransit {
   // back, or for the time-out.
   void LosePower(uint32_t node, Instant now);
   void RestorePower(uint32_t node) { off_[node] = false; }
+  // The node moves to another address. The packets in flight to it never arrive.
+  void RetireAddress(uint32_t node);
 
   // Packets sent so far, each once.
   uint64_t sent() const { return sent_; }
@@ -84,6 +86,9 @@ class PacketTransit {
   void Schedule(Flow& flow, Instant now);
   bool IsOff(uint32_t node) const { return node < off_.size() && off_[node]; }
   std::string_view Admit(uint32_t src, uint32_t dest) const;
+  std::string_view Admit(const Packet& packet) const;
+  // Whether ARP fails for the packet's destination.
+  bool IsUnreachable(const Packet& packet, Instant now);
   bool IsOpen(uint32_t src, uint32_t dest, Instant now) const;
 
   void Arrive(Flow& flow, UnderWay& under_way, Instant now);

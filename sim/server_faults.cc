@@ -82,13 +82,13 @@ bool Servers::DamageFile(uint32_t node, const FileDamage& damage, Instant now) {
   return facts.has_value();
 }
 
-bool Servers::Stop(uint32_t node, Instant now) {
+bool Servers::Stop(uint32_t node, Successor successor, Instant now) {
   FinishCrash(node, now);
   Server& server = servers_[node];
   const bool is_dying = server.written.has_value() && server.written->death.has_value();
-  if (!server.death.empty() || is_dying || server.is_stopped) return false;
+  if (!server.death.empty() || is_dying || IsStopped(node)) return false;
   ++server.faults;
-  server.is_stopped = true;
+  server.successor = successor;
   server.kill_at = now + server.node->Terminate();
   server.has_received = true;  // makes the node step
   Arm(server, now);
@@ -103,7 +103,8 @@ absl::StatusOr<bool> Servers::Restart(uint32_t node, Files files, Instant now) {
   ++server.faults;
   ++server.incarnation;
   server.first_ordinal = transit_->sent();
-  server.killed = server.ended_by_disk = server.has_received = server.is_stopped = false;
+  server.killed = server.ended_by_disk = server.has_received = false;
+  server.successor.reset();
   server.initialised = server.role != NodeRole::kServer;
   server.init.reset();
   server.busy_until = now;

@@ -52,6 +52,7 @@ class ServerNode : public Node {
   }
   std::optional<Json> DamageFile(const FileDamage& damage) override { return program_->DamageFile(damage); }
   Duration Terminate() override { return program_->Terminate(); }
+  bool Replace(Successor successor) override { return program_->Replace(successor); }
   std::vector<Packet> ResetsOfPeers() const override { return program_->ResetsOfPeers(); }
 
  private:

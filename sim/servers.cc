@@ -332,7 +332,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     ++server.faults;
     return Down(node, std::exchange(server.crash, std::nullopt)->loses_power, now);
   }
-  if (server.is_stopped) {
+  if (IsStopped(node)) {
     ++server.faults;
     Close(node, kDeathByStop, now);
     return Down(node, false, now);
@@ -362,6 +362,8 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
 // A fault has ended the node.
 void Servers::Down(uint32_t node, bool loses_power, Instant now) {
   Server& server = servers_[node];
+  const bool is_replaced = !server.killed && IsStopped(node) && server.node->Replace(*server.successor);
+  if (is_replaced && server.successor == Successor::kNewAddress) packet_transit_->RetireAddress(node);
   server.killed = true;
   server.crash.reset();
   server.paused_at.reset();

@@ -68,8 +68,9 @@ class Servers {
   void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now);
   bool DamageFile(uint32_t node, const FileDamage& damage, Instant now);
   // A graceful stop: whichever way the node ends within its grace period, that is not a finding. Then it is killed.
-  bool Stop(uint32_t node, Instant now);
-  bool IsStopped(uint32_t node) const { return servers_[node].is_stopped; }
+  bool Stop(uint32_t node, Successor successor, Instant now);
+  bool IsStopped(uint32_t node) const { return servers_[node].successor.has_value(); }
+  std::optional<Successor> successor(uint32_t node) const { return servers_[node].successor; }
   bool ResetConnections(uint32_t node, Instant now);
   // A paused node makes no step; what it was doing is done that much later, its timers are due as soon as it resumes.
   bool Pause(uint32_t node, Instant now);
@@ -127,7 +128,7 @@ class Servers {
     std::string death;
     bool killed = false;                // by a fault: it may start again
     bool ended_by_disk = false;         // by itself, as a fault of its disk had struck it; then it counts as killed
-    bool is_stopped = false;            // from a graceful stop until its next start
+    std::optional<Successor> successor;  // from a graceful stop until its next start
     Instant kill_at = Instant::Max();   // the end of its grace period
     bool removed = false;               // by a fault, from the cluster
     bool off = false;                   // its machine has no power

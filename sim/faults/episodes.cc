@@ -13,6 +13,7 @@ namespace gyre {
 namespace {
 
 constexpr char kEpisodeStream[] = "episode";
+constexpr std::string_view kStartUpgrade = "start-upgrade";
 constexpr Duration kLookEvery = Milliseconds(10);
 constexpr size_t kMostKinds = 3;
 constexpr uint32_t kRareLineCount = 3;  // a line is rare until the cluster has written it this often
@@ -44,12 +45,12 @@ Episodes::Episodes(uint64_t seed, EpisodeConfig config)
     const auto has_candidates = [&](const NodeNameList& group) {
       return !CandidatesIn(group, nemesis, config_).empty();
     };
-    if (!Lists(config_.options.faults, nemesis.name)) continue;
+    if (!Lists(config_.options.faults, nemesis.name) || nemesis.begin.f == kStartUpgrade) continue;
     if (std::any_of(config_.groups.begin(), config_.groups.end(), has_candidates)) kinds_.push_back(&nemesis);
   }
   Shuffle(kinds_, draw_);
   kinds_.resize(std::min<size_t>(kinds_.size(), 1 + draw_.Below(kMostKinds)));
-  if (kinds_.empty()) next_look_.reset();
+  if (kinds_.empty() && config_.upgrade_order.empty()) next_look_.reset();
 }
 
 std::vector<Fault> Episodes::Look(const SystemView& view, Duration earliest) {
@@ -66,6 +67,8 @@ std::vector<Fault> Episodes::Look(const SystemView& view, Duration earliest) {
     // The last change is still ahead.
   } else if (state_ == State::kRecovering) {
     AwaitService(view);
+  } else if (state_ == State::kCalm && is_due && WantsUpgrade(view)) {
+    UpgradeNext();
   } else if (state_ == State::kCalm && is_due && OneIn(4)) {
     Enter(State::kAwaitingLogLine, view.now + unit_ / 2);
   } else if (state_ == State::kCalm || state_ == State::kAwaitingLogLine) {
@@ -75,9 +78,10 @@ std::vector<Fault> Episodes::Look(const SystemView& view, Duration earliest) {
   } else if (is_due && wants_second_) {
     InjectSecond(view);
   } else if (is_due) {
+    const bool is_upgrade = !open_.empty() && open_.front().f == kStartUpgrade;
     Heal();
     // A fault in the middle of a recovery finds bugs that a healthy system does not show.
-    if (!spares_majority_ && OneIn(5)) Enter(State::kCalm, changed_ + Magnitude(kLookEvery, unit_ / 2));
+    if (!spares_majority_ && !is_upgrade && OneIn(5)) Enter(State::kCalm, changed_ + Magnitude(kLookEvery, unit_ / 2));
   }
   logger_.reset();
   if (changed_ != changed) {
@@ -111,6 +115,26 @@ void Episodes::BeginEpisode(const SystemView& view, const std::optional<std::str
     wants_second_ = !spares_majority_ && target.group.size() > 1 && target.node.has_value() && OneIn(3);
     return Inject(*kind, target, view);
   }
+  Enter(State::kCalm, view.now);
+}
+
+// The upgrades are spread over the first two thirds of the run. So the old version has written data, and both the mixed
+// cluster and the new one get operations and other faults.
+bool Episodes::WantsUpgrade(const SystemView& view) const {
+  const auto count = static_cast<int64_t>(config_.upgrade_order.size());
+  const auto next = static_cast<int64_t>(upgraded_) + 1;
+  const auto is_up = [](const auto& node) { return node.second.is_up; };
+  return next <= count && view.now >= config_.time_limit * 2 / 3 * next / (count + 1) &&
+         std::all_of(view.nodes.begin(), view.nodes.end(), is_up);
+}
+
+void Episodes::UpgradeNext() {
+  const Json::Array nodes = {Json(config_.upgrade_order[upgraded_++])};
+  changed_ = earliest_;
+  wants_second_ = false;
+  open_ = {{changed_, std::string(kStartUpgrade), "one", Json::ObjectOf({{kNodes, nodes}})}};
+  planned_.push_back(open_.front());
+  Enter(State::kLingering, changed_ + Magnitude(kLookEvery, unit_ / 4));
 }
 
 Episodes::Target Episodes::ChooseTarget(const SystemView& view, const NodeNameList& group) {

@@ -50,6 +50,8 @@ class Episodes {
 
   void AwaitService(const SystemView& view);
   void BeginEpisode(const SystemView& view, const std::optional<std::string>& logger);
+  bool WantsUpgrade(const SystemView& view) const;
+  void UpgradeNext();
   Target ChooseTarget(const SystemView& view, const NodeNameList& group);
   void Inject(const Nemesis& nemesis, const Target& target, const SystemView& view);
   void AwaitReaction(const SystemView& view);
@@ -70,6 +72,7 @@ class Episodes {
   Draw draw_;
   std::vector<const Nemesis*> kinds_;
   uint64_t episodes_ = 0;
+  size_t upgraded_ = 0;  // nodes of EpisodeConfig::upgrade_order
   std::optional<Duration> next_look_ = Duration();
 
   State state_ = State::kRecovering;

@@ -6,12 +6,13 @@ namespace gyre {
 
 // Each in its file.
 extern const Nemesis kClockNemesis, kDiskNemesis, kKillNemesis, kLagNemesis, kMemberNemesis, kPartitionNemesis,
-    kPauseNemesis, kPowerNemesis, kResetNemesis, kRestartNemesis, kSlowNemesis;
+    kPauseNemesis, kPowerNemesis, kReplaceNemesis, kResetNemesis, kRestartNemesis, kSlowNemesis, kUpgradeNemesis;
 
 absl::Span<const Nemesis> Nemeses() {
   static const Nemesis kNemeses[] = {kClockNemesis,  kDiskNemesis,      kKillNemesis,  kLagNemesis,
                                      kMemberNemesis, kPartitionNemesis, kPauseNemesis, kPowerNemesis,
-                                     kResetNemesis,  kRestartNemesis,   kSlowNemesis};
+                                     kReplaceNemesis, kResetNemesis,    kRestartNemesis, kSlowNemesis,
+                                     kUpgradeNemesis};
   return kNemeses;
 }
 

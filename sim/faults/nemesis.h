@@ -72,8 +72,8 @@ class Cluster {
   // Returns whether the file exists and has any content.
   virtual bool DamageFile(uint32_t node, const FileDamage& damage) = 0;
   // Begins a graceful stop. The node counts as killed once it has exited, and as stopped until it starts again.
-  virtual bool Stop(uint32_t node) = 0;
-  virtual bool IsStopped(uint32_t node) = 0;
+  virtual bool Stop(uint32_t node, Successor successor) = 0;
+  virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
   // Returns whether the node had a connection.
   virtual bool ResetConnections(uint32_t node) = 0;
   virtual bool Pause(uint32_t node) = 0;

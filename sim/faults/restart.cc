@@ -1,4 +1,5 @@
 // Graceful restarts: some nodes get SIGTERM, then SIGKILL after a grace period, and start again later with their files.
+// A replacement also changes their addresses, and an upgrade their version.
 #include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
 
@@ -7,30 +8,46 @@ namespace {
 
 constexpr Duration kCheckForExitEvery = Milliseconds(50);
 
+template <Successor kSuccessor>
 absl::StatusOr<NemesisRecord> StopNodes(const Fault& fault, Cluster& cluster) {
-  Json stopped = ActOnNodes(fault, cluster, "stopping", [&](uint32_t node) { return cluster.Stop(node); });
-  if (!stopped.AsObject().empty()) cluster.TookPlace(Concat("restart ", fault.kind));
+  Json stopped = ActOnNodes(fault, cluster, "stopping", [&](uint32_t node) { return cluster.Stop(node, kSuccessor); });
+  const char* const name = NemesisOf(*FindNemesisAct(fault.f)).name;
+  if (!stopped.AsObject().empty()) cluster.TookPlace(Concat(name, " ", fault.kind));
   return NemesisRecord{fault.kind, std::move(stopped)};
 }
 
-absl::Status StartOnceStopped(uint32_t node, Cluster& cluster) {
-  if (!cluster.IsStopped(node)) return absl::OkStatus();
+absl::Status StartOnceStopped(uint32_t node, Successor successor, Cluster& cluster) {
+  if (!cluster.IsStoppedFor(node, successor)) return absl::OkStatus();
   if (cluster.IsKilled(node)) return cluster.Start(node, Files::kKept).status();
-  cluster.Later(kCheckForExitEvery, [node](Cluster& later) { return StartOnceStopped(node, later); });
+  cluster.Later(kCheckForExitEvery, [=](Cluster& later) { return StartOnceStopped(node, successor, later); });
   return absl::OkStatus();
 }
 
+template <Successor kSuccessor>
 absl::StatusOr<NemesisRecord> StartStopped(const Fault&, Cluster& cluster) {
   Json::Object done;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    if (!cluster.IsStopped(node)) continue;
+    if (!cluster.IsStoppedFor(node, kSuccessor)) continue;
     done.emplace_back(cluster.nodes()[node], cluster.IsKilled(node) ? "started" : "starts after its exit");
-    if (const absl::Status status = StartOnceStopped(node, cluster); !status.ok()) return status;
+    if (const absl::Status status = StartOnceStopped(node, kSuccessor, cluster); !status.ok()) return status;
   }
   return NemesisRecord{"all", std::move(done)};
 }
 
 }  // namespace
+
+extern constinit const Nemesis kReplaceNemesis{
+    .name = "replace",
+    .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("replace", options); },
+    .begin = {.f = "remove",
+              .example = R"({"at": 0, "f": "remove", "kind": "one", "nodes": ["n1"]})",
+              .members = "nodes",
+              .apply = StopNodes<Successor::kNewAddress>,
+              .draw = DrawNodes,
+              .problem = ProblemWithNodes,
+              .words = NodesInWords},
+    .end = {.f = "recreate", .example = R"({"at": 0, "f": "recreate"})", .apply = StartStopped<Successor::kNewAddress>},
+};
 
 extern constinit const Nemesis kRestartNemesis{
     .name = "restart",
@@ -38,11 +55,24 @@ extern constinit const Nemesis kRestartNemesis{
     .begin = {.f = "stop",
               .example = R"({"at": 0, "f": "stop", "kind": "one", "nodes": ["n1"]})",
               .members = "nodes",
-              .apply = StopNodes,
+              .apply = StopNodes<Successor::kSame>,
               .draw = DrawNodes,
               .problem = ProblemWithNodes,
               .words = NodesInWords},
-    .end = {.f = "restart", .example = R"({"at": 0, "f": "restart"})", .apply = StartStopped},
+    .end = {.f = "restart", .example = R"({"at": 0, "f": "restart"})", .apply = StartStopped<Successor::kSame>},
+};
+
+extern constinit const Nemesis kUpgradeNemesis{
+    .name = "upgrade",
+    .coverage = [](const NemesisOptions&, size_t) { return std::vector<std::string>{"upgrade one"}; },
+    .begin = {.f = "start-upgrade",
+              .example = R"({"at": 0, "f": "start-upgrade", "kind": "one", "nodes": ["n1"]})",
+              .members = "nodes",
+              .apply = StopNodes<Successor::kNewVersion>,
+              .draw = DrawOneNode,
+              .problem = ProblemWithNodes,
+              .words = NodesInWords},
+    .end = {.f = "finish-upgrade", .example = R"({"at": 0, "f": "finish-upgrade"})", .apply = StartStopped<Successor::kNewVersion>},
 };
 
 }  // namespace gyre

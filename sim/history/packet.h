@@ -59,6 +59,7 @@ struct Packet {
   uint16_t dest_port = 0;
   ConnectionId connection;  // not of kDatagram
   bool six = false;         // of kSyn: the connection is one of IPv6
+  bool is_to_old_address = false;  // `dest` has moved to another address, so the packet never arrives
   // Of a keepalive probe, which is data without bytes, and of the time-out that it may bring: the seconds after which
   // the probe is sent again. That goes on for as long as `patience` from the first one on.
   uint16_t probe_interval = 0;

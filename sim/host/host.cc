@@ -81,11 +81,15 @@ class ProcessHost : public Host {
   }
 
   absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec spec, uint32_t index) override {
-    if (spec.container.has_value()) shared_volumes_.Add(*spec.container);
-    if (!spec.container.has_value()) {
-      if (absl::Status program = CheckProgram(spec.program.bin); !program.ok()) return program;
+    // Both versions of a container mount its volumes. That makes them shared volumes, which outlive the old version.
+    for (const NodeSpec* version = &spec; version != nullptr; version = version->upgrade.get()) {
+      if (version->container.has_value()) {
+        shared_volumes_.Add(*version->container);
+      } else if (absl::Status program = CheckProgram(version->program.bin); !program.ok()) {
+        return program;
+      }
+      NoteProjectsOf(*version);
     }
-    NoteProjectsOf(spec);
     const NodeFilters& filters = FiltersOf(spec);
     auto node = std::make_unique<ProcessNode>(config_, filters, watchdog_, directories_, shared_volumes_,
                                               std::move(spec), index, &observed_[index]);

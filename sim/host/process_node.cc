@@ -39,6 +39,7 @@
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/threads/yielders.h"
 #include "sim/host/tracee/deadlines.h"
+#include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -106,6 +107,8 @@ ProcessNode::~ProcessNode() { Release(); }
 absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files files) {
   CHECK(incarnation > 0 || files == Files::kEmpty);
   Release();
+  if (std::exchange(has_new_image_, false)) files = Files::kEmpty;
+  SetNameScope(index_, NameScope::kAll);
   state_ = std::make_unique<NodeState>();
   NodeState& node = *state_;
   node.config = &config_;
@@ -354,6 +357,8 @@ void ProcessNode::SetRealTime(Duration ahead) {
 
 // The processes die, and the kernel closes their sockets as it does on any machine: other nodes learn of it.
 void ProcessNode::CloseSockets() {
+  // Docker removes the DNS record of a container that has exited.
+  if (spec_.container.has_value()) SetNameScope(index_, NameScope::kOutsideContainers);
   if (state_->network == nullptr) return;
   KillAll(*state_);
   state_->network->Collect();

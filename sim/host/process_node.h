@@ -50,6 +50,7 @@ class ProcessNode : public Node {
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
   std::optional<Json> DamageFile(const FileDamage& damage) override;
   Duration Terminate() override;
+  bool Replace(Successor successor) override;
   std::vector<Packet> ResetsOfPeers() const override;
   // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
   void LeaveStanding(std::vector<StandingProcess>* standing);
@@ -80,7 +81,7 @@ class ProcessNode : public Node {
   Watchdog& watchdog_;
   RealDirectories& directories_;
   SharedVolumes& shared_volumes_;
-  const NodeSpec spec_;
+  NodeSpec spec_;
   const uint32_t index_;
   Observed* const observed_;
   std::unique_ptr<NodeState> state_;
@@ -88,6 +89,7 @@ class ProcessNode : public Node {
   KeptFiles kept_;          // what was known of them at its end
   uint64_t volume_device_ = 0;
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
+  bool has_new_image_ = false;   // the next start keeps only the container's volumes
   bool must_terminate_ = false;  // in its next step
   NodeProgress progress_;  // since its start, with what steps know
   int64_t busy_until_ = 0;  // L: when the last step's output left

@@ -9,6 +9,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/process_node.h"
+#include "sim/host/tracee/node_addresses.h"
 
 namespace gyre {
 
@@ -89,6 +90,18 @@ std::optional<Json> ProcessNode::DamageFile(const FileDamage& damage) {
 Duration ProcessNode::Terminate() {
   must_terminate_ = true;
   return spec_.container.has_value() ? spec_.container->stop.grace_period : GracefulStop().grace_period;
+}
+
+bool ProcessNode::Replace(Successor successor) {
+  if (successor == Successor::kNewAddress) {
+    SetNameScope(index_, NameScope::kNone);
+    const bool is_fixed = spec_.container.has_value() && spec_.container->address != 0;
+    return !is_fixed && MoveNode(index_, static_cast<uint32_t>(config_.nodes.size()));
+  }
+  if (successor != Successor::kNewVersion || spec_.upgrade == nullptr) return false;
+  spec_ = NodeSpec(*spec_.upgrade);
+  has_new_image_ = spec_.container.has_value();
+  return true;
 }
 
 // A container's init forwards the signal to the service's main process, as Docker does. Any other node is treated like

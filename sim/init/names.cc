@@ -13,6 +13,8 @@
 #include <cstring>
 #include <string>
 
+#include "sim/init/zone_file.h"
+
 namespace gyre {
 namespace {
 
@@ -79,7 +81,7 @@ void AddRecord(std::string* packet, uint16_t type, const std::string& data) {
   *packet += data;
 }
 
-// Adds the answer that a line of /etc/hosts gives. Returns whether the line has the name.
+// Adds the answer that a line of the zone file gives. Returns whether the line has the name.
 bool AnswerByLine(char* line, const DnsQuestion& question, std::string* packet, int* answers) {
   const char* const address = std::strtok(line, " \t\n");
   unsigned char bytes[16];
@@ -128,7 +130,7 @@ void AnswerNames(int server) {
     packet.resize(question.end);
     int answers = 0;
     bool known = false;
-    if (FILE* hosts = std::fopen("/etc/hosts", "r")) {
+    if (FILE* hosts = std::fopen(kZoneFile, "r")) {
       char* line = nullptr;
       for (size_t room = 0; getline(&line, &room, hosts) > 0;) {
         if (AnswerByLine(line, question, &packet, &answers)) known = true;

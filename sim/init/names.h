@@ -1,4 +1,4 @@
-// A name server that knows what is in /etc/hosts. Programs that ask one and read no file (c-ares, some of Java's and
+// A name server that knows what is in kZoneFile. Programs that ask one and read no file (c-ares, some of Java's and
 // Go's) find their peers by it.
 #pragma once
 

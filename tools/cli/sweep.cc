@@ -30,12 +30,12 @@
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
+#include "tools/run/old_version.h"
 #include "tools/run/stack.h"
 #include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
 #include "tools/search/sweep/db.h"
-#include "tools/search/sweep/old_version.h"
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
@@ -501,7 +501,7 @@ absl::Status TakePart(SweepOptions* options) {
 absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& options, std::vector<std::string>* notes) {
   if (!options.against.has_value()) return std::nullopt;
   const RunConfig& config = options.run.config;
-  absl::StatusOr<OldVersion> old = OldVersion::Of(*options.against, config);
+  absl::StatusOr<OldVersion> old = OldVersion::Of("--against", *options.against, config);
   if (!old.ok()) return old.status();
   if (!config.compose.empty() && ChangesOfStack(old->In(config), config).empty()) {
     notes->emplace_back("--against: both versions have the same images and services. If the new build replaced the old "

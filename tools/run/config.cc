@@ -153,7 +153,9 @@ std::vector<std::string> AskedNodes(const RunConfig& config) {
 
 RunConfig WithoutNode(RunConfig config, const std::string& node) {
   if (IsContainer(config.nodes, node)) config.stack.left_out.push_back(node);
-  std::erase_if(config.nodes, [&](const NodeConfig& each) { return each.name == node; });
+  for (NodeList* list : {&config.nodes, &config.old_nodes}) {
+    std::erase_if(*list, [&](const NodeConfig& each) { return each.name == node; });
+  }
   for (const Fault& fault : std::exchange(config.faults, {})) {
     if (std::optional<Fault> rest = WithoutNode(node, fault)) config.faults.push_back(*std::move(rest));
   }

@@ -215,6 +215,7 @@ struct TypedWords {
   std::vector<std::string> clients = {};    // after each --client
   std::string workload = {};                // after -w, if it is a program
   std::vector<std::string> run_words = {};  // after `gyre run`, without the seed
+  std::string upgrade_from = {};
 };
 
 // The inputs from which the containers were read, other than RunConfig::compose.
@@ -245,6 +246,7 @@ struct RunConfig {
   std::vector<std::string> asked;    // the nodes that a workload program names for its clients; empty: all
   std::vector<std::string> files;    // absolute paths; each node that is not a container gets a copy
   std::vector<std::string> compose;  // absolute paths of the compose files
+  NodeList old_nodes;                // the versions that nodes run until an upgrade (tools/run/upgrade.h)
   TypedWords typed;
   StackInputs stack;
   std::vector<Secret> secrets;
@@ -413,7 +415,8 @@ inline const NodeConfig* WorkloadNodeOf(const RunConfig& config) {
 // have test commands. All servers if there are none of these.
 std::vector<std::string> AskedNodes(const RunConfig& config);
 
-// All programs of this machine in a run: that of --bin, then those of single nodes by name, then those of clients.
+// All programs of this machine in a run: that of --bin, then those of single nodes by name, then those of clients,
+// then the old versions.
 template <typename Config>
 auto ProgramsOf(Config& config) {
   using Pointer = std::conditional_t<std::is_const_v<Config>, const Program*, Program*>;
@@ -425,6 +428,9 @@ auto ProgramsOf(Config& config) {
       if (!node->program.has_value() || node->container.has_value() || node->is_client() != of_clients) continue;
       programs.push_back(const_cast<Pointer>(&*node->program));
     }
+  }
+  for (auto& node : config.old_nodes) {
+    if (!node.container.has_value()) programs.push_back(&*node.program);
   }
   return programs;
 }

@@ -131,7 +131,8 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   absl::Status read = ReadMembers(
       json, described.entries(), needed,
       {"args", "client-place", "clients", "command", "compose", "containers", "episodes", "faults", "files",
-       "interpreter", "overrides", "programs", "secrets", "serve", "stack", "test", "varied", "workload-program"});
+       "interpreter", "overrides", "programs", "secrets", "serve", "stack", "test", "upgrade-from", "varied",
+       "workload-program"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};

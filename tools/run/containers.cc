@@ -43,7 +43,7 @@ bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
 constexpr std::pair<std::string_view, std::string_view> kSpares[] = {
     {"clock", "clock"}, {"disk", "disk"},         {"kill", "kill"},     {"kill", "power"},
     {"network", "lag"}, {"network", "partition"}, {"network", "reset"}, {"pause", "pause"},
-    {"stop", "member"}, {"stop", "restart"},      {"throttle", "slow"},
+    {"stop", "member"}, {"stop", "replace"},      {"stop", "restart"},  {"throttle", "slow"},
 };
 
 bool Has(const std::vector<std::string>& names, std::string_view name) {
@@ -140,6 +140,7 @@ bool IsTested(const RunConfig& config, const NodeConfig& node) {
 }
 
 std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config) {
+  if (nemesis == "upgrade") return NodeNames(config.old_nodes);
   std::vector<std::string> names;
   for (const NodeConfig& node : config.nodes) {
     const bool is_spared = std::any_of(std::begin(kSpares), std::end(kSpares), [&](const auto& row) {

@@ -9,6 +9,7 @@
 #include "sim/faults/crash_point.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/run/containers.h"
+#include "tools/run/upgrade.h"
 
 namespace gyre {
 namespace {
@@ -149,9 +150,15 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
     if (!node.container.has_value()) continue;
     for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
   }
+  if (IsAmong(config.nemesis.faults, "upgrade")) episodes.upgrade_order = UpgradeOrderOf(config);
   episodes.time_limit = config.time_limit;
   episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
   return episodes;
+}
+
+bool ChangesAddresses(const RunConfig& config) {
+  return IsAmong(config.nemesis.faults, "replace") ||
+         std::ranges::any_of(config.faults, [](const Fault& fault) { return fault.f == "remove"; });
 }
 
 DiskUse DiskUseOf(const RunConfig& config) {

@@ -31,4 +31,7 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config);
 // Covers the faults that episodes may still add, and is the same for a run and its replay.
 DiskUse DiskUseOf(const RunConfig& config);
 
+// Whether a scheduled fault may give a node another address.
+bool ChangesAddresses(const RunConfig& config);
+
 }  // namespace gyre

@@ -151,6 +151,32 @@ absl::Status ReadTest(const Json& json, RunConfig* config) {
   return absl::OkStatus();
 }
 
+Json VersionOf(const NodeConfig& node, const RunConfig& config) {
+  Json fields = node.container.has_value() ? ToJson(*node.container) : Json(Json::Object());
+  WriteProgram(node, config, &fields);
+  return fields;
+}
+
+absl::Status ReadOldNodes(const Json& json, RunConfig* config) {
+  constexpr char kField[] = "upgrade-from";
+  const Json* nodes = json.Find("nodes");
+  if (nodes == nullptr || !nodes->is_object()) return WrongField(kField, "it needs nodes");
+  config->typed.upgrade_from = StringIn(json, "typed");
+  for (const auto& [name, fields] : nodes->AsObject()) {
+    const NodeConfig* node = FindNode(config->nodes, name);
+    if (node == nullptr || node->role != NodeConfig::Role::kServer) {
+      return WrongField(kField, Concat("the run has no server '", EscapeForTerminal(name), "'"));
+    }
+    NodeConfig& old = config->old_nodes.emplace_back(NodeConfig{name});
+    if (absl::Status status = ReadProgram(kField, fields, config->program.env, &old); !status.ok()) return status;
+    if (!node->container.has_value()) continue;
+    absl::StatusOr<Container> container = ContainerFromJson(fields);
+    if (!container.ok()) return WrongField(kField, Concat(EscapeForTerminal(name), " ", container.status().message()));
+    old.container = *std::move(container);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 Texts TextsIn(const Json& json, const char* name) {
@@ -174,15 +200,18 @@ void WriteNodes(const RunConfig& config, Json* json) {
   Json::Object containers;
   for (const NodeConfig* node : SortedByName(config.nodes)) {
     if (!node->program.has_value()) continue;
-    Json fields = node->container.has_value() ? ToJson(*node->container) : Json(Json::Object());
-    WriteProgram(*node, config, &fields);
     Json::Object& group = node->container.has_value() ? containers : node->is_client() ? clients : programs;
-    group.emplace_back(node->name, std::move(fields));
+    group.emplace_back(node->name, VersionOf(*node, config));
   }
   if (!programs.empty()) json->Set("programs", std::move(programs));
   if (!clients.empty()) json->Set("clients", std::move(clients));
   if (!containers.empty()) json->Set("containers", std::move(containers));
   if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) WriteTest(*test, config, json);
+  Json::Object old_nodes;
+  for (const NodeConfig& node : config.old_nodes) old_nodes.emplace_back(node.name, VersionOf(node, config));
+  if (!old_nodes.empty()) {
+    json->Set("upgrade-from", Json::ObjectOf({{"typed", config.typed.upgrade_from}, {"nodes", std::move(old_nodes)}}));
+  }
   if (config.serves) json->Set("serve", true);
   if (const NodeConfig* workload = WorkloadNodeOf(config)) {
     json->Set("workload-program", Json::ObjectOf({{"version", kWorkloadProtocolVersion},
@@ -212,7 +241,8 @@ absl::Status ReadNodes(const Json& json, RunConfig* config) {
     for (const auto& [name, node] : group->AsObject()) status.Update(read(name, node, config));
   }
   const auto fields = {std::pair("client-place", &ReadClientPlace), std::pair("command", &ReadCommand),
-                       std::pair("test", &ReadTest), std::pair("workload-program", &ReadWorkloadProgram)};
+                       std::pair("test", &ReadTest), std::pair("workload-program", &ReadWorkloadProgram),
+                       std::pair("upgrade-from", &ReadOldNodes)};
   for (const auto& [field, read] : fields) {
     if (const Json* value = json.Find(field)) status.Update(read(*value, config));
   }

@@ -16,6 +16,7 @@
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/serve.h"
+#include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
 #include "workloads/registry.h"
 
@@ -85,6 +86,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;
+  host.addresses_change = ChangesAddresses(config);
   host.disk_use = DiskUseOf(config);
   host.disk_model = config.disk == "ordered" ? DiskModel::kOrdered
                     : config.disk == "posix" ? DiskModel::kPosix
@@ -269,8 +271,8 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   }
   if (const auto goal = ParseAvailability(config.availability); !goal.ok()) return goal.status();
   Decisions* door = nullptr;  // open as soon as nodes run
-  std::vector<NodeSpec> specs = NodesOf(config);
-  if (const absl::Status images = FindImages(&specs); !images.ok()) return images;
+  absl::StatusOr<std::vector<NodeSpec>> specs = StartingNodesOf(config);
+  if (!specs.ok()) return specs.status();
   HostConfig host_config = HostConfigOf(config, surroundings);
   const Chooser choose = [&door](std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                                  absl::FunctionRef<int64_t(Draw&)> draw) {
@@ -282,7 +284,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   const absl::StatusOr<std::unique_ptr<Host>> host = Host::Create(std::move(host_config));
   if (!host.ok()) return host.status();
   std::vector<std::unique_ptr<Node>> nodes;
-  if (const absl::Status made = MakeNodes(config, std::move(specs), **host, &nodes); !made.ok()) return made;
+  if (const absl::Status made = MakeNodes(config, *std::move(specs), **host, &nodes); !made.ok()) return made;
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose("service", key, Instant(now.ns()), 0, draw);

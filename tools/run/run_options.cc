@@ -34,6 +34,7 @@
 #include "tools/run/node_command.h"
 #include "tools/run/run.h"
 #include "tools/run/serve.h"
+#include "tools/run/upgrade.h"
 #include "tools/run/user_command.h"
 #include "tools/run/workload_program.h"
 #include "workloads/registry.h"
@@ -272,6 +273,7 @@ bool NeedsEpisodes(const RunConfig& run) {
   const NemesisOptions& nemesis = run.nemesis;
   if (nemesis.interval.has_value() || run.parity == "maelstrom") return false;
   return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
+         std::count(nemesis.faults.begin(), nemesis.faults.end(), "upgrade") > 0 ||
          nemesis.faults.size() > (run.compose.empty() ? kMostKindsInTimetable : 0);
 }
 
@@ -395,11 +397,13 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;
+  if (!has_containers) programs = FindPrograms(&run, &words->notes);
+  if (programs.ok()) programs = ResolveUpgrade(options->upgrade_from, &run);
+  if (!programs.ok()) return programs;
   if (has_containers) {
     NoteIdleFaults(run, words);
     return absl::OkStatus();
   }
-  if (absl::Status status = FindPrograms(&run, &words->notes); !status.ok()) return status;
   if (run.workload == RunConfig().workload && std::count(words->given.begin(), words->given.end(), "workload") == 0) {
     words->notes.push_back(Concat("Testing the default workload, ", run.workload, ". To choose another, use -w NAME."));
   }

@@ -91,6 +91,10 @@ struct RunOptions {
   std::string serve = Option(&serve, "", {.name = "serve",
                                           .takes = "COMMAND",
                                           .help = "Run an ordinary server as each node"});
+  std::string upgrade_from = Option(&upgrade_from, "", {.name = "upgrade-from",
+                                                        .takes = "OLD",
+                                                        .help = "Version to start with, for --nemesis upgrade",
+                                                        .page = HelpPage::kFaults});
   bool doublecheck = Option(&doublecheck, false, {.name = "doublecheck",
                                                   .help = "Run each seed twice, and compare the two runs"});
   MaelstromOptions maelstrom;

@@ -143,6 +143,7 @@ std::string ShellCommand(const RunConfig& config) {
   command += config.compose.empty() ? NodeWords(config)
                                     : AdapterWords(config, config.program.env.empty() ? usual : config.program.env);
   command += ClientWords(config);
+  if (!config.old_nodes.empty()) command += Concat(" --upgrade-from ", ShellWord(config.typed.upgrade_from));
   if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
   if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
   command += Concat(" --seed ", config.seed);

@@ -68,6 +68,7 @@ Reach ReachOfAddress(const NodeState& node, uint32_t ip) {
   if (node.config->nodes.empty()) return Reach::kNetwork;
   // The kernel of a node without a network says that the address is unreachable.
   if (ip == AddressOfNode(node.index) || IsIsolated(node)) return Reach::kNode;
+  if (NodeAt(ip) == node.index) return Reach::kNetwork;  // its own earlier address
   if (node.config->AttachmentOf(NodeAt(ip)) == Attachment::kNone) return Reach::kNetwork;
   const bool to_all = ip == SubnetOfNodes().broadcast() || ip == INADDR_BROADCAST || IN_MULTICAST(ip);
   return to_all || NodeAt(ip) < node.config->nodes.size() ? Reach::kPeers : Reach::kNetwork;

@@ -31,6 +31,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/reserved_room.h"
 #include "sim/host/tracee/descriptors.h"
+#include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/processors.h"
 
 namespace gyre {
@@ -204,11 +205,30 @@ Outcome PassAndSeal(Call& call, std::string proc_name) {
   });
 }
 
+// Go and c-ares keep /etc/hosts in memory until its modification time changes. c-ares compares that time with the time
+// of its last read, so the file must look newer than now.
+Outcome StatChangedHosts(Call& call) {
+  return PassThen(call, [](Call& call) {
+    if (call.result() != 0) return;
+    FileStatus status = {};
+    status.fields.st_mode = S_IFREG | 0644;
+    status.fields.st_nlink = 1;
+    status.fields.st_mtim = ToTimespec(call.node.clock.Value(CLOCK_REALTIME) + kSecond);
+    struct statx extended = {};
+    extended.stx_mask = STATX_BASIC_STATS;
+    extended.stx_mode = static_cast<uint16_t>(status.fields.st_mode);
+    ToStatx(status, &extended);
+    const uint64_t address = StatCallOf(call).result;
+    call.nr == SYS_statx ? WriteValue(call.pid(), address, extended) : WriteValue(call.pid(), address, status.fields);
+  });
+}
+
 Outcome OnStat(Call& call) {
   if (!call.node.private_files) return Pass();
   const StatCall wanted = StatCallOf(call);
   std::string path;
   if (wanted.path != 0 && !ReadString(call.pid(), wanted.path, kPathSize, &path)) return Pass();
+  if (path == "/etc/hosts" && HaveNamesChanged(call.node.spec->container.has_value())) return StatChangedHosts(call);
   // Some runtimes ask for stdin's kind before each read. Nothing of its pipe changes that a node may see.
   const bool is_fstat =
       call.nr == SYS_fstat || (call.nr == SYS_newfstatat && path.empty() && wanted.flags == AT_EMPTY_PATH);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "sim/host/tracee/node_addresses.h"
+#include "sim/init/zone_file.h"
 
 namespace gyre {
 namespace {
@@ -40,6 +41,8 @@ std::string LinesOf(const NodeState& viewer, uint32_t index, const HostNames& na
   const Attachment own = viewer.config->AttachmentOf(viewer.index);
   const Attachment other = viewer.config->AttachmentOf(index);
   if (own == Attachment::kNone || other == Attachment::kNone || names.empty()) return "";
+  const NameScope scope = NameScopeOf(index);
+  if (scope == NameScope::kNone || (scope != NameScope::kAll && viewer.spec->container.has_value())) return "";
   const uint32_t address = AddressOfNode(index);
   const std::string line = absl::StrCat("\t", absl::StrJoin(names, " "), "\n");
   const bool has_six = own == Attachment::kBoth && other == Attachment::kBoth;
@@ -48,24 +51,31 @@ std::string LinesOf(const NodeState& viewer, uint32_t index, const HostNames& na
 
 // Docker's file has no other containers, so scripts take its last line for the container's own. That stays true, and
 // no earlier line has the container's host name.
-std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network) {
+std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network, bool lists_others) {
   std::string hosts = "fe00::\tip6-localnet\nff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
   HostNames own = OwnNames(node, network);
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
-    if (index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
+    if (lists_others && index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
   }
   const HostNames others = NamesOf(*node.config, node.index, own);
   own.insert(own.end(), others.begin(), others.end());
   return hosts + LinesOf(node, node.index, own);
 }
 
-std::string Hosts(NodeState& node) {
+std::string Hosts(const NodeState& node, bool lists_others) {
   std::string hosts = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
-  if (node.spec->container.has_value()) return hosts + HostsOfContainer(node, node.spec->container->network);
+  if (node.spec->container.has_value()) return hosts + HostsOfContainer(node, node.spec->container->network, lists_others);
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
     hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
   }
   return hosts;
+}
+
+// Some resolvers, such as Netty's, read /etc/hosts only once. They would keep an address that has changed.
+bool UsesDns(const NodeState& node) { return node.spec->container.has_value() && node.config->addresses_change; }
+
+std::string NameServices(NodeState& node) {
+  return absl::StrCat("passwd: files\ngroup: files\nhosts: files", UsesDns(node) ? " dns\n" : "\n");
 }
 
 // Of a name's addresses those of IPv4 come first: many servers listen on no others. The rest is the C library's table,
@@ -86,10 +96,11 @@ constexpr struct {
   const char* path;
   std::string (*content)(NodeState&);
 } kNameFiles[] = {
+    {kZoneFile, [](NodeState& node) { return Hosts(node, /*lists_others=*/true); }},
     {"/etc/gai.conf", AddressOrder},
     {"/etc/hostname", HostName},
-    {"/etc/hosts", Hosts},
-    {"/etc/nsswitch.conf", [](NodeState&) { return std::string("passwd: files\ngroup: files\nhosts: files\n"); }},
+    {"/etc/hosts", [](NodeState& node) { return Hosts(node, !UsesDns(node)); }},
+    {"/etc/nsswitch.conf", NameServices},
     {"/etc/resolv.conf", NameServers},
 };
 

@@ -385,6 +385,7 @@ void NodeNetwork::Send(FarEnd& end, Packet::Kind kind) {
   packet.dest_port = end.ends.port;
   packet.connection = end.id;
   packet.six = kind == Packet::Kind::kSyn && end.ends.six;
+  packet.is_to_old_address = end.ends.address != AddressOfNode(end.peer);
   end.active_at = now_;
   if (const auto keepalive = keepalives_.find(end.ends); keepalive != keepalives_.end()) {
     const bool probes = kind == Packet::Kind::kData && end.collected.empty();

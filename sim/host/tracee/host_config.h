@@ -80,6 +80,7 @@ struct HostConfig {
   std::map<std::string, std::vector<std::string>> other_names;  // of these nodes
   std::vector<uint32_t> addresses;            // of these nodes, for SetNodeAddresses; empty: the usual ones
   std::vector<Attachment> attachments;        // of these nodes; empty: all have IPv4 and IPv6
+  bool addresses_change = false;              // containers then find each other only through DNS
   std::map<uint16_t, PortOfNode> published_tcp;  // by the port on localhost
   std::map<uint16_t, PortOfNode> published_udp;
   std::optional<int64_t> date;                // at which clocks start, in seconds since 1970; unset: 2030-01-01

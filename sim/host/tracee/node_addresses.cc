@@ -1,6 +1,7 @@
 #include "sim/host/tracee/node_addresses.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -11,10 +12,39 @@ namespace {
 constexpr uint32_t kUsualNetwork = 10u << 24;
 constexpr uint32_t kUsualBits = 24;
 
-// Empty: all have the usual ones.
-std::vector<uint32_t>& OwnAddresses() {
-  static std::vector<uint32_t>* const addresses = new std::vector<uint32_t>();
-  return *addresses;
+// A slot is a pair of addresses, one of each IP version. A node starts in the slot with its own index, and each move
+// adds a slot.
+struct AddressBook {
+  std::vector<uint32_t> addresses;      // by slot; empty: all have the usual ones
+  std::map<uint32_t, uint32_t> owners;  // the node of each added slot
+  std::map<uint32_t, uint32_t> slots;   // the current slot of each node that has moved
+  std::map<uint32_t, NameScope> scopes;  // of the nodes whose scope has changed
+  bool has_hidden_name = false;  // some scope has been kNone
+};
+
+AddressBook& Book() {
+  static AddressBook* const book = new AddressBook();
+  return *book;
+}
+
+uint32_t MappedOrSame(const std::map<uint32_t, uint32_t>& map, uint32_t key) {
+  const auto found = map.find(key);
+  return found == map.end() ? key : found->second;
+}
+
+uint32_t AddressOfSlot(uint32_t slot) {
+  const std::vector<uint32_t>& own = Book().addresses;
+  return slot < own.size() ? own[slot] : kUsualNetwork + slot + 1;
+}
+
+uint32_t SlotAt(uint32_t address) {
+  const std::vector<uint32_t>& own = Book().addresses;
+  if (!own.empty()) {
+    const auto found = std::find(own.begin(), own.end(), address);
+    return found == own.end() ? kNobody : static_cast<uint32_t>(found - own.begin());
+  }
+  const uint32_t slot = address - AddressOfSlot(0);
+  return slot < kMostAddresses ? slot : kNobody;
 }
 
 uint32_t CommonBits(uint32_t a, uint32_t b) {
@@ -35,26 +65,44 @@ void SetNodeAddresses(std::vector<uint32_t> addresses) {
       ++next;
     }
   }
-  OwnAddresses() = std::move(addresses);
+  Book() = AddressBook();
+  Book().addresses = std::move(addresses);
 }
 
-uint32_t AddressOfNode(uint32_t index) {
-  const std::vector<uint32_t>& own = OwnAddresses();
-  return index < own.size() ? own[index] : kUsualNetwork + index + 1;
-}
+uint32_t AddressOfNode(uint32_t index) { return AddressOfSlot(MappedOrSame(Book().slots, index)); }
 
-uint32_t NodeAt(uint32_t address) {
-  const std::vector<uint32_t>& own = OwnAddresses();
-  if (!own.empty()) {
-    const auto found = std::find(own.begin(), own.end(), address);
-    return found == own.end() ? kNobody : static_cast<uint32_t>(found - own.begin());
+uint32_t NodeAt(uint32_t address) { return MappedOrSame(Book().owners, SlotAt(address)); }
+
+bool MoveNode(uint32_t index, uint32_t count) {
+  AddressBook& book = Book();
+  const uint32_t slot = count + static_cast<uint32_t>(book.owners.size());
+  if (slot >= kMostAddresses) return false;
+  if (!book.addresses.empty()) {
+    uint32_t address = AddressOfNode(index);
+    while (SlotAt(address) != kNobody) ++address;
+    if (address >= SubnetOfNodes().broadcast()) return false;
+    book.addresses.push_back(address);
   }
-  const uint32_t index = address - AddressOfNode(0);
-  return index < kMostAddresses ? index : kNobody;
+  book.owners[slot] = index;
+  book.slots[index] = slot;
+  return true;
 }
+
+void SetNameScope(uint32_t index, NameScope scope) {
+  if (NameScopeOf(index) == scope) return;
+  Book().scopes[index] = scope;
+  Book().has_hidden_name |= scope == NameScope::kNone;
+}
+
+NameScope NameScopeOf(uint32_t index) {
+  const auto found = Book().scopes.find(index);
+  return found == Book().scopes.end() ? NameScope::kAll : found->second;
+}
+
+bool HaveNamesChanged(bool in_container) { return in_container ? !Book().scopes.empty() : Book().has_hidden_name; }
 
 NodeSubnet SubnetOfNodes() {
-  const std::vector<uint32_t>& own = OwnAddresses();
+  const std::vector<uint32_t>& own = Book().addresses;
   NodeSubnet subnet{own.empty() ? kUsualNetwork : own[0], kUsualBits};
   for (const uint32_t address : own) subnet.bits = std::min(subnet.bits, CommonBits(own[0], address));
   subnet.address &= subnet.mask();
@@ -67,17 +115,17 @@ std::string AddressText(uint32_t address) {
 
 SixAddress SixOf(uint32_t address) {
   SixAddress six{0xfd};
-  six.back() = static_cast<uint8_t>(NodeAt(address) + 1);
+  six.back() = static_cast<uint8_t>(SlotAt(address) + 1);
   return six;
 }
 
-std::string SixText(uint32_t address) { return absl::StrCat("fd00::", absl::Hex(NodeAt(address) + 1)); }
+std::string SixText(uint32_t address) { return absl::StrCat("fd00::", absl::Hex(SlotAt(address) + 1)); }
 
 uint32_t FromSix(const SixAddress& address) {
   if (address[0] == 0xff) return SubnetOfNodes().broadcast();
   SixAddress of_node{0xfd};
   of_node.back() = address.back();
-  return address == of_node && address.back() != 0 ? AddressOfNode(address.back() - 1u) : 0;
+  return address == of_node && address.back() != 0 ? AddressOfSlot(address.back() - 1u) : 0;
 }
 
 }  // namespace gyre

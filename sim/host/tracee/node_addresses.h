@@ -1,5 +1,5 @@
 // The addresses of nodes in their common network, in host order. Usually it is 10.0.0.0/24, and the n-th node of the
-// list has 10.0.0.n; containers may ask for others. In the network's version 6 the n-th node has fd00::n in any case.
+// list has 10.0.0.n; containers may ask for others. In the network's version 6 the n-th node starts with fd00::n.
 // Whatever works with both versions names a node by its address in the first.
 #pragma once
 
@@ -16,8 +16,17 @@ inline constexpr uint32_t kNobody = UINT32_MAX;
 // The addresses of this process's run, by node. 0: a node that asks for none; it gets a free one beside the others.
 void SetNodeAddresses(std::vector<uint32_t> addresses);
 uint32_t AddressOfNode(uint32_t index);
-// The node that has the address; kNobody if none of the first 254 has.
+// The node that has the address, or had it before it moved; kNobody if none of the first 254 has.
 uint32_t NodeAt(uint32_t address);
+// Gives a node an address that no node has had. `count` is the number of nodes. Returns false if no address is left.
+bool MoveNode(uint32_t index, uint32_t count);
+
+// The programs for which a node's name resolves.
+enum class NameScope : uint8_t { kAll, kOutsideContainers, kNone };
+void SetNameScope(uint32_t index, NameScope scope);
+NameScope NameScopeOf(uint32_t index);
+// Whether any name has changed in this run, for containers or for other programs.
+bool HaveNamesChanged(bool in_container);
 
 struct NodeSubnet {
   uint32_t address = 0;

@@ -69,16 +69,18 @@ std::vector<std::string*> PathsOf(RunRecord* record) {
     add(*list);
   }
   for (Secret& secret : config.secrets) paths.push_back(&secret.file);
-  for (NodeConfig& node : config.nodes) {
+  const auto add_node = [&](NodeConfig& node) {
     if (node.workspace.has_value()) {
       paths.push_back(&node.workspace->directory);
       add(node.workspace->hidden);
     }
-    if (!node.container.has_value()) continue;
+    if (!node.container.has_value()) return;
     for (Mount& mount : node.container->mounts) {
       if (mount.kind == Mount::Kind::kFiles) paths.push_back(&mount.source);
     }
-  }
+  };
+  std::ranges::for_each(config.nodes, add_node);
+  std::ranges::for_each(config.old_nodes, add_node);
   for (auto& [path, hash] : record->manifest) paths.push_back(&path);
   return paths;
 }

@@ -73,7 +73,7 @@ void CompareConfigs(const Json& there, const Json& here, std::vector<std::string
     if (was == usual_there && is == usual_here) continue;
     if (name != "env" || VariablesOf(there) != VariablesOf(here)) Compare(name, was, is, differences);
   }
-  for (const std::string_view name : {"programs", "clients", "files"}) {
+  for (const std::string_view name : {"programs", "clients", "files", "upgrade-from"}) {
     const bool is_callers = name == "clients" || (name == "programs" && here.Find("test") != nullptr);
     const Json &was = MemberOf(there, name), &is = MemberOf(here, name);
     Compare(name, is_callers ? WithoutEnvironments(was) : was, is_callers ? WithoutEnvironments(is) : is, differences);

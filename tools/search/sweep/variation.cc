@@ -52,12 +52,12 @@ std::string Decimal(int64_t value, int64_t scale) {
   return FormatDecimal(Ratio{static_cast<uint64_t>(value), static_cast<uint64_t>(scale)});
 }
 
-// An interval belongs to a timetable. Compose stacks and --fault-targets minority always keep their episodes.
+// An interval belongs to a timetable. Compose stacks, upgrades and --fault-targets minority keep their episodes.
 bool MayVary(std::string_view name, const RunConfig& config, const std::vector<std::string>& given,
              const std::vector<OptionRange>& ranges) {
   const std::vector<std::string>& targets = config.nemesis.targets;
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || !config.compose.empty() ||
-                        std::count(targets.begin(), targets.end(), kMinority) > 0;
+                        std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
   const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };
   return name != "nemesis-schedule" ||

@@ -1,4 +1,4 @@
-#include "tools/search/sweep/old_version.h"
+#include "tools/run/old_version.h"
 
 #include <filesystem>
 #include <system_error>
@@ -17,19 +17,19 @@
 namespace gyre {
 namespace {
 
-// The program of --against, with the new one's arguments unless `text` has its own: "java -jar /old/app.jar".
-absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& config) {
+// The old program, with the new one's arguments unless `text` has its own: "java -jar /old/app.jar".
+absl::StatusOr<Program> OldProgram(std::string_view option, const std::string& text, const RunConfig& config) {
   Words words = {text};
   if (!Exists(text)) {
-    const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--against", Concat("=", text));
+    const absl::StatusOr<NodeCommand> command = ParseNodeCommand(option, Concat("=", text));
     if (!command.ok() || !command->variables.empty()) {
-      return absl::InvalidArgumentError("--against takes a program, such as ./old or 'java -jar /old/app.jar'.");
+      return absl::InvalidArgumentError(Concat(option, " takes a program, such as ./old or 'java -jar /old/app.jar'."));
     }
     words = command->words;
   }
-  const absl::StatusOr<std::string> bin = ResolveBin(words[0], "--against");
+  const absl::StatusOr<std::string> bin = ResolveBin(words[0], option);
   if (!bin.ok() && text.starts_with("HEAD")) {
-    return absl::InvalidArgumentError(Concat("--against takes a program, not a commit: run `git worktree add /tmp/old ",
+    return absl::InvalidArgumentError(Concat(option, " takes a program, not a commit: run `git worktree add /tmp/old ",
                                              ShellWord(text), "`, build it there, and give the program's path."));
   }
   if (!bin.ok()) return bin.status();
@@ -42,7 +42,7 @@ absl::StatusOr<Program> OldProgram(const std::string& text, const RunConfig& con
 }
 
 // `text` lists compose files, archives of images, or the directory of another checkout.
-absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunConfig& config) {
+absl::StatusOr<StackVersion> OldStackVersion(std::string_view option, const std::string& text, const RunConfig& config) {
   namespace fs = std::filesystem;
   std::error_code ignored;
   StackVersion version;
@@ -50,7 +50,7 @@ absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunC
   for (const std::string& part : std::vector<std::string>(absl::StrSplit(text, ','))) {
     const fs::path path = fs::absolute(part, ignored).lexically_normal();
     if (part.empty() || !Exists(path)) {
-      return absl::NotFoundError(Concat("--against: there is no ", ShellWord(part),
+      return absl::NotFoundError(Concat(option, ": there is no ", ShellWord(part),
                                         ". Give the directory of the old "
                                         "checkout, its compose file, or an archive of its images."));
     }
@@ -72,24 +72,24 @@ absl::StatusOr<StackVersion> OldStackVersion(const std::string& text, const RunC
   return version;
 }
 
-absl::StatusOr<ComposeCluster> OldStack(const std::string& text, const RunConfig& config) {
-  const absl::StatusOr<StackVersion> version = OldStackVersion(text, config);
+absl::StatusOr<ComposeCluster> OldStack(std::string_view option, const std::string& text, const RunConfig& config) {
+  const absl::StatusOr<StackVersion> version = OldStackVersion(option, text, config);
   if (!version.ok()) return version.status();
   absl::StatusOr<ComposeCluster> cluster = ReadStack(config, *version);
   const absl::StatusOr<RunConfig> old = cluster.ok() ? WithStack(config, *cluster) : cluster.status();
-  if (!old.ok()) return absl::Status(old.status().code(), Concat("--against: ", old.status().message()));
+  if (!old.ok()) return absl::Status(old.status().code(), Concat(option, ": ", old.status().message()));
   return cluster;
 }
 
 }  // namespace
 
-absl::StatusOr<OldVersion> OldVersion::Of(const std::string& text, const RunConfig& config) {
+absl::StatusOr<OldVersion> OldVersion::Of(std::string_view option, const std::string& text, const RunConfig& config) {
   if (config.compose.empty()) {
-    absl::StatusOr<Program> program = OldProgram(text, config);
+    absl::StatusOr<Program> program = OldProgram(option, text, config);
     if (!program.ok()) return program.status();
     return OldVersion(*std::move(program));
   }
-  absl::StatusOr<ComposeCluster> cluster = OldStack(text, config);
+  absl::StatusOr<ComposeCluster> cluster = OldStack(option, text, config);
   if (!cluster.ok()) return cluster.status();
   return OldVersion(*std::move(cluster));
 }

@@ -1,8 +1,9 @@
-// OldVersion: what `gyre sweep --against` compares with: an older program, or an older version of a compose project.
+// OldVersion: an older program, or an older version of a compose project, as --against and --upgrade-from name it.
 // Plain values.
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "absl/status/statusor.h"
@@ -13,8 +14,8 @@ namespace gyre {
 
 class OldVersion {
  public:
-  // `text` is the value of --against, and `config` the run of the new version. Errors are one sentence.
-  static absl::StatusOr<OldVersion> Of(const std::string& text, const RunConfig& config);
+  // `text` is the value of `option`, and `config` the run of the new version. Errors are one sentence.
+  static absl::StatusOr<OldVersion> Of(std::string_view option, const std::string& text, const RunConfig& config);
 
   // The same run with the old version. REQUIRES: it differs from the run given to Of() only in options that seeds vary.
   RunConfig In(RunConfig config) const;

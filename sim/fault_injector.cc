@@ -100,6 +100,7 @@ FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<s
 
 void FaultInjector::Start(Instant now) {
   start_ = now;
+  for (Fault& early : requested_) early.at = Duration();
   Arm(now);
   if (!config_->episodes.has_value()) return;
   episodes_.emplace(config_->seed, *config_->episodes);
@@ -151,6 +152,20 @@ SystemView FaultInjector::ViewAt(Instant now) const {
   return view;
 }
 
+std::vector<Fault> FaultInjector::Past() const {
+  return Merged({plan_.begin(), plan_.begin() + static_cast<ptrdiff_t>(next_)}, requested_);
+}
+
+void FaultInjector::OnRequest(std::optional<Fault> fault, Instant now) {
+  clients_->watch().OnFault();
+  has_request_to_heal_ = fault.has_value();
+  if (fault.has_value()) fault->at = now - start_;
+  for (Fault& each : fault.has_value() ? std::vector{*fault} : Healing(Past(), now - start_)) {
+    Apply(each, now, Origin::kRequest);
+    requested_.push_back(std::move(each));
+  }
+}
+
 void FaultInjector::Suspend(Duration time, Instant now) {
   const Duration since_start = now - start_;
   for (const Fault& heal : Healing(Past(), since_start)) Apply(heal, now);
@@ -160,7 +175,7 @@ void FaultInjector::Suspend(Duration time, Instant now) {
 }
 
 void FaultInjector::HealAll(Instant now) {
-  if (healed_at_.has_value()) return;
+  if (!std::exchange(has_request_to_heal_, false) && healed_at_.has_value()) return;
   healed_at_ = now;
   queue_->ClearAlarm(alarm_);
   for (const Fault& heal : Healing(Past(), now - start_)) Apply(heal, now);
@@ -181,7 +196,7 @@ void FaultInjector::ArmLaterActs() {
   queue_->SetAlarm(later_alarm_, later_.begin()->first);
 }
 
-void FaultInjector::Apply(const Fault& fault, Instant now) {
+void FaultInjector::Apply(const Fault& fault, Instant now, Origin origin) {
   if (!status_.ok()) return;
   // Without the planned time, which counts from the main phase: the record has its own.
   Json applied = ToJson(fault);
@@ -200,7 +215,10 @@ void FaultInjector::Apply(const Fault& fault, Instant now) {
   absl::StatusOr<NemesisRecord> done = act->apply(fault, target);
   ArmLaterActs();
   status_ = done.status();
-  if (done.ok()) clients_->RecordNemesis(Atom(fault.f), std::move(done->asked), std::move(done->done), now);
+  if (!done.ok()) return;
+  // run.json does not list a requested fault, so reports read the whole fault from the history.
+  Json asked = origin == Origin::kRequest ? std::move(applied) : std::move(done->asked);
+  clients_->RecordNemesis(Atom(fault.f), std::move(asked), std::move(done->done), now);
 }
 
 }  // namespace gyre

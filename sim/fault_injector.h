@@ -38,23 +38,27 @@ class FaultInjector {
   // Lets the episode scheduler act between the event at `last` and the next one.
   void RunEpisodes(Instant last);
 
+  // Applies a fault that a test has requested, or ends all faults if there is none. The fault stays out of the plan,
+  // because the test requests it again in a replay.
+  void OnRequest(std::optional<Fault> fault, Instant now);
   // Ends all faults, and skips those that would begin within `time`.
   void Suspend(Duration time, Instant now);
-  // Ends all faults for good. Only the first call has an effect.
+  // Ends all faults for good. Another call has an effect only after a request.
   void HealAll(Instant now);
   std::optional<Instant> healed_at() const { return healed_at_; }
 
   // Includes the faults that episodes have added.
   const std::vector<Fault>& plan() const { return plan_; }
-  // The part of the plan whose time has come.
-  std::vector<Fault> Past() const { return {plan_.begin(), plan_.begin() + static_cast<ptrdiff_t>(next_)}; }
+  // The part of the plan whose time has come, and the requested faults.
+  std::vector<Fault> Past() const;
   // The faults of nodes that had an effect, as Coverage names them.
   const std::set<std::string>& took_place() const { return took_place_; }
   // An error means that this machine could not apply a fault. The run must end.
   const absl::Status& status() const { return status_; }
 
  private:
-  void Apply(const Fault& fault, Instant now);
+  enum class Origin : uint8_t { kPlan, kRequest };
+  void Apply(const Fault& fault, Instant now, Origin origin = Origin::kPlan);
   void Arm(Instant now);
   SystemView ViewAt(Instant now) const;
 
@@ -70,6 +74,8 @@ class FaultInjector {
   const AlarmId later_alarm_;
   std::vector<Fault> plan_;
   size_t next_ = 0;
+  std::vector<Fault> requested_;
+  bool has_request_to_heal_ = false;
   Instant start_;
   std::optional<Episodes> episodes_;
   std::optional<Instant> healed_at_;

@@ -71,6 +71,7 @@ struct StepResult {
   LocalInstant reached;               // the node's own time at the end of the step, which may be after output_at
   std::string log;                    // what it wrote to stderr, raw
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
+  std::vector<std::string> fault_requests;  // the arguments of each `gyre-fault` command that it ran
   std::optional<NodeDeath> death;
   std::vector<NodeFinding> findings;
   // The run cannot go on deterministically (the step's wall limit was reached): why, as the facts of a finding.
@@ -161,6 +162,8 @@ class Node {
   virtual Duration Terminate() { return Duration(); }
   // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
   virtual bool Replace(Successor /*successor*/) { return false; }
+  // Responds to the oldest unanswered fault request. An empty text means success.
+  virtual void AnswerFaultRequest(std::string /*error*/) {}
   // For each open TCP connection, a reset as the peer would send it.
   virtual std::vector<Packet> ResetsOfPeers() const { return {}; }
 };

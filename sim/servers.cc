@@ -298,6 +298,7 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
     std::rotate(server.last_lines.begin(), server.last_lines.begin() + 1, server.last_lines.end());
     server.last_lines.back() = std::move(result.lines[i]);
   }
+  for (std::string& request : result.fault_requests) fault_requests_.emplace_back(server.node, std::move(request));
   AddFindings(node, std::move(result.findings), now);
   if (result.death.has_value()) Bury(node, *result.death, now);
 }

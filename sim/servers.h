@@ -92,6 +92,9 @@ class Servers {
     log_listener_ = std::move(listener);
   }
 
+  // The requests of `gyre-fault` since the last call, each with the node that awaits the response.
+  std::vector<std::pair<Node*, std::string>> TakeFaultRequests() { return std::exchange(fault_requests_, {}); }
+
   uint32_t size() const { return static_cast<uint32_t>(servers_.size()); }
   NodeRole role(uint32_t node) const { return servers_[node].role; }
   // Of the servers under test, in list order.
@@ -189,6 +192,7 @@ class Servers {
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
   std::optional<Json> stuck_;
   Instant horizon_;
+  std::vector<std::pair<Node*, std::string>> fault_requests_;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
 };
 

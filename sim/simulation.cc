@@ -108,6 +108,7 @@ class Simulation {
   void Arrive(Instant now, uint32_t slot);
   void ArriveInFlow(Instant now, uint32_t flow);
   uint64_t sent() const { return transit_.sent() + packet_transit_.sent(); }
+  absl::Status OnFaultRequest(std::string_view text, Instant now);
   void OnHarnessProgress(Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
@@ -218,6 +219,9 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
+  for (const auto& [node, text] : servers_.TakeFaultRequests()) {
+    node->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
+  }
   if (!faults_.status().ok()) {
     machine_ = faults_.status();
     return End(EndReason::kCompleted, Json(), now);
@@ -226,6 +230,16 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
   if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) CheckRecovery(now);
   if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
+}
+
+absl::Status Simulation::OnFaultRequest(std::string_view text, Instant now) {
+  if (phase_ <= Phase::kSetup || phase_ == Phase::kEnd || !hooks_.parse_fault_request) {
+    return absl::FailedPreconditionError("the setup is not complete; inject faults from a test.");
+  }
+  absl::StatusOr<std::optional<Fault>> fault = hooks_.parse_fault_request(text);
+  if (!fault.ok()) return fault.status();
+  faults_.OnRequest(*std::move(fault), now);
+  return absl::OkStatus();
 }
 
 void Simulation::Arrive(Instant now, uint32_t slot) {
@@ -367,6 +381,7 @@ void Simulation::Enter(Phase phase, Instant now) {
   JournalRecord record;
   record.kind = JournalRecord::Kind::kPhase;
   record.time = now;
+  const bool has_faults = !faults_.plan().empty() || !faults_.Past().empty();
   switch (phase) {
     case Phase::kInit:
     case Phase::kSetup:
@@ -384,7 +399,7 @@ void Simulation::Enter(Phase phase, Instant now) {
       record.text = "recovery";
       faults_.HealAll(now);
       clients_.StartPhase(std::move(final_generator_),
-                          converges_ || !faults_.plan().empty() ? now + config_.recovery : now);
+                          converges_ || has_faults ? now + config_.recovery : now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:

@@ -86,6 +86,8 @@ struct SimulationHooks {
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;
+  // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.
+  std::function<absl::StatusOr<std::optional<Fault>>(std::string_view text)> parse_fault_request;
   // Optional: a node's stderr and non-protocol output, for node-logs.
   std::function<void(size_t node, Instant time, std::string_view bytes)> log;
   // Optional: each complete send and receive, for --log-net-send and --log-net-recv.

@@ -147,6 +147,8 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
+  sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
+  if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
   // A client may send and receive messages, so it keeps the pipes of a node.
   const bool speaks_no_protocol = spec_.command.has_value() && spec_.role != NodeRole::kClient;
   const ScopedFd no_input(speaks_no_protocol ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
@@ -390,6 +392,7 @@ void ProcessNode::TakeFindings(StepResult* result) {
     node.log_limit_reported = true;
     node.Find("log-limit", "log-limit", {{"limit_mib", spec_.limits.output_bytes >> 20}, {"dropped", dropped}});
   }
+  result->fault_requests = std::exchange(node.fault_requests, {});
   result->log = node.err.TakeBytes();
   node.assertions.Read();
   result->assertions = node.assertions.TakeBytes();

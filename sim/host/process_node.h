@@ -51,6 +51,7 @@ class ProcessNode : public Node {
   std::optional<Json> DamageFile(const FileDamage& damage) override;
   Duration Terminate() override;
   bool Replace(Successor successor) override;
+  void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
   // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
   void LeaveStanding(std::vector<StandingProcess>* standing);

@@ -119,6 +119,11 @@ void ProcessNode::SendStopSignal() {
   }
 }
 
+void ProcessNode::AnswerFaultRequest(std::string error) {
+  if (state_ == nullptr || state_->fault_responses.size() == state_->fault_request_count) return;
+  state_->fault_responses.push_back(std::move(error));
+}
+
 std::vector<Packet> ProcessNode::ResetsOfPeers() const {
   return state_ == nullptr || state_->network == nullptr ? std::vector<Packet>() : state_->network->ResetsOfPeers();
 }

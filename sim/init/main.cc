@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "sim/init/children.h"
+#include "sim/init/fault_command.h"
 #include "sim/init/names.h"
 #include "sim/init/orders.h"
 #include "sim/init/random_key.h"
@@ -409,5 +410,6 @@ int main(int argc, char** argv) {
   const char* const slash = std::strrchr(argv[0], '/');
   const char* const name = slash == nullptr ? argv[0] : slash + 1;
   if (std::strcmp(name, gyre::kStopFaultsName) == 0) return gyre::StopFaults(argc, argv);
+  if (std::strcmp(name, gyre::kFaultCommandName) == 0) return gyre::RunFaultCommand(argc, argv);
   gyre::Supervisor(gyre::ReadOrders(argc, argv)).Run();
 }

@@ -124,6 +124,8 @@ absl::Status CheckMembers(const Json& fault) {
   return absl::OkStatus();
 }
 
+}  // namespace
+
 absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes) {
   if (!json.ok()) return json.status();
   if (json->is_object()) {
@@ -132,8 +134,6 @@ absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<st
   }
   return FaultFromJson(*json, nodes);
 }
-
-}  // namespace
 
 absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::string_view file,
                                                const std::vector<std::string>& nodes) {

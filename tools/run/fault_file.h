@@ -16,5 +16,7 @@ namespace gyre {
 // unit. Errors begin with "FILE:LINE: ", or with "FILE: " if they are about the whole file.
 absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::string_view file,
                                                const std::vector<std::string>& nodes);
+// One fault of such a file.
+absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes);
 
 }  // namespace gyre

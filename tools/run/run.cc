@@ -13,6 +13,7 @@
 #include "sim/server_node.h"
 #include "sim/services/services.h"
 #include "tools/run/containers.h"
+#include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/serve.h"
@@ -175,6 +176,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   hooks.journal->Listen(surroundings.recorded);
   hooks.decisions = &decisions;
   hooks.interrupted = surroundings.interrupted;
+  hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
   hooks.progress = [&](const Progress& progress) {
     scope.Reached(progress.now);
     if (surroundings.progress) surroundings.progress(progress);

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/fault_plan.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -29,6 +30,23 @@ void EndByHeal(const History& history, FaultSpan* span) {
   }
 }
 
+// The faults that a test has injected with `gyre-fault`. Only the history has them.
+std::vector<Fault> RequestedFaults(const History& history, const Trace& trace) {
+  std::vector<std::string> nodes;
+  for (const TraceEndpoint& endpoint : trace.endpoints) nodes.push_back(endpoint.name);
+  std::vector<Fault> faults;
+  for (const Op& op : history.ops()) {
+    if (op.process != kNemesis || op.value.Find("f") == nullptr) continue;
+    Json json = op.value;
+    json.Set("at", 0);
+    absl::StatusOr<Fault> fault = FaultFromJson(json, nodes);
+    if (!fault.ok()) continue;
+    fault->at = op.time - trace.main_start;
+    faults.push_back(*std::move(fault));
+  }
+  return faults;
+}
+
 }  // namespace
 
 Fault AsApplied(Fault fault, Instant time, const History& history) {
@@ -51,7 +69,7 @@ std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const Histor
   const Instant end = trace == nullptr ? Instant::Max() : Instant(trace->end);
   std::vector<FaultSpan> spans;
   std::map<std::string, std::vector<size_t>> open;  // by the name of the nemesis
-  for (const Fault& fault : plan) {
+  for (const Fault& fault : trace == nullptr ? plan : Merged(plan, RequestedFaults(history, *trace))) {
     const NemesisAct* act = FindNemesisAct(fault.f);
     const Instant time = main_start + fault.at;
     if (act == nullptr || time > end) continue;

@@ -25,6 +25,7 @@
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/sealed_files.h"
 #include "sim/host/tracee/descriptors.h"
+#include "sim/init/fault_command.h"
 #include "sim/init/random_key.h"
 
 namespace gyre {
@@ -212,7 +213,24 @@ Outcome OnOpen(Call& call) {
   return LendPath(call, opening.slot, opening.path, real) ? PassToExit() : Return(-ENOENT);
 }
 
+Outcome RequestFault(Call& call) {
+  if (call.args[1] > kMaxFaultTextBytes) return Return(-E2BIG);
+  std::string text(call.args[1], '\0');
+  if (!text.empty() && !ReadMemory(call.pid(), call.args[0], text.data(), text.size())) return Return(-EFAULT);
+  call.node.fault_requests.push_back(std::move(text));
+  return Return(static_cast<int64_t>(call.node.fault_request_count++));
+}
+
+Outcome ReadFaultResponse(Call& call) {
+  if (call.args[1] >= call.node.fault_responses.size()) return Return(-EAGAIN);
+  const std::string error = call.node.fault_responses[call.args[1]].substr(0, kMaxFaultTextBytes);
+  if (!error.empty() && !WriteMemory(call.pid(), call.args[0], error.data(), error.size())) return Return(-EFAULT);
+  return Return(std::ssize(error));
+}
+
 Outcome OnGetrandom(Call& call) {
+  if (call.args[2] == kRequestFaultFlags) return RequestFault(call);
+  if (call.args[2] == kFaultResponseFlags) return ReadFaultResponse(call);
   constexpr uint64_t kRandom = 2, kInsecure = 4, kAll = 7;  // GRND_*
   Process& process = *call.thread.process;
   if (call.args[2] == kSetRandomKeyFlags) {

@@ -25,7 +25,8 @@ Program ContainerInit(const NodeSpec& spec) {
   Program init{kContainerInit, {"directory", container.directory}, spec.program.env};
   init.env.insert(init.env.end(), {{"ANTITHESIS_OUTPUT_DIR", kContainerOutput},
                                    {kAssertionsVariable, absl::StrCat(kContainerOutput, "/sdk.jsonl")},
-                                   {"ANTITHESIS_STOP_FAULTS", kStopFaults}});
+                                   {"ANTITHESIS_STOP_FAULTS", kStopFaults},
+                                   {kFaultVariable, kFaultCommandInContainer}});
   init.args.insert(init.args.end(), {"completed", absl::StrCat(kContainerOutput, "/.completed")});
   const User& user = container.user;
   const char* const more = user.groups.empty() ? "" : ":";

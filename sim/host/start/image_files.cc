@@ -46,6 +46,7 @@ void MountDevices(const StubPlan& plan, int root) {
                                        {"/proc/self/fd/0", "stdin"},
                                        {"/proc/self/fd/1", "stdout"},
                                        {"/proc/self/fd/2", "stderr"},
+                                       {"gyre-init", "gyre-fault"},
                                        {"gyre-init", "gyre-stop-faults"}};
   MountAt(root, "/dev", "tmpfs", MS_NOSUID | MS_NOATIME, "mode=755,size=16m", SetupStep::kPrivateFiles);
   Enter(root, "/dev");

@@ -8,6 +8,7 @@
 
 #include <cerrno>
 
+#include "sim/host/start/container_init.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/setup_report.h"
 
@@ -105,6 +106,16 @@ void CopyIndex(const StubPlan& plan, size_t entry) {
   close(copy);
 }
 
+void WriteFaultCommand() {
+  const std::string_view program = ContainerInitFile();
+  const int file = open(kFaultCommandOnHost, O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0755);
+  const timespec times[2] = {};
+  if (write(file, program.data(), program.size()) != std::ssize(program) || futimens(file, times) != 0) {
+    Refuse(SetupStep::kPrivateFiles);
+  }
+  close(file);
+}
+
 // The copies live on a separate tmpfs, so they do not count against --max-files.
 void CopyIndexes(const StubPlan& plan) {
   const size_t count = plan.mounts.indexes.size();
@@ -116,6 +127,7 @@ void CopyIndexes(const StubPlan& plan) {
       Lose(SetupStep::kIndex, i);
     }
   }
+  if (mounted && plan.has_fault_command) WriteFaultCommand();
   mount_attr attributes{};
   attributes.attr_set = MOUNT_ATTR_RDONLY;
   if (mounted) mount_setattr(AT_FDCWD, kIndexCopies, 0, &attributes, sizeof attributes);

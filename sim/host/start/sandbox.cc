@@ -465,6 +465,7 @@ StubPlan PlanStub(const SandboxConfig& config) {
     plan.upper_directories.push_back(absl::StrCat(kHiddenDirectory, "/upper", i));
     plan.work_directories.push_back(absl::StrCat(kHiddenDirectory, "/work", i));
   }
+  plan.has_fault_command = config.has_fault_command;
   plan.bin = Executed(config.program).c_str();
   return plan;
 }

@@ -80,6 +80,7 @@ struct StubPlan {
   std::string host_name;
   std::string domain_name = "(none)";  // as on a machine that has set none
   bool shifted = false;
+  bool has_fault_command = false;
   uint64_t memory_bytes = 0;
   ResourceLimits limits;
   rlimit stack = {};

@@ -334,6 +334,9 @@ struct NodeState {
   OutputPipe out;
   OutputPipe err;
   AssertionFiles assertions;
+  std::vector<std::string> fault_requests;   // as in StepResult
+  std::vector<std::string> fault_responses;  // by the number of the request
+  uint64_t fault_request_count = 0;
   bool has_inotify = false;      // made an inotify descriptor at some time
   RenameCookies cookies;
 

@@ -42,6 +42,7 @@ ClientThreads::ClientThreads(const SimulationConfig* config, ClientSpec spec, st
 
 void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
   generator_ = std::move(generator);
+  is_draining_ = false;
   queue_->SetAlarm(step_, at);
 }
 
@@ -66,7 +67,7 @@ GeneratorContext& ClientThreads::Refresh(Instant now) {
 
 bool ClientThreads::Step(Instant now) {
   const GeneratorContext& context = Refresh(now);
-  Generated next = generator_->Next(context);
+  Generated next = is_draining_ ? Exhausted{} : generator_->Next(context);
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
     const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));

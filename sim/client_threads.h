@@ -27,6 +27,8 @@ class ClientThreads {
 
   // Lets `generator` decide from `at` on: a StepClients event comes then.
   void StartPhase(GeneratorPtr generator, Instant at);
+  // Invokes no more operations in this phase.
+  void Drain() { is_draining_ = true; }
   // Takes a StepClients event. True: the phase is over, its generator exhausted and every operation completed.
   bool Step(Instant now);
 
@@ -47,6 +49,7 @@ class ClientThreads {
   void RecordNemesis(Atom f, Json asked, Json done, Instant now);
 
   uint64_t operations() const { return operations_; }
+  const std::vector<Op>& ops() const { return ops_; }
   std::vector<Op> TakeOps() { return std::move(ops_); }
 
  private:
@@ -93,6 +96,7 @@ class ClientThreads {
   uint64_t operations_ = 0;
   ServiceWatch watch_;
   bool is_probing_ = false;
+  bool is_draining_ = false;
 };
 
 }  // namespace gyre

@@ -17,6 +17,7 @@
 #include "sim/client_threads.h"
 #include "sim/envelope.h"
 #include "sim/event_queue.h"
+#include "sim/failure_watch.h"
 #include "sim/fault_injector.h"
 #include "sim/harness.h"
 #include "sim/packet_transit.h"
@@ -143,6 +144,7 @@ class Simulation {
   ClientThreads clients_;
   const std::vector<std::string> struck_;  // names of the nodes that faults may affect
   FaultInjector faults_;
+  FailureWatch failure_{hooks_.is_invalid_prefix};
 
   Phase phase_ = Phase::kInit;
   std::optional<NetStats> net_before_probes_;
@@ -301,6 +303,11 @@ void Simulation::OnClientsStep(Instant now) {
   if (now >= tests_deadline_) return phase_ == Phase::kHealth ? ReportRecovery(now) : GiveUpTests(now);
   if (phase_ == Phase::kAwaitTests || phase_ == Phase::kHealth) return;
   if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
+  if (phase_ == Phase::kMain && config_.fails_fast) {
+    if (invalid_since_.has_value()) failure_.OnFailure(invalid_since_->time);
+    failure_.Check(clients_.ops(), sent(), now);
+    if (failure_.ShouldEnd(now)) clients_.Drain();
+  }
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kProbe) return CheckHealth(now);
@@ -321,7 +328,8 @@ void Simulation::AwaitTests(Instant now) {
 
 void Simulation::CheckRecovery(Instant now) {
   const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
-  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !findings_.invalidated();
+  const bool has_failed = findings_.invalidated() || failure_.has_failed();
+  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !has_failed;
   if (!is_wanted || (!can_probe && config_.health_checked.empty())) return End(EndReason::kCompleted, Json(), now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);

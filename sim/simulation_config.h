@@ -15,6 +15,7 @@
 #include "sim/faults/nemesis.h"
 #include "sim/history/journal.h"
 #include "sim/history/message.h"
+#include "sim/history/op.h"
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
 #include "sim/node_spec.h"
@@ -45,6 +46,7 @@ struct SimulationConfig {
   // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
   std::optional<EpisodeConfig> episodes;    // adds faults during the run
+  bool fails_fast = false;                  // the main phase ends soon after the first certain failure
   bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out
   Duration recover_within;                  // the limit of the recovery check (sim/recovery.h); 0: no check
   std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
@@ -86,6 +88,8 @@ struct SimulationHooks {
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;
+  // Optional, for fails_fast: whether every history that begins like this one is invalid.
+  std::function<bool(const History&)> is_invalid_prefix;
   // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.
   std::function<absl::StatusOr<std::optional<Fault>>(std::string_view text)> parse_fault_request;
   // Optional: a node's stderr and non-protocol output, for node-logs.

@@ -121,7 +121,8 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   run.status = StatusOf(run.record.result);
   run.files = run.result.files;
   const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;
-  if (options.doublecheck && !interrupted) {
+  const bool is_skipped = options.skips_doublecheck && options.skips_doublecheck(run.result);
+  if (options.doublecheck && !interrupted && !is_skipped) {
     absl::StatusOr<Comparison> comparison = DoubleCheck(config, options, run, start);
     if (!comparison.ok()) return comparison.status();
     run.comparison = *std::move(comparison);

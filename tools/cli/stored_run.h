@@ -2,6 +2,7 @@
 // sweep share. One thread.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -14,6 +15,7 @@ namespace gyre {
 struct StoredRunOptions {
   RunSurroundings surroundings;  // its directory is where the files go; empty: nowhere
   bool doublecheck = false;
+  std::function<bool(const RunResult& first)> skips_doublecheck;  // optional
   std::string second_directory;  // for the second run's files; empty: none
   bool write_valid = true;       // false: only failing runs get more than their streamed files
 };

@@ -36,6 +36,7 @@
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
 #include "tools/search/sweep/db.h"
+#include "tools/search/sweep/doublecheck.h"
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
@@ -45,12 +46,8 @@
 namespace gyre {
 namespace {
 
-// Chosen by the seed itself, so that the same seeds are checked in any sweep. The first of a sweep always is: a sweep
-// of a few seeds should notice a leaky program too.
-bool RunsTwice(const SweepOptions& options, uint64_t seed) {
-  if (options.run.doublecheck) return true;
-  if (options.doublecheck_ratio.num == 0) return false;
-  return seed == options.seeds->first || Draw(seed, "doublecheck", 0).Chance(options.doublecheck_ratio);
+bool MayRunTwice(const SweepOptions& options, uint64_t seed) {
+  return RunsTwice(options, seed, RunCost::kCheap) || RunsTwice(options, seed, RunCost::kExpensive);
 }
 
 constexpr uint64_t kManySeeds = 1000;  // before their number an hour says something
@@ -193,7 +190,7 @@ class Sweep {
     if (absl::Status status = ProgramsUnchanged(); !status.ok()) return status;
     Place& place = places_[seed];
     for (std::optional<StoreEntry>* entry : {&place.first, &place.second}) {
-      if (!storing_ || (entry == &place.second && !RunsTwice(options_, seed))) continue;
+      if (!storing_ || (entry == &place.second && !MayRunTwice(options_, seed))) continue;
       absl::StatusOr<StoreEntry> made = StoreEntry::Create(options_.place.store, options_.run.config.workload);
       if (made.ok()) {
         entry->emplace(*std::move(made));
@@ -213,7 +210,8 @@ class Sweep {
     options.surroundings.command = ShellCommand(config);
     if (place.first.has_value()) options.surroundings.directory = place.first->path();
     if (place.second.has_value()) options.second_directory = place.second->path();
-    options.doublecheck = RunsTwice(options_, seed);
+    options.doublecheck = MayRunTwice(options_, seed);
+    options.skips_doublecheck = [&](const RunResult& first) { return !RunsTwice(options_, seed, CostOf(first)); };
     options.write_valid = false;
     const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
     TraceRecorder recorder(kMaxCountedEvents);

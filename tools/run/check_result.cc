@@ -132,6 +132,18 @@ Verdict JudgeHistory(const RunConfig& config, const History& history) {
   return row->check(history, CheckOptionsOf(config));
 }
 
+bool IsInvalidPrefix(const RunConfig& config, const History& history) {
+  // Other anomalies, such as a lost element, may depend on the final reads.
+  constexpr std::string_view kCertain[] = {"command-failed",  "duplicated", "incompatible-order", "inconsistent-offsets",
+                                           "nonlinearizable", "two-holders"};
+  const auto is_certain = [&](const Anomaly& anomaly) {
+    const bool is_of_adya = anomaly.kind.starts_with('G');  // G0, G1c, G-single and so on
+    return is_of_adya || std::ranges::count(kCertain, anomaly.kind) > 0;
+  };
+  const Verdict verdict = JudgeHistory(config, history);
+  return verdict.valid == Validity::kInvalid && std::ranges::any_of(verdict.anomalies, is_certain);
+}
+
 void CheckResult(const RunConfig& config, RunResult* result) {
   CheckResult(config, JudgeHistory(config, result->simulation.history), result);
 }

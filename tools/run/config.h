@@ -335,6 +335,9 @@ struct RunConfig {
                                                                    .takes = "SECONDS",
                                                                    .help = "Limit for recovery; 0: no check",
                                                                    .page = HelpPage::kFaults});
+  bool fails_fast = Option(&fails_fast, false, {.name = "fail-fast",
+                                                .help = "End the run soon after its first failure",
+                                                .page = HelpPage::kLimits});
   bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
                                                         .help = "Run --client before, during and after faults",
                                                         .page = HelpPage::kFaults});

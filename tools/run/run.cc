@@ -120,6 +120,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.faults = config.faults;
   simulation.episodes = EpisodeConfigOf(config);
   simulation.refuses_when_down = config.nemesis_schedule == kEpisodes;
+  simulation.fails_fast = config.fails_fast;
   simulation.recovery = config.converge_within;
   simulation.recover_within = config.recover_within;
   for (const NodeConfig& node : config.nodes) {
@@ -177,6 +178,10 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   hooks.decisions = &decisions;
   hooks.interrupted = surroundings.interrupted;
   hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
+  // Each check with a workload program's model would start that program again.
+  if (WorkloadNodeOf(config) == nullptr) {
+    hooks.is_invalid_prefix = [&config](const History& history) { return IsInvalidPrefix(config, history); };
+  }
   hooks.progress = [&](const Progress& progress) {
     scope.Reached(progress.now);
     if (surroundings.progress) surroundings.progress(progress);

@@ -92,6 +92,9 @@ CheckOptions CheckOptionsOf(const RunConfig& config);
 // the verdict unknown.
 Verdict JudgeHistory(const RunConfig& config, const History& history);
 
+// Whether the beginning of a history has an anomaly that no later operation can explain.
+bool IsInvalidPrefix(const RunConfig& config, const History& history);
+
 // Sets the verdict, the anomalies and the results from `result->simulation`. Run calls it.
 void CheckResult(const RunConfig& config, RunResult* result);
 // The same, if the verdict of the workload's checker is known.

@@ -60,6 +60,9 @@ RunConfig VariedRuns::At(uint64_t seed) const {
   }
   config.seed = seed;
   config.is_varied = varies();
+  // A short run has little to save. A run of --fixed must equal that of `gyre test`.
+  constexpr Duration kLongestShortRun = Seconds(20);
+  if (!choices_.empty() && config.time_limit > kLongestShortRun) config.fails_fast = true;
   if (config.nemesis.interval.has_value()) config.nemesis_schedule = kTimetable;  // --vary nemesis-interval
   if (swarm_) TurnOffSome(seed, &config);
   ScheduleFaults(&config);

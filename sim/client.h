@@ -64,6 +64,8 @@ struct ClientSpec {
   bool reusable = false;
   // Whether a completed operation shows that the system works. Unset: IsAnswered.
   std::function<bool(const Op& completion)> is_served = {};
+  // The same during the recovery check. Unset: is_served.
+  std::function<bool(const Op& completion)> is_recovered = {};
 };
 
 // The protocol's error codes (docs/reference/protocol.md): name, and whether the operation definitely did not happen.

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "checkers/user_call.h"
 #include "checkers/witness.h"
 #include "sim/base/check.h"
@@ -240,6 +241,16 @@ class ProgramClient : public Client {
   const std::string node_;
 };
 
+// Only the program knows whether a rejection such as "sold out" is correct, so every rejection counts as a response.
+// The exceptions are errors that say that the system is down.
+bool HasResponse(const Op& completion) {
+  if (completion.type != OpType::kFail) return completion.type == OpType::kOk;
+  constexpr std::string_view kDown[] = {"connection refused", "connection-refused", "econnrefused",
+                                        "service unavailable", "temporarily-unavailable"};
+  const std::string error = absl::AsciiStrToLower(completion.error.Dump());
+  return std::ranges::none_of(kDown, [&](std::string_view text) { return error.find(text) != std::string::npos; });
+}
+
 }  // namespace
 
 absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
@@ -263,8 +274,7 @@ absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protoc
 Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& options) {
   const WorkloadDescription& description = load.program->description();
   Workload workload;
-  // Only the program knows whether a rejection is correct, so its final operations replace the recovery check's.
-  workload.probes_per_node = 0;
+  workload.client.is_recovered = HasResponse;
   if (description.generates) {
     workload.generator = std::make_unique<ProgramGenerator>(load);
   } else {

@@ -249,7 +249,10 @@ std::string FaultCounts(const RunConfig& config, const SimulationResult& simulat
     // The history has two entries for each act.
     const auto begins = [&](const Op& op) { return op.process == kNemesis && op.f.text() == nemesis.begin.f; };
     const auto count = std::count_if(simulation.history.ops().begin(), simulation.history.ops().end(), begins) / 2;
-    if (count > 0) counts.push_back(Concat(nemesis.name, " x", count));
+    const std::vector<std::string>& effective = simulation.coverage.faults;
+    const auto is_this = [&](const std::string& name) { return name.starts_with(Concat(nemesis.name, " ")); };
+    const bool is_idle = !effective.empty() && std::none_of(effective.begin(), effective.end(), is_this);
+    if (count > 0) counts.push_back(Concat(nemesis.name, " x", count, is_idle ? " (no effect)" : ""));
   }
   const NetworkConfig& network = config.network;
   for (const auto& [name, ratio] :

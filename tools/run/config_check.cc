@@ -110,8 +110,8 @@ absl::Status CheckSchedule(const RunConfig& run) {
   if (run.converge_within > kYear || run.recover_within > kYear) {
     return absl::InvalidArgumentError("--converge-within and --recover-within: the maximum is one year.");
   }
-  if (run.repeats_client && (FindNode(run.nodes, NodeConfig::Role::kTest) == nullptr || run.compose.empty())) {
-    return absl::InvalidArgumentError("--repeat-client needs --compose FILE and a test: --client COMMAND.");
+  if (run.repeats_client && FindNode(run.nodes, NodeConfig::Role::kTest) == nullptr) {
+    return absl::InvalidArgumentError("--repeat-client needs --compose or --serve, and a test: --client COMMAND.");
   }
   return absl::OkStatus();
 }

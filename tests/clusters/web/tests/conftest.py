@@ -43,6 +43,12 @@ class Shop:
     def stock(self, sku):
         return self.request("GET", f"/products/{sku}").json()["stock"]
 
+    def await_listing(self, sku, stock):
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while (listed := self.request("GET", f"/catalog/{sku}").json()["stock"]) > stock:
+            assert time.monotonic() < deadline, f"the catalog still lists {listed} of {sku} instead of {stock}"
+            time.sleep(2)
+
     def order(self, sku, quantity, key=None):
         return self.request("POST", "/orders", json={"sku": sku, "quantity": quantity}, headers={"Idempotency-Key": key or str(uuid.uuid4())})
 

@@ -47,6 +47,7 @@ def test_steady_traffic_is_charged_exactly_once(shop):
         response = shop.order(sku, 1)
         assert response.ok, response.text
         orders.append(response.json()["id"])
+        shop.await_listing(sku, 10_000 - len(orders))
         time.sleep(1)
     assert [shop.paid_order(order)["charged_cents"] for order in orders] == [100] * len(orders)
     assert shop.stock(sku) == 10_000 - len(orders)

@@ -5,6 +5,7 @@ from flask.typing import ResponseReturnValue
 
 from backends import BUG, OUTAGES, UNPAID, database, queue
 
+CACHE_SECONDS = 5
 app = Flask(__name__)
 
 
@@ -41,6 +42,18 @@ def get_product(sku: str) -> ResponseReturnValue:
         return cursor.fetchone() or abort(404)
 
 
+@app.get("/catalog/<sku>")
+def get_listing(sku: str) -> ResponseReturnValue:
+    """The stock for display. An order invalidates it. If that fails, it is stale until it expires."""
+    stock = queue.get(f"stock:{sku}")
+    if stock is None:
+        with database.transaction() as cursor:
+            cursor.execute("SELECT stock FROM products WHERE sku = %s", (sku,))
+            stock = (cursor.fetchone() or abort(404))["stock"]
+        queue.set(f"stock:{sku}", stock, ex=None if BUG == "stale-cache" else CACHE_SECONDS)
+    return {"stock": int(stock)}
+
+
 @app.post("/orders")
 def place_order() -> ResponseReturnValue:
     key = request.headers.get("Idempotency-Key") or abort(400)
@@ -58,10 +71,15 @@ def place_order() -> ResponseReturnValue:
         if product["stock"] < quantity:
             return {"error": "out of stock"}, 409
         cursor.execute("UPDATE products SET stock = %s WHERE sku = %s", (product["stock"] - quantity, sku))
-        cursor.execute("INSERT INTO orders (idempotency_key, sku, quantity) VALUES (%s, %s, %s) RETURNING id", (key, sku, quantity))
+        cursor.execute("INSERT INTO orders (idempotency_key, sku, quantity) VALUES (%s, %s, %s) RETURNING id",
+                       (None if BUG == "late-key" else key, sku, quantity))
         order = cursor.fetchone()
     # If this fails, the worker finds the order when it is overdue.
     queue.rpush(UNPAID, order["id"])
+    queue.delete(f"stock:{sku}")
+    if BUG == "late-key":
+        with database.transaction() as cursor:
+            cursor.execute("UPDATE orders SET idempotency_key = %s WHERE id = %s", (key, order["id"]))
     return order, 201
 
 

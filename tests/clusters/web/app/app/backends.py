@@ -1,4 +1,4 @@
-"""Connections to PostgreSQL, which holds the orders, and to Redis, which holds the queue of unpaid ones."""
+"""Connections to PostgreSQL, which holds the orders, and to Redis, which holds the queue of unpaid ones and a cache."""
 
 import contextlib
 import os
@@ -25,7 +25,7 @@ class Database:
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[psycopg2.extras.RealDictCursor]:
-        if self._connection is None or self._connection.closed:
+        if self._connection is None or (self._connection.closed and BUG != "no-reconnect"):
             self._connection = psycopg2.connect(
                 self._url, connect_timeout=2, tcp_user_timeout=5000, keepalives_idle=2, keepalives_interval=1,
                 options="-c idle_in_transaction_session_timeout=5s")

@@ -6,7 +6,7 @@ CREATE TABLE IF NOT EXISTS products (
 
 CREATE TABLE IF NOT EXISTS orders (
     id bigserial PRIMARY KEY,
-    idempotency_key text NOT NULL UNIQUE,
+    idempotency_key text UNIQUE,
     sku text NOT NULL REFERENCES products,
     quantity integer NOT NULL,
     status text NOT NULL DEFAULT 'pending',

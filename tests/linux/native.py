@@ -37,7 +37,7 @@ class Machine:
         self.disk = None
         self.folder = os.path.join(scratch, name, "files")
         os.makedirs(os.path.dirname(self.folder))
-        if subject.group in ("files", "short_writes", "power"):
+        if subject.group in ("files", "short_writes", "damage", "power"):
             self.disk = disk.Disk(os.path.dirname(self.folder), self.folder)
         else:
             os.makedirs(self.folder)
@@ -64,6 +64,15 @@ class Machine:
         assert self.program
         os.killpg(self.program.pid, number)
 
+    def damage(self, fault: Fault) -> None:
+        with open(os.path.join(self.folder, fault["file"]), "r+b") as file:
+            data = file.read()
+            if fault["kind"] == "truncated":
+                file.truncate(len(data) - fault["bytes"])
+            else:
+                offset, bit = divmod(fault["chance"], 8)
+                os.pwrite(file.fileno(), bytes([data[offset] ^ 1 << bit]), offset)
+
     def power_off(self) -> None:
         assert self.network
         self.network.unplug()  # first: nobody hears how the programs end
@@ -83,6 +92,9 @@ class World:
         self.power_fails_since = 0  # a moment of n1's disk
         self._chance = random.Random(1)
         self._hears_not: set[tuple[int, int]] = set()  # (hearer, speaker)
+        self._resets: dict[bytes, bytes] = {}  # by addresses and ports
+        self._lag: Fault | None = None
+        self._link_free_at = 0.0
         self._befallen: list[Machine] = []
         self.told: dict[str, list[str]] = {name: [] for name in self._machines}
         self._parts: dict[str, str] = {}  # the beginning of a line
@@ -167,7 +179,24 @@ class World:
             if wire.is_ip(frame) and self._chance.random() < self._subject.loss:
                 continue
             latency = self._subject.latency if wire.is_ip(frame) else LATENCY_BELOW_IP
-            self._at(time.monotonic() + latency, functools.partial(self._deliver, frame))
+            if reset := wire.reset_after(frame):
+                self._resets[frame[26:38]] = reset
+            self._at(self._departure(frame) + latency, functools.partial(self._deliver, frame))
+
+    def _departure(self, frame: bytes) -> float:
+        """When the frame has passed a slow link. Rows use only lags out of one machine."""
+        lag = self._lag
+        if not lag or not wire.is_ip(frame) or wire.speaker(frame) != self._machines[lag["nodes"][0]].number:
+            return time.monotonic()
+        if not wire.hearers(frame, [self._machines[name].number for name in lag.get("peers", self._machines)]):
+            return time.monotonic()
+        self._link_free_at = max(self._link_free_at, time.monotonic()) + len(frame) / lag.get("bytes-per-second", float("inf"))
+        return self._link_free_at + int(lag.get("by", 0)) / 1e9
+
+    def write_hosts(self) -> None:
+        lines = [f"{wire.address(machine.number)} {name}\n" for name, machine in self._machines.items()]
+        with open("/tmp/hosts", "w", encoding="ascii") as hosts:
+            hosts.writelines(["127.0.0.1 localhost\n", *lines])
 
     def _deliver(self, frame: bytes) -> None:
         networks = {machine.number: machine.network for machine in self._machines.values() if machine.network}
@@ -184,6 +213,13 @@ class World:
                                for hearer, names in fault["grudge"].items() for name in names}
         elif what == "stop-partition":
             self._hears_not = set()
+        elif what == "start-lag":
+            self._lag = fault
+        elif what == "start-resets":
+            for reset in self._resets.values():
+                self._deliver(reset)
+        elif "file" in fault:
+            self._befallen[0].damage(fault)
         elif what == "start-disk-fault":
             self.disk().fail(fault["kind"])
         elif what == "stop-disk-fault":
@@ -195,6 +231,13 @@ class World:
     def _befall(self, machine: Machine, what: str) -> None:
         if what in ("kill", "pause", "resume"):
             machine.signal({"kill": signal.SIGKILL, "pause": signal.SIGSTOP, "resume": signal.SIGCONT}[what])
+        elif what in ("stop", "remove"):
+            machine.signal(signal.SIGTERM)
+        elif what == "recreate":
+            self._befall(machine, "power-off")
+            machine.number = max(each.number for each in self._machines.values()) + 1
+            self.write_hosts()
+            self._befall(machine, "power-on")
         elif what == "power-off":
             assert machine.network
             self._selector.unregister(machine.network.cable)
@@ -228,10 +271,9 @@ def main() -> None:
     subject = table.rows()[sys.argv[1]]
     scratch = "/tmp"
     subprocess.run(["mount", "-t", "tmpfs", "scratch", scratch], check=True)
-    with open("/tmp/hosts", "w", encoding="ascii") as hosts:
-        hosts.write("127.0.0.1 localhost\n" + "".join(f"{wire.address(n)} {name}\n" for n, name in enumerate(subject.programs, 1)))
-    subprocess.run(["mount", "--bind", "/tmp/hosts", "/etc/hosts"], check=True)
     world = World(subject, scratch)
+    world.write_hosts()
+    subprocess.run(["mount", "--bind", "/tmp/hosts", "/etc/hosts"], check=True)
     world.run()
     told, noise = [line if name == "n1" else f"{name}: {line}" for name, lines in world.told.items() for line in lines], ""
     if subject.finds:

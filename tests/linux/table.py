@@ -7,7 +7,8 @@ import importlib
 from row import ROWS, Row
 
 GROUPS = {"connections": "Connections and timeouts", "partitions": "Partitions and lost packets",
-          "files": "Files and fsync", "short_writes": "Short writes", "power": "Power failures"}
+          "deployments": "Resets, slow links and replacements",
+          "files": "Files and fsync", "short_writes": "Short writes", "damage": "Damaged files", "power": "Power failures"}
 
 
 def rows() -> dict[str, Row]:

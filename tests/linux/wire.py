@@ -66,6 +66,22 @@ class Network:
             os.close(descriptor)
 
 
+def _checksum(data: bytes) -> bytes:
+    total = sum(struct.unpack(f"!{len(data) // 2}H", data))
+    return struct.pack("!H", -total % 0xffff)
+
+
+def reset_after(frame: bytes) -> bytes | None:
+    """The reset that a middlebox would send back to the sender of a TCP segment. None for other frames."""
+    if not is_ip(frame) or frame[23] != socket.IPPROTO_TCP:
+        return None
+    addresses, segment = frame[30:34] + frame[26:30], frame[34:]
+    tcp = segment[2:4] + segment[0:2] + segment[8:12] + struct.pack("!IBBH", 0, 0x50, 0x04, 0)
+    tcp += _checksum(addresses + struct.pack("!HH", socket.IPPROTO_TCP, 20) + tcp) + bytes(2)
+    header = struct.pack("!BBHIBB", 0x45, 0, 40, 0, 64, socket.IPPROTO_TCP)
+    return frame[6:12] + frame[0:6] + _IP + header + _checksum(header + addresses) + addresses + tcp
+
+
 def speaker(frame: bytes) -> int:
     return frame[11]
 

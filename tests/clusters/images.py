@@ -55,6 +55,17 @@ def tiny() -> Sequence[Image]:
             client("busybox-client:1", [busybox(), own("busybox/client")])]
 
 
+def bullmq() -> Sequence[Image]:
+    with tempfile.TemporaryDirectory() as root:
+        subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--prefix", root, "bullmq@6.1.2", "ioredis@5.11.1"], check=True)
+        layers = [debian("nodejs", *SHELL, without=("python3",)), users("app"), folder(root)]
+    return [Image("bullmq:6.1.2", layers, {"Env": [PATH]}), redis()[0]]
+
+
+def celery() -> Sequence[Image]:
+    return [Image("celery:5", [debian("python3-celery", "python3-redis"), users("app")], {"Env": [PATH]}), redis()[0]]
+
+
 def etcd() -> Sequence[Image]:
     return [Image("etcd:3.4", [debian("etcd-server", "curl", without=("systemd",)), users()], {"Cmd": ["etcd"], "Env": [PATH]}),
             client("etcd-client:3.4", [debian("curl", *SHELL), users(), own("etcd/client")])]
@@ -124,7 +135,9 @@ def zookeeper() -> Sequence[Image]:
 
 
 CLUSTERS: Mapping[str, Callable[[], Sequence[Image]]] = {
+    "bullmq": bullmq,
     "busybox": tiny,
+    "celery": celery,
     "etcd": etcd,
     "nats": nats,
     "node": node,

@@ -94,7 +94,9 @@ void Episodes::AwaitService(const SystemView& view) {
   const auto is_up = [](const auto& node) { return node.second.is_up; };
   const bool serves = view.served_since.has_value() ? *view.served_since >= changed_ : !config_.expects_operations;
   const bool works = serves && std::all_of(view.nodes.begin(), view.nodes.end(), is_up);
-  if (!works && (view.now < until_ || spares_majority_)) return;
+  // Another fault could restart a service that is stuck, and hide it from the recovery check.
+  const bool may_be_stuck = config_.groups.size() > 1 && view.served_since.has_value();
+  if (!works && (view.now < until_ || spares_majority_ || may_be_stuck)) return;
   draw_ = Draw(seed_, kEpisodeStream, ++episodes_);
   // Without operations to watch, only time shows that the system has recovered.
   const Duration longest = view.served_since.has_value() ? unit_ / 2 : unit_ * 2;
@@ -156,6 +158,9 @@ void Episodes::Inject(const Nemesis& nemesis, const Target& target, const System
   const bool can_react = target.node.has_value() && target.group.size() > 1;
   if (OneIn(6)) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(kLookEvery, unit_ / 4)));
+  } else if (!can_react && config_.groups.size() > 1 && Draw(seed_, "outage", episodes_).Below(3) == 0) {
+    // Client libraries give up or change their strategy only after their timeouts and retries.
+    Enter(State::kLingering, changed_ + std::max(needed, Magnitude(unit_ * 2, unit_ * 4)));
   } else if (!can_react) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(unit_ / 8, unit_ * 2)));
   } else {

@@ -21,7 +21,7 @@ struct EpisodeConfig {
   // broken link.
   std::map<std::string, NodeNameList> allowed;
   std::vector<std::pair<std::string, std::string>> links;  // pairs of services of which one depends on the other
-  NodeNameList upgrade_order;  // the nodes of a rolling upgrade, dependencies first
+  NodeNameList upgrade_order;                              // the nodes of a rolling upgrade, dependencies first
   Duration time_limit;
   bool expects_operations = true;  // false if no operation may complete for a long time, as with one long test
 };

@@ -72,7 +72,9 @@ extern constinit const Nemesis kUpgradeNemesis{
               .draw = DrawOneNode,
               .problem = ProblemWithNodes,
               .words = NodesInWords},
-    .end = {.f = "finish-upgrade", .example = R"({"at": 0, "f": "finish-upgrade"})", .apply = StartStopped<Successor::kNewVersion>},
+    .end = {.f = "finish-upgrade",
+            .example = R"({"at": 0, "f": "finish-upgrade"})",
+            .apply = StartStopped<Successor::kNewVersion>},
 };
 
 }  // namespace gyre

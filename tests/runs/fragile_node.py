@@ -44,12 +44,16 @@ def serve():
 def through_peer(peer):
     """Whether a round trip to the peer works."""
     try:
+        if FLAW == "reconnects-by-address":
+            peer = state["address"] = state.get("address") or socket.gethostbyname(peer)
         state["link"] = state["link"] or socket.create_connection((peer, 7000), timeout=1)
         state["link"].sendall(b"ping\n")
-        return bool(state["link"].recv(100))
+        if not state["link"].recv(100):
+            raise OSError("closed")
+        return True
     except OSError as error:
         print(f"client: {error!r}", file=sys.stderr, flush=True)
-        if FLAW == "reconnects":
+        if FLAW.startswith("reconnects"):
             state["link"] = None
         return False
 
@@ -61,7 +65,7 @@ def is_available():
         return not RESTARTED or time.monotonic() - STARTED_AT > 100
     if FLAW == "only-first-serves":
         return state["name"] == ("n1" if os.path.exists("failed-over") else "n0")
-    if FLAW in ("reconnects", "never-reconnects"):
+    if "reconnects" in FLAW:
         return through_peer("n1" if state["name"] == "n0" else "n0")
     return True
 

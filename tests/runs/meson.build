@@ -3,7 +3,7 @@
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'mounts', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
-    'container_networks', 'episodes', 'named_nodes', 'named_tests', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
+    'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
     suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach

@@ -151,6 +151,19 @@ class Checks(OwnWorkloadTestCase):
         self.run_own(body.replace("CAUSE", ""), status=0)
         self.run_own(body.replace("CAUSE", "from refused"), status=1)
 
+    def test_a_service_must_respond_after_the_faults(self):
+        self.write("faults", '{"at": "0.3s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.5s", "f": "start", "files": "kept"}\n')
+        body = """
+            def invoke(self, node, op):
+                if not ask(node, "data.setdefault('is_first', not os.path.exists('x')) and not open('x', 'w').close()"):
+                    raise %s
+            def check(self, history):
+                pass
+            """
+        options = ("--node-count", 1, "--faults", "faults", "--recover-within", 5)
+        self.run_own(body % "gyre.Fail('sold out')", *options, status=0)
+        self.assertIn("no-recovery", self.run_own(body % "TimeoutError()", *options, status=1).out)
+
     def test_async_methods(self):
         self.run_own(MODEL + textwrap.dedent("""
             async def connect(self, node):

@@ -107,6 +107,16 @@ class Nodes(runs.RunsTestCase):
             Message("no-file-to-damage").assert_in(self.run_with("", truncate(missing), status=0).out)
         self.assertEqual(self.read("outside"), "untouched")
 
+    def test_fail_fast_ends_only_a_failed_run_early(self):
+        self.assertLess(self.run_with("cleans-up", [{**STOP[0], "at": "0.3s"}, {**STOP[1], "at": "0.5s"}], "--time-limit", 60, "--fail-fast",
+                                      status=1).json()["virtual_s"], 10)
+        self.gyre("replay", "--strict", status=1)
+        self.assertEqual(self.run_with("", STOP, "--fail-fast", status=0).digest(), self.run_with("", STOP, status=0).digest())
+
+    def test_a_kind_of_fault_without_an_effect_is_reported(self):
+        done = self.run_with("", [*RESTART, {"at": "2s", "f": "start-resets", "nodes": ["n0"]}], status=0)
+        self.assertIn("kill x1, reset x1 (no effect)", done.out)
+
     def test_the_wait_for_convergence_is_an_option(self):
         words = ["test", "-w", "g-set", "--bin", runs.built("cpp-g-set"), "--node-count", 2, "--time-limit", 1, "--seed", 1]
         self.gyre(*words, "--converge-within", 40, status=0)
@@ -135,6 +145,13 @@ class Stacks(StackTestCase):
         self.project(STACK, {"app": APP, "faults": self.KILL})
         self.assertIn("command-failed", self.sh(f"{self.TEST} --repeat-client --client 'mkdir once'", status=1))
         self.assertNotIn("kill", [op["f"] for op in self.history()])
+
+    def test_a_served_node_must_pass_the_test_again(self):
+        self.write("faults", self.KILL)
+        self.write("server", "#!/bin/sh\nmkdir lock || [ $1 = fixed ] || exec sleep 9999\nexec busybox httpd -f -h /etc\n", 0o755)
+        line = self.TEST.replace("--compose compose.yaml", "--nodes db") + " --repeat-client --client 'busybox wget -qO- http://db/hostname'"
+        self.sh(f"{line} --serve './server fixed'")
+        self.assertIn("no-recovery", self.sh(f"{line} --serve './server buggy'", status=1))
 
     def test_a_test_that_hangs_is_killed(self):
         self.project(STACK, {"app": APP, "faults": self.KILL, "test": "#!/bin/sh\necho >> runs\n[ $(wc -l < runs) != 4 ] || sleep 999\n"})

@@ -19,7 +19,7 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_o
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
 SIM = ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/services", "sim"]
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
-NODE = ["sim/container.h", "sim/init/random_key.h", "sim/node.h", "sim/node_spec.h"]
+NODE = ["sim/container.h", "sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
 # The directories of tools/, each of which may include those before it.

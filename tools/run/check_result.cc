@@ -134,8 +134,8 @@ Verdict JudgeHistory(const RunConfig& config, const History& history) {
 
 bool IsInvalidPrefix(const RunConfig& config, const History& history) {
   // Other anomalies, such as a lost element, may depend on the final reads.
-  constexpr std::string_view kCertain[] = {"command-failed",  "duplicated", "incompatible-order", "inconsistent-offsets",
-                                           "nonlinearizable", "two-holders"};
+  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
+                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
   const auto is_certain = [&](const Anomaly& anomaly) {
     const bool is_of_adya = anomaly.kind.starts_with('G');  // G0, G1c, G-single and so on
     return is_of_adya || std::ranges::count(kCertain, anomaly.kind) > 0;

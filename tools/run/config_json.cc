@@ -128,11 +128,10 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   // Seed files omit defaults, and a run of containers has no bin.
   const bool needs_bin = json.Find("containers") == nullptr && json.Find("compose") == nullptr;
   const FieldNames needed = needs_bin ? FieldNames{"bin", "seed", "workload"} : FieldNames{"seed", "workload"};
-  absl::Status read = ReadMembers(
-      json, described.entries(), needed,
-      {"args", "client-place", "clients", "command", "compose", "containers", "episodes", "faults", "files",
-       "interpreter", "overrides", "programs", "secrets", "serve", "stack", "test", "upgrade-from", "varied",
-       "workload-program"});
+  absl::Status read = ReadMembers(json, described.entries(), needed,
+                                  {"args", "client-place", "clients", "command", "compose", "containers", "episodes",
+                                   "faults", "files", "interpreter", "overrides", "programs", "secrets", "serve",
+                                   "stack", "test", "upgrade-from", "varied", "workload-program"});
   if (!read.ok()) return read;
   RunConfig config = std::move(described.value);
   const Json none{Json::Array()};

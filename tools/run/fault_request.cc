@@ -21,8 +21,9 @@ constexpr char kFaultUsage[] =
 
 // Each verb, and the `f` of its fault.
 constexpr std::pair<std::string_view, std::string_view> kFaultVerbs[] = {
-    {"kill", "kill"},      {"lag", "start-lag"},      {"partition", "start-partition"}, {"pause", "pause"},
-    {"replace", "remove"}, {"reset", "start-resets"}, {"stop", "stop"},                 {"upgrade", "start-upgrade"},
+    {"kill", "kill"},   {"lag", "start-lag"},         {"partition", "start-partition"},
+    {"pause", "pause"}, {"replace", "remove"},        {"reset", "start-resets"},
+    {"stop", "stop"},   {"upgrade", "start-upgrade"},
 };
 
 Json GrudgeBetween(const std::string& node, const Texts& peers) {

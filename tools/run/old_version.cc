@@ -42,7 +42,8 @@ absl::StatusOr<Program> OldProgram(std::string_view option, const std::string& t
 }
 
 // `text` lists compose files, archives of images, or the directory of another checkout.
-absl::StatusOr<StackVersion> OldStackVersion(std::string_view option, const std::string& text, const RunConfig& config) {
+absl::StatusOr<StackVersion> OldStackVersion(std::string_view option, const std::string& text,
+                                             const RunConfig& config) {
   namespace fs = std::filesystem;
   std::error_code ignored;
   StackVersion version;

@@ -64,7 +64,9 @@ std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& netw
 
 std::string Hosts(const NodeState& node, bool lists_others) {
   std::string hosts = "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n";
-  if (node.spec->container.has_value()) return hosts + HostsOfContainer(node, node.spec->container->network, lists_others);
+  if (const auto& container = node.spec->container) {
+    return hosts + HostsOfContainer(node, container->network, lists_others);
+  }
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
     hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
   }

@@ -42,12 +42,9 @@ void MountRoot(const StubPlan& plan) {
 void MountDevices(const StubPlan& plan, int root) {
   constexpr const char* kDevices[][2] = {{"/dev/full", "full"},       {"/dev/null", "null"}, {"/dev/random", "random"},
                                          {"/dev/urandom", "urandom"}, {"/dev/tty", "tty"},   {"/dev/zero", "zero"}};
-  constexpr const char* kLinks[][2] = {{"/proc/self/fd", "fd"},
-                                       {"/proc/self/fd/0", "stdin"},
-                                       {"/proc/self/fd/1", "stdout"},
-                                       {"/proc/self/fd/2", "stderr"},
-                                       {"gyre-init", "gyre-fault"},
-                                       {"gyre-init", "gyre-stop-faults"}};
+  constexpr const char* kLinks[][2] = {{"/proc/self/fd", "fd"},       {"/proc/self/fd/0", "stdin"},
+                                       {"/proc/self/fd/1", "stdout"}, {"/proc/self/fd/2", "stderr"},
+                                       {"gyre-init", "gyre-fault"},   {"gyre-init", "gyre-stop-faults"}};
   MountAt(root, "/dev", "tmpfs", MS_NOSUID | MS_NOATIME, "mode=755,size=16m", SetupStep::kPrivateFiles);
   Enter(root, "/dev");
   for (const auto& [device, name] : kDevices) {

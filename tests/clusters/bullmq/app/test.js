@@ -1,4 +1,3 @@
-/* eslint-env node */
 // Submits one job and waits for its result.
 const assert = require("node:assert");
 const { Queue, QueueEvents } = require("bullmq");

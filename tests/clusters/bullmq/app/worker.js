@@ -1,4 +1,3 @@
-/* eslint-env node */
 const { Worker } = require("bullmq");
 
 const worker = new Worker("sums", async (job) => job.data.a + job.data.b, { connection: { host: "redis" } });

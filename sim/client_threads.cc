@@ -42,6 +42,7 @@ ClientThreads::ClientThreads(const SimulationConfig* config, ClientSpec spec, st
 
 void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
   generator_ = std::move(generator);
+  is_draining_ = false;
   queue_->SetAlarm(step_, at);
 }
 
@@ -66,7 +67,7 @@ GeneratorContext& ClientThreads::Refresh(Instant now) {
 
 bool ClientThreads::Step(Instant now) {
   const GeneratorContext& context = Refresh(now);
-  Generated next = generator_->Next(context);
+  Generated next = is_draining_ ? Exhausted{} : generator_->Next(context);
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
     const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));
@@ -236,7 +237,8 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
   op.error = std::move(completion.error);
   op.exception = std::move(completion.exception);
   if (thread.requests > 0) {
-    const bool is_served = spec_.is_served ? spec_.is_served(op) : IsAnswered(op);
+    const auto& test = is_probing_ && spec_.is_recovered ? spec_.is_recovered : spec_.is_served;
+    const bool is_served = test ? test(op) : IsAnswered(op);
     const auto node = static_cast<uint32_t>(thread.index % servers_.size());
     watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json()});
   }

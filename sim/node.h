@@ -71,6 +71,7 @@ struct StepResult {
   LocalInstant reached;               // the node's own time at the end of the step, which may be after output_at
   std::string log;                    // what it wrote to stderr, raw
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
+  std::vector<std::string> fault_requests;  // the arguments of each `gyre-fault` command that it ran
   std::optional<NodeDeath> death;
   std::vector<NodeFinding> findings;
   // The run cannot go on deterministically (the step's wall limit was reached): why, as the facts of a finding.
@@ -81,6 +82,13 @@ struct StepResult {
 enum class Files : uint8_t {
   kEmpty,
   kKept,  // what its last incarnation left there
+};
+
+// How the incarnation that follows a graceful stop differs from the stopped one.
+enum class Successor : uint8_t {
+  kSame,
+  kNewAddress,  // its name does not resolve until it starts, and nothing responds at the old address
+  kNewVersion,  // NodeSpec::upgrade
 };
 
 // How far a node has come with its input and output.
@@ -152,6 +160,10 @@ class Node {
   virtual std::optional<Json> DamageFile(const FileDamage& /*damage*/) { return std::nullopt; }
   // Asks the node to shut down in its next Step. Returns the grace period. REQUIRES: started, alive.
   virtual Duration Terminate() { return Duration(); }
+  // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
+  virtual bool Replace(Successor /*successor*/) { return false; }
+  // Responds to the oldest unanswered fault request. An empty text means success.
+  virtual void AnswerFaultRequest(std::string /*error*/) {}
   // For each open TCP connection, a reset as the peer would send it.
   virtual std::vector<Packet> ResetsOfPeers() const { return {}; }
 };

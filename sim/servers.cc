@@ -298,6 +298,7 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
     std::rotate(server.last_lines.begin(), server.last_lines.begin() + 1, server.last_lines.end());
     server.last_lines.back() = std::move(result.lines[i]);
   }
+  for (std::string& request : result.fault_requests) fault_requests_.emplace_back(server.node, std::move(request));
   AddFindings(node, std::move(result.findings), now);
   if (result.death.has_value()) Bury(node, *result.death, now);
 }
@@ -332,7 +333,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     ++server.faults;
     return Down(node, std::exchange(server.crash, std::nullopt)->loses_power, now);
   }
-  if (server.is_stopped) {
+  if (IsStopped(node)) {
     ++server.faults;
     Close(node, kDeathByStop, now);
     return Down(node, false, now);
@@ -362,6 +363,8 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
 // A fault has ended the node.
 void Servers::Down(uint32_t node, bool loses_power, Instant now) {
   Server& server = servers_[node];
+  const bool is_replaced = !server.killed && IsStopped(node) && server.node->Replace(*server.successor);
+  if (is_replaced && server.successor == Successor::kNewAddress) packet_transit_->RetireAddress(node);
   server.killed = true;
   server.crash.reset();
   server.paused_at.reset();

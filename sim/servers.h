@@ -68,8 +68,9 @@ class Servers {
   void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now);
   bool DamageFile(uint32_t node, const FileDamage& damage, Instant now);
   // A graceful stop: whichever way the node ends within its grace period, that is not a finding. Then it is killed.
-  bool Stop(uint32_t node, Instant now);
-  bool IsStopped(uint32_t node) const { return servers_[node].is_stopped; }
+  bool Stop(uint32_t node, Successor successor, Instant now);
+  bool IsStopped(uint32_t node) const { return servers_[node].successor.has_value(); }
+  std::optional<Successor> successor(uint32_t node) const { return servers_[node].successor; }
   bool ResetConnections(uint32_t node, Instant now);
   // A paused node makes no step; what it was doing is done that much later, its timers are due as soon as it resumes.
   bool Pause(uint32_t node, Instant now);
@@ -90,6 +91,9 @@ class Servers {
   void OnLog(std::function<void(uint32_t node, std::string_view bytes, Instant now)> listener) {
     log_listener_ = std::move(listener);
   }
+
+  // The requests of `gyre-fault` since the last call, each with the node that awaits the response.
+  std::vector<std::pair<Node*, std::string>> TakeFaultRequests() { return std::exchange(fault_requests_, {}); }
 
   uint32_t size() const { return static_cast<uint32_t>(servers_.size()); }
   NodeRole role(uint32_t node) const { return servers_[node].role; }
@@ -127,7 +131,7 @@ class Servers {
     std::string death;
     bool killed = false;                // by a fault: it may start again
     bool ended_by_disk = false;         // by itself, as a fault of its disk had struck it; then it counts as killed
-    bool is_stopped = false;            // from a graceful stop until its next start
+    std::optional<Successor> successor;  // from a graceful stop until its next start
     Instant kill_at = Instant::Max();   // the end of its grace period
     bool removed = false;               // by a fault, from the cluster
     bool off = false;                   // its machine has no power
@@ -188,6 +192,7 @@ class Servers {
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
   std::optional<Json> stuck_;
   Instant horizon_;
+  std::vector<std::pair<Node*, std::string>> fault_requests_;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
 };
 

@@ -17,6 +17,7 @@
 #include "sim/client_threads.h"
 #include "sim/envelope.h"
 #include "sim/event_queue.h"
+#include "sim/failure_watch.h"
 #include "sim/fault_injector.h"
 #include "sim/harness.h"
 #include "sim/packet_transit.h"
@@ -108,6 +109,7 @@ class Simulation {
   void Arrive(Instant now, uint32_t slot);
   void ArriveInFlow(Instant now, uint32_t flow);
   uint64_t sent() const { return transit_.sent() + packet_transit_.sent(); }
+  absl::Status OnFaultRequest(std::string_view text, Instant now);
   void OnHarnessProgress(Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
@@ -142,6 +144,7 @@ class Simulation {
   ClientThreads clients_;
   const std::vector<std::string> struck_;  // names of the nodes that faults may affect
   FaultInjector faults_;
+  FailureWatch failure_{hooks_.is_invalid_prefix};
 
   Phase phase_ = Phase::kInit;
   std::optional<NetStats> net_before_probes_;
@@ -218,6 +221,9 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
+  for (const auto& [node, text] : servers_.TakeFaultRequests()) {
+    node->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
+  }
   if (!faults_.status().ok()) {
     machine_ = faults_.status();
     return End(EndReason::kCompleted, Json(), now);
@@ -226,6 +232,16 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
   if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) CheckRecovery(now);
   if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
+}
+
+absl::Status Simulation::OnFaultRequest(std::string_view text, Instant now) {
+  if (phase_ <= Phase::kSetup || phase_ == Phase::kEnd || !hooks_.parse_fault_request) {
+    return absl::FailedPreconditionError("the setup is not complete; inject faults from a test.");
+  }
+  absl::StatusOr<std::optional<Fault>> fault = hooks_.parse_fault_request(text);
+  if (!fault.ok()) return fault.status();
+  faults_.OnRequest(*std::move(fault), now);
+  return absl::OkStatus();
 }
 
 void Simulation::Arrive(Instant now, uint32_t slot) {
@@ -287,6 +303,11 @@ void Simulation::OnClientsStep(Instant now) {
   if (now >= tests_deadline_) return phase_ == Phase::kHealth ? ReportRecovery(now) : GiveUpTests(now);
   if (phase_ == Phase::kAwaitTests || phase_ == Phase::kHealth) return;
   if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
+  if (phase_ == Phase::kMain && config_.fails_fast) {
+    if (invalid_since_.has_value()) failure_.OnFailure(invalid_since_->time);
+    failure_.Check(clients_.ops(), sent(), now);
+    if (failure_.ShouldEnd(now)) clients_.Drain();
+  }
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kProbe) return CheckHealth(now);
@@ -307,7 +328,8 @@ void Simulation::AwaitTests(Instant now) {
 
 void Simulation::CheckRecovery(Instant now) {
   const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
-  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !findings_.invalidated();
+  const bool has_failed = findings_.invalidated() || failure_.has_failed();
+  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !has_failed;
   if (!is_wanted || (!can_probe && config_.health_checked.empty())) return End(EndReason::kCompleted, Json(), now);
   tests_deadline_ = Instant::Max();
   queue_.ClearAlarm(tests_alarm_);
@@ -367,6 +389,7 @@ void Simulation::Enter(Phase phase, Instant now) {
   JournalRecord record;
   record.kind = JournalRecord::Kind::kPhase;
   record.time = now;
+  const bool has_faults = !faults_.plan().empty() || !faults_.Past().empty();
   switch (phase) {
     case Phase::kInit:
     case Phase::kSetup:
@@ -384,7 +407,7 @@ void Simulation::Enter(Phase phase, Instant now) {
       record.text = "recovery";
       faults_.HealAll(now);
       clients_.StartPhase(std::move(final_generator_),
-                          converges_ || !faults_.plan().empty() ? now + config_.recovery : now);
+                          converges_ || has_faults ? now + config_.recovery : now);
       break;
     case Phase::kFinal:
     case Phase::kAwaitTests:

@@ -40,6 +40,7 @@
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/threads/yielders.h"
 #include "sim/host/tracee/deadlines.h"
+#include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -107,6 +108,8 @@ ProcessNode::~ProcessNode() { Release(); }
 absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files files) {
   CHECK(incarnation > 0 || files == Files::kEmpty);
   Release();
+  if (std::exchange(has_new_image_, false)) files = Files::kEmpty;
+  SetNameScope(index_, NameScope::kAll);
   state_ = std::make_unique<NodeState>();
   NodeState& node = *state_;
   node.config = &config_;
@@ -146,6 +149,8 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
+  sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
+  if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
   // A client may send and receive messages, so it keeps the pipes of a node.
   const bool speaks_no_protocol = spec_.command.has_value() && spec_.role != NodeRole::kClient;
   const ScopedFd no_input(speaks_no_protocol ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
@@ -357,6 +362,8 @@ void ProcessNode::SetRealTime(Duration ahead) {
 
 // The processes die, and the kernel closes their sockets as it does on any machine: other nodes learn of it.
 void ProcessNode::CloseSockets() {
+  // Docker removes the DNS record of a container that has exited.
+  if (spec_.container.has_value()) SetNameScope(index_, NameScope::kOutsideContainers);
   if (state_->network == nullptr) return;
   KillAll(*state_);
   state_->network->Collect();
@@ -388,6 +395,7 @@ void ProcessNode::TakeFindings(StepResult* result) {
     node.log_limit_reported = true;
     node.Find("log-limit", "log-limit", {{"limit_mib", spec_.limits.output_bytes >> 20}, {"dropped", dropped}});
   }
+  result->fault_requests = std::exchange(node.fault_requests, {});
   result->log = node.err.TakeBytes();
   node.assertions.Read();
   result->assertions = node.assertions.TakeBytes();

@@ -9,6 +9,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/process_node.h"
+#include "sim/host/tracee/node_addresses.h"
 
 namespace gyre {
 
@@ -91,6 +92,18 @@ Duration ProcessNode::Terminate() {
   return spec_.container.has_value() ? spec_.container->stop.grace_period : GracefulStop().grace_period;
 }
 
+bool ProcessNode::Replace(Successor successor) {
+  if (successor == Successor::kNewAddress) {
+    SetNameScope(index_, NameScope::kNone);
+    const bool is_fixed = spec_.container.has_value() && spec_.container->address != 0;
+    return !is_fixed && MoveNode(index_, static_cast<uint32_t>(config_.nodes.size()));
+  }
+  if (successor != Successor::kNewVersion || spec_.upgrade == nullptr) return false;
+  spec_ = NodeSpec(*spec_.upgrade);
+  has_new_image_ = spec_.container.has_value();
+  return true;
+}
+
 // A container's init forwards the signal to the service's main process, as Docker does. Any other node is treated like
 // a systemd unit: all of its processes get the signal.
 void ProcessNode::SendStopSignal() {
@@ -104,6 +117,11 @@ void ProcessNode::SendStopSignal() {
     kill(process->pid, SIGTERM);
     InterruptFor(node, *process, SIGTERM, nullptr);
   }
+}
+
+void ProcessNode::AnswerFaultRequest(std::string error) {
+  if (state_ == nullptr || state_->fault_responses.size() == state_->fault_request_count) return;
+  state_->fault_responses.push_back(std::move(error));
 }
 
 std::vector<Packet> ProcessNode::ResetsOfPeers() const {

@@ -14,9 +14,11 @@
 #include "sim/services/services.h"
 #include "tools/run/containers.h"
 #include "tools/run/failed_tests.h"
+#include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/serve.h"
+#include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
 #include "workloads/registry.h"
 
@@ -86,6 +88,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.service_time = config.service_time;
   host.step_wall_limit = config.step_wall_limit;
   host.allow_network = config.allow_network;
+  host.addresses_change = ChangesAddresses(config);
   host.disk_use = DiskUseOf(config);
   host.disk_model = config.disk == "ordered" ? DiskModel::kOrdered
                     : config.disk == "posix" ? DiskModel::kPosix
@@ -120,6 +123,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.faults = config.faults;
   simulation.episodes = EpisodeConfigOf(config);
   simulation.refuses_when_down = config.nemesis_schedule == kEpisodes;
+  simulation.fails_fast = config.fails_fast;
   simulation.recovery = config.converge_within;
   simulation.recover_within = config.recover_within;
   for (const NodeConfig& node : config.nodes) {
@@ -176,6 +180,11 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   hooks.journal->Listen(surroundings.recorded);
   hooks.decisions = &decisions;
   hooks.interrupted = surroundings.interrupted;
+  hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
+  // Each check with a workload program's model would start that program again.
+  if (WorkloadNodeOf(config) == nullptr) {
+    hooks.is_invalid_prefix = [&config](const History& history) { return IsInvalidPrefix(config, history); };
+  }
   hooks.progress = [&](const Progress& progress) {
     scope.Reached(progress.now);
     if (surroundings.progress) surroundings.progress(progress);
@@ -279,8 +288,8 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   }
   if (const auto goal = ParseAvailability(config.availability); !goal.ok()) return goal.status();
   Decisions* door = nullptr;  // open as soon as nodes run
-  std::vector<NodeSpec> specs = NodesOf(config);
-  if (const absl::Status images = FindImages(&specs); !images.ok()) return images;
+  absl::StatusOr<std::vector<NodeSpec>> specs = StartingNodesOf(config);
+  if (!specs.ok()) return specs.status();
   HostConfig host_config = HostConfigOf(config, surroundings);
   const Chooser choose = [&door](std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                                  absl::FunctionRef<int64_t(Draw&)> draw) {
@@ -292,7 +301,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   const absl::StatusOr<std::unique_ptr<Host>> host = Host::Create(std::move(host_config));
   if (!host.ok()) return host.status();
   std::vector<std::unique_ptr<Node>> nodes;
-  if (const absl::Status made = MakeNodes(config, std::move(specs), **host, &nodes); !made.ok()) return made;
+  if (const absl::Status made = MakeNodes(config, *std::move(specs), **host, &nodes); !made.ok()) return made;
   ServiceOptions service_options = ServiceOptionsOf(config);
   service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose("service", key, Instant(now.ns()), 0, draw);

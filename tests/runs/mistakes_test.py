@@ -38,7 +38,7 @@ MISTAKES = [
 
 def comparable(text):
     """Without what hangs on how often a version of Python reads the clock."""
-    return re.sub(r"(ops|asked) \d+( to \d+)?", lambda match: re.sub(r"\d+", "N", match.group()), runs.timeless(text))
+    return re.sub(r"(ops|polled for input) \d+( to \d+)?", lambda match: re.sub(r"\d+", "N", match.group()), runs.timeless(text))
 
 
 class Mistakes(runs.RunsTestCase):

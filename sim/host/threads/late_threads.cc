@@ -137,7 +137,7 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
   const auto call = static_cast<uint16_t>(thread.at_call ? thread.regs.call() : UINT16_MAX);
   const uint32_t site = static_cast<uint32_t>(kind) << 16 | call;
   const bool has_steps = thread.lateness.steps_spent < kStepsOfThread && process.pauses.steps < kStepsOfProcess &&
-                         !node.lines->HasPoints(process);
+                         node.lines->NeedsSteps(process);
   return {.thread = thread.ordinal,
           .site = site,
           .visit = ++thread.lateness.visits[site],

@@ -67,6 +67,8 @@ bool LineStops::HasPoints(const Process& process) const {
 
 bool LineStops::HasLines(const Process& process) const { return HasPoints(process) && SpaceOf(process).has_lines; }
 
+bool LineStops::NeedsSteps(const Process& process) const { return !SpaceOf(process).is_java && !HasLines(process); }
+
 bool LineStops::HandlesTraps(const Process& process) const { return SpaceOf(process).handles_traps; }
 
 SourceLine LineStops::JavaLineOf(const Thread& thread) const {

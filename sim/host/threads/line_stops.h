@@ -46,10 +46,12 @@ class LineStops {
   void Remove(const Thread& thread);
 
   const LineDraws& draws() const { return draws_; }
-  // Whether the process has lines to pause at.
+  // Whether the process has breakpoints or Java sites to pause at.
   bool HasPoints(const Process& process) const;
-  // Whether it has source lines for those points.
+  // Whether the points of the process are source lines, and not only calls of locks and atomics.
   bool HasLines(const Process& process) const;
+  // Whether only single steps can reach the code between two calls of locks, as without debug information.
+  bool NeedsSteps(const Process& process) const;
   // Such a process must not be single-stepped.
   bool HandlesTraps(const Process& process) const;
   // The line that a Java thread reported last; no file for other threads.

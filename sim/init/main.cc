@@ -227,6 +227,8 @@ void Supervisor::Take(const Request& request) {
     StartProgram();
     for (const Strings& command : orders_.after) StartChild(orders_, command, 2);
     AnswerOk(request);
+    // After a restart, gyre sends all setup requests at once, so `await` can arrive before `start`.
+    for (const Request& early : std::exchange(awaiting_, {})) Await(early);
   } else if (request.type == "await") {
     Await(request);
   } else if (request.type == "check") {

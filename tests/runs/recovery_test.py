@@ -132,6 +132,11 @@ class Stacks(StackTestCase):
         Message("never-healthy-again").assert_in(self.sh(self.TEST, status=1))
         self.sh(f"RECONNECT=1 {self.TEST} --doublecheck")
 
+    def test_a_service_without_a_health_check_is_ready_after_a_restart(self):
+        """The requests that start a container can arrive in any order."""
+        self.project("  db: {image: busybox}\n", {"faults": self.KILL})
+        self.sh("gyre sweep --compose compose.yaml --faults faults --time-limit 400 --fixed --seeds 1-10")
+
     def test_an_ordinary_test_must_pass_before_and_after_the_faults(self):
         self.project(STACK + "    healthcheck: {test: [CMD, sleep, '2']}\n", {"app": APP, "faults": self.KILL})
         for client in ("busybox wget -q -O /dev/null http://localhost:8080/connected", "app=ls /tmp/connected"):

@@ -46,6 +46,18 @@ class Evidence(StackTestCase):
         self.assertEqual(self.report()["cause"]["faults"], result["faults"])
         self.assertFalse(os.path.exists(self.path(f"{result['passing_run']}/requests.jsonl")))
 
+    def test_a_call_that_ends_at_the_name_lookup(self):
+        self.stack("lost-order")
+        self.write("front/order", self.read("front/order").replace("$(cat /tmp/address)", "store"), 0o755)
+        self.sh(f"{COMPOSE} --client ./test.sh --faults faults.jsonl", status=1)
+        report = self.report()
+        order = re.search(r"order-\d+", report["headline"])[0]
+        first, *others = [call for request in report["requests"] for call in request["calls"]]
+        self.assertEqual((first["request"], first["fault"]), (f"GET /cgi-bin/order?{order}", "kill: store"))
+        self.assertEqual({call["fault"] for call in others}, {None})
+        for text in first["result"], report["moments"][1]["text"]:
+            Message("skipped-call").assert_in(text)
+
     def test_only_needed_faults_are_named(self):
         self.stack("lost-order")
         self.write("more.jsonl", '{"at":"0.5s","f":"pause","nodes":["front"]}\n{"at":"0.6s","f":"resume"}\n' + self.read("faults.jsonl"))

@@ -280,7 +280,7 @@ class RequestSelector {
       for (size_t i = 0; i < all_.size(); ++i) {
         if (wants_hit && !all_[i].is_hit) continue;
         const double score = all_[i].score / (1 + of_shape[all_[i].shape]);
-        // Of equal requests, the first failure and the last success are the most useful.
+        // A tie goes to the first request that failed, or to the last request that succeeded.
         if (!fits(i) || score < best_score || (score == best_score && best.has_value() && all_[i].has_failed)) continue;
         best = i;
         best_score = score;

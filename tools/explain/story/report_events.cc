@@ -65,6 +65,7 @@ ReportEvent CallEvent(const RequestTrace& request, const CallSpan& span, const S
   const int64_t start = evidence.calls().StartOf(span.call);
   std::vector<std::string> notes;
   if (span.fault.has_value()) notes.push_back(Concat("FAULT: ", InWords(evidence.faults()[*span.fault])));
+  if (span.skipped != kNoEndpoint) notes.push_back(SkippedCallInWords(span, evidence));
   if (!span.fault.has_value() && !call.dropped.empty())
     notes.push_back(Concat("a packet was dropped: ", EscapeForTerminal(call.dropped)));
   if (span.depth == 0 && request.repeats > 0) {

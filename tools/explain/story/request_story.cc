@@ -35,8 +35,10 @@ void AddFaultMoments(const RequestTrace& request, const Evidence& evidence, Stor
   const std::string during = &main == &call ? "" : Concat("During ", brief(main.request), ", ");
   const std::string action = call.protocol == "tcp" ? " connects" : Concat(" sends ", brief(call.request));
   const std::string response = ResponseInWords(call);
-  const std::string text = Concat(during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
-                                  Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".");
+  const std::string text = hit->skipped != kNoEndpoint
+                               ? Concat("During ", brief(main.request), ", ", SkippedCallInWords(*hit, evidence), ".")
+                               : Concat(during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
+                                        Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".");
   const FaultSpan& fault = evidence.faults()[*hit->fault];
   const Instant end = story->moments.back().time;
   story->moments.insert(story->moments.begin(),
@@ -145,7 +147,8 @@ Json RequestsToJson(const Story& story, const Evidence& evidence) {
       Json json = ToJson(call, *evidence.trace());
       json.Set("depth", uint64_t{span.depth});
       json.Set("start", evidence.calls().StartOf(span.call));
-      json.Set("result", ResponseInWords(call));
+      const std::string skipped = span.skipped == kNoEndpoint ? "" : SkippedCallInWords(span, evidence) + ". ";
+      json.Set("result", skipped + ResponseInWords(call));
       json.Set("failed", call.has_failed());
       json.Set("has_value", span.has_value);
       json.Set("fault", span.fault.has_value() ? Json(InWords(evidence.faults()[*span.fault])) : Json());

@@ -1,8 +1,13 @@
 #include "tools/explain/story/request_trace.h"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
+#include "tools/trace/tokens.h"
 
 namespace gyre {
 namespace {
@@ -23,6 +28,11 @@ bool MentionsNode(const Json& json, const std::string& node) {
   });
 }
 
+// The node that makes the children of a call.
+uint32_t HandlerOf(const CallGraph& graph, uint32_t call) {
+  return graph.links[call].takes_job ? graph.calls[call].from : graph.calls[call].to;
+}
+
 class CallFaults {
  public:
   explicit CallFaults(const Evidence& evidence)
@@ -33,6 +43,10 @@ class CallFaults {
         const bool is_during = faults_[i].from <= event.time && event.time <= faults_[i].to;
         if (is_during && HasNodes(i) && Targets(i, event.node)) deaths_.push_back({event.time.ns(), event.node, i});
       }
+    }
+    if (deaths_.empty() || evidence.config().compose.empty()) return;
+    for (uint32_t i = 0; i < graph_.calls.size(); ++i) {
+      for (const uint32_t child : graph_.links[i].children) callees_.emplace(RouteOf(i), graph_.calls[child].to);
     }
   }
 
@@ -63,12 +77,39 @@ class CallFaults {
     return std::nullopt;
   }
 
+  // The name of a stopped container does not resolve, so an attempt to call it sends no packet. The attempt shows only
+  // as a call that other requests of the same route make, and this request lacks.
+  void MarkSkippedCall(CallSpan* span) const {
+    const ServiceCall& call = graph_.calls[span->call];
+    if (call.received == ServiceCall::kNever) return;
+    const std::vector<uint32_t>& children = graph_.links[span->call].children;
+    for (const Death& death : deaths_) {
+      if (death.time > call.ended || faults_[death.fault].to.ns() < graph_.StartOf(span->call)) continue;
+      const auto is_to_dead = [&](uint32_t child) { return graph_.calls[child].to == death.node; };
+      if (std::any_of(children.begin(), children.end(), is_to_dead)) continue;
+      if (!callees_.contains({RouteOf(span->call), death.node})) continue;
+      span->fault = death.fault;
+      span->skipped = death.node;
+      return;
+    }
+  }
+
  private:
   struct Death {
     int64_t time = 0;
     uint32_t node = 0;
     size_t fault = 0;
   };
+
+  // The handler and the request without its values.
+  std::string RouteOf(uint32_t number) const {
+    const std::string_view request = graph_.calls[number].request;
+    std::string route = Concat(HandlerOf(graph_, number));
+    for (const std::string_view token : TokensOf(request.substr(0, request.find('?')))) {
+      if (!HasDigit(token)) route += Concat(" ", token);
+    }
+    return route;
+  }
 
   bool HasNodes(size_t fault) const { return faults_[fault].fault.details.Find(kNodes) != nullptr; }
   bool Targets(size_t fault, uint32_t node) const {
@@ -94,6 +135,7 @@ class CallFaults {
   const Trace& trace_;
   const std::vector<FaultSpan>& faults_;
   std::vector<Death> deaths_;
+  std::set<std::pair<std::string, uint32_t>> callees_;  // each route with the endpoints that its handler called
 };
 
 }  // namespace
@@ -112,6 +154,7 @@ std::vector<RequestTrace> RequestTracesOf(const Evidence& evidence, Instant unti
       CallSpan& span = request.spans.emplace_back(stack.back());
       stack.pop_back();
       span.fault = faults.Hitting(span.call);
+      if (!span.fault.has_value()) faults.MarkSkippedCall(&span);
       request.to = std::max(request.to, std::min(graph.calls[span.call].ended, until.ns()));
       const std::vector<uint32_t>& children = graph.links[span.call].children;
       for (size_t i = children.size(); i-- > 0;) {
@@ -121,6 +164,13 @@ std::vector<RequestTrace> RequestTracesOf(const Evidence& evidence, Instant unti
   }
   std::reverse(requests.begin(), requests.end());
   return requests;
+}
+
+std::string SkippedCallInWords(const CallSpan& span, const Evidence& evidence) {
+  const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
+  CHECK(span.skipped < nodes.size());
+  return Concat(nodes[HandlerOf(evidence.calls(), span.call)].name, " did not call ", nodes[span.skipped].name,
+                ", which was down");
 }
 
 const ServiceCall& MainCallOf(const RequestTrace& request, const Evidence& evidence) {

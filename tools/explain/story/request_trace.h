@@ -15,6 +15,7 @@ struct CallSpan {
   uint32_t depth = 0;
   std::optional<size_t> fault = {};  // of the evidence's faults
   bool has_value = false;            // it carries a value that the failure names
+  uint32_t skipped = kNoEndpoint;    // a container that similar requests call, and that `fault` had stopped
 };
 
 struct RequestTrace {
@@ -27,6 +28,9 @@ struct RequestTrace {
 
 // One trace for each call without a parent that started by `until`, in order. Of a long run, only the last ones.
 std::vector<RequestTrace> RequestTracesOf(const Evidence& evidence, Instant until);
+
+// "front did not call store, which was down". REQUIRES: span.skipped is an endpoint.
+std::string SkippedCallInWords(const CallSpan& span, const Evidence& evidence);
 
 // The first decoded call, which names the request.
 const ServiceCall& MainCallOf(const RequestTrace& request, const Evidence& evidence);

@@ -1,4 +1,5 @@
-#!/usr/bin/env python3
+#!/usr/bin/env -S python3 -S
+# Python's -S skips site-packages, whose startup code would make the tutorial's run differ between machines.
 from step1_map import run
 from step2_leader import Leader
 

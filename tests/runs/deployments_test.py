@@ -6,6 +6,7 @@ import re
 import shutil
 import unittest
 
+import kinds
 import runs
 from golden import Message
 from recovery_test import FRAGILE, lines
@@ -112,6 +113,46 @@ done
         for limit, status in (({"by": "500ms"}, 0), ({"bytes-per-second": 100_000}, 1)):
             self.write("fault", lines([{"f": "start-lag", "nodes": ["db"], "way": "out-of", **limit}]))
             self.sh(f"{TEST} --client ./test", status=status)
+
+
+class Workloads(StackTestCase):
+    """The operations come from an adapter or a workload program. The buggy image resets its counter when it starts."""
+
+    ADAPTER = "-w unique-ids --adapter ./adapter.py"
+    PROGRAM = "-w ./workload.py"
+
+    def setUp(self):
+        super().setUp()
+        self.project("  ids: {image: ids, volumes: [/data]}\n", {"adapter.py": kinds.CONTAINER_ADAPTER, **kinds.OWN_WORKLOAD})
+        # The counter must not depend on process ids, which repeat after a restart.
+        buggy = re.sub(r"printf .*", "(echo '#!/bin/sh'; echo 'echo; echo >> /data/count; echo id-$(wc -l < /data/count)') > /srv/cgi-bin/next", kinds.START)
+        correct = re.sub(r".*# the bug\n", "", buggy)
+        for name, start in ("buggy", buggy), ("old", correct), ("new", correct + "# version 2"):
+            self.image(f"{name}.tar", "ids", start)
+
+    def check(self, options):
+        line = f"{TEST} --concurrency 1 --rate 5 --latency 1 --time-limit 6 {options}"
+        self.assertIn("determinism exact", self.sh(f"{line} --images new.tar --doublecheck"))
+        self.assertRegex(self.sh(f"{line} --images buggy.tar", status=1), r"id-\d+\S* was \w+ twice")
+        self.sh("gyre replay --strict", status=1)
+
+    def test_replace(self):
+        for client in self.ADAPTER, self.PROGRAM:
+            with self.subTest(client):
+                self.check(f"{client} --nemesis replace")
+
+    def test_upgrade(self):
+        for client in self.ADAPTER, self.PROGRAM:
+            with self.subTest(client):
+                self.check(f"{client} --nemesis upgrade --upgrade-from old.tar")
+
+    def test_requested_fault(self):
+        request = "$GYRE_FAULT replace ids && $GYRE_FAULT heal"
+        self.write("inject", f"#!/bin/sh\nsleep 2 && {request}\n", 0o755)
+        self.check(f"{self.ADAPTER} --client ./inject")
+        inject = f"    if words[-1] == b'id-3':\n        import os\n        assert os.system({request!r}) == 0\n"
+        self.write("workload.py", kinds.WORKLOAD.replace("    return words", inject + "    return words"), 0o755)
+        self.check(self.PROGRAM)
 
 
 if __name__ == "__main__":

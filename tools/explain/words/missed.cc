@@ -76,6 +76,7 @@ std::string MissedVariable(const Program& program, std::string_view log, std::st
     const auto is_it = [&](const auto& variable) { return variable.first == name; };
     if (!is_capitals || name == "ERROR" || name == "FATAL") continue;
     if (std::any_of(program.env.begin(), program.env.end(), is_it)) continue;
+    if (name == "GYRE_FAULT") return "only containers, --client commands and workload programs have GYRE_FAULT.";
     if (std::getenv(name.c_str()) != nullptr) {
       return Concat("nodes do not inherit your environment variables. Use --env ", name, " to pass this one.");
     }

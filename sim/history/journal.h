@@ -48,7 +48,7 @@ struct JournalRecord {
   NodeId peer;
   MessageId message;
   std::string_view text;
-  // Of kFinding, and in no digest: what happened, as a JSON object; or the sentence that earlier releases wrote.
+  // A kFinding has `facts`, a JSON object, or `words`, the sentence that earlier releases wrote. Digests omit both.
   // For the listener of a running simulation, `facts` of a kPacket has all of its bytes. They are not written.
   std::string_view facts;
   std::string_view words;

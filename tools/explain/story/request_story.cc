@@ -41,10 +41,12 @@ void AddFaultMoments(const RequestTrace& request, const Evidence& evidence, Stor
                                         Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".");
   const FaultSpan& fault = evidence.faults()[*hit->fault];
   const Instant end = story->moments.back().time;
+  Instant time(evidence.calls().StartOf(hit->call));
+  if (hit->skipped != kNoEndpoint) time = std::max(time, std::min(fault.from, end));
   story->moments.insert(story->moments.begin(),
                         {{std::min(fault.from, end), Moment::Kind::kFault,
                           AsSentence(Shortened(InWords(fault), 2 * kCallColumnsInMoment))},
-                         {Instant(evidence.calls().StartOf(hit->call)), Moment::Kind::kOperation, text}});
+                         {time, Moment::Kind::kOperation, text}});
   std::stable_sort(story->moments.begin(), story->moments.end(),
                    [](const Moment& a, const Moment& b) { return a.time < b.time; });
 }

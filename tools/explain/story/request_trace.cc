@@ -63,7 +63,8 @@ class CallFaults {
       return std::nullopt;
     for (size_t i = faults_.size(); i-- > 0;) {
       if (faults_[i].from.ns() > call.ended || faults_[i].to.ns() < start) continue;
-      if (faults_[i].name == "partition" && call.dropped.empty()) continue;
+      const bool may_be_cut = !call.dropped.empty() && Targets(i, call.from) && Targets(i, call.to);
+      if (faults_[i].name == "partition" && !may_be_cut) continue;
       if (Targets(i, call.from) || Targets(i, call.to)) return i;
     }
     // A pooled connection fails at its first use after the server's death, however much later that is.

@@ -104,6 +104,10 @@ class Races(RacesTestCase):
         self.assertEqual(done.json()["anomaly"], "deadlock")
         Message("races-compile-with-g").assert_in(done.out)
 
+    def test_a_stepped_thread_consumes_the_event_of_a_woken_thread(self) -> None:
+        self.build("stolen_event.c", "cc -pthread stolen_event.c -o stolen")
+        self.run_command("--seeds", "1-30", "./stolen", status=0)
+
     def test_optimized_code_in_a_child_process(self) -> None:
         self.build("half_published.c", "cc -g -O2 -pthread half_published.c -o race")
         self.assert_found("half_published.c:8", "sh", "-c", "./race || exit 1")

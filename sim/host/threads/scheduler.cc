@@ -220,8 +220,10 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
         is_stepping = false;
         continue;
       }
-      if (const std::optional<Turn> ended = OnStep(thread)) return *ended;
-      continue;
+      const std::optional<Turn> ended = OnStep(thread);
+      if (!ended.has_value()) continue;
+      ++node_.stops;  // the steps may have made a call that consumed what a woken thread waits for
+      return *ended;
     }
     CountStop(thread);
     const bool is_bytecode = status >> 8 == SIGTRAP && IsAtBytecodeStop(thread);

@@ -43,10 +43,9 @@ void AddFaultMoments(const RequestTrace& request, const Evidence& evidence, Stor
   const Instant end = story->moments.back().time;
   Instant time(evidence.calls().StartOf(hit->call));
   if (hit->skipped != kNoEndpoint) time = std::max(time, std::min(fault.from, end));
-  story->moments.insert(story->moments.begin(),
-                        {{std::min(fault.from, end), Moment::Kind::kFault,
-                          AsSentence(Shortened(InWords(fault), 2 * kCallColumnsInMoment))},
-                         {time, Moment::Kind::kOperation, text}});
+  story->moments.insert(story->moments.begin(), {{std::min(fault.from, end), Moment::Kind::kFault,
+                                                  AsSentence(Shortened(InWords(fault), 2 * kCallColumnsInMoment))},
+                                                 {time, Moment::Kind::kOperation, text}});
   std::stable_sort(story->moments.begin(), story->moments.end(),
                    [](const Moment& a, const Moment& b) { return a.time < b.time; });
 }

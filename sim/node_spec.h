@@ -30,6 +30,8 @@ struct NodeLimits {
   uint64_t memory_bytes = 0;          // writable memory of each process; 0: no limit
   uint64_t output_bytes = 64u << 20;  // stdout of one step, and as much stderr
   uint64_t file_bytes = 256u << 20;   // total size of its files
+
+  bool operator==(const NodeLimits& other) const = default;
 };
 
 // A program that runs once, as if from the user's shell, and speaks no protocol. Its stdin is empty, and stdout goes to
@@ -41,6 +43,8 @@ struct UserCommand {
   // Both are unset in a cluster, where a command has the cluster's date and may wait for other nodes.
   std::optional<int64_t> date = {};         // at its start, in seconds since 1970
   std::optional<Duration> time_limit = {};  // in virtual time; the command is then killed
+
+  bool operator==(const UserCommand& other) const = default;
 };
 
 struct NodeSpec {
@@ -53,6 +57,8 @@ struct NodeSpec {
   std::vector<std::string> files = {};      // absolute paths to copy into its working directory
   // The version that an upgrade switches to; nullptr: none.
   std::shared_ptr<const NodeSpec> upgrade = {};
+
+  bool operator==(const NodeSpec& other) const = default;  // compares `upgrade` by address
 };
 
 }  // namespace gyre

@@ -111,6 +111,7 @@ class Simulation {
   uint64_t sent() const { return transit_.sent() + packet_transit_.sent(); }
   absl::Status OnFaultRequest(std::string_view text, Instant now);
   void OnHarnessProgress(Instant now);
+  bool CallHook(const std::function<absl::Status()>& hook, Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
   void AwaitTests(Instant now);
@@ -287,13 +288,22 @@ void Simulation::OnHarnessProgress(Instant now) {
         if (!machine_.ok()) End(EndReason::kCompleted, Json(), now);
         return;
       }
+      if (!CallHook(hooks_.after_setup, now)) return;
       if (opening_generator_ == nullptr) return StartMain(now);
       phase_ = Phase::kOpening;
       clients_.StartPhase(std::move(opening_generator_), now);
   }
 }
 
+// Returns false if the hook has ended the run.
+bool Simulation::CallHook(const std::function<absl::Status()>& hook, Instant now) {
+  if (hook) machine_.Update(hook());
+  if (!machine_.ok()) End(EndReason::kCompleted, Json(), now);
+  return machine_.ok();
+}
+
 void Simulation::StartMain(Instant now) {
+  if (!CallHook(hooks_.before_main, now)) return;
   Enter(Phase::kMain, now);
   machine_ = servers_.Start(NodeRole::kClient, now);
   if (!machine_.ok()) End(EndReason::kCompleted, "", now);

@@ -88,6 +88,9 @@ struct SimulationHooks {
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;
+  // Optional: called between steps, before and after the workload's opening. An error ends the run, as its result.
+  std::function<absl::Status()> after_setup;
+  std::function<absl::Status()> before_main;
   // Optional, for fails_fast: whether every history that begins like this one is invalid.
   std::function<bool(const History&)> is_invalid_prefix;
   // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.

@@ -91,7 +91,7 @@ class ProcessHost : public Host {
       NoteProjectsOf(*version);
     }
     const NodeFilters& filters = FiltersOf(spec);
-    auto node = std::make_unique<ProcessNode>(config_, filters, watchdog_, directories_, shared_volumes_,
+    auto node = std::make_unique<ProcessNode>(config_, filters, *watchdog_, directories_, shared_volumes_,
                                               std::move(spec), index, &observed_[index]);
     nodes_.push_back(node.get());
     return node;
@@ -115,7 +115,53 @@ class ProcessHost : public Host {
     return MakeManifest(paths, projects_);
   }
 
+  absl::Status Freeze() override {
+    std::vector<SnapshotSubject> subjects;
+    for (ProcessNode* node : nodes_) {
+      if (node->is_down()) return absl::UnimplementedError("a node has exited");
+      if (node->state() != nullptr) subjects.push_back(node->AsSnapshotSubject());
+    }
+    absl::StatusOr<std::unique_ptr<Snapshot>> taken = Snapshot::Take(std::move(subjects));
+    if (!taken.ok()) return taken.status();
+    snapshot_ = *std::move(taken);
+    shared_volumes_.Unmount();
+    watchdog_.reset();
+    return absl::OkStatus();
+  }
+
+  absl::Status Thaw() override {
+    watchdog_.emplace();
+    return std::exchange(snapshot_, nullptr)->Restore();
+  }
+
+  void Reconfigure(HostConfig config) override {
+    config_ = std::move(config);
+    PinTo(config_.core);
+    SetNodeAddresses(config_.addresses);
+    for (NodeState* node : Running()) node->call_log.resize(std::min(node->call_log.size(), config_.keep_calls));
+  }
+
+  void Reseed(uint64_t seed) override { config_.seed = seed; }
+
+  void ReportLoss(const std::string& loss) override {
+    for (NodeState* node : Running()) node->FindLeak("surroundings", "surroundings", {{"loss", loss}});
+  }
+
+  uint64_t CallsPerNode() const override {
+    uint64_t calls = 0;
+    for (const NodeState* node : Running()) calls += node->digested_calls;
+    return calls / std::max<size_t>(Running().size(), 1);
+  }
+
  private:
+  std::vector<NodeState*> Running() const {
+    std::vector<NodeState*> running;
+    for (const ProcessNode* node : nodes_) {
+      if (node->state() != nullptr) running.push_back(node->state());
+    }
+    return running;
+  }
+
   void NoteProjectsOf(const NodeSpec& spec) {
     projects_.insert(spec.files.begin(), spec.files.end());
     if (spec.command.has_value()) projects_.insert(spec.command->directory);
@@ -144,17 +190,18 @@ class ProcessHost : public Host {
     return made->second;
   }
 
-  const HostConfig config_;
+  HostConfig config_;
   // By whether they watch memory, are a user's command's, and are of a node that sees published ports.
   std::map<std::tuple<bool, bool, bool>, NodeFilters> filters_;
   const NodeFilters tracing_filters_;
   std::vector<ProcessNode*> nodes_;  // made; they outlive all calls but the destructor
-  Watchdog watchdog_;
+  std::optional<Watchdog> watchdog_{std::in_place};  // none while frozen, because a fork would lose its thread
   RealDirectories directories_{kNodeDirectory};
   SharedVolumes shared_volumes_;
   std::map<uint32_t, ProcessNode::Observed> observed_;
   std::set<std::string> projects_;  // for the manifest
   std::vector<ScopedFd> shift_;
+  std::unique_ptr<Snapshot> snapshot_;  // while frozen
 };
 
 }  // namespace

@@ -54,6 +54,21 @@ class Host {
   virtual std::vector<StandingProcess> LeaveStanding() = 0;
   // The files that the nodes read (manifest.h). Reads them again, to hash them.
   virtual std::vector<std::pair<std::string, std::string>> Manifest() const = 0;
+
+  // Saves the started nodes in a snapshot and kills their processes (docs/internals/snapshots.md). The caller may then
+  // fork, and each child may thaw its own copy. After an error the nodes are unchanged. The error is "unimplemented" if
+  // the nodes have state that a snapshot cannot hold; every other error depends on the machine.
+  virtual absl::Status Freeze() = 0;
+  // Restores the nodes and frees the snapshot. After an error all nodes have ended. REQUIRES: frozen.
+  virtual absl::Status Thaw() = 0;
+  // Hands a frozen host to another run. REQUIRES: the nodes would have started in the same way under `config`.
+  virtual void Reconfigure(HostConfig config) = 0;
+  // The nodes get their random bytes from `seed` from now on.
+  virtual void Reseed(uint64_t seed) = 0;
+  // Makes the run leaky, because the machine lacks a feature.
+  virtual void ReportLoss(const std::string& loss) = 0;
+  // The mean number of digested system calls of the running nodes. It is the same in each run of a seed.
+  virtual uint64_t CallsPerNode() const = 0;
 };
 
 }  // namespace gyre

@@ -8,6 +8,7 @@ host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static
     '-fno-profile-arcs', '-fno-sanitize=all', '-fno-sanitize-coverage=inline-8bit-counters,indirect-calls,pc-table,trace-cmp',
     '-fno-stack-protector', '-mbranch-protection=none', '-mgeneral-regs-only', '-mno-red-zone', '-Wframe-larger-than=768')))]
 subdir('network')
+subdir('snapshot')
 host_lib = static_library('host', host_arch_files, host_network_files,
   'host.cc', 'manifest.cc', 'process_node.cc', 'process_node_faults.cc', 'arch/call_handler.cc',
   'calls/aio.cc', 'calls/call_filter.cc', 'calls/call_table.cc', 'calls/call_text.cc', 'calls/call_trace.cc', 'calls/closing.cc',
@@ -40,5 +41,6 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'tracee/node_addresses.cc', 'tracee/node_state.cc', 'tracee/pending_signals.cc', 'tracee/pipes.cc',
   'tracee/place.cc', 'tracee/process_table.cc', 'tracee/processors.cc', 'tracee/remote.cc',
   'tracee/resource_limits.cc', 'tracee/virtual_pids.cc',
+  host_snapshot_files,
   include_directories: root, dependencies: [history, host_arch_libraries, libdw, threads])
 host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, threads])

@@ -104,6 +104,26 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
 
 ProcessNode::~ProcessNode() { Release(); }
 
+SandboxConfig ProcessNode::SandboxOfSpec() const {
+  SandboxConfig sandbox;
+  sandbox.program = spec_.container.has_value() ? ContainerInit(spec_) : spec_.program;
+  sandbox.container = spec_.container;
+  if (spec_.container.has_value()) sandbox.mount_sources = shared_volumes_.SourcesOf(*spec_.container);
+  sandbox.limits = spec_.limits;
+  sandbox.network = config_.allow_network;
+  if (!config_.nodes.empty()) sandbox.host_name = spec_.name;
+  if (spec_.container.has_value() && !spec_.container->host_name.empty()) {
+    sandbox.host_name = spec_.container->host_name;
+  }
+  sandbox.command = spec_.command;
+  sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
+  if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
+  sandbox.filter = filters_.usual;
+  sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
+  sandbox.shifted = config_.differ;
+  return sandbox;
+}
+
 // Longer than 70 lines: a flat sequence that copies settings into the sandbox, and its results into the node.
 absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files files) {
   CHECK(incarnation > 0 || files == Files::kEmpty);
@@ -138,28 +158,13 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
                                                      "; raise the open file limit (ulimit -n) or run fewer nodes"));
   }
   node.err.AwaitFirstWrite();
-  SandboxConfig sandbox;
-  sandbox.program = spec_.container.has_value() ? ContainerInit(spec_) : spec_.program;
-  sandbox.container = spec_.container;
-  if (spec_.container.has_value()) sandbox.mount_sources = shared_volumes_.SourcesOf(*spec_.container);
-  sandbox.limits = spec_.limits;
-  sandbox.network = config_.allow_network;
-  if (!config_.nodes.empty()) sandbox.host_name = spec_.name;
-  if (spec_.container.has_value() && !spec_.container->host_name.empty()) {
-    sandbox.host_name = spec_.container->host_name;
-  }
-  sandbox.command = spec_.command;
-  sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
-  if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
+  SandboxConfig sandbox = SandboxOfSpec();
   // A client may send and receive messages, so it keeps the pipes of a node.
   const bool speaks_no_protocol = spec_.command.has_value() && spec_.role != NodeRole::kClient;
   const ScopedFd no_input(speaks_no_protocol ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1);
   sandbox.stdin_read = no_input.valid() ? no_input.get() : node.in.read_end();
   sandbox.stdout_write = speaks_no_protocol ? node.err.write_end() : node.out.write_end();
   sandbox.stderr_write = node.err.write_end();
-  sandbox.filter = filters_.usual;
-  sandbox.filter_of_virtual_pids = filters_.of_virtual_pids;
-  sandbox.shifted = config_.differ;
   sandbox.real_directory = [&] { return directories_.For(index_, files); };
   StartFileClock();
   node.disk = disk_.get();
@@ -207,6 +212,12 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   const bool has_own_directory = spec_.command.has_value() && node.private_files;
   const std::string& directory = has_own_directory ? spec_.command->directory : node.directory;
   return CopyGivenFiles(node, absl::StrCat("/proc/", node.stub, "/root", directory));
+}
+
+SnapshotSubject ProcessNode::AsSnapshotSubject() {
+  SnapshotSubject subject = {state_.get(), &volume_, SandboxOfSpec(), OwnPlaces()};
+  subject.sandbox.project_time = state_->file_clock->project_time;
+  return subject;
 }
 
 void ProcessNode::StartFileClock() {
@@ -432,6 +443,7 @@ StepResult ProcessNode::LosePower(LocalInstant now) {
 StepResult ProcessNode::End(LocalInstant now, bool loses_power) {
   StepResult result;
   result.output_at = now;
+  DiscardIfFrozen();
   if (state_ == nullptr) return result;
   NodeState& node = *state_;
   SearchJitCode();
@@ -534,7 +546,13 @@ void ProcessNode::KeepFiles() {
   }
 }
 
+// The pids of a frozen node are stale, and may belong to other processes by now.
+void ProcessNode::DiscardIfFrozen() {
+  if (state_ != nullptr && state_->stub == 0) state_.reset();
+}
+
 void ProcessNode::Release() {
+  DiscardIfFrozen();
   if (state_ == nullptr) return;
   Observe();
   KeepFiles();

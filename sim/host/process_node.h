@@ -9,6 +9,7 @@
 
 #include "sim/host/disk/disk.h"
 #include "sim/host/files/private_files.h"
+#include "sim/host/snapshot/snapshot.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
 #include "sim/host/tracee/node_state.h"
@@ -55,8 +56,16 @@ class ProcessNode : public Node {
   std::vector<Packet> ResetsOfPeers() const override;
   // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
   void LeaveStanding(std::vector<StandingProcess>* standing);
+  // nullptr before its start and after its end.
+  NodeState* state() const { return state_.get(); }
+  // Whether it has ended and left files for its next start.
+  bool is_down() const { return state_ == nullptr && volume_.valid(); }
+  // REQUIRES: it runs.
+  SnapshotSubject AsSnapshotSubject();
 
  private:
+  SandboxConfig SandboxOfSpec() const;
+  void DiscardIfFrozen();
   void TakeFindings(StepResult* result);
   void LimitOutput();
   void SendStopSignal();

@@ -51,6 +51,7 @@ class Decisions {
 
   // The seed of the run, before any reseed.
   uint64_t seed() const { return seed_; }
+  void set_seed(uint64_t seed) { seed_ = seed; }
   // The seed that draws use at `now`: that of the last reseed at or before it, else the run's.
   uint64_t SeedAt(Instant now);
   // Overrides that matched nothing so far, in file order.

@@ -4,7 +4,7 @@
 // status 0 when both runs ended with status 0, printed the same and have the same call digest, and took far less wall
 // time than virtual time; and when both are exact or, with -l, leaky with each word of TEXT in the facts. (With -c all
 // are leaky.) With -t it is 77, skipped, where reads of the counter cannot be made to fault. With -s a third of the
-// calls at least must have made no stop in the first run.
+// calls at least must have made no stop in the first run. With -p the second run goes through snapshots instead.
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sched.h>
@@ -18,6 +18,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -42,7 +43,21 @@ struct GuestRun {
   LocalInstant last;
   ProcessReport report;
   int64_t wall = 0;
+  std::map<std::string, int> copies;  // by outcome
 };
+
+enum class Variant : uint8_t { kPlain, kDiffering, kCopied };
+
+// Replaces the guest by a restored copy after each of its first steps, and then ever more rarely. False on an error.
+bool CopyAfterStep(Host& host, uint64_t step, GuestRun* run) {
+  if (step > 24 && (step & (step - 1)) != 0) return true;
+  absl::Status status = host.Freeze();
+  ++run->copies[status.ok() ? "copied" : std::string(status.message())];
+  if (absl::IsUnimplemented(status)) return true;
+  if (status.ok()) status = host.Thaw();
+  if (!status.ok()) run->end = status.ToString();
+  return status.ok();
+}
 
 // What happens to a guest from outside.
 struct Event {
@@ -67,7 +82,7 @@ std::vector<Event> EventsOf(const std::string& guest) {
   return {};
 }
 
-GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, bool random, bool differ) {
+GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, bool random, Variant variant) {
   GuestRun run;
   HostConfig config;
   Program program;
@@ -81,7 +96,7 @@ GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, 
   }
   program.bin = bin;
   program.args = args;
-  config.differ = differ;
+  config.differ = variant == Variant::kDiffering;
   config.service_time = Duration(0);
   // Some guests compute for seconds, and the machine may be an emulated one.
 #if defined(__aarch64__)
@@ -115,7 +130,7 @@ GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, 
   size_t passed = 0;
   LocalInstant now(0);
   const auto horizon = LocalInstant(0) + Seconds(7 * 24 * 3600);
-  for (;;) {
+  for (uint64_t step = 0; variant != Variant::kCopied || CopyAfterStep(**host, step, &run); ++step) {
     std::vector<std::string> inbox;
     if (passed < events.size() && now >= LocalInstant(0) + events[passed].at) {
       const Event& event = events[passed++];
@@ -189,6 +204,11 @@ int Main(int argc, char** argv) {
     return given;
   };
   const bool verbose = flag("-v");
+  const bool copies = flag("-p");
+  if (copies && ProbeSnapshots() != 0) {
+    std::printf("SKIPPED: this machine has no snapshots\n");
+    return 77;
+  }
   const bool random = flag("-r");
   const bool no_getfd = flag("-g");
   const bool contained = flag("-c");
@@ -200,7 +220,7 @@ int Main(int argc, char** argv) {
   std::string leak = contained ? "pid namespace" : "";
   if (flag("-l") && argc > first) leak = argv[first++];
   if (argc <= first) {
-    std::fprintf(stderr, "usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]\n");
+    std::fprintf(stderr, "usage: guest_runner [-v] [-p] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]\n");
     return 254;
   }
   std::vector<unsigned> denied;
@@ -225,8 +245,8 @@ int Main(int argc, char** argv) {
   }
   bin = std::filesystem::absolute(bin);
   const std::vector<std::string> args(argv + first + 1, argv + argc);
-  const GuestRun a = RunGuest(bin, args, random, false);
-  const GuestRun b = RunGuest(bin, args, random, true);
+  const GuestRun a = RunGuest(bin, args, random, Variant::kPlain);
+  const GuestRun b = RunGuest(bin, args, random, copies ? Variant::kCopied : Variant::kDiffering);
   const bool same = a.out == b.out && a.report.call_digest == b.report.call_digest && a.end == b.end;
   const auto graded = [&](const GuestRun& run) {
     // The facts of a leak are stable, unlike its sentence. Each expected word must be among them.
@@ -246,6 +266,7 @@ int Main(int argc, char** argv) {
     if (!run->report.leak.is_null()) std::printf("leaky: %s\n", Told(run->report.leak).c_str());
   }
   if (!graded(a) || !graded(b)) std::printf("expected is a leak with \"%s\" in it, or none\n", leak.c_str());
+  for (const auto& [outcome, count] : b.copies) std::printf("snapshot: %d %s\n", count, outcome.c_str());
   if (!is_spared) std::printf("too many stops for %llu calls\n", static_cast<unsigned long long>(a.report.calls));
   if (!same) std::printf("the runs differ: end %s, digest %s\n", b.end.c_str(), b.report.call_digest.Hex().c_str());
   if (verbose || !good) std::printf("--- stdout\n%s--- log\n%s", a.out.c_str(), a.log.c_str());

@@ -21,7 +21,8 @@ SIM = ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/serv
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
 NODE = ["sim/container.h", "sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/node.h", "sim/node_spec.h"]
 # The rooms of the host, each of which may include those before it.
-HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start")]
+HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start",
+                                        "snapshot")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
     "base", "containers/images", "containers/compose", "wire", "trace", "run", "run/store", "search/cause", "search/sweep", "search",

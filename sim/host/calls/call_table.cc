@@ -115,7 +115,6 @@ constexpr CallRow kOthers[] = {
     FORBID(keyctl),
     ALLOW(landlock_add_rule, kOwn),
     ALLOW(landlock_create_ruleset, kOwn),
-    ALLOW(landlock_restrict_self, kOwn),
     ALLOW(lgetxattr, kFiles),
     ALLOW(listxattr, kFiles),
     ALLOW(llistxattr, kFiles),

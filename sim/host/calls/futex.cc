@@ -16,6 +16,7 @@
 
 #include "sim/host/calls/call_row.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/renumbering.h"
 
 #ifndef FUTEX_LOCK_PI2
 #define FUTEX_LOCK_PI2 13
@@ -40,6 +41,9 @@ class FutexWait : public Wait {
   }
   // It has left its queue, and a wake-up may have passed it by: it is woken, as may happen at any time, futex(2).
   std::optional<int64_t> SignalGone() override { return locks_ ? std::nullopt : std::optional<int64_t>(0); }
+  void Rebind(const Renumbering& numbers) override {
+    for (FutexKey& key : keys_) std::tie(key.device, key.space) = Renumbered(numbers.mapped, {key.device, key.space});
+  }
 
   Thread& thread() { return thread_; }
   const std::vector<FutexKey>& keys() const { return keys_; }

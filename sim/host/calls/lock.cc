@@ -171,9 +171,10 @@ class FifoWait : public Wait {
   }
   // Whether the open would find this FIFO again, and so not block in another one.
   bool HasItsName() const { return PathOfDescriptor(fifo_.get()) == name_; }
+  void AddHeldFiles(std::vector<ScopedFd*>* held) override { held->push_back(&fifo_); }
 
  private:
-  const ScopedFd fifo_;  // O_PATH
+  ScopedFd fifo_;  // O_PATH
   const bool writes_;
   const std::string name_;
 };

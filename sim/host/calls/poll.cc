@@ -144,6 +144,9 @@ class EpollWait : public Wait {
   void AddDescriptors(Call& call, std::vector<pollfd>* entries) override {
     entries->push_back({static_cast<int>(call.args[0]), POLLIN, 0});
   }
+  void AddHeldFiles(std::vector<ScopedFd*>* held) override {
+    if (copy_ != nullptr) held->push_back(copy_->file());
+  }
 
  private:
   std::shared_ptr<DescriptorCopy> copy_;

@@ -341,6 +341,7 @@ absl::Span<const CallRow> ProcessCalls() {
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_TSC, OnPrctl, "as PR_GET_TSC"),
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_PDEATHSIG, OnPrctl, "a signal that the kernel sends"),
       TrapIf(SYS_prctl, "prctl", 0, ArgTest::kEqual, PR_SET_SECCOMP, OnPrctl, "as seccomp"),
+      TRAP(landlock_restrict_self, OnSeccomp, "rules that a snapshot cannot read back"),
       TRAP(seccomp, OnSeccomp, "a filter that may forbid the handler's calls"),
       TRAP(vfork, OnClone, kBirth),
       TRAP(wait4, OnWait, kMayBlock),

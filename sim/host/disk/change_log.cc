@@ -487,6 +487,33 @@ void ChangeLog::Forget() {
   emptied_.clear();
 }
 
+// By number. A deleted file may be missing from files_.
+std::map<uint32_t, FilePtr> ChangeLog::ReferencedFiles() const {
+  std::map<uint32_t, FilePtr> referenced;
+  const auto add = [&](const std::vector<FilePtr>& files) {
+    for (const FilePtr& file : files) {
+      if (file != nullptr) referenced[file->number] = file;
+    }
+  };
+  add(Files());
+  add(resized_);
+  add(emptied_);
+  for (const NameChange& name : names_) add({name.to_directory, name.from_directory, name.file, name.replaced});
+  return referenced;
+}
+
+void ChangeLog::AddHeldFiles(std::vector<ScopedFd*>* held) {
+  for (const auto& [number, file] : ReferencedFiles()) held->insert(held->end(), {&file->handle, &file->on_disk});
+}
+
+void ChangeLog::Rebind(const Renumbering& numbers) {
+  for (const auto& [number, file] : ReferencedFiles()) {
+    const FileId unused(0, UINT64_MAX - number);
+    std::tie(file->status.st_dev, file->status.st_ino) = numbers.File(FileIdOf(file->status)).value_or(unused);
+  }
+  for (const auto& [inode, file] : std::exchange(files_, {})) files_[file->status.st_ino] = file;
+}
+
 std::vector<FilePtr> ChangeLog::Files() const {
   std::vector<FilePtr> files;
   for (const auto& [inode, file] : files_) files.push_back(file);

@@ -18,6 +18,7 @@
 
 #include "sim/host/disk/file_content.h"
 #include "sim/host/tracee/host_config.h"
+#include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
 
@@ -124,6 +125,9 @@ class ChangeLog {
   // The same of what the kernel has written by itself until then.
   void Settle(int64_t now);
   void Forget();
+  // As in Wait.
+  void AddHeldFiles(std::vector<ScopedFd*>* held);
+  void Rebind(const Renumbering& numbers);
 
   DiskModel model() const { return model_; }
   // A changed file could not be opened, as this process may open no more: its changes are not in the log.
@@ -134,6 +138,7 @@ class ChangeLog {
   uint64_t NextNumber() { return ++changes_; }
 
  private:
+  std::map<uint32_t, FilePtr> ReferencedFiles() const;
   FilePtr Find(const struct stat& status, std::string name);
   FilePtr FindOpen(int file, const struct stat& status);
   FilePtr FindNamed(int directory, const std::string& name);

@@ -26,6 +26,10 @@ class Disk {
   Disk(const HostConfig& config, uint32_t index) : config_(config), index_(index), log_(config.disk_model) {}
 
   ChangeLog& log() { return log_; }
+  void Rebind(const Renumbering& numbers) {
+    log_.Rebind(numbers);
+    for (Listener& listener : unheard_) listener.pid = Renumbered(numbers.threads, listener.pid);
+  }
 
   // The crash points of an incarnation begin anew, and so do the errors that it has met.
   void Restart() {

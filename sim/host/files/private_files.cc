@@ -19,6 +19,7 @@
 #include "sim/host/files/files_in_use.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
 namespace {
@@ -108,6 +109,16 @@ bool WriteTimes(NodeState& node, int file, const struct stat& status, const time
   return twin.valid() && SetTimes(twin.get(), S_ISLNK(status.st_mode), times);
 }
 
+// A restored file takes precedence over a deleted file of a lower layer, so the order of the table does not matter.
+template <typename Value>
+void RenumberFiles(const Renumbering& numbers, absl::flat_hash_map<FileId, Value>* by_file) {
+  for (const auto& [old, value] : std::exchange(*by_file, {})) {
+    const std::optional<FileId> id =
+        old.first == kNoDevice ? FileId(kNoDevice, Renumbered(numbers.streams, old.second)) : numbers.File(old);
+    if (id.has_value() && (numbers.files.contains(old) || !by_file->contains(*id))) (*by_file)[*id] = value;
+  }
+}
+
 }  // namespace
 
 int64_t EarliestFileTime() {
@@ -161,6 +172,28 @@ void GoOnWith(NodeState& node, KeptFiles& kept) {
   node.files = kept.files;
   node.reserved = std::exchange(kept.reserved, {});
 }
+
+void RebindFiles(NodeState& node, const Renumbering& numbers) {
+  const auto device = [&](uint64_t old) { return Renumbered(numbers.devices, old); };
+  for (std::set<uint64_t>* set : {&node.private_devices, &node.kernel_devices}) {
+    for (const uint64_t old : std::exchange(*set, {})) set->insert(device(old));
+  }
+  node.proc_device = device(node.proc_device);
+  node.volume_device = device(node.volume_device);
+  for (SharedMount& mount : node.shared_mounts) mount.device = device(mount.device);
+  RenumberKeys(numbers.devices, &node.project_devices);
+  for (const auto& [old, shown] : std::exchange(node.devices, {})) node.devices[device(old)] = shown;
+  RenumberFiles(numbers, &node.files);
+  RenumberFiles(numbers, &node.plain_code);
+  for (auto& [key, listing] : std::exchange(node.listings, {})) {
+    const auto [id, old_device, old_inode] = key;
+    const auto inode = [&, on = old_device](uint64_t old) { return Renumbered(numbers.files, {on, old}).second; };
+    for (DirectoryEntry& entry : listing.entries) entry.inode = inode(entry.inode);
+    node.listings[{id, device(old_device), inode(old_inode)}] = std::move(listing);
+  }
+}
+
+void RebindFiles(FileClock& clock, const Renumbering& numbers) { RenumberFiles(numbers, &clock.shared_times); }
 
 bool IsPrivate(const NodeState& node, const struct stat& status) {
   return HasOwnNumbers(node, status.st_dev) || IsStream(status);

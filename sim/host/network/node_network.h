@@ -26,6 +26,7 @@
 #include "sim/host/network/udp_relay.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/remote.h"
+#include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
 
@@ -95,6 +96,24 @@ class NodeNetwork {
   // for none. Times are instants of the node's own clock, without what it runs ahead in a step.
   void SendProbes(int64_t now);
   int64_t NextProbe() const;
+
+  // reattach.cc: the far ends outlive the node's kernel in a snapshot.
+  // A connection on which the program has sent its FIN. The numbers are those of that FIN and of the peer's next byte.
+  struct HalfClosed {
+    ConnectionEnds ends;
+    uint32_t send_number = 0;
+    uint32_t receive_number = 0;
+  };
+  std::vector<HalfClosed> HalfClosedConnections() const;
+  bool HasConnection(const ConnectionEnds& ends) const { return far_ends_.contains(ends); }
+  // Whether a connection waits for room, in either direction.
+  bool HasBackPressure() const;
+  // Resets the kernel's sockets and closes eth0, without telling the peers.
+  void Detach();
+  absl::Status Attach(pid_t stub, const HostConfig& config);
+  // Repeats the FINs and ACKs that bring restored sockets into their half-closed states. False if a connection broke.
+  bool ResumeConnections();
+  void Rebind(const Renumbering& numbers);
 
  private:
   // Of a segment to the program: what fits into the largest packet of the interface.
@@ -172,7 +191,7 @@ class NodeNetwork {
   void Send(FarEnd& end, Packet::Kind kind);
   void Forget(const FarEnd& end);
 
-  const ScopedFd tap_;
+  ScopedFd tap_;
   const uint32_t node_;
   const uint32_t incarnation_;
   const uint32_t nodes_;

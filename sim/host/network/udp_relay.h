@@ -19,6 +19,7 @@ namespace gyre {
 
 class UdpRelay {
  public:
+  bool empty() const { return ports_.empty(); }
   bool Has(uint16_t published) const { return ports_.contains(published); }
   // `socket` is an unbound UDP socket in the node's network namespace, which does not block.
   void Add(uint16_t published, PortOfNode target, ScopedFd socket);

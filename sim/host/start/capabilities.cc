@@ -4,9 +4,12 @@
 
 #include <fcntl.h>
 #include <linux/filter.h>
+#include <linux/kcmp.h>
 #include <linux/seccomp.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/auxv.h>
+#include <sys/eventfd.h>
 #include <sys/mount.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -24,6 +27,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/batch_code.h"
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/network/tap.h"
@@ -212,6 +216,10 @@ constexpr Row kRows[] = {
      "none on x86-64: the CPU or the hypervisor does not support it; arm64 needs Linux 6.12"},
     {"ptrace", ProbePtrace, "stops nodes at their system calls", "no node can be run", kContainer},
     {"seccomp", ProbeSeccomp, "chooses which system calls stop", "no node can be run", kContainer},
+    {"snapshots", ProbeSnapshots, "starts a cluster once for shrink, bisect and --seeds-per-start",
+     "each run starts its cluster, and a run with --seeds-per-start is leaky",
+     "needs x86-64, and Linux 6.5 with CONFIG_CHECKPOINT_RESTORE; in a container: docker run --security-opt "
+     "systempaths=unconfined, and pidfd_getfd (see its entry)"},
     {"subordinate ids", ProbeSubordinateIds, "lets container images have several users and file owners",
      "all files in images belong to root, and their programs cannot switch to another user",
      "apt-get install uidmap, a range of ids for this user in /etc/subuid and /etc/subgid (usermod --add-subuids), and "
@@ -242,6 +250,21 @@ int Probe(int (*probe)()) {
 }
 
 }  // namespace
+
+int ProbeSnapshots() {
+  if (BatchCode().empty()) return ENOTSUP;
+  const ScopedFd event(eventfd(0, EFD_CLOEXEC));
+  const ScopedFd self(static_cast<int>(syscall(SYS_pidfd_open, getpid(), 0)));
+  const ScopedFd copy(static_cast<int>(syscall(SYS_pidfd_getfd, self.get(), event.get(), 0)));
+  if (!copy.valid() || syscall(SYS_kcmp, getpid(), getpid(), KCMP_FILE, event.get(), copy.get()) != 0) return errno;
+  unsigned size = 0;
+  if (prctl(PR_SET_MM, PR_SET_MM_MAP_SIZE, &size, 0, 0) != 0) return errno;
+  if (access("/proc/sys/kernel/ns_last_pid", W_OK) != 0) return errno;
+  // A sealed vDSO cannot be moved (CONFIG_MSEAL_SYSTEM_MAPPINGS). A remap to the same size changes nothing.
+  if (syscall(SYS_mremap, getauxval(AT_SYSINFO_EHDR), PageSize(), PageSize(), 0) < 0 && errno == EPERM) return EPERM;
+  // The newest feature that a capture needs, from Linux 6.5. It implies set_tid, TCP_REPAIR and SO_BUF_LOCK.
+  return FieldOf(absl::StrCat("/proc/self/fdinfo/", event.get()), "eventfd-semaphore").empty() ? ENOSYS : 0;
+}
 
 std::vector<Capability> ProbeCapabilities() {
   std::vector<Capability> capabilities;

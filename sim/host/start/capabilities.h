@@ -16,4 +16,7 @@ struct Capability {
 };
 std::vector<Capability> ProbeCapabilities();
 
+// 0 if this machine can take snapshots, or else an errno.
+int ProbeSnapshots();
+
 }  // namespace gyre

@@ -445,6 +445,7 @@ StubPlan PlanStub(const SandboxConfig& config) {
   if (!config.container.has_value()) plan.mounts = PlanMounts(config.program, config.network, config.command);
   if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
   plan.shifted = config.shifted;
+  plan.keeps_capabilities = config.keeps_capabilities;
   plan.memory_bytes = config.limits.memory_bytes;
   plan.host_name = config.host_name.substr(0, HOST_NAME_MAX);
   if (config.container.has_value() && !config.container->network.domain_name.empty()) {

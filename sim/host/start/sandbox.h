@@ -52,6 +52,8 @@ struct SandboxConfig {
   std::vector<sock_filter> filter_of_virtual_pids;
   // The second run of a double check: shifts what must not matter (inode and device numbers).
   bool shifted = false;
+  // The program keeps the capabilities of its user namespace, although it is not root. A restore needs them.
+  bool keeps_capabilities = false;
 };
 
 struct SpawnedNode {

@@ -42,6 +42,10 @@ class SharedVolumes {
   std::vector<MountSource> SourcesOf(const Container& container);
   // The clock for the files of all containers; nullptr until the first one sets it.
   std::shared_ptr<FileClock>& file_clock() { return file_clock_; }
+  // Unmounts all volumes. The next container that starts creates them again.
+  void Unmount() {
+    for (auto& [key, volume] : volumes_) volume.mount.Reset();
+  }
 
  private:
   using Key = std::pair<Mount::Kind, std::string>;  // with a name or an absolute path

@@ -1,6 +1,7 @@
 #include "sim/host/start/stub.h"
 
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <linux/seccomp.h>
 #include <sched.h>
 #include <signal.h>
@@ -136,6 +137,16 @@ void InstallFilter(const StubPlan& plan) {
   if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program, 0, 0) != 0) Fail(SetupStep::kSeccomp);
 }
 
+// Only ambient capabilities survive the exec of a user other than root: capabilities(7).
+void MakeCapabilitiesAmbient() {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {};
+  syscall(SYS_capget, &header, sets);
+  for (__user_cap_data_struct& set : sets) set.inheritable = set.permitted;
+  syscall(SYS_capset, &header, sets);
+  for (int bit = 0; bit <= CAP_LAST_CAP; ++bit) prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, bit, 0, 0);
+}
+
 // The node's first process, up to its exec.
 [[noreturn]] void RunMain(const StubPlan& plan) {
   if (!plan.pid_namespace) prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -146,6 +157,7 @@ void InstallFilter(const StubPlan& plan) {
   if (chdir(plan.working_directory.c_str()) != 0) Fail(SetupStep::kNodeDirectory);
   if (close_range(kReportWrite, ~0u, CLOSE_RANGE_CLOEXEC) != 0) fcntl(kReportWrite, F_SETFD, FD_CLOEXEC);
   DefaultSignals();
+  if (plan.keeps_capabilities && geteuid() != 0) MakeCapabilitiesAmbient();
   InstallFilter(plan);
   execve(plan.bin, plan.argv.data(), plan.envp.data());
   Fail(SetupStep::kExec);

@@ -79,6 +79,7 @@ struct StubPlan {
   bool uts_namespace = false;
   std::string host_name;
   std::string domain_name = "(none)";  // as on a machine that has set none
+  bool keeps_capabilities = false;
   bool shifted = false;
   bool has_fault_command = false;
   uint64_t memory_bytes = 0;

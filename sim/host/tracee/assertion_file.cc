@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "sim/host/tracee/renumbering.h"
 
 namespace gyre {
 
@@ -63,6 +64,14 @@ void AssertionFiles::Read(File* file) {
   if (got <= 0) return;
   file->position += got;
   bytes_.append(more, 0, static_cast<size_t>(got));
+}
+
+void AssertionFiles::AddHeldFiles(std::vector<ScopedFd*>* held) {
+  for (File& file : files_) held->push_back(&file.file);
+}
+
+void AssertionFiles::Rebind(const Renumbering& numbers) {
+  for (File& file : files_) std::tie(file.device, file.inode) = Renumbered(numbers.files, {file.device, file.inode});
 }
 
 std::string AssertionFiles::TakeBytes() {

@@ -14,6 +14,8 @@
 
 namespace gyre {
 
+struct Renumbering;
+
 class AssertionFiles {
  public:
   // As the node sees them; empty: there is none. Of the directory each file counts whose name ends in .jsonl.
@@ -26,6 +28,9 @@ class AssertionFiles {
   void Read();
   // Takes what was read. Ends with a line's end if it ends with an object.
   std::string TakeBytes();
+  // As in Wait.
+  void AddHeldFiles(std::vector<ScopedFd*>* held);
+  void Rebind(const Renumbering& numbers);
 
  private:
   struct File {

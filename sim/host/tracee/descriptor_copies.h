@@ -25,6 +25,7 @@ class DescriptorCopy {
   explicit DescriptorCopy(ScopedFd file) : file_(std::move(file)) {}
 
   int get() const { return file_.get(); }
+  ScopedFd* file() { return &file_; }
   // The S_IFMT bits of its mode, its device and its inode.
   mode_t kind() { return Identity().kind; }
   dev_t device() { return Identity().device; }

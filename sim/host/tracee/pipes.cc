@@ -126,6 +126,12 @@ bool OutputPipe::Open(uint64_t most) {
   return fcntl(read_.get(), F_SETFL, O_NONBLOCK) == 0;
 }
 
+bool OutputPipe::Reopen() {
+  if (!Open(most_)) return false;
+  if (!is_in_use_) AwaitFirstWrite();
+  return true;
+}
+
 void OutputPipe::Append(const char* bytes, size_t size) {
   const size_t room = bytes_.size() < most_ ? most_ - bytes_.size() : 0;
   const size_t kept = std::min(size, room);

@@ -21,8 +21,11 @@ class StdinPipe {
  public:
   // Makes the pipe. False with errno set.
   bool Open();
+  // Makes a new, empty pipe for a restored node. The accounts stay.
+  bool Reopen() { return Open(); }
   // The reading end, to hand to the program; closed by CloseReadEnd once the program has it.
   int read_end() const { return read_.get(); }
+  int write_end() const { return write_.get(); }
   void CloseReadEnd() { read_.Reset(); }
   ino_t inode() const { return inode_; }
 
@@ -67,7 +70,9 @@ class OutputPipe {
  public:
   // Of what is drained up to `most` bytes are held until they are taken; the rest is only counted.
   bool Open(uint64_t most);
+  bool Reopen();  // as in StdinPipe
   int write_end() const { return write_.get(); }
+  int read_end() const { return read_.get(); }
   void CloseWriteEnd() { write_.Reset(); }
   ino_t inode() const { return inode_; }
   // Appends what the pipe holds, and returns how much that was. Never blocks.

@@ -13,6 +13,8 @@
 namespace gyre {
 
 struct Call;
+struct Renumbering;
+class ScopedFd;
 
 // On its own it waits for nothing but a signal, as pause(2) does.
 class Wait {
@@ -42,6 +44,9 @@ class Wait {
   virtual std::optional<int64_t> SignalGone() { return std::nullopt; }
   // Adds the descriptors that it waits for, to ask about those of several threads in one go.
   virtual void AddDescriptors(Call&, std::vector<pollfd>*) {}
+  // For snapshots: adds the files that it keeps open, and replaces the kernel's numbers.
+  virtual void AddHeldFiles(std::vector<ScopedFd*>*) {}
+  virtual void Rebind(const Renumbering&) {}
 
   const OnSignal on_signal;
   int64_t deadline = kNever;

@@ -158,6 +158,7 @@ class Page:
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace",
                               timeout=600, check=False)
         output = done.stdout.replace(str(self.scratch), "/home/me")
+        output = re.sub(r"(?m)^gyre: Starting the cluster took [^.]*\.[^.]*\.\n", "", output)  # depends on the machine's load
         for name, real in self.stored_runs().items():
             output = output.replace(real, name)
         return done.returncode, [line.rstrip() for line in output.rstrip().splitlines()]

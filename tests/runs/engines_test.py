@@ -2,6 +2,7 @@
 """Sweeps that others run: a Slurm cluster of one controller and two nodes, all on this machine, and GNU parallel. Nodes
 are killed, sweeps interrupted and resumed: every seed counts once."""
 
+import json
 import os
 import shutil
 import signal
@@ -44,6 +45,14 @@ class Engines(runs.RunsTestCase):
                 return False
         Cluster.wait(ended)
 
+    def check_shared_starts(self, engine, env=None):
+        """Batches of 3 divide the blocks of 4."""
+        found = []
+        for words in ((), ("--engine", engine, "--batch", "3", "--db", "shared.db")):
+            self.gyre(*ECHO, "--seeds", "1-8", "--seeds-per-start", "4", "--out", "out.jsonl", *words, env=env, status=0)
+            found.append([json.loads(line)["digest"] for line in self.read("out.jsonl").splitlines()])
+        self.assertEqual((len(set(found[0])), found[0]), (8, found[1]))
+
     def test_slurm(self):
         missing = [name for name in NEEDED if shutil.which(name) is None]
         if missing or os.geteuid() != 0:
@@ -71,6 +80,7 @@ class Engines(runs.RunsTestCase):
         self.assertTrue(0 < len(ended) < 32, ended)
         done = self.gyre(*ECHO, "--seeds", "1-32", *slurm, "--db", "again.db", env=cluster.env, status=0)
         self.assertEqual(self.seeds("again.db"), list(range(1, 33)), str(done))
+        self.check_shared_starts("slurm", cluster.env)
 
     def test_parallel(self):
         if shutil.which("parallel") is None:
@@ -86,6 +96,7 @@ class Engines(runs.RunsTestCase):
         self.gyre(*ECHO, "--seeds", "1-18", *parallel, status=0)
         self.assertEqual(self.seeds("all.db"), list(range(1, 19)))
         self.assertEqual(os.stat(self.path("all.db.parts/4-1.db")).st_mtime_ns, untouched)
+        self.check_shared_starts("parallel")
 
     def test_parallel_over_ssh(self):
         if shutil.which("parallel") is None:

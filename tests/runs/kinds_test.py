@@ -17,6 +17,7 @@ from kinds import KINDS
 # Cells that do not apply, with the reason.
 EXCEPTIONS = {
     ("gyre_run", "db_after_a_change"): "gyre run stops at the first failure, and keeps no database",
+    ("gyre_run", "shared_start"): "a command has no setup that seeds could share",
     ("gyre_run", "against"): "gyre run has no --against: run it in both checkouts",
 }
 SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
@@ -191,6 +192,19 @@ class Project:
         printed = self.sh(f"gyre sweep --seed {self.seed} --against {self.fixed}/{self.kind.against} {self.kind.options}", status=1)
         Message("broke-seed", seed=self.seed).assert_in(printed)
 
+    def shared_start(self):
+        if not runs.has_snapshots():
+            return
+        size, blocks = (7, 2) if runs.ALL else (2, 1)
+        options = f"--seeds-per-start {size} {self.kind.options}"
+        # A client inherits the environment, so all runs get the variable.
+        gyre = "GYRE_TEST_COPY_LOG=../copies gyre"
+        self.sh(f"{gyre} sweep --seeds 1-{size * blocks} --jobs 1 --doublecheck-ratio 0 --out ../shared.jsonl {options}", status=1)
+        self.case.assertEqual(self.sh("cat ../copies"), ("1 saved\n" + "1 inherited\n" * size) * blocks)
+        for swept in map(json.loads, self.sh("cat ../shared.jsonl").splitlines()):
+            alone = json.loads(self.sh(f"{gyre} test --json --seed s{swept['seed']} {options} | tail -1").splitlines()[-1])
+            self.case.assertEqual((alone["digest"], alone["call_digest"], alone["grade"]), (swept["digest"], swept["call_digest"], "exact"))
+
     def db_after_a_change(self):
         line = f"gyre sweep {SEEDS} --db ../sweep.db {self.kind.options}"
         self.write_sources(self.home, has_bug=True)
@@ -201,7 +215,7 @@ class Project:
 
 
 CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",
-         "bisect", "explain", "look_in", "page", "junit", "against", "db_after_a_change")
+         "bisect", "explain", "look_in", "page", "junit", "against", "shared_start", "db_after_a_change")
 
 
 class Kinds(runs.RunsTestCase):

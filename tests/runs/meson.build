@@ -16,11 +16,13 @@ foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'languages
     suite: how[1], timeout: 900)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
-foreach name : ['evidence', 'requests']
+foreach name : ['evidence', 'requests', 'snapshots']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
 endforeach
 test('servers_tshark', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'tshark'], env: runs_env, depends: gyre,
   suite: ['runs', 'servers'], timeout: 900)
+test('servers_snapshots', as_user, args: ['python3', files('snapshots_test.py'), '--all', '-k', 'AnyStep'], env: runs_env,
+  depends: gyre, suite: ['runs', 'servers'], timeout: 3600)
 foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
     depends: gyre, suite: 'runs', timeout: 1800)
@@ -34,7 +36,7 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false)
 # The wide versions of some have a test of their own.
-foreach name : ['bisect', 'busy_machine', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
+foreach name : ['bisect', 'busy_machine', 'kinds', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

@@ -163,6 +163,10 @@ class RunsTestCase(unittest.TestCase):
         return [op for op in map(json.loads, lines) if "type" in op]
 
 
+def has_snapshots():
+    return re.search(r"yes +snapshots", subprocess.run([GYRE, "doctor"], capture_output=True, text=True, check=False).stdout) is not None
+
+
 def built(name):
     """A demo node that the build made; the test is skipped, loudly, where its toolchain is absent."""
     path = os.path.join(BUILT, name)

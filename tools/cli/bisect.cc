@@ -25,6 +25,7 @@ namespace {
 
 struct BisectOptions {
   SearchOptions search;
+  SnapshotOptions snapshots;
   StoreOptions place;
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
@@ -56,6 +57,7 @@ class BisectRun {
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
     trials.describe = Describe;
+    if (uses_snapshots_) trials.UseSnapshots(recorded->record.result);
     Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };
@@ -76,7 +78,7 @@ class BisectRun {
     bisector.FindDecision();
     progress_.Clear();
     if (!Interrupted() && !bisector.cause().is_elsewhere && !is_decided_by_fault_) {
-      PrintWhenVisible(config, bisector.failure());
+      PrintWhenVisible(config, bisector);
     }
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "."));
@@ -84,11 +86,16 @@ class BisectRun {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
                                    : "The time budget ran out: the search is incomplete.\n");
     }
-    const ExitStatus end = Conclude(bisector, *recorded);
+    const std::optional<ExitStatus> end = Conclude(bisector, *recorded, trials);
+    if (!end.has_value()) {
+      console_.Print(kSnapshotDiffers);
+      uses_snapshots_ = false;
+      return RunAll();
+    }
     console_.Print(absl::StrFormat("\n%d runs, %.1f s\n", trials.runs(),
                                    std::chrono::duration<double>(Trials::Clock::now() - start).count()));
     PrintJson(bisector.cause());
-    return Interrupted() ? ExitStatus::kInterrupted : Worst(end, StatusOf(trials.failure()));
+    return Interrupted() ? ExitStatus::kInterrupted : Worst(*end, StatusOf(trials.failure()));
   }
 
  private:
@@ -116,23 +123,19 @@ class BisectRun {
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
   }
 
-  void PrintWhenVisible(const RunConfig& config, const RunSummary& failure) const {
-    const absl::StatusOr<RunResult> result = Run(config, {});
-    if (!result.ok()) return;
-    const SimulationResult& simulation = result->simulation;
-    if (const std::optional<size_t> seen = FirstVisible(config, simulation.history, failure.anomaly)) {
-      const Op& op = simulation.history[*seen];
+  void PrintWhenVisible(const RunConfig& config, const Bisector& bisector) const {
+    const std::string& anomaly = bisector.failure().anomaly;
+    const History* const history = bisector.history();
+    if (const std::optional<size_t> seen = history ? FirstVisible(config, *history, anomaly) : std::nullopt) {
+      const Op& op = (*history)[*seen];
       console_.Print(Concat("Visible from     ", ToString(op.time),
                             " on: ", ClientOf(op.process, CheckOptionsOf(config)), " ", op.f.text(), " ",
                             EscapeForTerminal(Shortened(op.value.Dump(), 30)), " ", ToString(op.type), "\n"));
       return;
     }
-    for (const RunFinding& finding : simulation.findings) {
-      if (finding.kind != failure.anomaly) continue;
-      console_.Print(
-          Concat("Visible from     ", ToString(finding.time), " on: ", finding.node, " ", finding.kind, "\n"));
-      return;
-    }
+    const FirstFailure& finding = bisector.location();
+    if (!finding.object.is_null() || finding.shown == Instant::Max()) return;
+    console_.Print(Concat("Visible from     ", ToString(finding.shown), " on: ", finding.subject, " ", anomaly, "\n"));
   }
 
   void PrintCause(const Cause& cause) const {
@@ -149,8 +152,8 @@ class BisectRun {
     std::fflush(console_.out);
   }
 
-  // Stores the two runs, and the cause with each run that fails by it.
-  ExitStatus Conclude(const Bisector& bisector, const Recorded& recorded) {
+  // Stores the two runs, and the cause with each run that fails by it. Returns nullopt if a snapshot misled the search.
+  std::optional<ExitStatus> Conclude(const Bisector& bisector, const Recorded& recorded, const Trials& trials) {
     const std::optional<Flip>& flip = bisector.cause().flip;
     Cause cause = bisector.cause();
     // The files of a run that does something else today say nothing about this cause.
@@ -162,8 +165,14 @@ class BisectRun {
     }
     if (!cause.blame.has_value() && !is_decided_by_fault_) console_.Print(InWords(*flip));
     const bool is_given = flip->away == 0 && !flip->cut_short && !given.empty();
-    const absl::StatusOr<std::string> failing = is_given ? given : Store(bisector.runs().failing);
-    const absl::StatusOr<std::string> passing = failing.ok() ? Store(bisector.runs().passing) : failing;
+    // The search may have tried the failing run only with a shorter time limit, so its digests can be new.
+    const auto still_fails = [&](const RunSummary& run) {
+      return run.valid == Validity::kInvalid || trials.IsConfirmedBy(run);
+    };
+    const auto is_as_tried = [&](const RunSummary& run) { return trials.IsConfirmedBy(run); };
+    const absl::StatusOr<std::string> failing = is_given ? given : Store(bisector.runs().failing, still_fails);
+    const absl::StatusOr<std::string> passing = failing.ok() ? Store(bisector.runs().passing, is_as_tried) : failing;
+    if (absl::IsAborted(passing.status())) return std::nullopt;
     if (passing.ok() && cause.blame.has_value()) cause.passing_run = *passing;
     std::string explained = Keep(cause, given) && !cause.is_elsewhere ? given : "";
     if (!passing.ok()) {
@@ -194,7 +203,9 @@ class BisectRun {
     return written.ok();
   }
 
-  absl::StatusOr<std::string> Store(const RunConfig& config) const {
+  // The error is "aborted" if the result is not the expected one.
+  absl::StatusOr<std::string> Store(const RunConfig& config,
+                                    absl::FunctionRef<bool(const RunSummary&)> is_expected) const {
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
     if (!entry.ok()) return entry.status();
     StoredRunOptions options;
@@ -202,6 +213,7 @@ class BisectRun {
     const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return run.status();
     if (!run->files.ok()) return run->files;
+    if (!is_expected(run->record.result)) return absl::AbortedError("");
     return entry->Commit(config.seed);
   }
 
@@ -209,6 +221,7 @@ class BisectRun {
   const Console& console_;
   StatusLine progress_{console_};
   bool is_decided_by_fault_ = false;
+  bool uses_snapshots_ = !line_.options.snapshots.is_off;
   Json failing_run_;  // paths, or null
   Json passing_run_;
 };

@@ -23,6 +23,7 @@ namespace {
 
 struct ShrinkOptions {
   SearchOptions search;
+  SnapshotOptions snapshots;
   StoreOptions place;
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
 };
@@ -80,6 +81,7 @@ class ShrinkRun {
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
     trials.describe = Describe;
+    if (uses_snapshots_) trials.UseSnapshots(recorded->record.result);
     Shrinker shrinker(*config, &trials,
                       {.shrank = [this](const ShrinkStage& stage) { PrintRow(StageRow(stage)); },
                        .failed = [this](const absl::Status& why) { PrintRow(ToStd(why.message())); }});
@@ -104,7 +106,11 @@ class ShrinkRun {
     }
     console_.Print(absl::StrFormat("%s\nshrunk from %s, in %d runs, %.1f s\n", ToString(shrinker.size()),
                                    ToString(shrinker.original_size()), trials.runs(), seconds));
-    return Worst(Store(shrinker, recorded->store), StatusOf(trials.failure()));
+    const std::optional<ExitStatus> end = Store(shrinker, trials, recorded->store);
+    if (end.has_value()) return Worst(*end, StatusOf(trials.failure()));
+    console_.Print(kSnapshotDiffers);
+    uses_snapshots_ = false;
+    return RunAll();
   }
 
  private:
@@ -138,7 +144,8 @@ class ShrinkRun {
   }
 
   // Runs the smallest run once more, stores it, and prints its story. `given`: the directory of the larger run, if any.
-  ExitStatus Store(const Shrinker& shrinker, const std::string& given) {
+  // Returns nullopt if a snapshot misled the search.
+  std::optional<ExitStatus> Store(const Shrinker& shrinker, const Trials& trials, const std::string& given) {
     const RunConfig& config = shrinker.best();
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
     if (!entry.ok()) return Refuse(entry.status());
@@ -149,6 +156,9 @@ class ShrinkRun {
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Refuse(run.status());
     if (!run->files.ok()) return Refuse(run->files);
+    // A trial that hit the shrinker's message limit continues here, so its digests differ.
+    const bool is_comparable = shrinker.last().reason != ToString(EndReason::kMessageLimit);
+    if (is_comparable && !trials.IsConfirmedBy(run->record.result)) return std::nullopt;
     if (!FailsLike(shrinker.failure(), run->record.result)) {
       console_.Complain(
           "The smaller run did not fail again, so it depends on something outside the simulation. Try "
@@ -170,6 +180,7 @@ class ShrinkRun {
   const CommandLine<ShrinkOptions>& line_;
   const Console& console_;
   StatusLine progress_{console_};
+  bool uses_snapshots_ = !line_.options.snapshots.is_off;
 };
 
 ExitStatus Shrink(CommandLine<ShrinkOptions>& line, const Console& console) {

@@ -23,8 +23,6 @@
 namespace gyre {
 namespace {
 
-// Calls of a node that a doublecheck keeps, in memory.
-constexpr size_t kMostComparedCalls = 1u << 20;
 // Messages and packets of a failed run from which on its stories are written with it: they take longer than 200 ms.
 constexpr uint64_t kManyMessages = 200'000;
 // Bytes of packets that a run keeps in memory, to decode them if it fails.

@@ -12,6 +12,9 @@
 
 namespace gyre {
 
+// Calls of a node that a doublecheck keeps, in memory.
+inline constexpr size_t kMostComparedCalls = 1u << 20;
+
 struct StoredRunOptions {
   RunSurroundings surroundings;  // its directory is where the files go; empty: nowhere
   bool doublecheck = false;

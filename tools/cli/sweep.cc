@@ -32,6 +32,7 @@
 #include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
 #include "tools/run/old_version.h"
+#include "tools/run/saved_start.h"
 #include "tools/run/stack.h"
 #include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
@@ -42,6 +43,7 @@
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
+#include "tools/search/sweep/shared_starts.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
 
@@ -75,7 +77,7 @@ absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
       "--batch: set JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID to select a batch of seeds.");
 }
 
-constexpr size_t kMostHeldBack = 100;  // seeds that have ended before an earlier one
+constexpr size_t kMostHeldBack = 100;  // blocks of seeds that have ended before an earlier one
 
 class Sweep {
  public:
@@ -102,19 +104,24 @@ class Sweep {
     absl::Status failure;
     while (failure.ok() && (more || !pool_.idle()) && !EnoughFailures() && !Interrupted()) {
       if (more && !pool_.full() && !TimeIsOver()) {
-        if (!known_.contains(next)) failure = StartOne(next);
-        more = next++ != options_.seeds->last;
+        std::vector<uint64_t> block;
+        do {
+          if (!known_.contains(next)) block.push_back(next);
+          more = next++ != options_.seeds->last;
+        } while (more && next != FirstOfBlock(next, options_.run.config.seeds_per_start));
+        if (!block.empty()) failure = StartBlock(block);
         continue;
       }
       if (pool_.idle()) break;  // no time for more, and none still runs
       WorkerPool::Ended ended;
       if (!pool_.WaitOne(&ended)) continue;
       ended_[ended.job] = std::move(ended);
-      failure = FinishInOrder(kMostHeldBack);
+      failure = FinishInOrder(kMostHeldBack * options_.run.config.seeds_per_start);
     }
     if (failure.ok()) failure = FinishInOrder(0);
-    // A program that is being written cannot be started either: that it has changed is the reason.
-    if (const absl::Status changed = ProgramsUnchanged(); !failure.ok() && !changed.ok()) failure = changed;
+    // A program that is being written cannot be started, and a changed one cancels the rest of a block.
+    const bool is_cut_short = !failure.ok() || (pool_.idle() && !places_.empty());
+    if (const absl::Status changed = ProgramsUnchanged(); is_cut_short && !changed.ok()) failure = changed;
     return End(failure);
   }
 
@@ -188,8 +195,21 @@ class Sweep {
     std::optional<StoreEntry> second;
   };
 
-  absl::Status StartOne(uint64_t seed) {
+  // `seeds` share a start.
+  absl::Status StartBlock(const std::vector<uint64_t>& seeds) {
     if (absl::Status status = ProgramsUnchanged(); !status.ok()) return status;
+    for (const uint64_t seed : seeds) MakePlace(seed);
+    if (seeds.size() == 1) return pool_.Start(seeds[0]);
+    const auto save = [&](int core) {
+      RunSurroundings surroundings;
+      surroundings.core = core;
+      surroundings.keep_calls = kMostComparedCalls;
+      SaveSharedStart(runs_.At(seeds[0]), surroundings, &saved_start_);
+    };
+    return pool_.StartBatch({seeds, save, [this] { return TimeIsOver() || !ProgramsUnchanged().ok(); }});
+  }
+
+  void MakePlace(uint64_t seed) {
     Place& place = places_[seed];
     for (std::optional<StoreEntry>* entry : {&place.first, &place.second}) {
       if (!storing_ || (entry == &place.second && !MayRunTwice(options_, seed))) continue;
@@ -200,7 +220,6 @@ class Sweep {
         StopStoring(made.status());
       }
     }
-    return pool_.Start(seed);
   }
 
   // In the child: the run and its line, or {"failure": sentence} when it could not be run at all.
@@ -209,6 +228,7 @@ class Sweep {
     const Place& place = places_[seed];
     StoredRunOptions options;
     options.surroundings.core = core;
+    options.surroundings.saved_start = &saved_start_;
     options.surroundings.command = ShellCommand(config);
     if (place.first.has_value()) options.surroundings.directory = place.first->path();
     if (place.second.has_value()) options.second_directory = place.second->path();
@@ -232,6 +252,7 @@ class Sweep {
     return Json::ObjectOf(
                {{"status", static_cast<int>(run->status)},
                 {"against", *against},
+                {"start", StartAdvice::FactsOf(run->result)},
                 {"lines", NewLines(lines_, lines)},
                 {"counted", ToJson(counted)},
                 {"hint", has_passed ? "" : HintFor(run->record.config, run->result, options.surroundings.directory)},
@@ -304,6 +325,7 @@ class Sweep {
     outcome->status = static_cast<ExitStatus>(json->Find("status")->AsInt());
     outcome->against = SeedEndFromJson(json->Find("against"));
     for (Census& census : CensusesFromJson(*json->Find("counted"))) counted_.push_back(std::move(census));
+    start_advice_.Add(*json->Find("start"));
     MergeLines(*json->Find("lines"), &lines_);
     Json read = *json->Find("read");
     std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
@@ -455,6 +477,7 @@ class Sweep {
     if (report_.count() - known_.size() >= kManySeeds) {
       console_.Print(absl::StrFormat("\n%.0f seeds per hour\n", SeedsAnHour()));
     }
+    if (const std::string advice = start_advice_.Text(options_); !advice.empty()) console_.Complain(advice);
     if (TimeIsOver()) console_.Print("\nThe time budget ran out.\n");
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
@@ -493,6 +516,8 @@ class Sweep {
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one
+  SavedStart saved_start_;  // only in the child that runs a block, and in its children
+  StartAdvice start_advice_;
   bool storing_ = true;
   FILE* out_ = nullptr;
   WorkerPool pool_;
@@ -533,6 +558,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   if (!options.coverage.empty() && (!options.db.empty() || options.engine != "local")) {
     status.Update(absl::InvalidArgumentError("--coverage needs all seeds to run here; omit --db and --engine."));
   }
+  status.Update(ResolveSharedStarts(&options, &line.notes));
   status.Update(CheckCoveragePath(options.coverage));
   if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
   if (status.ok() && !options.seeds.has_value()) {

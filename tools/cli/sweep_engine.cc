@@ -32,6 +32,11 @@ constexpr uint64_t kJobs = 100;         // into which a sweep is cut, if --batch
 constexpr int kPollMilliseconds = 500;  // from one look at what the jobs do to the next
 constexpr std::chrono::minutes kMaxSilence{30};  // in which squeue fails and no job finishes
 
+// A multiple of `block`, so that jobs do not repeat each other's starts.
+uint64_t DefaultBatch(const SeedRange& seeds, uint64_t block) {
+  return ((seeds.last - seeds.first) / kJobs / block + 1) * block;
+}
+
 class Elsewhere {
  public:
   Elsewhere(const SweepOptions& options, const Words& words, const Console& console)
@@ -39,7 +44,7 @@ class Elsewhere {
         words_(words),
         console_(console),
         seeds_(*options.seeds),
-        batch_(options.batch.value_or((seeds_.last - seeds_.first) / kJobs + 1)),
+        batch_(options.batch.value_or(DefaultBatch(seeds_, options.run.config.seeds_per_start))),
         directory_(std::filesystem::absolute(options.db + ".parts").string()) {}
 
   absl::Status Do() {

@@ -339,6 +339,13 @@ struct RunConfig {
   bool fails_fast = Option(&fails_fast, false, {.name = "fail-fast",
                                                 .help = "End the run soon after its first failure",
                                                 .page = HelpPage::kLimits});
+  uint64_t seeds_per_start = Option(&seeds_per_start, 1, {.name = "seeds-per-start",
+                                                          .takes = "N",
+                                                          .help = "Start the cluster once for every N seeds",
+                                                          .page = HelpPage::kLimits,
+                                                          .min = 1,
+                                                          .max = 1000});
+  std::optional<uint64_t> start_seed;  // replaces that of StartSeedOf, in runs of a search that are never stored
   bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
                                                         .help = "Run --client before, during and after faults",
                                                         .page = HelpPage::kFaults});
@@ -402,6 +409,13 @@ struct RunConfig {
 };
 
 inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_varied}; }
+
+// The first seed of the block that `seed` is in. Blocks begin at seed 1.
+inline uint64_t FirstOfBlock(uint64_t seed, uint64_t size) { return seed == 0 ? 0 : seed - (seed - 1) % size; }
+// The seed that decides everything until the setup is complete.
+inline uint64_t StartSeedOf(const RunConfig& config) {
+  return config.start_seed.value_or(FirstOfBlock(config.seed, config.seeds_per_start));
+}
 
 // The workload whose operations are the user's test commands.
 inline constexpr char kCommandsWorkload[] = "commands";

@@ -20,6 +20,13 @@ const std::vector<int>& AllowedCores() {
   return *cores;
 }
 
+void Unpin() {
+  cpu_set_t set;
+  CPU_ZERO(&set);
+  for (const int core : AllowedCores()) CPU_SET(core, &set);
+  sched_setaffinity(0, sizeof set, &set);
+}
+
 int OtherCore() {
   const int current = sched_getcpu();
   for (const int core : AllowedCores()) {

@@ -163,7 +163,8 @@ bool ChangesAddresses(const RunConfig& config) {
 
 DiskUse DiskUseOf(const RunConfig& config) {
   DiskUse use = DiskUseOf(config.faults);
-  if (!UsesEpisodes(config)) return use;
+  // The seeds of a shared start have different timetables, and need the same seccomp filter.
+  if (!UsesEpisodes(config) && config.seeds_per_start == 1) return use;
   const NemesisOptions& nemesis = config.nemesis;
   use.reads = use.reads || IsAmong(nemesis.faults, "disk");
   use.changes = use.changes || use.reads || IsAmong(nemesis.faults, "power") || nemesis.crash_at == "call";

@@ -17,6 +17,7 @@
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
+#include "tools/run/run_host.h"
 #include "tools/run/serve.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
@@ -81,7 +82,7 @@ void AddToNetwork(const NodeConfig& node, HostConfig* host) {
 
 HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surroundings) {
   HostConfig host;
-  host.seed = config.seed;
+  host.seed = StartSeedOf(config);
   host.nodes = NodeNames(config.nodes);
   for (const NodeConfig& node : config.nodes) AddToNetwork(node, &host);
   if (config.date.has_value()) host.date = config.date->seconds;
@@ -239,21 +240,28 @@ Json ExtraMembersOf(const ReplyCensus& census) {
   return members;
 }
 
-// `specs` are those of config.nodes.
-absl::Status MakeNodes(const RunConfig& config, std::vector<NodeSpec> specs, Host& host,
-                       std::vector<std::unique_ptr<Node>>* nodes) {
-  for (uint32_t i = 0; i < specs.size(); ++i) {
-    const std::optional<UserCommand> command = specs[i].role == NodeRole::kServer ? specs[i].command : std::nullopt;
-    absl::StatusOr<std::unique_ptr<Node>> node = host.MakeNode(std::move(specs[i]), i);
-    if (!node.ok()) return node.status();
-    if (command.has_value()) node = MakeCommandNode(*std::move(node), command->directory);
-    if (IsServed(config, config.nodes[i])) node = MakeServerNode(*std::move(node));
-    nodes->push_back(*std::move(node));
+// Gives the programs that do not speak the protocol a node that does. `specs` are those of config.nodes.
+void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs,
+                std::vector<std::unique_ptr<Node>>* nodes) {
+  for (size_t i = 0; i < specs.size(); ++i) {
+    std::unique_ptr<Node>& node = (*nodes)[i];
+    const bool is_command = specs[i].role == NodeRole::kServer && specs[i].command.has_value();
+    if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory);
+    if (IsServed(config, config.nodes[i])) node = MakeServerNode(std::move(node));
   }
-  return absl::OkStatus();
 }
 
-void Report(const Host& host, const RunConfig& config, RunResult* result) {
+void AddServices(const RunConfig& config, const Chooser& choose, std::vector<std::unique_ptr<Node>>* nodes) {
+  ServiceOptions options = ServiceOptionsOf(config);
+  options.choose = [choose](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
+    return choose("service", key, Instant(now.ns()), 0, draw);
+  };
+  for (const ServiceRow& service : Services()) nodes->push_back(service.make(options));
+}
+
+void Report(const RunHost& run_host, const RunConfig& config, RunResult* result) {
+  run_host.Report(result);
+  const Host& host = run_host.host();
   DigestStream calls;
   const std::vector<std::string> names = NodeNames(config.nodes);
   for (uint32_t i = 0; i < names.size(); ++i) {
@@ -269,16 +277,7 @@ void Report(const Host& host, const RunConfig& config, RunResult* result) {
   result->manifest = host.Manifest();
 }
 
-}  // namespace
-
-void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
-  surroundings->recorded = [=](const JournalRecord& record) { recorder->Record(record); };
-  surroundings->logged = [=](size_t node, Instant time, std::string_view bytes) { recorder->Log(node, time, bytes); };
-  surroundings->sent = [=](const Message& message, const Roster&) { recorder->Sending(message.id); };
-  surroundings->decided = [=](const Decision& decision) { recorder->Decide(decision); };
-}
-
-absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings) {
+absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings) {
   const WorkloadRow* row = FindWorkload(config.workload);
   const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config);
   if (!own.ok()) return own.status();
@@ -298,18 +297,14 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   const bool has_no_pauses = config.thread_schedule == kLateSchedule && config.late == Duration();
   if (config.thread_schedule != "fifo" && !has_no_pauses) host_config.choose = choose;
   host_config.decide_loss = choose;
-  const absl::StatusOr<std::unique_ptr<Host>> host = Host::Create(std::move(host_config));
-  if (!host.ok()) return host.status();
-  std::vector<std::unique_ptr<Node>> nodes;
-  if (const absl::Status made = MakeNodes(config, *std::move(specs), **host, &nodes); !made.ok()) return made;
-  ServiceOptions service_options = ServiceOptionsOf(config);
-  service_options.choose = [&door](uint64_t key, LocalInstant now, absl::FunctionRef<int64_t(Draw&)> draw) {
-    return door->Choose("service", key, Instant(now.ns()), 0, draw);
-  };
-  for (const ServiceRow& service : Services()) nodes.push_back(service.make(service_options));
+  absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
+  if (!made.ok()) return made.status();
+  std::vector<std::unique_ptr<Node>>& nodes = *made;
+  AdaptNodes(config, *specs, &nodes);
+  AddServices(config, choose, &nodes);
 
   RunFiles files(surroundings.directory, NodeNames(config.nodes));
-  Decisions decisions(config.seed, config.overrides, [&](const Decision& decision) {
+  Decisions decisions(StartSeedOf(config), config.overrides, [&](const Decision& decision) {
     files.Record(decision);
     if (surroundings.decided) surroundings.decided(decision);
   });
@@ -326,10 +321,12 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   FailedTests failed;
   if (LoneTestOf(config) != nullptr) WatchForFailedTests(&failed, &hooks);
   hooks.until = surroundings.until;
-  if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until((*host)->LeaveStanding()); };
+  if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host().LeaveStanding()); };
+  host.AddHooks(&hooks);
   absl::StatusOr<SimulationResult> simulation =
       Simulate(SimulationConfigOf(config), nodes, MakeLoad(options, std::move(workload)), hooks);
   if (!simulation.ok()) return simulation.status();
+  if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
   RunResult result;
   result.simulation = *std::move(simulation);
@@ -345,8 +342,37 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& su
   if (result.valid == Validity::kInvalid) result.failed_tests = failed.names();
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
-  Report(**host, config, &result);
+  Report(host, config, &result);
   return result;
+}
+
+}  // namespace
+
+void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
+  surroundings->recorded = [=](const JournalRecord& record) { recorder->Record(record); };
+  surroundings->logged = [=](size_t node, Instant time, std::string_view bytes) { recorder->Log(node, time, bytes); };
+  surroundings->sent = [=](const Message& message, const Roster&) { recorder->Sending(message.id); };
+  surroundings->decided = [=](const Decision& decision) { recorder->Decide(decision); };
+}
+
+// A separate simulation compares, because the listeners of a run must not hear a start that turns out to differ.
+bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings) {
+  if (surroundings.saved_start == nullptr || !surroundings.saved_start->is_saved) return false;
+  RunSurroundings silent;
+  silent.differ = surroundings.differ;
+  silent.keep_calls = surroundings.keep_calls;
+  silent.trace_node = surroundings.trace_node;
+  RunHost host(config, StartUse::kCompare, surroundings.saved_start);
+  return absl::IsCancelled(RunOn(host, config, silent).status());
+}
+
+absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings) {
+  if (FitsSavedStart(config, surroundings)) {
+    RunHost host(config, StartUse::kRestore, surroundings.saved_start);
+    return RunOn(host, config, surroundings);
+  }
+  RunHost host(config, surroundings.save_start == nullptr ? StartUse::kNone : StartUse::kSave, surroundings.save_start);
+  return RunOn(host, config, surroundings);
 }
 
 }  // namespace gyre

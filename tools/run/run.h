@@ -18,6 +18,8 @@
 
 namespace gyre {
 
+struct SavedStart;
+
 // Where a run's by-products go and how it is run; nothing here may change a record.
 struct RunSurroundings {
   std::string directory;  // journal, node-logs and decisions go here as they come; empty: nowhere
@@ -48,6 +50,10 @@ struct RunSurroundings {
   // returns when they may be killed.
   Instant until = Instant::Max();
   std::function<void(const std::vector<StandingProcess>& standing)> at_until;
+  // Borrowed (saved_start.h). The run saves its start in `save_start` and then ends with a "cancelled" error. A run
+  // that would start like `saved_start` restores that start instead, and uses it up.
+  SavedStart* save_start = nullptr;
+  SavedStart* saved_start = nullptr;
 };
 
 // Sets the listeners of `surroundings`. The recorder must outlive the run.
@@ -83,6 +89,8 @@ struct RunResult {
   std::vector<Decision> unmatched_overrides;
   std::vector<std::string> failed_tests;  // in the output of a failed `gyre run`
   double wall_seconds = 0;  // from the first event to the verdict
+  double start_seconds = 0;  // the part of wall_seconds until the setup was complete
+  std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty
   // Whether all that went to RunSurroundings.directory was written: a full disk costs the files, not the verdict.
   absl::Status files;
 };
@@ -104,5 +112,8 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result);
 
 // An error is the user's or the machine's: one sentence that says what, where, and what to do.
 absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings);
+
+// Whether Run would restore `surroundings.saved_start`. Starts no node.
+bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings);
 
 }  // namespace gyre

@@ -24,8 +24,7 @@
 namespace gyre {
 namespace {
 
-// In the child: sends the line, leaves without running what belongs to the parent (exit handlers, stream buffers).
-[[noreturn]] void SendAndExit(int pipe, const std::string& line) {
+void SendToParent(int pipe, const std::string& line) {
   std::string_view rest = line;
   while (!rest.empty()) {
     const ssize_t written = write(pipe, rest.data(), rest.size());
@@ -33,7 +32,6 @@ namespace {
     if (written < 0) break;
     rest.remove_prefix(static_cast<size_t>(written));
   }
-  _exit(0);
 }
 
 // In the child: a Ctrl-C on the terminal is the parent's to handle, and the parent's end is ours too.
@@ -55,6 +53,14 @@ int WaitFor(pid_t pid, double* cpu_seconds = nullptr) {
   }
   if (cpu_seconds != nullptr) *cpu_seconds = Seconds(usage.ru_utime) + Seconds(usage.ru_stime);
   return status;
+}
+
+// The status of a child that is exiting, as of waitpid. Does not reap the child.
+int PeekStatus(pid_t pid) {
+  siginfo_t info{};
+  while (waitid(P_PID, static_cast<id_t>(pid), &info, WEXITED | WNOWAIT) < 0 && errno == EINTR) {
+  }
+  return info.si_code == CLD_EXITED ? W_EXITCODE(info.si_status, 0) : info.si_status;
 }
 
 }  // namespace
@@ -81,6 +87,46 @@ int WorkerPool::FreeCore() const {
 }
 
 absl::Status WorkerPool::Start(uint64_t job) {
+  return Fork(job, [&](int pipe, int core) { SendToParent(pipe, Concat(work_(job, core), "\n")); });
+}
+
+absl::Status WorkerPool::StartBatch(const Batch& batch) {
+  const absl::Status status = Fork(batch.jobs[0], [&](int pipe, int core) { RunBatch(batch, pipe, core); });
+  if (!status.ok()) return status;
+  running_.back().is_batch = true;
+  running_.back().unreported = batch.jobs;
+  return status;
+}
+
+// In the child. Sends "WAIT_STATUS LINE" for each job.
+void WorkerPool::RunBatch(const Batch& batch, int pipe, int core) const {
+  batch.prepare(core);
+  WorkerPool single(1, [&](uint64_t job, int) { return work_(job, core); });
+  for (const uint64_t job : batch.jobs) {
+    if (job != batch.jobs[0] && batch.is_cancelled()) return;
+    const absl::Status started = single.Start(job);
+    CHECK_THAT(started.ok(), started.ToString());
+    Ended ended;
+    while (!single.WaitOne(&ended)) {
+    }
+    SendToParent(pipe, Concat(ended.wait_status, " ", ended.line, "\n"));
+  }
+}
+
+bool WorkerPool::TakeFromBatch(Ended* ended) {
+  for (Child& child : running_) {
+    const size_t end = child.is_batch ? child.received.find('\n') : std::string::npos;
+    if (end == std::string::npos) continue;
+    const size_t begin = child.received.find(' ') + 1;
+    *ended = {child.unreported.front(), std::atoi(child.received.c_str()), child.received.substr(begin, end - begin)};
+    child.unreported.erase(child.unreported.begin());
+    child.received.erase(0, end + 1);
+    return true;
+  }
+  return false;
+}
+
+absl::Status WorkerPool::Fork(uint64_t job, const std::function<void(int pipe, int core)>& run) {
   CHECK(!full());
   int ends[2];
   if (pipe2(ends, O_CLOEXEC) != 0) {
@@ -99,7 +145,8 @@ absl::Status WorkerPool::Start(uint64_t job) {
   if (pid == 0) {
     SettleInChild(parent);
     close(ends[0]);
-    SendAndExit(ends[1], Concat(work_(job, core), "\n"));
+    run(ends[1], core);
+    _exit(0);  // exit handlers and stream buffers belong to the parent
   }
   close(ends[1]);
   running_.push_back({pid, ends[0], core, job, ""});
@@ -108,7 +155,7 @@ absl::Status WorkerPool::Start(uint64_t job) {
 
 bool WorkerPool::WaitOne(Ended* ended) {
   CHECK(!idle());
-  while (true) {
+  while (!TakeFromBatch(ended)) {
     std::vector<pollfd> polled;
     for (const Child& child : running_) polled.push_back({child.pipe, POLLIN, 0});
     if (poll(polled.data(), polled.size(), -1) < 0) {
@@ -125,14 +172,21 @@ bool WorkerPool::WaitOne(Ended* ended) {
         child.received.append(bytes, static_cast<size_t>(count));
         continue;
       }
+      // A batch that died fails its remaining jobs, one in each call. It is reaped after the last of them.
+      if (const int status = child.unreported.empty() ? 0 : PeekStatus(child.pid); status != 0) {
+        child.received = Concat(status, " \n");
+        break;
+      }
+      const bool is_batch = child.is_batch;
       close(child.pipe);
       ended->job = child.job;
       ended->wait_status = WaitFor(child.pid, &ended->cpu_seconds);
       ended->line = child.received.substr(0, child.received.find('\n'));
       running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(i));
-      return true;
+      return !is_batch;
     }
   }
+  return true;
 }
 
 std::vector<pid_t> WorkerPool::Running() const {

@@ -50,7 +50,14 @@ class WorkerPool {
   bool idle() const { return running_.empty(); }
   // REQUIRES: !full().
   absl::Status Start(uint64_t job);
-  // Waits for a child to end. False when a signal came first. REQUIRES: !idle().
+  // Jobs that share a preparation. One child prepares, and then forks for each job in turn. All count as one in full().
+  struct Batch {
+    std::vector<uint64_t> jobs;
+    std::function<void(int core)> prepare;
+    std::function<bool()> is_cancelled;  // asked before each job but the first; the remaining jobs are never reported
+  };
+  absl::Status StartBatch(const Batch& batch);
+  // Waits for a job to end. False when a signal or the end of a batch came first. REQUIRES: !idle().
   bool WaitOne(Ended* ended);
   // Children's process ids, for what they left behind.
   std::vector<pid_t> Running() const;
@@ -64,7 +71,12 @@ class WorkerPool {
     int core;
     uint64_t job;
     std::string received;
+    bool is_batch = false;
+    std::vector<uint64_t> unreported = {};  // jobs of a batch
   };
+  absl::Status Fork(uint64_t job, const std::function<void(int pipe, int core)>& run);
+  bool TakeFromBatch(Ended* ended);
+  void RunBatch(const Batch& batch, int pipe, int core) const;
   int FreeCore() const;
 
   const size_t size_;

@@ -122,6 +122,8 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
                                                 "; bisect needs an invalid run."));
   }
   digest_ = trial_.summary.digest;
+  history_ = trial_.history;
+  location_ = trial_.first;
   headline_ = trial_.first.headline;
   const bool is_stack = !config_.compose.empty() || trial_.summary.anomaly == "command-failed";
   trials_->BeginPhase(is_stack ? 1 : 0.2);
@@ -304,7 +306,7 @@ void Bisector::CutAfterLastWitness() {
 void Bisector::HalveTime() {
   constexpr size_t kProbes = 3;
   constexpr Duration kPrecision = Milliseconds(10);
-  if (witnesses_.empty() || Rerun(config_, Instant(), kProbes).failed < kProbes) return;
+  if (witnesses_.empty() || Rerun(config_, trial_.main_start, kProbes).failed < kProbes) return;
   for (Duration passes; config_.time_limit - passes > kPrecision && !trials_->stopped();) {
     // Short runs are cheap, and frequent failures come early.
     const Duration middle = passes + (config_.time_limit - passes) / (passes == Duration() ? 8 : 2);

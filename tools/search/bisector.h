@@ -41,6 +41,9 @@ class Bisector {
   const std::string& headline() const { return headline_; }
   // The digest that the given run has today.
   const std::string& digest() const { return digest_; }
+  // The history of the given run, or nullptr if it has no operations; and the place of its failure.
+  const History* history() const { return history_.get(); }
+  const FirstFailure& location() const { return location_; }
 
  private:
   bool Reaches(Bar bar, const RunSummary& run) const { return gyre::Reaches(bar, trial_.summary, run); }
@@ -75,6 +78,8 @@ class Bisector {
   Instant shown_ = Instant::Max();        // and when the last of them was answered
   std::string digest_;
   std::string headline_;
+  std::shared_ptr<const History> history_;
+  FirstFailure location_;
   Cause cause_;
   RunPair runs_;
 };

@@ -224,7 +224,9 @@ RunConfig Inquiry::ConfigOf(const Peer& peer, uint64_t number) const {
   RunConfig config = config_;
   config.seed = seed;
   config.time_limit = std::max(config.time_limit, std::min(whole_, kMinOfOtherSeed));
-  config.overrides.clear();  // they are about the messages and operations of another seed
+  // The other overrides are about the messages and operations of another seed.
+  config.overrides = DelaysOfStart(trial_);
+  if (!config.overrides.empty() || config.seeds_per_start > 1) config.start_seed = StartSeedOf(config_);
   if (peer.group == Peer::Group::kMild) MakeMild(number, &config);
   return config;
 }

@@ -9,7 +9,7 @@
 // Of operations, first a few guesses: those that the anomaly's own witness names, and those of their processes and
 // objects. What the nodes say to each other often tells what operations there were, and then one that goes changes all
 // messages, their delays, and so who leads and who waits: whether a smaller run fails is up to chance again. So
-// guesses, and later single faults and operations, are tried with chance drawn anew (a reseed from the beginning on),
+// guesses, and later single faults and operations, are tried with chance drawn anew (a reseed of the main phase),
 // too. A few operations fail seldom, but cost little to try often.
 //
 // An operation that is kept is invoked at the time at which it was, although those that held it up may be gone. So a
@@ -54,9 +54,10 @@ bool IsListed(const std::vector<Decision>& overrides, const Decision& decision) 
                      [&](const Decision& each) { return each.key == decision.key; });
 }
 
-// A first_ command, which runs before the main phase.
+// A first_ command, or one of DelaysOfStart. Both come before the main phase, and stay as they are.
 bool IsOfSetup(const TakenDecision& named, const Trial& trial) {
-  return named.decision.kind == kOperation && Instant(named.decision.at) < trial.main_start;
+  const bool stays = named.decision.kind == kOperation || (named.decision.kind == kDelay && trial.summary.packets > 0);
+  return stays && Instant(named.decision.at) < trial.main_start;
 }
 
 // The decisions of a kind that `config` can do without: those it lists, if all others are otherwise; else all that the
@@ -82,7 +83,7 @@ std::vector<Decision> Kept(const Trial& trial, int64_t otherwise, std::string_vi
                            const std::vector<Decision>& items, const Remaining& remaining) {
   std::vector<Decision> overrides = {{std::string(kind), kAny, otherwise, 0}};
   for (const TakenDecision& named : trial.decisions) {
-    if (kind == kOperation && IsOfSetup(named, trial)) overrides.push_back(named.decision);
+    if (named.decision.kind == kind && IsOfSetup(named, trial)) overrides.push_back(named.decision);
   }
   for (const size_t i : remaining) overrides.push_back(items[i]);
   return overrides;
@@ -139,11 +140,13 @@ RunConfig WithTime(const RunConfig& config, Duration limit) {
   return shorter;
 }
 
-// Chance drawn anew from the beginning on. In front of what the config says of all of a kind, which so still holds.
-RunConfig Anew(const RunConfig& config, uint64_t number) {
+// Reseeds the main phase, so that the start stays the same. The reseed goes first, so that overrides of a whole kind
+// still apply.
+RunConfig Anew(const RunConfig& config, const Trial& trial, uint64_t number) {
+  const int64_t from = trial.main_start.ns();
   RunConfig changed = config;
-  std::erase_if(changed.overrides, [](const Decision& each) { return each.kind == "reseed" && each.at == 0; });
-  changed.overrides.insert(changed.overrides.begin(), {"reseed", "", static_cast<int64_t>(number), 0});
+  std::erase_if(changed.overrides, [&](const Decision& each) { return each.kind == "reseed" && each.at == from; });
+  changed.overrides.insert(changed.overrides.begin(), {"reseed", "", static_cast<int64_t>(number), from});
   return changed;
 }
 
@@ -364,7 +367,9 @@ void Shrinker::ShortenTime() {
 bool Shrinker::MinimizeThings(size_t count, size_t variations,
                               const std::function<RunConfig(const RunConfig& base, const Remaining&)>& make) {
   RunConfig base = best_;
-  const auto varied = [&](size_t variation) { return variation == 0 ? base : Anew(base, drawn_anew_ + variation); };
+  const auto varied = [&](size_t variation) {
+    return variation == 0 ? base : Anew(base, trial_, drawn_anew_ + variation);
+  };
   const Remaining remaining =
       Minimize(AllOf(count), [&](size_t pieces, const std::function<Remaining(size_t)>& rest) -> std::optional<size_t> {
         const std::optional<size_t> found = trials_->First(
@@ -413,7 +418,7 @@ void Shrinker::GuessOperations(bool thoroughly) {
       if (variation % 2 == 1) {
         for (Decision& each : operations) each.value = 1;
       }
-      RunConfig config = variation == 0 ? base : Anew(base, drawn_anew_ + variation);
+      RunConfig config = variation == 0 ? base : Anew(base, trial_, drawn_anew_ + variation);
       if (ways == 2 && i % ways == 0) config.faults.clear();
       return WithOverrides(config, kOperation, Kept(trial_, 0, kOperation, operations, AllOf(operations.size())));
     };
@@ -491,7 +496,9 @@ void Shrinker::ShrinkDelays() {
   std::erase(constants, 0);
   if (constants.empty()) return;
   const size_t before = ItemsOf(best_, trial_, kDelay).size();
-  const auto constant = [&](size_t i) { return WithOverrides(best_, kDelay, {{kDelay, kAny, constants[i], 0}}); };
+  const auto constant = [&](size_t i) {
+    return WithOverrides(best_, kDelay, Kept(trial_, constants[i], kDelay, {}, {}));
+  };
   if (!Take(constants.size(), constant)) ShrinkKind({kDelay, ShrinkStage::kDelays, constants[0]});
   const size_t after = ItemsOf(best_, trial_, kDelay).size();
   if (after == 0) Report(ShrinkStage::kDelays, before, after);

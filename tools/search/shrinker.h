@@ -63,6 +63,8 @@ class Shrinker {
 
   const RunConfig& best() const { return best_; }
   const RunSummary& failure() const { return failure_; }
+  // The result of the best run so far.
+  const RunSummary& last() const { return trial_.summary; }
   const RunSize& original_size() const { return original_; }
   const RunSize& size() const { return size_; }
 

@@ -7,7 +7,9 @@
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
+#include "tools/run/cores.h"
 #include "tools/run/run_options.h"
+#include "tools/run/saved_start.h"
 #include "tools/run/workload_program.h"
 #include "tools/search/refusals.h"
 #include "tools/search/sweep/line_coverage.h"
@@ -87,20 +89,31 @@ Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunS
   return Json::Array{"", Instant::Max().ns(), nullptr, location.headline, -1};
 }
 
-// In a child. REQUIRES: not both `named` and `report`.
-std::string RunAndSend(const RunConfig& config, int core, Describer describe, bool named,
+std::string DigestsOf(const RunSummary& run) { return Concat(run.digest, " ", run.call_digest); }
+
+RunSurroundings InWorker(int core, const std::shared_ptr<SavedStart>& start) {
+  RunSurroundings surroundings;
+  surroundings.core = core;
+  surroundings.saved_start = start.get();
+  return surroundings;
+}
+
+// REQUIRES: not both `named` and `report`.
+std::string RunAndSend(const RunConfig& config, RunSurroundings surroundings, Describer describe, bool named,
                        const std::function<Json(Trace recorded)>& report = nullptr, FailureLocator locate = nullptr,
                        const LineReport* known_lines = nullptr) {
-  RunSurroundings surroundings;
   LineReport lines = known_lines == nullptr ? LineReport() : *known_lines;
   surroundings.line_report = &lines;
-  surroundings.core = core;
   surroundings.command = ShellCommand(config);
   DecisionLog log;
   if (named) log.Listen(&surroundings);
   TraceRecorder recorder;
   if (report) RecordWith(&recorder, &surroundings);
   absl::StatusOr<RunResult> result = Run(config, surroundings);
+  // The snapshot could not be restored.
+  if (absl::IsDataLoss(result.status()) && surroundings.saved_start != nullptr) {
+    return RunAndSend(config, InWorker(surroundings.core, nullptr), describe, named, report, locate, known_lines);
+  }
   if (!result.ok()) {
     const char* const field = IsWorkloadMistake(result.status()) ? "mistake" : "failure";
     return Json::ObjectOf({{field, std::string(result.status().message())}}).Dump();
@@ -229,6 +242,15 @@ std::vector<Decision> OverridesOf(const RunConfig& config, std::string_view kind
   return overrides;
 }
 
+std::vector<Decision> DelaysOfStart(const Trial& trial) {
+  std::vector<Decision> delays;
+  for (const TakenDecision& taken : trial.decisions) {
+    const bool is_of_start = trial.summary.packets > 0 && Instant(taken.decision.at) < trial.main_start;
+    if (is_of_start && taken.decision.kind == "delay") delays.push_back(taken.decision);
+  }
+  return delays;
+}
+
 Trials::Trials(const JobOptions& pool, Clock::time_point deadline)
     : jobs_(pool.count()), deadline_(deadline), phase_deadline_(deadline) {}
 
@@ -258,20 +280,67 @@ absl::StatusOr<Trial> Trials::ResultOf(const WorkerPool::Ended& ended, Json* rep
   absl::StatusOr<Trial> trial = Receive(ended, report, lines);
   // A changed run may break an assumption of the user's workload, such as a nonempty history. The search skips it.
   if (!has_trial_ || !IsWorkloadMistake(trial.status())) failure_.Update(trial.status());
+  if (trial.ok() && (saves_starts_ || has_used_snapshot_)) digests_.insert(DigestsOf(trial->summary));
   has_trial_ = has_trial_ || trial.ok();
   return trial;
 }
 
+void Trials::UseSnapshots(const RunSummary& recorded) {
+  saves_starts_ = ProbeSnapshots() == 0;
+  digests_.insert(DigestsOf(recorded));
+}
+
+bool Trials::IsConfirmedBy(const RunSummary& rerun) const {
+  return !has_used_snapshot_ || digests_.contains(DigestsOf(rerun));
+}
+
 absl::StatusOr<Trial> Trials::Once(const RunConfig& config, FailureLocator locate) {
-  WorkerPool pool(1, [&](uint64_t, int core) { return RunAndSend(config, core, describe, true, nullptr, locate); });
+  const bool saves = saves_starts_ && !stopped() && !FitsSavedStart(config, InWorker(-1, start_));
+  absl::StatusOr<Trial> trial = saves ? SaveStartAndRun(config, locate) : RunInChild(config, locate);
+  if (trial.ok()) AddOperations(config, &*trial);
+  return trial;
+}
+
+// Starts the cluster in this process, so that all workers inherit the snapshot.
+absl::StatusOr<Trial> Trials::SaveStartAndRun(const RunConfig& config, FailureLocator locate) {
+  start_ = std::make_shared<SavedStart>();
+  RunSurroundings surroundings;
+  surroundings.save_start = start_.get();
+  surroundings.interrupted = InterruptFlag();
+  AllowedCores();
+  WorkerPool::Ended own;
+  own.line = RunAndSend(config, surroundings, describe, true, nullptr, locate);
+  Unpin();
+  if (Interrupted()) return absl::CancelledError("Interrupted.");
+  if (!start_->is_saved) {
+    saves_starts_ = false;
+    return ResultOf(own);
+  }
+  const size_t known = digests_.size();
+  absl::StatusOr<Trial> trial = RunInChild(config, locate);
+  if (trial.ok() && digests_.size() != known) {
+    // No run from the beginning has had these digests yet. The program may have changed, or the copy is not exact.
+    const std::string restored = DigestsOf(trial->summary);
+    std::shared_ptr<SavedStart> start = std::exchange(start_, nullptr);
+    --runs_;
+    trial = RunInChild(config, locate);
+    saves_starts_ = trial.ok() && DigestsOf(trial->summary) == restored;
+    if (saves_starts_) start_ = std::move(start);
+  }
+  has_used_snapshot_ = has_used_snapshot_ || saves_starts_;
+  return trial;
+}
+
+absl::StatusOr<Trial> Trials::RunInChild(const RunConfig& config, FailureLocator locate) {
+  WorkerPool pool(1, [&](uint64_t, int core) {
+    return RunAndSend(config, InWorker(core, start_), describe, true, nullptr, locate);
+  });
   if (absl::Status status = pool.Start(0); !status.ok()) return status;
   WorkerPool::Ended ended;
   while (!pool.WaitOne(&ended)) {
     if (Interrupted()) return absl::CancelledError("Interrupted.");
   }
-  absl::StatusOr<Trial> trial = ResultOf(ended);
-  if (trial.ok()) AddOperations(config, &*trial);
-  return trial;
+  return ResultOf(ended);
 }
 
 std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
@@ -282,7 +351,7 @@ std::optional<size_t> Trials::First(size_t count, absl::FunctionRef<RunConfig(si
 std::optional<size_t> Trials::FirstTrial(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                          absl::FunctionRef<bool(const Trial& trial)> wanted) {
   WorkerPool pool(jobs_, [&](uint64_t i, int core) {
-    return RunAndSend(make(i), core, describe, false, nullptr, nullptr, lines);
+    return RunAndSend(make(i), InWorker(core, start_), describe, false, nullptr, nullptr, lines);
   });
   std::optional<size_t> best;
   size_t next = 0;
@@ -314,7 +383,9 @@ std::vector<RunSummary> Trials::All(size_t count, absl::FunctionRef<RunConfig(si
 
 std::vector<Trials::Examined> Trials::Examine(size_t count, absl::FunctionRef<RunConfig(size_t i)> make,
                                               const std::function<Json(Trace recorded)>& report) {
-  WorkerPool pool(jobs_, [&](uint64_t i, int core) { return RunAndSend(make(i), core, describe, false, report); });
+  WorkerPool pool(jobs_, [&](uint64_t i, int core) {
+    return RunAndSend(make(i), InWorker(core, start_), describe, false, report);
+  });
   std::vector<Examined> runs;
   size_t next = 0;
   while (!stopped() && (next < count || !pool.idle())) {

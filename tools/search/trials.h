@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -91,6 +92,16 @@ RunConfig WithOverrides(const RunConfig& config, std::string_view kind, const st
 // Those that it has, in order.
 std::vector<Decision> OverridesOf(const RunConfig& config, std::string_view kind);
 
+// The delays before the main phase, if the nodes use sockets. As overrides they keep the expensive start of real
+// servers unchanged when a search changes the network.
+std::vector<Decision> DelaysOfStart(const Trial& trial);
+
+struct SnapshotOptions {
+  bool is_off = Option(&is_off, false, {.name = "no-snapshots", .help = "Start the cluster again for each run"});
+};
+inline constexpr char kSnapshotDiffers[] =
+    "\nA run from a snapshot differed from its replay. Searching again with --no-snapshots.\n\n";
+
 // The options of commands that search.
 struct SearchOptions {
   JobOptions pool;
@@ -109,6 +120,12 @@ class Trials {
   // No run begins after `deadline`, after Ctrl-C, or after a run without a result.
   Trials(const JobOptions& pool, Clock::time_point deadline);
   explicit Trials(const SearchOptions& options);
+
+  // From now on Once saves the start of its run, and runs that start in the same way restore it. `recorded` is the
+  // result of a run without a snapshot.
+  void UseSnapshots(const RunSummary& recorded);
+  // False if snapshots were used and no trial had the digests of `rerun`, which repeats a trial without a snapshot.
+  bool IsConfirmedBy(const RunSummary& rerun) const;
 
   // One run, with its decisions. Errors are the machine's, or that there is no more time. Trial::first needs `locate`.
   absl::StatusOr<Trial> Once(const RunConfig& config, FailureLocator locate = nullptr);
@@ -154,6 +171,8 @@ class Trials {
 
  private:
   absl::StatusOr<Trial> ResultOf(const WorkerPool::Ended& ended, Json* report = nullptr);
+  absl::StatusOr<Trial> RunInChild(const RunConfig& config, FailureLocator locate);
+  absl::StatusOr<Trial> SaveStartAndRun(const RunConfig& config, FailureLocator locate);
 
   const size_t jobs_;
   const Clock::time_point begun_ = Clock::now();
@@ -163,6 +182,10 @@ class Trials {
   bool has_trial_ = false;  // some run ended without an error
   double cpu_seconds_ = 0;
   absl::Status failure_;
+  bool saves_starts_ = false;
+  bool has_used_snapshot_ = false;
+  std::shared_ptr<SavedStart> start_;  // nullptr: none
+  std::set<std::string> digests_;      // of the recorded run and of all trials
 };
 
 }  // namespace gyre

@@ -94,10 +94,17 @@ absl::StatusOr<std::vector<OptionRange>> ParseRanges(const std::vector<std::stri
 
 absl::Status CheckRange(const std::string& text) { return ParseRanges({text}).status(); }
 
-std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, uint64_t seed) {
+uint64_t DrawSeeds::For(std::string_view option) const {
+  constexpr std::string_view kOfStart[] = {
+      "client-latency", "jitter",          "latency",    "latency-dist", "nemesis disk",
+      "nemesis power",  "nemesis replace", "node-count", "service-time", "thread-schedule"};
+  return std::ranges::count(kOfStart, option) > 0 ? start : own;
+}
+
+std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawSeeds seeds) {
   std::vector<std::string> words;
   for (const OptionRange& range : ranges) {
-    Draw draw(seed, "vary", Key(range.name).hash());
+    Draw draw(seeds.For(range.name), "vary", Key(range.name).hash());
     words.push_back(Concat("--", range.name));
     words.push_back(Decimal(draw.Between(range.low, range.high), range.scale));
   }
@@ -122,10 +129,10 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
   return choices;
 }
 
-std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, uint64_t seed) {
+std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, DrawSeeds seeds) {
   std::vector<std::string> words;
   for (const OptionChoice& choice : choices) {
-    Draw draw(seed, "vary", Key(choice.name).hash());
+    Draw draw(seeds.For(choice.name), "vary", Key(choice.name).hash());
     const std::string& value = choice.values[draw.Below(choice.values.size())];
     if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
   }
@@ -135,8 +142,10 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, u
   return words;
 }
 
-void TurnOffSome(uint64_t seed, RunConfig* config) {
-  const auto off = [&](std::string_view what) { return Draw(seed, "swarm", Key(what).hash()).Below(2) == 0; };
+void TurnOffSome(DrawSeeds seeds, RunConfig* config) {
+  const auto off = [&](std::string_view what) {
+    return Draw(seeds.For(what), "swarm", Key(what).hash()).Below(2) == 0;
+  };
   if (off("client-latency")) config->network.client_latency = Duration();
   if (off("concurrency")) config->concurrency = static_cast<uint32_t>(ServerNames(config->nodes).size());
   if (off("latency")) config->network.latency = Duration();

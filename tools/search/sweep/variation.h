@@ -39,8 +39,16 @@ struct VariationOptions {
                                       .page = HelpPage::kSweeps});
 };
 
-// The words of the command line that `seed` draws: {"--latency", "57"}.
-std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, uint64_t seed);
+struct DrawSeeds {
+  // An option that affects the start of a cluster must be equal for all seeds that share the start.
+  uint64_t For(std::string_view option) const;
+
+  uint64_t own = 0;
+  uint64_t start = 0;  // StartSeedOf
+};
+
+// The words of the command line that a seed draws: {"--latency", "57"}.
+std::vector<std::string> VaryWords(const std::vector<OptionRange>& ranges, DrawSeeds seeds);
 
 // An option whose value is drawn from a list, in which "-" stands for the default.
 struct OptionChoice {
@@ -52,10 +60,10 @@ struct OptionChoice {
 // `config`. Options that were given, or have a range, are obeyed.
 std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vector<std::string>& given,
                                        const std::vector<OptionRange>& ranges);
-std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, uint64_t seed);
+std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, DrawSeeds seeds);
 
 // Turns off, each with even odds, what troubles a run: each kind of fault, latencies, loss, clients beyond one a node,
 // transactions of more than one operation, thread switches out of turn. The faults are to be planned afterwards.
-void TurnOffSome(uint64_t seed, RunConfig* config);
+void TurnOffSome(DrawSeeds seeds, RunConfig* config);
 
 }  // namespace gyre

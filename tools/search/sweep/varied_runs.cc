@@ -23,7 +23,7 @@ absl::StatusOr<VariedRuns> VariedRuns::Make(const RunConfig& config, const Varia
   for (const bool high : {false, true}) {
     std::vector<OptionRange> ranges = runs.ranges_;
     for (OptionRange& range : ranges) (high ? range.low : range.high) = high ? range.high : range.low;
-    const absl::StatusOr<RunConfig> end = runs.resolve_(VaryWords(ranges, 0));
+    const absl::StatusOr<RunConfig> end = runs.resolve_(VaryWords(ranges, {}));
     if (!end.ok()) return end.status();
   }
   return runs;
@@ -39,15 +39,16 @@ absl::StatusOr<VariedRuns> VariedRuns::Parse(const Words& words) {
 
 std::string VariedRuns::UnaskedFaults(uint64_t seed) const {
   if (swarm_ && At(seed).network.loss.num == 0) return "";
-  const Words drawn = ChosenWords(choices_, seed);
+  const Words drawn = ChosenWords(choices_, {seed, seed});
   const auto loss = std::find(drawn.begin(), drawn.end(), "--p-loss");
   return loss == drawn.end() || loss[1] == "0" ? "" : Concat(loss[0], " ", loss[1]);
 }
 
 RunConfig VariedRuns::At(uint64_t seed) const {
   RunConfig config = config_;
-  Words drawn = ChosenWords(choices_, seed);
-  const Words ranged = VaryWords(ranges_, seed);
+  const DrawSeeds seeds = {seed, FirstOfBlock(seed, config_.seeds_per_start)};
+  Words drawn = ChosenWords(choices_, seeds);
+  const Words ranged = VaryWords(ranges_, seeds);
   drawn.insert(drawn.end(), ranged.begin(), ranged.end());
   // Only the number of nodes needs the command line again. Resolving it anew would also pick up an image that was
   // rebuilt in the middle of a sweep.
@@ -57,6 +58,7 @@ RunConfig VariedRuns::At(uint64_t seed) const {
     absl::StatusOr<RunConfig> varied = resolve_(drawn);
     CHECK_THAT(varied.ok(), "a range with valid ends contains an invalid value");
     config = *std::move(varied);
+    config.seeds_per_start = config_.seeds_per_start;  // a sweep may have turned it off
   }
   config.seed = seed;
   config.is_varied = varies();
@@ -64,7 +66,7 @@ RunConfig VariedRuns::At(uint64_t seed) const {
   constexpr Duration kLongestShortRun = Seconds(20);
   if (!choices_.empty() && config.time_limit > kLongestShortRun) config.fails_fast = true;
   if (config.nemesis.interval.has_value()) config.nemesis_schedule = kTimetable;  // --vary nemesis-interval
-  if (swarm_) TurnOffSome(seed, &config);
+  if (swarm_) TurnOffSome(seeds, &config);
   ScheduleFaults(&config);
   return config;
 }

@@ -79,12 +79,15 @@ def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
     return project
 
 
-def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str]) -> str:
-    """Sweeps in batches, because a sweep's own budget is wall time."""
+def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str], block: int) -> str:
+    """Sweeps in batches, because a sweep's own budget is wall time. `block` seeds share a start."""
+    if block > 1:
+        options = [*options, "--seeds-per-start", str(block)]
     start = cpu_seconds()
     runs: list[dict[str, object]] = []
     while (used := cpu_seconds() - start) < budget and all(run["valid"] is not False for run in runs):
         batch = max(1, min(len(runs), int((budget - used) * len(runs) / max(used, 0.001))))
+        batch += -batch % block
         done = subprocess.run(
             [gyre, "sweep", "--seeds", f"{len(runs) + 1}-{len(runs) + batch}", "--stop-after", "1", "--jobs", "1", "--out", "runs.jsonl",
              "--doublecheck-ratio", "0", *options, *shlex.split(bug.options)],
@@ -105,6 +108,7 @@ def main() -> None:
     parser.add_argument("--held-out", action="store_true", help="run the held-out bugs instead of the others")
     parser.add_argument("--options", default="", help="more options for each sweep")
     parser.add_argument("--directory", help="keeps projects and failed runs (default: a temporary directory)")
+    parser.add_argument("--seeds-per-start", type=int, default=1, metavar="N", help="share starts (default: 1)")
     args = parser.parse_intermixed_args()
     gyre = os.path.abspath(args.gyre)
     with tempfile.TemporaryDirectory() as temporary:
@@ -112,7 +116,8 @@ def main() -> None:
         scratch.mkdir(exist_ok=True)
         for bug in BUGS + rare_bugs():
             if bug.is_held_out == args.held_out and (not args.bugs or {bug.name, bug.name.split("/")[0]} & set(args.bugs)):
-                result = measure(gyre, bug, prepare(gyre, bug, scratch), args.budget, shlex.split(args.options))
+                result = measure(gyre, bug, prepare(gyre, bug, scratch), args.budget, shlex.split(args.options),
+                                 args.seeds_per_start)
                 print(f"{bug.name:27} {result}", flush=True)
 
 

@@ -5,5 +5,6 @@ services:
     healthcheck: {test: [CMD, bash, -c, "exec 3<>/dev/tcp/localhost/5672"], interval: 1s, retries: 120}
   client:
     image: rabbitmq-client:3
+    environment: {BUG: "${BUG:-}"}
     depends_on:
       mq: {condition: service_healthy}

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Publishes a durable message, and notes that it was stored."""
 
+import os
 import sys
 import uuid
 
@@ -12,7 +13,8 @@ try:
     channel = pika.BlockingConnection(server).channel()
     channel.queue_declare("members", durable=True)
     channel.confirm_delivery()
-    channel.basic_publish("", "members", message.encode(), pika.BasicProperties(delivery_mode=2), mandatory=True)
+    properties = pika.BasicProperties(delivery_mode=2, expiration="8000" if os.environ["BUG"] == "expires" else None)
+    channel.basic_publish("", "members", message.encode(), properties, mandatory=True)
 except (OSError, pika.exceptions.AMQPError) as error:
     print(type(error).__name__)
     sys.exit()

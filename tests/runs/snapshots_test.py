@@ -18,6 +18,24 @@ from golden import Message
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 PROBE = "-w echo --bin ./probe.py --node-count 2 --time-limit 2 --latency 1"
 SWEEP = "gyre sweep --doublecheck-ratio 0 --out out.jsonl"
+# Exits at a late request. If that request is its first, a copy exits later than the original. The packet makes shrink
+# keep the start, which would otherwise be saved and checked again.
+DIFFERS_WHEN_SHRUNK = """#!/usr/bin/python3 -BS
+import json, socket, sys, time
+ends, start = socket.socketpair(), time.monotonic()
+for count, line in enumerate(sys.stdin):
+    message = json.loads(line)
+    if count == 0:
+        peers = message["body"]["node_ids"][1:]
+        for peer in peers:
+            socket.socket(type=socket.SOCK_DGRAM).sendto(b"x", (peer, 9))
+    if peers and time.monotonic() - start > 1:
+        if count == 1 and ends[0].getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED) == 0:
+            time.sleep(0.1)
+        sys.exit("late")
+    body = {**message["body"], "type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
 
 
 def digests(result):
@@ -144,6 +162,12 @@ class Searches(SnapshotTestCase):
         self.sh("gyre shrink --jobs 1 --time-budget 600", 1)
         self.assertIn("this is the original", self.log())
         self.assertEqual(self.outcomes(), {"saved": 1, "inherited": 1})
+
+    def test_a_search_is_repeated_if_its_result_differs_in_a_copy(self):
+        self.write("late.py", DIFFERS_WHEN_SHRUNK, 0o755)
+        self.sh("gyre test --seed 1 -w echo --bin ./late.py --node-count 2 --rate 20 --time-limit 2", 1)
+        Message("snapshot-differs").assert_in(self.sh("gyre shrink --jobs 1 --time-budget 600", 1))
+        Message("reproduced").assert_in(self.sh("gyre replay", 1))
 
     def test_a_cheap_start_is_not_saved(self):
         self.write("faults.jsonl", '{"at": "500ms", "f": "kill", "nodes": ["n0"]}\n{"at": "510ms", "f": "start", "files": "wiped"}\n')

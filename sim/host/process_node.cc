@@ -137,6 +137,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   node.name = spec_.name;
   node.index = index_;
   node.incarnation = incarnation;
+  node.power_failures = power_failures_;
   if (config_.trace && config_.trace_node == spec_.name) {
     // Where threads are preempted after so many instructions no stop may be added.
     node.trace = std::make_shared<CallTrace>(config_.choose == nullptr, config_.trace);

@@ -99,6 +99,7 @@ class ProcessNode : public Node {
   KeptFiles kept_;          // what was known of them at its end
   uint64_t volume_device_ = 0;
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
+  uint32_t power_failures_ = 0;
   bool has_new_image_ = false;   // the next start keeps only the container's volumes
   bool must_terminate_ = false;  // in its next step
   NodeProgress progress_;  // since its start, with what steps know

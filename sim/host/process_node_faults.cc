@@ -38,6 +38,7 @@ void ProcessNode::ClearMemoryFiles() {
 
 // Leaves of the files what was on disk. REQUIRES: the programs have ended.
 void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
+  ++power_failures_;
   if (disk_ == nullptr || !volume_.valid()) return;
   ClearMemoryFiles();
   const PowerLoss loss = disk_->LosePower(now);

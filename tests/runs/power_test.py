@@ -65,6 +65,17 @@ for line in sys.stdin:
 
 
 class PowerFailures(runs.RunsTestCase):
+    def test_only_a_power_failure_changes_the_boot_id(self):
+        self.write("node", f"#!/bin/sh\ncat /proc/sys/kernel/random/boot_id >&2\nexec {runs.built('cpp-echo')}\n", 0o755)
+        self.write("faults.jsonl", '{"at": "1s", "f": "kill", "nodes": ["n0"]}\n{"at": "2s", "f": "start", "files": "kept"}\n'
+                                   '{"at": "3s", "f": "power-off", "nodes": ["n0"]}\n{"at": "4s", "f": "power-on"}\n')
+        self.gyre("test", "-w", "echo", "--bin", "./node", "--node-count", 2, "--time-limit", 5, "--faults", "faults.jsonl",
+                  "--seed", 1, status=0)
+        logs = self.read("store/latest/node-logs/n0.log") + self.read("store/latest/node-logs/n1.log")
+        first, restarted, rebooted, other_node = re.findall(r"[-0-9a-f]{36}", logs)
+        self.assertEqual(first, restarted)
+        self.assertEqual(len({first, rebooted, other_node}), 3)
+
     @runs.long
     def test_what_a_forgotten_sync_costs(self):
         for bug, convicted_by in NODES:

@@ -55,7 +55,6 @@ constexpr struct {
     {"/proc/sys/fs/inode-nr", "1000\t0\n"},
     {"/proc/sys/fs/inode-state", "1000\t0\t0\t0\t0\t0\t0\n"},
     {"/proc/sys/kernel/pty/nr", "0\n"},
-    {"/proc/sys/kernel/random/boot_id", "00000000-0000-4000-8000-000000000001\n"},
     {"/proc/sys/kernel/random/entropy_avail", "256\n"},
     {"/proc/sys/net/netfilter/nf_conntrack_count", "0\n"},
     {"/proc/zoneinfo", kZones},

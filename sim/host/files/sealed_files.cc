@@ -19,7 +19,6 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "sim/base/rng.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/watching_jump.h"
@@ -29,6 +28,7 @@
 #include "sim/host/files/name_files.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/socket_tables.h"
+#include "sim/host/files/system_files.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 #include "sim/host/tracee/virtual_pids.h"
@@ -36,71 +36,15 @@
 namespace gyre {
 namespace {
 
-constexpr uint64_t kMemoryKiB = 4 << 20;
-
 // Whose directory of /proc a file is in.
 struct Subject {
   const Process* process = nullptr;
   int id = 0;              // of the process, or of one of its threads, as the node sees it
   std::string directory;   // as we reach it from the node's root
   bool ours = false;       // it is the stub's, for which the node's first process stands in
-  const Process* reader = nullptr;
 };
 constexpr int kStubId = 1;
 constexpr char kStubStat[] = "1 (init) S 0 1 1 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1";
-
-std::string ProcStat(NodeState& node, const Subject&) {
-  constexpr char kNoTime[] = " 0 0 0 0 0 0 0 0 0 0\n";
-  std::string stat = absl::StrCat("cpu ", kNoTime);
-  for (uint32_t i = 0; i < node.spec->limits.cpus; ++i) absl::StrAppend(&stat, "cpu", i, kNoTime);
-  absl::StrAppend(&stat, "intr 0\nctxt 0\nbtime ",
-                  (node.clock.Value(CLOCK_REALTIME) - node.clock.Value(CLOCK_BOOTTIME)) / kSecond,
-                  "\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n");
-  return stat;
-}
-
-std::string MemoryInfo(NodeState&, const Subject&) {
-  return absl::StrFormat(
-      "MemTotal:       %8u kB\nMemFree:        %8u kB\nMemAvailable:   %8u kB\nBuffers:               0 kB\n"
-      "Cached:                0 kB\nSwapCached:            0 kB\nSwapTotal:             0 kB\n"
-      "SwapFree:              0 kB\n",
-      kMemoryKiB, kMemoryKiB / 2, kMemoryKiB / 2);
-}
-
-std::string NoPaging(NodeState&, const Subject&) {
-  return absl::StrCat("nr_free_pages ", kMemoryKiB / 8, "\npgpgin 0\npgpgout 0\npswpin 0\npswpout 0\n");
-}
-
-std::string MemoryInfoOfNode(NodeState& node, const Subject& subject) {
-  std::string info;
-  for (absl::string_view line : absl::StrSplit(MemoryInfo(node, subject), '\n', absl::SkipEmpty())) {
-    absl::StrAppend(&info, "Node 0 ", line, "\n");
-  }
-  return info;
-}
-
-std::string Uptime(NodeState& node, const Subject&) {
-  const int64_t centis = node.clock.Value(CLOCK_MONOTONIC) / (kSecond / 100);
-  return absl::StrFormat("%d.%02d 0.00\n", centis / 100, centis % 100);
-}
-
-std::string ProcCpuInfo(NodeState& node, const Subject&) { return CpuInfo(node.spec->limits.cpus); }
-
-std::string CpuList(NodeState& node, const Subject&) {
-  return ProcessorList(AllProcessors(node.spec->limits.cpus)) + "\n";
-}
-std::string CpuMask(NodeState& node, const Subject&) {
-  return ProcessorMask(AllProcessors(node.spec->limits.cpus), node.spec->limits.cpus) + "\n";
-}
-
-std::string Uuid(NodeState& node, const Subject& subject) {
-  RandomStream& stream = *subject.reader->random;
-  uint64_t bits[2];
-  const uint64_t key = Key("uuid").Add(stream.key).Add(stream.files_opened++).hash();
-  FillRandomBytes(node.config->seed, "uuid", key, 0, bits, sizeof bits);
-  return absl::StrFormat("%08x-%04x-4%03x-%04x-%012x\n", bits[0] & 0xffffffff, (bits[0] >> 32) & 0xffff,
-                         (bits[0] >> 48) & 0xfff, 0x8000 | (bits[1] & 0x3fff), bits[1] >> 16);
-}
 
 // A file of that directory, as the node would read it.
 std::string ReadOwn(const NodeState& node, const Subject& subject, absl::string_view name) {
@@ -392,18 +336,6 @@ constexpr SealedFile kSealedFiles[] = {
     {"/proc/#/smaps_rollup", ProcessSmapsRollup},
     {"/proc/#/stat", ProcessStat},
     {"/proc/#/status", ProcessStatus},
-    {"/proc/cpuinfo", ProcCpuInfo},
-    {"/proc/meminfo", MemoryInfo},
-    {"/proc/stat", ProcStat},
-    {"/proc/sys/kernel/random/uuid", Uuid},
-    {"/proc/uptime", Uptime},
-    {"/proc/vmstat", NoPaging},
-    {"/sys/devices/system/cpu/online", CpuList},
-    {"/sys/devices/system/cpu/possible", CpuList},
-    {"/sys/devices/system/cpu/present", CpuList},
-    {"/sys/devices/system/node/node0/cpulist", CpuList},
-    {"/sys/devices/system/node/node0/cpumap", CpuMask},
-    {"/sys/devices/system/node/node0/meminfo", MemoryInfoOfNode},
 };
 
 // What the stub is seen to be.
@@ -563,7 +495,10 @@ Seal SealedContent(NodeState& node, const Thread& thread, const std::string& pat
     *content = *std::move(own);
     return Seal::kReplaced;
   }
-  subject.reader = thread.process;
+  if (std::optional<std::string> system = SystemFile(node, *thread.process, name)) {
+    *content = *std::move(system);
+    return Seal::kReplaced;
+  }
   for (const SealedFile& file : kSealedFiles) {
     if (fnmatch(file.path, name.c_str(), FNM_PATHNAME) != 0) continue;
     *content = file.content(node, subject);

@@ -260,6 +260,7 @@ struct NodeState {
   std::string name;
   uint32_t index = 0;
   uint32_t incarnation = 0;
+  uint32_t power_failures = 0;  // before this incarnation
 
   VirtualClock clock;
   bool private_files = false;    // its /tmp is its own

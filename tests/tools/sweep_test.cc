@@ -12,9 +12,11 @@
 #include "tests/tools/golden.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
+#include "tools/run/saved_start.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/sweep/coverage.h"
 #include "tools/search/sweep/record.h"
+#include "tools/search/sweep/shared_starts.h"
 
 namespace gyre::sweep_test {
 namespace {
@@ -257,6 +259,24 @@ TEST_CASE("a simulation is on the core of its sweep, and the next beside it on a
     CHECK(seen.size() == cores.size());
   }
   REQUIRE(sched_setaffinity(0, sizeof before, &before) == 0);
+}
+
+TEST_CASE("a sweep suggests shared starts only if its starts are slow") {
+  SweepOptions options;
+  const auto suggests = [&](int runs, double start_seconds, double run_seconds) {
+    RunResult result;
+    result.start_seconds = start_seconds;
+    result.wall_seconds = run_seconds;
+    StartAdvice advice;
+    for (int i = 0; i < runs; ++i) advice.Add(StartAdvice::FactsOf(result));
+    return advice.Text(options).find("--seeds-per-start") != std::string::npos;
+  };
+  CHECK(suggests(8, 2, 5) == (ProbeSnapshots() == 0));
+  CHECK(!suggests(8, 2, 7));
+  CHECK(!suggests(8, 0.02, 0.05));
+  CHECK(!suggests(2, 2, 5));
+  options.run.config.seeds_per_start = 8;
+  CHECK(!suggests(8, 2, 5));
 }
 
 TEST_CASE("what still runs is killed with the pool") {

@@ -8,7 +8,9 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "tests/golden/golden.h"
+#include "tests/tools/golden.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/search/cause/blame.h"
 #include "tools/trace/log_line.h"
@@ -55,14 +57,12 @@ Trace TraceOf(std::string script) {
 }
 
 // The sentence about the first fact of that pattern, after a way through cause.json; empty if there is none.
-// The failure is about the operation of the last event, or else the first operation, and about element 7.
+// The failure is about the operation of the last event, or else the first operation.
 std::string SentenceOf(const char* script, std::string_view pattern) {
   const Trace trace = TraceOf(script);
   Symptom symptom{{}, trace.size() - 1};
   const EventId root = trace.events.back().root != kNoEvent ? trace.events.back().root : trace[0].root;
   if (root != kNoEvent) symptom.requests = {root};
-  symptom.element = 7;
-  symptom.refused = root;
   const RunFacts facts(trace, symptom);
   for (const auto& [id, trait] : facts.traits()) {
     if (trait.pattern->name != pattern || trait.facts.empty()) continue;
@@ -101,21 +101,6 @@ TEST_CASE("facts of a run, in words") {
        "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 n1 {'type':'copy'}; 2 send n0 n2 {'type':'copy'}; 3 get 2; "
        "3 send n2 n0 {'type':'ok'}; 4 get 3; 4 send n0 c1 {'type':'ok'}; 9 get 1",
        ""},
-      {"asked-twice",
-       "1 send n0 n1 {'type':'add'}; 8 send n0 n1 {'type':'add'}; 9 get 1; 9 send n1 n0 {'type':'ok'}; 10 get 2; "
-       "20 get 0; 20 send n1 n0 {'type':'ok'}; 21 get 3",
-       "@got-add-twice-no"},
-      {"asked-twice",
-       "0 start n1; 1 send n0 n1 {'type':'add'}; 2 get 0; 3 death n1; 5 start n1; 8 send n0 n1 {'type':'add'}; 9 get 1",
-       "@got-add-twice-after"},
-      {"skipped",
-       "1 send n0 n1 {'type':'a','n':1}; 1 drop 0; 2 send n0 n1 {'type':'a','n':2}; 3 get 1; "
-       "8 send n0 n1 {'type':'a','n':1}; 9 get 2",
-       "@got-before-earlier-lost"},
-      {"not-made-up",
-       "1 send c1 n0 {'type':'add'}; 2 get 0; 2 send n0 n1 {'type':'hint','e':7}; 2 drop 1; "
-       "5 send n0 n1 {'type':'hint','e':6}; 5 drop 2; 8 send n0 n1 {'type':'repair','all':[6]}; 9 get 3",
-       "@other-lost-messages-like"},
       {"unanswered",
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
        "502 send n0 c1 {'type':'ok','in_reply_to':1}",
@@ -129,16 +114,6 @@ TEST_CASE("facts of a run, in words") {
        "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 2 drop 1; "
        "502 send n0 c1 {'type':'error','code':0,'in_reply_to':1}",
        ""},
-      {"asked-another",
-       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'do','msg_id':1}; 3 get 1; "
-       "3 send n1 n0 {'in_reply_to':1}; 3 drop 2; 302 send n0 n2 {'type':'do','msg_id':2}; "
-       "502 send n0 c1 {'type':'ok','in_reply_to':1}",
-       "@sent-do-got-no"},
-      {"refused",
-       "1 send c1 n0 {'type':'put','msg_id':1}; 2 get 0; 2 send n0 n1 {'type':'copy','msg_id':1}; 3 get 1; "
-       "502 send n0 c1 {'type':'error','code':11,'in_reply_to':1}",
-       "@answered-put-error-code"},
-      {"refused", "1 send c1 n0 {'type':'put'}; 2 get 0; 2 send n0 c1 {'type':'error','code':11}", ""},
       {"restarted", "0 start n0; 1 send n0 n1 {}; 2000 death n0; 2500 start n0; 2500 log n0 has 0 entries",
        "@ended-started-again-later"},
       {"restarted", "0 start n0; 1 death n0; 5 start n0", ""},  // it had nothing to forget
@@ -181,6 +156,17 @@ TEST_CASE("facts of a run, in words") {
   for (const auto& row : kRows) {
     CAPTURE(std::string(row.script));
     CHECK(SentenceOf(row.script, row.pattern) == Golden(row.sentence));
+  }
+}
+
+TEST_CASE("a stored cause keeps its sentence, although no search finds its pattern") {
+  const char* const kSentences[] = {"@got-add-twice-no",         "@got-add-twice-after", "@got-before-earlier-lost",
+                                    "@other-lost-messages-like", "@sent-do-got-no",      "@answered-put-error-code"};
+  const std::vector<std::string> lines =
+      absl::StrSplit(ReadFile(SourceRoot() + "/tests/golden/old-causes.jsonl").value(), '\n', absl::SkipEmpty());
+  REQUIRE(lines.size() == std::size(kSentences));
+  for (size_t i = 0; i < lines.size(); ++i) {
+    CHECK(InWords(CauseFromJson(ParseJson(lines[i]).value()).value()).why == Golden(kSentences[i]));
   }
 }
 

@@ -194,9 +194,6 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
   symptom.shown = trial_.first.shown;
   const std::vector<int64_t>& positions = trial_.first.operations;
   for (const TakenDecision& named : trial_.decisions) {
-    if (PositionOf(named) >= 0 && PositionOf(named) == trial_.first.refused) {
-      symptom.refused = trace.RequestOf(named.decision.key);
-    }
     if (std::count(positions.begin(), positions.end(), PositionOf(named)) == 0) continue;
     const EventId request = trace.RequestOf(named.decision.key);
     if (request != kNoEvent) symptom.requests.push_back(request);
@@ -213,7 +210,6 @@ Symptom Inquiry::SymptomIn(const Trace& trace) const {
   symptom.batches = BatchesOf(trace, symptom.requests);
   if (const Json* element = trial_.first.object.Find("element"); element != nullptr && !symptom.requests.empty()) {
     symptom.carriers = CarriersOf(trace, *element, symptom.requests.front());
-    symptom.element = *element;
   }
   return symptom;
 }

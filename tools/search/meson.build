@@ -1,5 +1,5 @@
 search_lib = static_library('search',
-  'aim.cc', 'bisector.cc', 'chance.cc', 'changes.cc', 'delta_debugging.cc', 'inquiry.cc', 'pauses.cc', 'refusals.cc',
+  'aim.cc', 'bisector.cc', 'chance.cc', 'changes.cc', 'delta_debugging.cc', 'inquiry.cc', 'pauses.cc',
   'shrinker.cc', 'source_text.cc', 'trials.cc', 'zoo_table.cc',
   include_directories: root, dependencies: [cause, sweep])
 search = declare_dependency(link_with: search_lib, dependencies: [cause, sweep])

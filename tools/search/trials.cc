@@ -11,7 +11,6 @@
 #include "tools/run/run_options.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/workload_program.h"
-#include "tools/search/refusals.h"
 #include "tools/search/sweep/line_coverage.h"
 
 namespace gyre {
@@ -71,22 +70,21 @@ Json ObjectOf(const Anomaly& anomaly) {
   return Json::ObjectOf({{"kind", anomaly.kind}});
 }
 
-// [subject, shown, object, headline, refused, operations...]
+// [subject, shown, object, headline, operations...]
 Json FirstFailureOf(const RunConfig& config, const RunResult& result, const RunSummary& summary,
                     FailureLocator locate) {
   const Anomaly* anomaly = result.anomalies.empty() ? nullptr : &Earliest(result.anomalies);
   const FailureLocation location = locate(config, result, anomaly);
   if (anomaly != nullptr) {
-    Json::Array json{location.subject, location.shown.ns(), ObjectOf(*anomaly), location.headline,
-                     RefusedThatExplains(config, result.simulation.history, *anomaly)};
+    Json::Array json{location.subject, location.shown.ns(), ObjectOf(*anomaly), location.headline};
     json.insert(json.end(), location.operations.begin(), location.operations.end());
     return json;
   }
   for (const RunFinding& finding : result.simulation.findings) {
     if (!finding.invalidates || finding.kind != summary.anomaly) continue;
-    return Json::Array{finding.node, finding.time.ns(), nullptr, location.headline, -1};
+    return Json::Array{finding.node, finding.time.ns(), nullptr, location.headline};
   }
-  return Json::Array{"", Instant::Max().ns(), nullptr, location.headline, -1};
+  return Json::Array{"", Instant::Max().ns(), nullptr, location.headline};
 }
 
 std::string DigestsOf(const RunSummary& run) { return Concat(run.digest, " ", run.call_digest); }
@@ -168,10 +166,8 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report, Line
   for (const Json& each : json->Find("earliest_witness")->AsArray()) trial.earliest_witness.push_back(each.AsInt());
   if (const Json* first = json->Find("first"); first->is_array()) {
     const Json::Array& parts = first->AsArray();
-    trial.first = {{parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[3].AsString()},
-                   parts[2],
-                   parts[4].AsInt()};
-    for (size_t i = 5; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
+    trial.first = {{parts[0].AsString(), {}, Instant(parts[1].AsInt()), parts[3].AsString()}, parts[2]};
+    for (size_t i = 4; i < parts.size(); ++i) trial.first.operations.push_back(parts[i].AsInt());
   }
   trial.objects = json->Find("objects")->AsArray();
   if (report != nullptr) *report = json->Take("report");

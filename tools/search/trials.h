@@ -48,8 +48,7 @@ using FailureLocator = FailureLocation (*)(const RunConfig& config, const RunRes
 
 // The earliest failure of the kind that makes a run invalid.
 struct FirstFailure : FailureLocation {
-  Json object;           // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
-  int64_t refused = -1;  // the invocation of an operation that failed, and that explains all if it took effect
+  Json object;  // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
 };
 
 struct Trial {

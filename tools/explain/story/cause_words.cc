@@ -26,6 +26,7 @@ using CauseSentence = std::pair<std::string_view, std::string_view>;
 // Templates (tools/explain/words/template.h).
 // A blank selects an event of the blame by a letter (e: event, b: earlier, c: third, t: trigger, r: restart,
 // x: changed), optionally followed by a property of that event (AspectOf).
+// Some patterns occur only in the cause.json of an earlier release.
 constexpr CauseSentence kCauseSentences[] = {
     {"all-restarted", "{nodes} all went down at {e.time}. {c.node} restarted first, {c.gap} later.< It {c.did}.>"},
     {"answered-early", "{b} at {b.time}, before {e.what} from {e.peer} had reached {e.node}. That message {e.fate}."},

@@ -1,5 +1,5 @@
 // Facts about responses that a node could not justify: it reported success although one of its own requests got no
-// response, or it reported failure although the operation took effect.
+// response.
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -33,23 +33,15 @@ void BreakSilence(const Fact& fact, Remedies* remedies) {
   remedies->Spares(absence, request.peer);
 }
 
-void LeaveOut(const Fact& fact, Remedies* remedies) { remedies->LeftOut(remedies->trace()[fact.earlier].root); }
-
 // Healing a partition fixes every operation that it affected, so this operation must be the relevant one.
 void CheckSilence(const Fact& fact, CrossCheck* check) {
-  if (!check->facts.symptom().Involves(check->facts.trace()[fact.earlier])) LeaveOut(fact, &check->alike);
+  const TraceEvent& request = check->facts.trace()[fact.earlier];
+  if (!check->facts.symptom().Involves(request)) check->alike.LeftOut(request.root);
 }
 
 // event: an answer to a client; earlier: a request for that operation; third: its end, or that of its answer; amount:
 // how often it was sent, if more than once.
 constexpr Pattern kUnanswered{"unanswered", Pattern::Sort::kMishap, 10, BreakSilence, CheckSilence};
-// The same, but event: the same request to another node.
-constexpr Pattern kAskedAnother{"asked-another", Pattern::Sort::kMishap, 7, BreakSilence, CheckSilence};
-// event: the error for the symptom's refused operation; earlier: its request; third: a request that the node had made
-// for it, and that got no answer.
-constexpr Pattern kRefused{"refused", Pattern::Sort::kMishap, 13, LeaveOut, nullptr, Pattern::Proof::kDirect};
-// The same, if the anomaly itself shows it. An injected fault that caused the error is then a better explanation.
-constexpr Pattern kRefusedOpenly{"refused", Pattern::Sort::kMishap, 2, LeaveOut};
 
 // A request and its retries.
 struct Attempts {
@@ -141,29 +133,10 @@ bool HasFoundOut(const Trace& trace, EventId request, EventId answer) {
   });
 }
 
-// A node that rejects a request immediately has done nothing. An error about the key's state is suspect only if the
-// request was executed twice.
-bool IsInDoubt(const Trace& trace, EventId operation) {
-  constexpr int64_t kKeyIsAbsent = 20;
-  constexpr int64_t kPreconditionFailed = 22;
-  const EventId answer = trace[operation].answer;
-  const NamedValue* code = trace[answer].said.Find("code");
-  if (code == nullptr || !code->value.is_int()) return false;
-  const bool is_about_state = code->value.AsInt() >= kKeyIsAbsent && code->value.AsInt() <= kPreconditionFailed;
-  if (!is_about_state && trace[answer].trigger != trace[operation].end) return true;
-  return std::any_of(&trace[operation] + 1, &trace[answer], [&](const TraceEvent& event) {
-    return event.root == operation && event.is_sent() && (!is_about_state || event.repeats != kNoEvent);
-  });
-}
-
 void FindOfOperation(EventId operation, const std::set<uint64_t>& answerable, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const EventId answer = trace[operation].answer;
   const std::optional<Attempts> silent = Exchange(trace, operation).Unanswered(answerable);
-  if (operation == facts->symptom().refused && IsInDoubt(trace, operation)) {
-    const bool is_open = facts->symptom().Involves(trace[operation]) && !silent.has_value();
-    facts->Note(is_open ? kRefusedOpenly : kRefused, {}, {answer, operation, silent.value_or(Attempts()).first});
-  }
   if (!silent.has_value() || trace[answer].said.type == "error") return;
   // A node whose request was only slow may have moved on for good reasons.
   if (silent->fate != kNoEvent && !silent->was_lost && silent->fate > answer) return;
@@ -171,12 +144,8 @@ void FindOfOperation(EventId operation, const std::set<uint64_t>& answerable, Ru
   // A request that arrived promptly and simply got no response has no delivery worth reporting.
   const bool is_plain = silent->was_taken && silent->fate == request.end && silent->fate < answer;
   Fact fact{answer, silent->first, is_plain ? kNoEvent : silent->fate, {}, {}, silent->count > 1 ? silent->count : 0};
-  const EventId again = ToAnother(trace, silent->first, answer);
-  if (again == kNoEvent) {
-    if (!HasFoundOut(trace, silent->first, answer)) facts->Note(kUnanswered, {request.shape}, fact);
-  } else if (silent->was_taken && trace[operation].said.type != "read") {
-    fact.event = again;
-    facts->Note(kAskedAnother, {request.shape}, fact);
+  if (ToAnother(trace, silent->first, answer) == kNoEvent && !HasFoundOut(trace, silent->first, answer)) {
+    facts->Note(kUnanswered, {request.shape}, fact);
   }
 }
 
@@ -188,8 +157,6 @@ void FindAnswers(RunFacts* facts) {
   for (const TraceEvent& event : trace.events) {
     if (event.kind == TraceEvent::Kind::kSend && event.answer != kNoEvent) answerable.insert(event.shape);
   }
-  // Comparison runs have no failure that a rejected request could explain.
-  for (const Pattern* pattern : {&kRefused, &kRefusedOpenly}) ++facts->TraitOf(*pattern, {}).tally.hits;
   for (EventId id = 0; id < facts->horizon(); ++id) {
     if (trace[id].root == id && trace[id].answer != kNoEvent) FindOfOperation(id, answerable, facts);
   }

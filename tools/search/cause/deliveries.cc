@@ -1,6 +1,5 @@
 // Facts about the fate of messages: reordered, duplicated, lost or delayed.
 #include <algorithm>
-#include <map>
 
 #include "tools/search/cause/facts.h"
 
@@ -35,20 +34,6 @@ constexpr Pattern kOvertaken{"overtaken", Pattern::Sort::kMishap, 4, PutInOrder,
 // The same; third: the line that the node logged on reading it.
 constexpr Pattern kOvertakenAndLogged{"overtaken", Pattern::Sort::kMishap, 7, PutInOrder,
                                       CheckOrder,  Pattern::Proof::kTied};
-// event: the delivery of a message that was sent again; earlier: that of a later one of its type; third: the drop of
-// the first attempt.
-constexpr Pattern kSkipped{"skipped",
-                           Pattern::Sort::kMishap,
-                           6,
-                           [](const Fact& fact, Remedies* remedies) {
-                             remedies->HeldBack(fact.earlier, fact.event);
-                             remedies->InTime(fact.third);
-                           },
-                           [](const Fact& fact, CrossCheck* check) {
-                             check->alike.InTime(fact.third);
-                             check->shams.NearlyHeldBack(fact.earlier, fact.event);
-                           },
-                           Pattern::Proof::kTied};
 // event, earlier: the deliveries of a message that the network has duplicated.
 constexpr Pattern kTwice{"twice", Pattern::Sort::kMishap, 7,
                          [](const Fact& fact, Remedies* remedies) { remedies->Once(fact.event); },
@@ -60,16 +45,6 @@ constexpr Pattern kAskedAgain{"asked-again",
                               AskOnce,
                               [](const Fact& fact, CrossCheck* check) { check->alike.OnlyThis(fact.event); },
                               Pattern::Proof::kRepeated};
-// The same, but the request was sent again before it had arrived, or its receiver died before it answered.
-constexpr Pattern kAskedTwice{"asked-twice",
-                              Pattern::Sort::kMishap,
-                              6,
-                              [](const Fact& fact, Remedies* remedies) { remedies->OnlyThis(fact.earlier); },
-                              [](const Fact& fact, CrossCheck* check) {
-                                check->alike.OnlyThis(fact.event);
-                                check->alike.Hurried(fact.event);
-                              },
-                              Pattern::Proof::kRepeated};
 // event: a drop.
 constexpr Pattern kLostForGood{"lost-for-good",
                                Pattern::Sort::kMishap,
@@ -77,12 +52,6 @@ constexpr Pattern kLostForGood{"lost-for-good",
                                DeliverInTime,
                                [](const Fact& fact, CrossCheck* check) { check->alike.Belated(fact.event); },
                                Pattern::Proof::kUnusual};
-// event: the drop of a message with the lost element; earlier: the last delivery there of the type of messages that
-// made up for other such drops.
-constexpr Pattern kNotMadeUp{"not-made-up", Pattern::Sort::kMishap, 4, DeliverInTime, nullptr, Pattern::Proof::kStrict};
-// event: the drop of an answer; earlier: the delivery of its request.
-constexpr Pattern kLostAnswer{"lost-answer", Pattern::Sort::kMishap,   4, DeliverInTime,
-                              nullptr,       Pattern::Proof::kContrast};
 // event: a delivery.
 constexpr Pattern kLate{"late", Pattern::Sort::kMishap, 2, HurryEvent, nullptr, Pattern::Proof::kContrast};
 // event: the late delivery of a message that is older than a request; earlier: the answer to that request.
@@ -116,26 +85,7 @@ void FindOvertakers(EventId id, const std::vector<EventId>& taken, RunFacts* fac
   }
 }
 
-// A message that arrives only on a retry comes after the messages that followed its first attempt.
-void FindSkipped(EventId id, const std::vector<EventId>& taken, RunFacts* facts) {
-  const Trace& trace = facts->trace();
-  const TraceEvent& late = trace[id];
-  EventId first = late.send;
-  while (trace[first].repeats != kNoEvent) {
-    first = trace[first].repeats;
-    if (trace[first].end == kNoEvent || trace[trace[first].end].kind != TraceEvent::Kind::kDrop) return;
-  }
-  EventId ahead = kNoEvent;
-  for (size_t i = taken.size(); i-- > 0 && taken[i] > first && taken.size() - i <= kLookBack;) {
-    const TraceEvent& other = trace[taken[i]];
-    const bool is_later = other.send > first && other.send < late.send && trace[other.send].repeats == kNoEvent;
-    if (is_later && other.peer == late.peer && other.shape == late.shape) ahead = taken[i];
-  }
-  if (ahead != kNoEvent) facts->Note(kSkipped, {late.shape}, {id, ahead, trace[first].end});
-}
-
-// `start`: the last one of the node, or 0.
-void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
+void FindRepeatedRequest(EventId id, RunFacts* facts) {
   const Trace& trace = facts->trace();
   const EventId send = trace[id].send;
   // Two reads of a key are separate requests, not a retry.
@@ -148,53 +98,11 @@ void FindRepeatedRequest(EventId id, EventId start, RunFacts* facts) {
   if (before == kNoEvent) return;
   const TraceEvent& first = trace[before];
   const bool is_unanswered = first.answer == kNoEvent || trace[first.answer].end == kNoEvent;
-  const bool has_died = is_unanswered && start > first.end;
-  if (has_died || (first.end > send && !is_unanswered)) {
-    return facts->Note(kAskedTwice, {first.shape}, {std::max(id, first.end), std::min(id, first.end)});
-  }
-  if (is_unanswered) return;
+  if (is_unanswered || first.end > send) return;
   const EventId answered = trace[first.answer].end;
   // A heartbeat repeats even though it got a response.
   if (answered < send && trace[answered].kind == TraceEvent::Kind::kReceive) return;
   facts->Note(kAskedAgain, {first.shape}, {id, first.end, answered});
-}
-
-// The shape of the messages that later delivered the element of a similar drop, or 0 if there are none. If there are,
-// the program does not rely on the dropped message.
-uint64_t ShapeThatMakesUp(EventId drop, const RunFacts& facts) {
-  const Trace& trace = facts.trace();
-  const TraceEvent& lost = trace[trace[drop].send];
-  const auto is_element = [&](const NamedValue& field) { return field.value == facts.symptom().element; };
-  const auto field = std::find_if(lost.said.fields.begin(), lost.said.fields.end(), is_element);
-  if (field == lost.said.fields.end()) return 0;
-  std::multimap<uint32_t, Json> missed;  // by node
-  for (EventId id = 0; id < facts.horizon(); ++id) {
-    const TraceEvent& event = trace[id];
-    if (event.send == kNoEvent || !trace.IsBetweenNodes(event)) continue;
-    if (event.shape == lost.shape) {
-      const NamedValue* other = trace[event.send].said.Find(field->name);
-      if (other != nullptr && event.kind == TraceEvent::Kind::kDrop) missed.emplace(event.node, other->value);
-      continue;
-    }
-    const auto [begin, end] = missed.equal_range(event.node);
-    if (event.kind != TraceEvent::Kind::kReceive || begin == end) continue;
-    const Json body = ParseJson(trace[event.send].text).value_or(Json());
-    if (std::any_of(begin, end, [&](const auto& each) { return HoldsInList(body, each.second); })) return event.shape;
-  }
-  return 0;
-}
-
-void FindLostForGood(EventId drop, RunFacts* facts) {
-  const Trace& trace = facts->trace();
-  ++facts->TraitOf(kNotMadeUp, {}).tally.hits;  // runs for comparison have no lost element to look for
-  const uint64_t repair = facts->symptom().Involves(trace[drop]) ? ShapeThatMakesUp(drop, *facts) : 0;
-  if (repair == 0) return facts->Note(kLostForGood, {trace[drop].shape}, {drop});
-  EventId last = kNoEvent;
-  for (EventId id = 0; id < facts->horizon(); ++id) {
-    const TraceEvent& event = trace[id];
-    if (event.kind == TraceEvent::Kind::kReceive && event.node == trace[drop].node && event.shape == repair) last = id;
-  }
-  if (last != kNoEvent) facts->Note(kNotMadeUp, {}, {drop, last});
 }
 
 // Whether the same request went to another node, which had answered it by then.
@@ -212,10 +120,8 @@ void FindOfMessage(EventId id, bool is_repeated, Duration late, RunFacts* facts)
   const TraceEvent& end = trace[send.end];
   if (end.kind == TraceEvent::Kind::kReceive) {
     if (end.time - send.time >= late) facts->Note(kLate, {send.shape}, {send.end});
-  } else if (send.request != kNoEvent) {
-    facts->Note(kLostAnswer, {send.shape}, {send.end, trace[send.request].end});
-  } else if (!is_repeated) {
-    FindLostForGood(send.end, facts);
+  } else if (send.request == kNoEvent && !is_repeated) {
+    facts->Note(kLostForGood, {end.shape}, {send.end});
   }
   if (send.root == kNoEvent || send.request != kNoEvent || trace[send.root].said.type == "read") return;
   const EventId answer = trace[send.root].answer;
@@ -250,10 +156,8 @@ void FindDeliveries(RunFacts* facts) {
     if (event.repeats != kNoEvent) is_repeated[event.repeats] = true;
   }
   std::vector<std::vector<EventId>> taken(trace.endpoints.size());
-  std::vector<EventId> starts(trace.endpoints.size());
   for (EventId id = 0; id < facts->horizon(); ++id) {
     const TraceEvent& event = trace[id];
-    if (event.kind == TraceEvent::Kind::kStart) starts[event.node] = id;
     if (event.kind == TraceEvent::Kind::kSend && trace.IsClient(event.peer)) FindOldNews(id, late, facts);
     if (event.kind == TraceEvent::Kind::kSend && trace.IsBetweenNodes(event) && event.end != kNoEvent) {
       FindOfMessage(id, is_repeated[id], late, facts);
@@ -269,8 +173,7 @@ void FindDeliveries(RunFacts* facts) {
       continue;
     }
     FindOvertakers(id, taken[event.node], facts);
-    FindSkipped(id, taken[event.node], facts);
-    FindRepeatedRequest(id, starts[event.node], facts);
+    FindRepeatedRequest(id, facts);
     taken[event.node].push_back(id);
   }
 }

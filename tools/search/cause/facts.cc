@@ -27,8 +27,7 @@ bool Quotes(const Json& json, const std::vector<NamedValue>& fields) {
                      [&](const Json::Member& member) { return within(member.second); });
 }
 
-}  // namespace
-
+// Whether the value is an element of a list anywhere in the JSON.
 bool HoldsInList(const Json& json, const Json& value) {
   if (json.is_array()) {
     return std::any_of(json.AsArray().begin(), json.AsArray().end(),
@@ -37,6 +36,8 @@ bool HoldsInList(const Json& json, const Json& value) {
   return json.is_object() && std::any_of(json.AsObject().begin(), json.AsObject().end(),
                                          [&](const Json::Member& each) { return HoldsInList(each.second, value); });
 }
+
+}  // namespace
 
 bool Symptom::Involves(const TraceEvent& event) const {
   const bool is_message = event.is_sent() || event.send != kNoEvent;

@@ -81,9 +81,7 @@ struct Symptom {
   EventId wrong = kNoEvent;       // the answer or the finding that shows it
   Instant shown = Instant::Max();
   std::vector<uint64_t> carriers = {};  // ids of the messages that hold the element that it is about, ascending
-  Json element = {};                    // that one, or null
   std::vector<uint64_t> batches = {};   // ids of the messages that quote one of the requests, ascending
-  EventId refused = kNoEvent;  // a request that got a definite error, and that explains the failure if it took effect
 
   bool Involves(const TraceEvent& event) const;
 };
@@ -119,9 +117,6 @@ void FindNumbers(RunFacts* facts);
 void FindRaces(RunFacts* facts);
 // Also finds races among the operations in flight during that time, not only the failure's own operations.
 void FindRacesWithin(Instant from, Instant to, RunFacts* facts);
-
-// Whether the value is an element of a list anywhere in the JSON.
-bool HoldsInList(const Json& json, const Json& value);
 
 // The ids of the messages between nodes that hold the value in a list, from the event `from` on; ascending.
 std::vector<uint64_t> CarriersOf(const Trace& trace, const Json& value, EventId from);

@@ -41,8 +41,6 @@ constexpr Pattern kBelowOwn{"below-own", Pattern::Sort::kLag, 3, Prevent};   // 
 constexpr Pattern kOldTrigger{"old-trigger", Pattern::Sort::kLag, 5.5, Prevent};  // earlier: the delivery it follows
 constexpr Pattern kTwoNodes{"two-nodes", Pattern::Sort::kRepeat, 3, Prevent};
 constexpr Pattern kTwoReceivers{"two-receivers", Pattern::Sort::kRepeat, 4, Prevent};
-// event: an answer to a client; third: the node's own highest number, which is below that of `earlier`.
-constexpr Pattern kOutdated{"outdated", Pattern::Sort::kLag, 3, Prevent};
 
 class NumberFinder {
  public:
@@ -61,7 +59,7 @@ class NumberFinder {
     const TraceEvent& event = trace_[id];
     if (event.kind == TraceEvent::Kind::kStart) starts_[event.node] = id;
     if (!event.is_output() || !trace_.IsServer(event.node)) return;
-    if (event.is_sent() && trace_.IsClient(event.peer)) return CheckAnswer(id);
+    if (event.is_sent() && trace_.IsClient(event.peer)) return;
     std::vector<const NamedValue*> own;
     for (const NamedValue& field : event.said.fields) {
       if (!field.value.is_bool() && !IsPayload(field, event)) own.push_back(&field);
@@ -199,26 +197,6 @@ class NumberFinder {
     if (event.is_sent()) test(kTwoReceivers, mine, trace_[mine].peer != event.peer);
   }
 
-  void CheckAnswer(EventId id) {
-    const TraceEvent& event = trace_[id];
-    if (event.root == kNoEvent || event.said.type == "error") return;
-    // A node that queried other nodes first may have older state than they do.
-    if (event.trigger == kNoEvent || trace_[event.trigger].send != event.root) return;
-    const Peaks own = PeaksOf(0, event.node);
-    const Peaks& all = PeaksOf(0, kAnyNode);
-    for (size_t i = 0; i < own.size(); ++i) {
-      if (own[i].event == kNoEvent || all[i].value <= 0) continue;
-      Peak known = own[i];  // under the same name, in whichever message
-      for (size_t j = 0; j < own.size(); ++j) {
-        if (series_[j].field->id == series_[i].field->id && own[j].value > known.value) known = own[j];
-      }
-      Trait& trait = Cached(kOutdated, event.shape, series_[i].id, 0);
-      if (IsBelow(known.value, all[i].value, &trait)) {
-        facts_->Note(trait, {id, all[i].event, known.event, {series_[i].field->name}});
-      }
-    }
-  }
-
   void Raise(EventId id, const NamedValue& field) {
     const TraceEvent& event = trace_[id];
     const uint64_t series = SeriesOf(event, field);
@@ -226,10 +204,8 @@ class NumberFinder {
     while (place < series_.size() && series_[place].id != series) ++place;
     if (place == kMaxSeries) return;
     if (place == series_.size()) series_.push_back({series, &field});
-    for (const uint32_t whose : {event.node, kAnyNode}) {
-      Peak& peak = PeaksOf(ScopeOf(event), whose)[place];
-      if (field.value.AsInt() > peak.value) peak = {field.value.AsInt(), id};
-    }
+    Peak& peak = PeaksOf(ScopeOf(event), event.node)[place];
+    if (field.value.AsInt() > peak.value) peak = {field.value.AsInt(), id};
   }
 
   RunFacts* const facts_;

@@ -142,6 +142,12 @@ class Systems(runs.RunsTestCase):
         self.twice_the_same(system("postgresql", "pg_ctlcluster"), "partition", [0], "txn-list-append")
 
     @runs.wide
+    def test_postgresql_starts_despite_a_stale_socket_lock(self):
+        adapter = system("postgresql", "pg_ctlcluster")
+        self.write("node", f"#!/bin/sh\ntouch /var/lib/postgresql/.s.PGSQL.5432.lock\nexec {adapter}\n", 0o755)
+        self.gyre("test", "-w", "txn-list-append", "--bin", "./node", "--node-count", 1, "--time-limit", 2, "--seed", 1, status=0)
+
+    @runs.wide
     def test_postgresql_isolates_from_repeatable_read_on(self) -> None:
         cluster = ("--bin", system("postgresql", "pg_ctlcluster"), "--node-count", "2", "--latency", "5", "--")
         for workload, anomaly in (("bank", "wrong-total"), ("long-fork", "long-fork")):

@@ -75,8 +75,10 @@ def start(node):
             make_standby(node.names[0])
         os.rename("new", "data")
         os.sync()  # Once for all files.
-    if os.path.exists("data/postmaster.pid"):  # Of a server that was killed. Its process id may be in use again.
-        os.remove("data/postmaster.pid")
+    # A killed server leaves its lock files, and another process may have its pid by now.
+    for lock in ("data/postmaster.pid", f".s.PGSQL.{PORT}.lock"):
+        if os.path.exists(lock):
+            os.remove(lock)
     settings = {**SETTINGS, "synchronous_standby_names": "*" if len(node.names) > 1 else ""}
     node.run("postgres", "-D", "data", "-p", PORT, *(f"--{name}={value}" for name, value in settings.items()),
              *postgres_arguments, **as_user)

@@ -159,7 +159,8 @@ void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
     // Over a long time one of several faults explains little; and what shows in one answer may have begun at any time.
     const Stretch whole{story->moments.front().time, story->moments.back().time};
     const bool is_long = whole.to - whole.from >= kMostBefore;
-    if (story->moments.size() > 1 && (!is_long || evidence.faults().size() == 1)) {
+    const auto overlaps = [&](const FaultSpan& fault) { return fault.from < whole.to && fault.to > whole.from; };
+    if (story->moments.size() > 1 && (!is_long || std::ranges::count_if(evidence.faults(), overlaps) == 1)) {
       AddFault(evidence, is_long ? whole : stretch, story);
     }
     AddLog(evidence, stretch, is_finding, story);

@@ -56,11 +56,11 @@ class ProcessNode : public Node {
   std::vector<Packet> ResetsOfPeers() const override;
   // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
   void LeaveStanding(std::vector<StandingProcess>* standing);
-  // nullptr before its start and after its end.
+  // nullptr while the node is not running.
   NodeState* state() const { return state_.get(); }
-  // Whether it has ended and left files for its next start.
+  // Whether the node has exited and kept its files for a restart.
   bool is_down() const { return state_ == nullptr && volume_.valid(); }
-  // REQUIRES: it runs.
+  // REQUIRES: the node is running.
   SnapshotSubject AsSnapshotSubject();
 
  private:

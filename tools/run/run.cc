@@ -240,7 +240,7 @@ Json ExtraMembersOf(const ReplyCensus& census) {
   return members;
 }
 
-// Gives the programs that do not speak the protocol a node that does. `specs` are those of config.nodes.
+// Wraps commands and plain servers, which lack the JSON protocol. `specs` are those of config.nodes.
 void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs,
                 std::vector<std::unique_ptr<Node>>* nodes) {
   for (size_t i = 0; i < specs.size(); ++i) {
@@ -355,7 +355,7 @@ void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
   surroundings->decided = [=](const Decision& decision) { recorder->Decide(decision); };
 }
 
-// A separate simulation compares, because the listeners of a run must not hear a start that turns out to differ.
+// The comparison is a separate simulation, so that a start that does not match never reaches the run's callbacks.
 bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings) {
   if (surroundings.saved_start == nullptr || !surroundings.saved_start->is_saved) return false;
   RunSurroundings silent;

@@ -93,7 +93,7 @@ absl::StatusOr<std::vector<std::unique_ptr<Node>>> RunHost::MakeNodes(HostConfig
   return nodes;
 }
 
-// A search saves as much as it can. The seeds of a shared start part before the opening, whose commands they choose.
+// A search takes its snapshot as late as possible. A shared start ends earlier, so each seed picks its first_ command.
 void RunHost::AddHooks(SimulationHooks* hooks) {
   const bool is_shared = config_.seeds_per_start > 1;
   hooks->after_setup = [this, is_shared, decisions = hooks->decisions, begun = std::chrono::steady_clock::now()] {

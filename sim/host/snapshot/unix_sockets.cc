@@ -148,7 +148,7 @@ ScopedFd UnixSockets::CreateBound(const Socket& saved, Attempt& attempt) {
 void UnixSockets::ConnectTo(int socket, const Socket& target, Attempt& attempt) {
   SocketName name = target.own;
   if (const std::filesystem::path path = target.path; !path.empty()) {
-    // The whole path may be too long for an address.
+    // The absolute path may be too long for sun_path.
     attempt.Check(chdir(path.parent_path().c_str()), target.path);
     sockaddr_un relative = {AF_UNIX, {}};
     path.filename().string().copy(relative.sun_path, sizeof relative.sun_path - 1);

@@ -44,7 +44,7 @@ class Wait {
   virtual std::optional<int64_t> SignalGone() { return std::nullopt; }
   // Adds the descriptors that it waits for, to ask about those of several threads in one go.
   virtual void AddDescriptors(Call&, std::vector<pollfd>*) {}
-  // For snapshots: adds the files that it keeps open, and replaces the kernel's numbers.
+  // For snapshots: adds the files that the wait keeps open, and replaces the kernel's numbers.
   virtual void AddHeldFiles(std::vector<ScopedFd*>*) {}
   virtual void Rebind(const Renumbering&) {}
 

@@ -88,7 +88,7 @@ class Etcd(ClusterTest):
         self.addCleanup(os.environ.pop, "SERIALIZABLE")
         runs = (self.run_cluster(seed, "--nemesis", "partition") for seed in range(1, 21))
         run = next(each for each in runs if each.returncode != 0)
-        self.assertRegex(run.stdout, r": etcd\d confirmed \d+, and etcd\d does not")
+        self.assertRegex(" ".join(run.stdout.split()), r": etcd\d confirmed \d+, and etcd\d does not")
 
 
 class Nats(ClusterTest):

@@ -45,6 +45,16 @@ func serve(connection net.Conn) {
 	}
 }
 
+// A power failure can leave part of an unacknowledged line, or NUL bytes, at the end of the file.
+func truncateTornLine() error {
+	members, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	text, _, _ := strings.Cut(string(members), "\x00")
+	return os.Truncate(path, int64(strings.LastIndex(text, "\n")+1))
+}
+
 func main() {
 	directory, err := os.Open("/data")
 	if err == nil {
@@ -53,6 +63,9 @@ func main() {
 			file.Close()
 			err = directory.Sync()
 		}
+	}
+	if err == nil {
+		err = truncateTornLine()
 	}
 	if err != nil {
 		log.Fatal(err)

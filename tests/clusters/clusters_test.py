@@ -168,7 +168,11 @@ class Web(WithImages):
             self.assertRegex(report["output"], r"\.py:\d+: AssertionError", bug)
             first = report["requests"][0]
             self.assertEqual((first["title"], [fault["text"] for fault in first["faults"]]), ("POST /orders", [f"kill: {node}"]), bug)
-            self.assertLessEqual({(0, "proxy"), (1, "api"), (2, node)}, {(call["depth"], call["to"]) for call in first["calls"]}, bug)
+            expected = {(0, "proxy"), (1, "api"), (2, "db")} - {(2, node)}
+            self.assertEqual({(call["depth"], call["to"]) for call in first["calls"]}, expected, bug)
+            # The name of a killed container does not resolve, so api sends it no packet.
+            self.assertIn(f"api did not call {node}", first["calls"][1]["result"], bug)
+            self.assertEqual(first["calls"][1]["fault"], f"kill: {node}", bug)
         calls = [(call["depth"], call["from"], call["to"]) for request in report["requests"] for call in request["calls"]]
         self.assertIn((4, "worker", "db"), calls)
 

@@ -70,14 +70,6 @@ if has_precompiled_headers
 endif
 
 # One target a folder; the layers of docs/internals/architecture.md and nothing else (tests/tidy checks the includes).
-subdir('sim/base')
-subdir('sim/history')
-subdir('sim/net')
-subdir('sim/faults')
-subdir('sim/agent')
-subdir('sim/init')
-subdir('sim/host')
-subdir('sim/services')
 subdir('sim')
 subdir('checkers')
 subdir('workloads')

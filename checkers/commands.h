@@ -17,8 +17,8 @@ inline constexpr char kCommandStopped[] = "stopped";
 inline constexpr char kCommandUnfinished[] = "unfinished";
 
 // Each operation is a `run` of "node/command". Its completion is ["node/command", exit status, end of the output]. A
-// failed command may have a fourth element, its TestFailure (sim/test_failure.h). A run without operations is valid,
-// because it only tests that the containers stay up.
+// failed command may have a fourth element, its TestFailure (sim/test_output/test_failure.h). A run without operations
+// is valid, because it only tests that the containers stay up.
 Verdict CheckCommands(const History& history, const CheckOptions& options);
 
 // A parsed `run` operation.

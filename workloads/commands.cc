@@ -20,7 +20,7 @@
 #include <utility>
 
 #include "sim/base/check.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/test_failure.h"
 #include "workloads/registry.h"
 #include "workloads/repeated_test.h"
 

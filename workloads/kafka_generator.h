@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "sim/generator.h"
+#include "sim/clients/generator.h"
 #include "workloads/txn_generator.h"
 
 namespace gyre {

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "sim/generator.h"
+#include "sim/clients/generator.h"
 
 namespace gyre {
 

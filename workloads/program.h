@@ -16,7 +16,7 @@
 #include "sim/base/json.h"
 #include "sim/base/scoped_fd.h"
 #include "sim/base/time.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

@@ -9,8 +9,8 @@
 #include "checkers/commands.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/error_line.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/error_line.h"
+#include "sim/test_output/test_failure.h"
 
 namespace gyre::commands {
 namespace {

@@ -1,6 +1,6 @@
 // The `commands` workload for --repeat-client: an ordinary test that knows nothing about faults. The test must pass
-// before the faults. Its failures during them are only recorded. The recovery check (sim/recovery.h) then repeats it
-// until it passes again.
+// before the faults. Its failures during them are only recorded. The recovery check (sim/clients/recovery.h) then
+// repeats it until it passes again.
 #pragma once
 
 #include "workloads/workload.h"

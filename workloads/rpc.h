@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/base/json.h"
-#include "sim/client.h"
+#include "sim/clients/client.h"
 #include "workloads/workload.h"
 
 namespace gyre {

@@ -8,7 +8,7 @@
 
 #include "sim/base/atom.h"
 #include "sim/base/json.h"
-#include "sim/client.h"
+#include "sim/clients/client.h"
 #include "workloads/rpc.h"
 #include "workloads/workload.h"
 

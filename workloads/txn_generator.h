@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/base/rng.h"
-#include "sim/generator.h"
+#include "sim/clients/generator.h"
 
 namespace gyre {
 

@@ -10,7 +10,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
 #include "workloads/txn_generator.h"
 
 namespace gyre {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "absl/types/span.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

@@ -1,5 +1,6 @@
 faults_lib = static_library('faults',
-  'aimed_faults.cc', 'clock.cc', 'crash_point.cc', 'disk.cc', 'episodes.cc', 'kill.cc', 'lag.cc', 'member.cc',
-  'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc', 'reset.cc', 'restart.cc', 'slow.cc', 'some_nodes.cc',
-  include_directories: root, dependencies: [history, net])
-faults = declare_dependency(link_with: faults_lib, dependencies: [history, net])
+  'aimed_faults.cc', 'clock.cc', 'crash_point.cc', 'disk.cc', 'episodes.cc', 'fault_plan.cc', 'kill.cc', 'lag.cc',
+  'member.cc', 'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc', 'reset.cc', 'restart.cc', 'slow.cc',
+  'some_nodes.cc',
+  include_directories: root, dependencies: [net, sim_nodes])
+faults = declare_dependency(link_with: faults_lib, dependencies: [net, sim_nodes])

@@ -16,7 +16,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/net/network.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 
@@ -55,7 +55,7 @@ class Cluster {
  public:
   virtual ~Cluster() = default;
   virtual const std::vector<std::string>& nodes() const = 0;
-  // Each returns false, and changes nothing, if the node is not in a state for it: sim/servers.h.
+  // Each returns false, and changes nothing, if the node is not in a state for it: sim/loop/servers.h.
   virtual bool End(uint32_t node, const Crash& crash) = 0;  // kills it, or cuts its power
   virtual absl::StatusOr<bool> Start(uint32_t node, Files files) = 0;  // an error is the machine's
   virtual absl::StatusOr<bool> RestorePower(uint32_t node) = 0;        // and starts the node, with its files

@@ -30,7 +30,7 @@ struct Op {
   Json value;
   Json error;      // null, or what went wrong: ["net-timeout"]-like values are keywords in EDN: see edn_json.h
   // Null, or {"class": text, "message": text}: the client threw (Jepsen's :exception). While a run goes on, "node" and
-  // "facts" stand for the message of a malformed reply (sim/client.h).
+  // "facts" stand for the message of a malformed reply (sim/clients/client.h).
   Json exception;
 };
 

@@ -15,7 +15,7 @@
 #include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

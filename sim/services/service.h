@@ -6,7 +6,7 @@
 
 #include "sim/base/json.h"
 #include "sim/base/rng.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 #include "sim/services/services.h"
 
 namespace gyre {

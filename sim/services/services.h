@@ -13,7 +13,7 @@
 #include "absl/types/span.h"
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

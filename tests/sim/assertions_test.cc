@@ -1,4 +1,4 @@
-#include "sim/assertions.h"
+#include "sim/loop/assertions.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/coverage.h"
+#include "sim/loop/coverage.h"
 
 #include <doctest/doctest.h>
 
@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 #include "tests/golden/golden.h"
 #include "tests/sim/tiny_run.h"
 

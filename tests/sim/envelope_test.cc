@@ -1,4 +1,4 @@
-#include "sim/envelope.h"
+#include "sim/net/envelope.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/event_queue.h"
+#include "sim/events/event_queue.h"
 
 #include <doctest/doctest.h>
 

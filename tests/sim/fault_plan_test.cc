@@ -1,4 +1,4 @@
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 
 #include <doctest/doctest.h>
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 #include "tests/golden/golden.h"
 #include "tests/sim/tiny_run.h"
 #include "tools/explain/words/findings.h"

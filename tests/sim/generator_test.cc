@@ -1,5 +1,5 @@
 // Generators as tables: what is dispatched when, on which thread.
-#include "sim/generator.h"
+#include "sim/clients/generator.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "sim/node_clock.h"
+#include "sim/nodes/node_clock.h"
 
 #include <doctest/doctest.h>
 

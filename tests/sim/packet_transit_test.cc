@@ -1,5 +1,5 @@
 // Packets between sockets: what arrives, when and in which order, in runs of nodes with a kernel of a few lines.
-#include "sim/packet_transit.h"
+#include "sim/net/packet_transit.h"
 
 #include <doctest/doctest.h>
 
@@ -14,7 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 #include "tests/sim/tiny_run.h"
 
 namespace gyre::packet_transit_test {

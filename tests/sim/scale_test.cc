@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <string>
 
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
 #include "tests/sim/test_nodes.h"
 #include "tests/sim/tiny_run.h"
 

@@ -1,4 +1,4 @@
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // test_outputs/ has what the real frameworks printed for small failing tests.
-#include "sim/test_failure.h"
+#include "sim/test_output/test_failure.h"
 
 #include <cstdlib>
 #include <string>

@@ -11,7 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/json.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
 #include "tests/sim/test_nodes.h"
 
 namespace gyre {

@@ -18,20 +18,20 @@ def include(path: str) -> str:
 # Files that break no rule. Many come close to a breach.
 CLEAN = {
     **dict.fromkeys(["LICENSE", "meson.build", "meson_options.txt", "seeds/a"], ""),
-    **dict.fromkeys(["checkers/verdict.h", "sim/history/op.h", "sim/node.h", "sim/simulation.h", "workloads/workload.h",
+    **dict.fromkeys(["checkers/verdict.h", "sim/history/op.h", "sim/nodes/node.h", "sim/loop/simulation.h", "workloads/workload.h",
                      "tools/containers/images/image.h", "tools/explain/report.h", "tools/explain/words/sentence.h",
                      "tools/run/run.h", "tools/run/store/store.h", "tools/web/plot/plot.h"], ""),
     "README.md": "# gyre\n" + "word " * 200,
     "docs/README.md": "word " * 200,
     "docs/page.md": "# The `--time_limit` option: _why_?\n## Twice\n## Twice\n```sh\n# comment\n```\n<a id=\"own\"></a>",
     "docs/links.md": "[a](page.md#the---time_limit-option-why) [b](page.md#twice-1) [c](../sim) [d](..#gyre)\n"
-                     "[e](page.md#own) [f](https://example.com/a) [g](/sim/node.h#L1) `[h](absent.md)`\n"
+                     "[e](page.md#own) [f](https://example.com/a) [g](/sim/nodes/node.h#L1) `[h](absent.md)`\n"
                      "```\n[i](absent.md)\n```",
     "docs/words.md": "There\nis no file. It is no longer used, is no slower than `time-out`, and is no-op. Amend it.\n"
                      "Use --convict-only.\n```\nmended\n```",
     "sim/net/README.md": "| word |\n" * 150,
     "tests/golden/README.md": "[mended](absent.md) " * 200,
-    "sim/host/clock.cc": include("sim/node.h") + "\nstd::chrono::steady_clock::now();",
+    "sim/host/clock.cc": include("sim/nodes/node.h") + "\nstd::chrono::steady_clock::now();",
     "sim/net/sum.cc": "absl::flat_hash_map<int, int> seen;\n// any order: summed\nfor (auto& [k, v] : seen) {}",
     "sim/net/cites.cc": "// README.md of this directory, and docs/page.md.",
     "sim/net/words.cc": '// mended\nint mend = F("time-out", "under", "way", "there " "is no file");',
@@ -68,9 +68,9 @@ PLANTED = [
     ("function-length", "sim/a.cc", function("bool A::operator==(A a) const {", 71), "operator== has 71"),
     ("function-length", "sim/a.cc", "// Longer than 70 lines:\n" + function("struct stat F() {", 71), "F has 71"),
     ("hash-order", "sim/net/a.cc", "absl::flat_hash_map<int, Box<int>> seen;\nfor (auto& [k, v] : seen) {}", ":2: seen"),
-    ("includes", "checkers/a.cc", include("sim/simulation.h"), "may not include"),
+    ("includes", "checkers/a.cc", include("sim/loop/simulation.h"), "may not include"),
     ("includes", "sim/base/a.cc", include("sim/history/op.h"), "may not include"),
-    ("includes", "sim/host/a.cc", include("sim/simulation.h"), "may not include"),
+    ("includes", "sim/host/a.cc", include("sim/loop/simulation.h"), "may not include"),
     ("includes", "tools/run/a.cc", include("tools/explain/words/sentence.h"), "may not include"),
     ("includes", "tools/run/a.cc", include("tools/run/store/store.h"), "may not include"),
     ("includes", "tools/run/store/a.cc", include("tools/web/plot/plot.h"), "may not include"),

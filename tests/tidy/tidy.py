@@ -17,9 +17,11 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_o
              "workloads"}
 
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
-SIM = ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/services", "sim"]
+# The directories of the simulation, each of which may include those before it.
+LAYERS = [f"sim/{name}" for name in ("base", "history", "events", "net", "test_output", "nodes", "faults", "clients", "loop")]
+SIM = LAYERS + ["sim", "sim/host", "sim/services"]
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
-NODE = ["sim/container.h", "sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/node.h", "sim/node_spec.h"]
+NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start",
                                         "snapshot")]
@@ -32,15 +34,12 @@ MAY_INCLUDE = {
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
     "checkers/linearizable": ["sim/base", "sim/history", "checkers"],
     "checkers/transactions": ["sim/base", "sim/history", "checkers"],
-    "sim": ["sim/base", "sim/history", "sim/net", "sim/faults", "sim/host", "sim/services"],
-    "sim/base": [],
-    "sim/faults": ["sim/base", "sim/history", "sim/net", "sim/node.h"],
-    "sim/history": ["sim/base"],
+    "sim": [],
+    **{room: LAYERS[:number] for number, room in enumerate(LAYERS)},
     "sim/host": ["sim/base", "sim/history"] + NODE + HOST,
     **{room: ["sim/base", "sim/history"] + NODE + HOST[:number] for number, room in enumerate(HOST)},
     "sim/init": [],
-    "sim/net": ["sim/base", "sim/history"],
-    "sim/services": ["sim/base", "sim/history", "sim/node.h"],
+    "sim/services": ["sim/base", "sim/history", "sim/nodes"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
     "tools/trace": SIM + CHECKERS + ["workloads", "tools/base", "tools/wire"],

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/simulation_config.h"
+#include "sim/loop/simulation_config.h"
 #include "tools/base/console.h"
 
 namespace gyre {

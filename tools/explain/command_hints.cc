@@ -13,7 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "checkers/commands.h"
 #include "sim/base/concat.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/words/findings.h"
 #include "tools/run/environment.h"

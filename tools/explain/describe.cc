@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/story.h"

@@ -9,7 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
 #include "sim/base/utf8.h"
-#include "sim/findings.h"
+#include "sim/events/findings.h"
 #include "sim/history/packet.h"
 #include "tools/base/console.h"
 #include "tools/trace/body_scan.h"

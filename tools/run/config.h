@@ -12,11 +12,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 #include "sim/host/host.h"
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 #include "tools/base/option.h"
 #include "tools/run/date.h"
 #include "tools/run/node_config.h"

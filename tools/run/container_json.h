@@ -3,7 +3,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/json.h"
-#include "sim/container.h"
+#include "sim/nodes/container.h"
 
 namespace gyre {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "sim/simulation_config.h"
+#include "sim/loop/simulation_config.h"
 #include "tools/run/config.h"
 
 namespace gyre {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

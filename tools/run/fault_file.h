@@ -1,5 +1,5 @@
-// Files of faults written by hand (--faults): an object each, as sim/fault_plan.h reads it from run.json, and more
-// strictly, since people make mistakes. Pure, any thread.
+// Files of faults written by hand (--faults): an object each, as sim/faults/fault_plan.h reads it from run.json, and
+// more strictly, since people make mistakes. Pure, any thread.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 
 namespace gyre {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "sim/faults/episode_config.h"
-#include "sim/node.h"
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
+#include "sim/nodes/node.h"
 #include "tools/run/config.h"
 
 namespace gyre {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 #include "tools/base/option.h"
 
 namespace gyre {

@@ -12,7 +12,7 @@
 #include "checkers/check_options.h"
 #include "checkers/verdict.h"
 #include "sim/host/host.h"
-#include "sim/simulation.h"
+#include "sim/loop/simulation.h"
 #include "tools/run/config.h"
 #include "tools/trace/recorder.h"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "sim/host/host.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

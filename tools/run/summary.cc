@@ -8,8 +8,8 @@
 #include "checkers/commands.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
-#include "sim/error_line.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/error_line.h"
+#include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 
 namespace gyre {

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {

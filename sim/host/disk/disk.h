@@ -13,7 +13,7 @@
 #include "sim/host/disk/change_log.h"
 #include "sim/host/disk/power_failure.h"
 #include "sim/host/tracee/host_config.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

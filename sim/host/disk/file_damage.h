@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/base/json.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

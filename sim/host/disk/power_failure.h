@@ -14,7 +14,7 @@
 namespace gyre {
 
 struct PowerLoss {
-  // Facts (sim/node.h): one object for the writes to each file, and for each change of names.
+  // Facts (sim/nodes/node.h): one object for the writes to each file, and for each change of names.
   Json::Array lost;
   // Files that had no name any more and were made again: their inode numbers, before and now.
   std::vector<std::pair<uint64_t, uint64_t>> made_again;

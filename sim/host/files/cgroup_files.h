@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/container.h"
 #include "sim/host/tracee/processors.h"
 #include "sim/host/tracee/resource_limits.h"
+#include "sim/nodes/container.h"
 
 namespace gyre {
 

@@ -17,7 +17,7 @@
 
 #include "absl/types/span.h"
 #include "sim/host/files/runtime_directories.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/host/tracee/remote.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 

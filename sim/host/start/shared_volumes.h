@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/container.h"
 #include "sim/host/tracee/node_state.h"
+#include "sim/nodes/container.h"
 
 namespace gyre {
 

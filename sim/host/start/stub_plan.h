@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "sim/container.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/tracee/file_state.h"
 #include "sim/host/tracee/processors.h"
 #include "sim/host/tracee/resource_limits.h"
+#include "sim/nodes/container.h"
 
 namespace gyre {
 

@@ -1,5 +1,5 @@
-// AssertionFiles: the files to which the SDKs in programs write their assertions (sim/assertions.h), read as they grow.
-// One thread: the tracer.
+// AssertionFiles: the files to which the SDKs in programs write their assertions (sim/loop/assertions.h), read as they
+// grow. One thread: the tracer.
 //
 // They are ordinary files of the node. Several programs of a node may write to one, also those that open it for one
 // line at a time: all append, whatever they have asked for.

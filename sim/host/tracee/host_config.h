@@ -15,8 +15,8 @@
 #include "sim/base/time.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/thread_event.h"
-#include "sim/node.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 
@@ -26,7 +26,7 @@ using Chooser = std::function<int64_t(std::string_view kind, uint64_t key, Insta
                                       absl::FunctionRef<int64_t(Draw&)> draw)>;
 
 inline constexpr char kNodeDirectory[] = "/tmp/gyre-node";  // home and working directory of a node
-// The variable that names the file to which an SDK writes assertions (sim/assertions.h), and that file.
+// The variable that names the file to which an SDK writes assertions (sim/loop/assertions.h), and that file.
 inline constexpr char kAssertionsVariable[] = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 inline constexpr char kAssertionsFile[] = "/tmp/gyre-node/.assertions.jsonl";
 // Where containers write assertions; not in /tmp, which their scripts may empty.

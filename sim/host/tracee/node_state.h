@@ -41,7 +41,7 @@
 #include "sim/host/tracee/reserved_range.h"
 #include "sim/host/tracee/resource_limits.h"
 #include "sim/host/tracee/wait.h"
-#include "sim/node.h"
+#include "sim/nodes/node.h"
 
 namespace gyre {
 
@@ -369,7 +369,7 @@ struct NodeState {
   void SetClockRate();
   // Notes a file that the node opened read-only or mapped, unless only the node has it.
   void NoteOpened(const std::string& path);
-  // A finding is reported once. `what` and `about` are its facts (sim/node.h).
+  // A finding is reported once. `what` and `about` are its facts (sim/nodes/node.h).
   void Find(const char* kind, const char* what, Json::Object about = {}, bool invalidates = false);
   // The same of one that lowers the grade. The first leak's place is reported, if it is one of `thread`.
   void FindLeak(const char* kind, const char* what, Json::Object about = {}, const Thread* thread = nullptr);

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "sim/container.h"
+#include "sim/nodes/container.h"
 
 namespace gyre {
 

@@ -2,7 +2,7 @@
 // leader answers reads alone as long as no other can have been elected (a lease; section 6.4 of Ongaro's thesis).
 // cpp-raft is the simpler one to read first.
 //
-// With --assert it writes to stderr what it asserts of itself, as the SDKs of Antithesis do (sim/assertions.h).
+// With --assert it writes to stderr what it asserts of itself, as the SDKs of Antithesis do (sim/loop/assertions.h).
 //
 // Wrong on purpose with `--bug NAME`. Few runs show these mistakes: tests/rare.tsv has the options, and seeds/ a run of
 // each. No run is known yet for commits-unchecked, counts-old-answers, forgets-leader and keeps-progress.

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "sim/container.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/container.h"
+#include "sim/nodes/node_spec.h"
 #include "tools/containers/compose/compose_variable.h"
 #include "tools/containers/images/image.h"
 

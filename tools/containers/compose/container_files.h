@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/container.h"
+#include "sim/nodes/container.h"
 
 namespace gyre::compose {
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/container_network.h"
+#include "sim/nodes/container_network.h"
 #include "tools/containers/compose/yaml.h"
 
 namespace gyre::compose {

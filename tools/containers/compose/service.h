@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/container.h"
+#include "sim/nodes/container.h"
 #include "tools/containers/compose/fields.h"
 
 namespace gyre::compose {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/container.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/container.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

@@ -4,7 +4,7 @@
 #include <iterator>
 
 #include "sim/base/concat.h"
-#include "sim/test_failure.h"
+#include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/tellers.h"

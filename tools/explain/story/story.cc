@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "sim/base/concat.h"
-#include "sim/error_line.h"
-#include "sim/recovery.h"
-#include "sim/test_failure.h"
+#include "sim/clients/recovery.h"
+#include "sim/test_output/error_line.h"
+#include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/dead_thread.h"
 #include "tools/explain/story/tellers.h"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkers/verdict.h"
-#include "sim/findings.h"
+#include "sim/events/findings.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/possible_values.h"
 #include "tools/explain/story/request_trace.h"

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "sim/findings.h"
+#include "sim/events/findings.h"
 #include "sim/history/journal.h"
 #include "sim/history/op.h"
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 #include "tools/explain/words/advice.h"
 #include "tools/explain/words/marked_text.h"
 #include "tools/run/config.h"
@@ -41,7 +41,8 @@ std::string EndInWords(const Json& facts, const Wording& wording = {});
 // Returns the first line. If that line ends in a colon or a question mark, returns all lines joined.
 std::string InOneLine(std::string_view text);
 
-// Replaces the facts in the exceptions of malformed replies (sim/client.h) with messages. Returns whether any changed.
+// Replaces the facts in the exceptions of malformed replies (sim/clients/client.h) with messages. Returns whether any
+// changed.
 bool WordExceptions(const Wording& wording, History* history);
 
 // Wraps a sentence as facts. Runs from earlier releases stored only the sentence.

@@ -12,8 +12,8 @@
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/error_line.h"
 #include "sim/host/host.h"
+#include "sim/test_output/error_line.h"
 #include "tools/base/console.h"
 
 namespace gyre {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/node_spec.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
 

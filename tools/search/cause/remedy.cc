@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 
 namespace gyre {
 namespace {

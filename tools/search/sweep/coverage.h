@@ -1,5 +1,5 @@
-// SweepCoverage: what the runs of a sweep have put their nodes through, all together (sim/coverage.h has the terms).
-// The result does not depend on the order in which seeds end. One thread.
+// SweepCoverage: what the runs of a sweep have put their nodes through, all together (sim/loop/coverage.h has the
+// terms). The result does not depend on the order in which seeds end. One thread.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/coverage.h"
+#include "sim/loop/coverage.h"
 #include "tools/run/run.h"
 
 namespace gyre {

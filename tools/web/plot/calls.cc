@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/fault_plan.h"
+#include "sim/faults/fault_plan.h"
 
 namespace gyre {
 

@@ -1,0 +1,61 @@
+#include "sim/clients/client.h"
+
+#include <algorithm>
+
+namespace gyre {
+namespace {
+
+// By code; the names and the column `definite` are Maelstrom's.
+constexpr ErrorCode kErrorCodes[] = {
+    {0, "timeout", false},
+    {1, "node-not-found", true},
+    {kNotSupported, "not-supported", true},
+    {kTemporarilyUnavailable, "temporarily-unavailable", true},
+    {12, "malformed-request", true},
+    {13, "crash", false},
+    {14, "abort", true},
+    {kKeyDoesNotExist, "key-does-not-exist", true},
+    {21, "key-already-exists", true},
+    {22, "precondition-failed", true},
+    {30, "txn-conflict", true},
+};
+
+}  // namespace
+
+const ErrorCode* FindErrorCode(int64_t code) {
+  const auto* found = std::find_if(std::begin(kErrorCodes), std::end(kErrorCodes),
+                                   [code](const ErrorCode& known) { return known.code == code; });
+  return found == std::end(kErrorCodes) ? nullptr : found;
+}
+
+Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent) {
+  const Json* code = reply.Find("code");
+  const Json* text = reply.Find("text");
+  const ErrorCode* known = code != nullptr && code->is_int() ? FindErrorCode(code->AsInt()) : nullptr;
+  Json name = known != nullptr ? Json(known->name) : code != nullptr ? *code : Json();
+  const bool definite = known != nullptr && known->definite;
+  Completion completion;
+  completion.type = definite || idempotent ? OpType::kFail : OpType::kInfo;
+  completion.value = value;
+  completion.error = Json(Json::Array{std::move(name), text != nullptr ? *text : Json()});
+  return completion;
+}
+
+bool IsAnswered(const Op& completion) {
+  if (completion.type != OpType::kFail) return completion.type == OpType::kOk;
+  if (!completion.error.is_array() || completion.error.AsArray().empty()) return false;
+  const Json& name = completion.error.AsArray()[0];
+  return name == Json("key-does-not-exist") || name == Json("key-already-exists") ||
+         name == Json("precondition-failed");
+}
+
+Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault) {
+  Json exception = Json::ObjectOf({{"class", "malformed-reply"}, {"node", node}, {"facts", fault.facts}});
+  return {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};
+}
+
+Completion TimeoutCompletion(const Json& value, bool idempotent) {
+  return {idempotent ? OpType::kFail : OpType::kInfo, value, Json("net-timeout"), Json()};
+}
+
+}  // namespace gyre

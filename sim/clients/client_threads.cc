@@ -1,0 +1,278 @@
+#include "sim/clients/client_threads.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "absl/strings/str_cat.h"
+#include "sim/base/check.h"
+#include "sim/history/errors.h"
+#include "sim/net/envelope.h"
+
+namespace gyre {
+namespace {
+
+// The kind of decision whether an operation is invoked, and its key.
+constexpr char kOperation[] = "operation";
+uint64_t KeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash(); }
+
+}  // namespace
+
+ClientThreads::ClientThreads(const std::vector<std::string>* nodes, uint32_t concurrency, ClientSpec spec,
+                             std::vector<NodeId> servers, Decisions* decisions, EventQueue* queue, Transit* transit,
+                             Findings* findings)
+    : nodes_(nodes),
+      spec_(std::move(spec)),
+      servers_(std::move(servers)),
+      decisions_(decisions),
+      queue_(queue),
+      transit_(transit),
+      findings_(findings),
+      step_(queue->MakeAlarm("clients", StepClients{})),
+      threads_(concurrency),
+      watch_(servers_.size()) {
+  for (uint32_t i = 0; i < threads_.size(); ++i) {
+    threads_[i].index = i;
+    threads_[i].process = ProcessId(static_cast<int32_t>(i));
+    threads_[i].timeout = queue->MakeAlarm(absl::StrCat("thread ", i), TimeOut{i});
+    context_.all_threads.push_back(static_cast<int32_t>(i));
+  }
+  context_.concurrency = concurrency;
+  context_.nodes = static_cast<uint32_t>(servers_.size());
+  context_.process_of.resize(threads_.size());
+}
+
+void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
+  generator_ = std::move(generator);
+  is_draining_ = false;
+  queue_->SetAlarm(step_, at);
+}
+
+void ClientThreads::StartProbes(GeneratorPtr generator, Instant at) {
+  is_probing_ = true;
+  watch_.BeginProbes();
+  StartPhase(std::move(generator), at);
+}
+
+GeneratorContext& ClientThreads::Refresh(Instant now) {
+  // Of the run, before any reseed: what clients do is not left to chance (docs/reference/file-formats.md).
+  context_.seed = decisions_->seed();
+  context_.now = now;
+  context_.free_threads.clear();
+  for (size_t i = 0; i < threads_.size(); ++i) {
+    const Thread& thread = threads_[(cursor_ + i) % threads_.size()];
+    if (!thread.busy) context_.free_threads.push_back(static_cast<int32_t>(thread.index));
+    context_.process_of[thread.index] = thread.process;
+  }
+  return context_;
+}
+
+bool ClientThreads::Step(Instant now) {
+  const GeneratorContext& context = Refresh(now);
+  Generated next = is_draining_ ? Exhausted{} : generator_->Next(context);
+  if (Emit* emit = std::get_if<Emit>(&next)) {
+    // An override may say when it is invoked, whatever became of the operations before it.
+    const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));
+    const Instant at = std::max(emit->time, forced);
+    if (at > now) {
+      queue_->SetAlarm(step_, at);
+      return false;
+    }
+    Dispatch(*std::move(emit), now);
+    // One operation an event: what completes at this instant is taken before the generator is asked again.
+    queue_->SetAlarm(step_, now);
+    return false;
+  }
+  if (const Pending* pending = std::get_if<Pending>(&next)) {
+    if (pending->until != Instant::Max()) {
+      CHECK_THAT(pending->until > now, "a generator is pending until an instant that has passed");
+      queue_->SetAlarm(step_, pending->until);
+    }
+    return false;
+  }
+  return context.free_threads.size() == threads_.size();
+}
+
+void ClientThreads::Dispatch(Emit emit, Instant now) {
+  CHECK(emit.thread >= 0 && static_cast<size_t>(emit.thread) < threads_.size());
+  Thread& thread = threads_[static_cast<size_t>(emit.thread)];
+  CHECK(!thread.busy);
+  generator_->Taken(context_, emit);
+  cursor_ = (cursor_ + 1) % static_cast<uint32_t>(threads_.size());
+  // Each is worth recording, as it is what one removes: -1 is no operation's value.
+  const bool invoked =
+      is_probing_ || decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
+  if (!invoked) return;
+  if (emit.deferred) std::tie(emit.f, emit.value) = emit.deferred();
+
+  OpenClient(thread, now);
+  thread.busy = true;
+  thread.requests = 0;
+  thread.op = Op();
+  thread.op.process = thread.process;
+  thread.op.type = OpType::kInvoke;
+  thread.op.final = emit.final;
+  thread.op.f = emit.f;
+  thread.op.value = std::move(emit.value);
+  thread.op.index = OpIndex(static_cast<uint32_t>(ops_.size()));
+  thread.op.time = now;
+  if (!is_probing_) {
+    ops_.push_back(thread.op);
+    ++operations_;
+  }
+  generator_->Update(Refresh(now), thread.op, emit.thread);
+  Act(thread, thread.client->Invoke(thread.op), now);
+}
+
+// A process gets its client, and the client its endpoint, with the first operation.
+void ClientThreads::OpenClient(Thread& thread, Instant now) {
+  if (thread.client != nullptr) return;
+  const uint32_t server = thread.index % static_cast<uint32_t>(servers_.size());
+  ClientContext context;
+  context.node = (*nodes_)[servers_[server].value()];
+  for (const NodeId node : servers_) context.nodes.push_back((*nodes_)[node.value()]);
+  context.process = thread.process;
+  context.thread = thread.index;
+  thread.client = spec_.make(context);
+  CHECK(thread.client != nullptr);
+  const uint32_t number = static_cast<uint32_t>(thread.process.value()) + 1;
+  const uint32_t sender_index = static_cast<uint32_t>(nodes_->size()) + number;
+  thread.endpoint = transit_->AddEndpoint(ClientName(number), NodeRole::kClient, sender_index, now);
+  thread.next_msg_id = 1;
+  thread.given_up.clear();
+  thread_of_.resize(thread.endpoint.value() + 1, -1);
+  thread_of_[thread.endpoint.value()] = static_cast<int32_t>(thread.index);
+}
+
+void ClientThreads::Act(Thread& thread, ClientAction action, Instant now) {
+  if (Rpc* rpc = std::get_if<Rpc>(&action)) {
+    SendRequest(thread, std::move(*rpc), now);
+  } else {
+    Complete(thread, std::get<Completion>(std::move(action)), now);
+  }
+}
+
+void ClientThreads::SendRequest(Thread& thread, Rpc rpc, Instant now) {
+  const uint32_t slot = transit_->Acquire();
+  Message& message = transit_->at(slot);
+  message.src = thread.endpoint;
+  message.dest = servers_[thread.index % servers_.size()];
+  if (!rpc.dest.empty()) {
+    CHECK_THAT(transit_->roster().Find(rpc.dest, &message.dest), "a client sends to an unknown node: " + rpc.dest);
+  }
+  ++thread.requests;
+  thread.awaited = thread.next_msg_id++;
+  thread.request = std::move(rpc.body);
+  SetRequestBody(thread.request, thread.awaited, &message);
+  thread.sent = transit_->Send(slot, thread.endpoint, now);
+  queue_->SetAlarm(thread.timeout, now + spec_.rpc_timeout);
+}
+
+void ClientThreads::OnMessage(uint32_t slot, Instant now) {
+  const Message& message = transit_->at(slot);
+  const size_t dest = message.dest.value();
+  if (dest >= thread_of_.size() || thread_of_[dest] < 0) return;
+  Thread& thread = threads_[static_cast<size_t>(thread_of_[dest])];
+  absl::StatusOr<Json> reply = ParseJson(message.body);
+  CHECK_THAT(reply.ok(), "a validated body is not JSON: " + message.body);
+  const Json* in_reply_to = reply->Find("in_reply_to");
+  if (!thread.busy || in_reply_to == nullptr || !(*in_reply_to == Json(thread.awaited))) {
+    return Unasked(thread, message, *reply, now);
+  }
+  queue_->ClearAlarm(thread.timeout);
+  ClientAction action = thread.client->OnReply(thread.op, thread.request, *std::move(reply));
+  if (Completion* completion = std::get_if<Completion>(&action); completion != nullptr && completion->fault) {
+    Blame(thread, message.src, *std::move(completion->fault), now);
+  }
+  Act(thread, std::move(action), now);
+}
+
+void ClientThreads::Unasked(Thread& thread, const Message& message, const Json& body, Instant now) {
+  const Json* in_reply_to = body.Find("in_reply_to");
+  const bool is_request = in_reply_to != nullptr && in_reply_to->is_int() && in_reply_to->AsInt() > 0 &&
+                          static_cast<uint64_t>(in_reply_to->AsInt()) < thread.next_msg_id;
+  // A reply after the time-out is late, and no fault.
+  if (is_request && thread.given_up.erase(static_cast<uint64_t>(in_reply_to->AsInt())) > 0) return;
+  const char* const what = is_request                ? "second-reply"
+                           : in_reply_to == nullptr ? "reply-to-nothing"
+                                                    : "reply-to-nobody";
+  Json facts = Json::ObjectOf(
+      {{"what", what}, {"client", transit_->roster().name(message.dest)}, {"received", Excerpt(message.body)}});
+  if (in_reply_to != nullptr) facts.Set("request", in_reply_to->Dump());
+  Blame(thread, message.src, {is_request ? "second-reply" : "reply-to-nobody", std::move(facts), false}, now);
+}
+
+// A node may answer for another, so the sender is to blame; unless it gave a client's name, as one that forwards does.
+void ClientThreads::Blame(const Thread& thread, NodeId source, ReplyFault fault, Instant now) {
+  const bool is_server = source.value() < nodes_->size();
+  const NodeId node = is_server ? source : servers_[thread.index % servers_.size()];
+  findings_->Add(node, {now, transit_->roster().name(node), std::move(fault.kind), std::move(fault.facts),
+                        fault.invalidates});
+}
+
+void ClientThreads::OnTimeout(uint32_t index, Instant now) {
+  Thread& thread = threads_[index];
+  CHECK(thread.busy);
+  thread.given_up.insert(thread.awaited);
+  Act(thread, thread.client->OnTimeout(thread.op, thread.request), now);
+}
+
+void ClientThreads::OnRefused(NodeId src, MessageId id, Instant now) {
+  if (src.value() >= thread_of_.size() || thread_of_[src.value()] < 0) return;
+  Thread& thread = threads_[static_cast<size_t>(thread_of_[src.value()])];
+  if (!thread.busy || thread.sent != id) return;
+  queue_->ClearAlarm(thread.timeout);
+  Json refusal = Json::ObjectOf({{"type", "error"}, {"code", kTemporarilyUnavailable}, {"text", kConnectionRefused}});
+  ClientAction action = thread.client->OnReply(thread.op, thread.request, std::move(refusal));
+  // After an earlier request, only the client knows whether the operation may have had an effect.
+  if (std::holds_alternative<Completion>(action) && thread.requests == 1) {
+    action = Completion{OpType::kFail, thread.op.value, kConnectionRefused, Json()};
+  }
+  Act(thread, std::move(action), now);
+}
+
+void ClientThreads::Complete(Thread& thread, Completion completion, Instant now) {
+  CHECK(completion.type != OpType::kInvoke);
+  Op op = std::move(thread.op);
+  op.type = completion.type;
+  op.value = std::move(completion.value);
+  op.error = std::move(completion.error);
+  op.exception = std::move(completion.exception);
+  if (thread.requests > 0) {
+    const auto& test = is_probing_ && spec_.is_recovered ? spec_.is_recovered : spec_.is_served;
+    const bool is_served = test ? test(op) : IsAnswered(op);
+    const auto node = static_cast<uint32_t>(thread.index % servers_.size());
+    watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json()});
+  }
+  Record(std::move(op), now);
+  thread.busy = false;
+  thread.request = Json();
+  if (completion.type == OpType::kInfo) {
+    thread.process = ProcessId(thread.process.value() + static_cast<int32_t>(threads_.size()));
+    if (!spec_.reusable) {
+      thread_of_[thread.endpoint.value()] = -1;
+      thread.client = nullptr;
+    }
+  }
+  generator_->Update(Refresh(now), ops_.back(), static_cast<int32_t>(thread.index));
+  if (is_probing_) ops_.pop_back();
+  queue_->SetAlarm(step_, now);
+}
+
+void ClientThreads::RecordNemesis(Atom f, Json asked, Json done, Instant now) {
+  Op op;
+  op.process = kNemesis;
+  op.type = OpType::kInfo;
+  op.f = f;
+  op.value = std::move(asked);
+  Record(op, now);
+  op.value = std::move(done);
+  Record(std::move(op), now);
+}
+
+void ClientThreads::Record(Op op, Instant now) {
+  op.index = OpIndex(static_cast<uint32_t>(ops_.size()));
+  op.time = now;
+  ops_.push_back(std::move(op));
+}
+
+}  // namespace gyre

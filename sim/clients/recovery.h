@@ -1,0 +1,40 @@
+// The recovery check: after all faults have ended, the workload's operations must succeed again. The check runs after
+// the final phase, and its operations (probes) stay out of the history, so it cannot change what a checker sees.
+// One thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/clients/generator.h"
+#include "sim/clients/service_watch.h"
+#include "sim/events/findings.h"
+#include "sim/faults/nemesis.h"
+
+namespace gyre {
+
+inline constexpr char kNoRecovery[] = "no-recovery";  // the kind of the finding
+
+// Emits operations of `workload` in rounds of `round` operations, with growing pauses. It ends after a round without an
+// outage, or at `deadline`. `watch` is borrowed.
+GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, Instant deadline);
+
+// When the last fault ended, in the time of `faults`. Returns nullopt if a fault is still in effect.
+std::optional<Duration> EndOfFaults(const std::vector<Fault>& faults);
+
+// The circumstances of a recovery check.
+struct RecoveryCheck {
+  Instant healed;  // when the last fault ended
+  Instant now;
+  std::vector<Fault> faults;  // that were injected
+};
+
+// One finding if an operation fails at every node, or else one for each node where an operation fails.
+std::vector<RunFinding> OutageFindings(const std::vector<Outage>& outages, const std::vector<std::string>& asked,
+                                       const RecoveryCheck& check);
+// The finding for a container whose health check no longer passes.
+RunFinding UnhealthyFinding(const std::string& node, const Json& output, const RecoveryCheck& check);
+
+}  // namespace gyre

@@ -1,0 +1,61 @@
+#include "sim/clients/service_watch.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace gyre {
+
+template <typename Key>
+void ServiceWatch::Update(const Attempt& attempt, const Key& key, std::map<Key, Record>* records) const {
+  if (!is_probing_) {
+    if (!attempt.is_served) return;
+    Instant& last = (*records)[key].last_served;
+    last = std::max(last, attempt.invoked);
+    return;
+  }
+  const auto found = records->find(key);
+  if (found == records->end()) return;
+  Record& record = found->second;
+  record.has_recovered = record.has_recovered || attempt.is_served;
+  if (attempt.is_served) return;
+  ++record.failed_probes;
+  record.error = attempt.error;
+}
+
+void ServiceWatch::Add(const Attempt& attempt) {
+  Update(attempt, attempt.f, &anywhere_);
+  Update(attempt, std::pair(attempt.node, attempt.f), &at_node_);
+}
+
+std::optional<Instant> ServiceWatch::ServedSince() const {
+  std::vector<Instant> times;
+  for (const auto& [f, record] : anywhere_) times.push_back(record.last_served);
+  if (times.empty()) return std::nullopt;
+  std::sort(times.begin(), times.end(), std::greater<>());
+  return times[std::min<size_t>(1, times.size() - 1)];
+}
+
+void ServiceWatch::OnFault() {
+  if (served_by_all_.has_value()) return;
+  served_by_all_.emplace();
+  std::map<std::string, size_t> serving;
+  for (const auto& [key, record] : at_node_) {
+    if (++serving[key.second] == nodes_) served_by_all_->push_back(key.second);
+  }
+}
+
+std::vector<Outage> ServiceWatch::Outages() const {
+  std::vector<Outage> outages;
+  const auto add = [&](std::optional<uint32_t> node, const std::string& f, const Record& record) {
+    if (record.has_recovered || record.failed_probes == 0) return;
+    outages.push_back({node, f, record.failed_probes, record.last_served, record.error});
+  };
+  for (const auto& [f, record] : anywhere_) add(std::nullopt, f, record);
+  if (!served_by_all_.has_value()) return outages;
+  for (const auto& [key, record] : at_node_) {
+    if (std::count(served_by_all_->begin(), served_by_all_->end(), key.second) > 0) add(key.first, key.second, record);
+  }
+  return outages;
+}
+
+}  // namespace gyre

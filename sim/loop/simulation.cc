@@ -1,0 +1,558 @@
+// The event loop. A run's life: every node starts and gets init from the harness (c0), then the workload's setup, and
+// its opening if it has one; the main phase, with the faults of the plan; if the workload has a final phase, all is
+// healed, a pause in which the system recovers, and then that; a wait for clients that are programs; after
+// faults, the recovery check (sim/clients/recovery.h); the end.
+#include "sim/loop/simulation.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/container/flat_hash_set.h"
+#include "absl/strings/str_cat.h"
+#include "sim/base/check.h"
+#include "sim/clients/client_threads.h"
+#include "sim/clients/recovery.h"
+#include "sim/events/event_queue.h"
+#include "sim/loop/failure_watch.h"
+#include "sim/loop/fault_injector.h"
+#include "sim/loop/harness.h"
+#include "sim/loop/servers.h"
+#include "sim/net/envelope.h"
+#include "sim/net/packet_transit.h"
+#include "sim/net/transit.h"
+
+namespace gyre {
+namespace {
+
+constexpr uint64_t kProgressEvery = 4096;  // events
+
+Instant current_virtual_time;
+
+absl::Status CheckNames(const std::vector<std::string>& names) {
+  absl::flat_hash_set<std::string> seen;
+  for (const std::string& name : names) {
+    if (name.empty()) return absl::InvalidArgumentError("a node's name is empty: give every node a name");
+    if (IsClientName(name)) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "the node name \"", name, "\" is reserved: c0, c1, ... are the clients; choose another, such as n1"));
+    }
+    if (!seen.insert(name).second) {
+      return absl::InvalidArgumentError(absl::StrCat("the node name \"", name, "\" is given twice: names must differ"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+// The nodes that are no services.
+std::vector<std::string> ProgramsIn(const SimulationConfig& config) {
+  std::vector<std::string> names = config.nodes;
+  for (const NodeSpec& other : config.others) {
+    if (other.role == NodeRole::kClient) names.push_back(other.name);
+  }
+  return names;
+}
+
+// Ids of the nodes that clients ask, of those of all nodes.
+std::vector<NodeId> AskedOf(const SimulationConfig& config, const std::vector<NodeId>& nodes) {
+  if (config.asked.empty()) return nodes;
+  std::vector<NodeId> asked;
+  for (size_t i = 0; i < config.nodes.size(); ++i) {
+    const auto& names = config.asked;
+    if (std::find(names.begin(), names.end(), config.nodes[i]) != names.end()) asked.push_back(nodes[i]);
+  }
+  return asked;
+}
+
+// What had happened when a finding made the run invalid.
+struct Invalidation {
+  Instant time;
+  uint64_t messages = 0;
+  uint64_t operations = 0;
+};
+
+class Simulation {
+ public:
+  Simulation(const SimulationConfig& config, std::vector<std::unique_ptr<Node>>& nodes, SimulationLoad load,
+             const SimulationHooks& hooks)
+      : config_(config),
+        hooks_(hooks),
+        opening_generator_(std::move(load.opening)),
+        final_generator_(std::move(load.final_generator)),
+        converges_(load.converges),
+        main_generator_(std::move(load.generator)),
+        probes_(std::move(load.probes)),
+        probes_per_node_(load.probes_per_node),
+        transit_(config.network, &hooks, &queue_),
+        packet_transit_(&hooks, &queue_, &transit_),
+        findings_(hooks.journal),
+        servers_(&config, &nodes, &hooks, &queue_, &transit_, &packet_transit_, &findings_),
+        harness_(&config, std::move(load.setup), &queue_, &transit_, &servers_, &findings_),
+        clients_(&config.nodes, config.concurrency, std::move(load.client), AskedOf(config, servers_.node_ids()),
+                 hooks.decisions, &queue_, &transit_, &findings_),
+        struck_(ProgramsIn(config)),
+        faults_(&config, &struck_, hooks.journal, &queue_, &transit_, &servers_, &harness_, &clients_) {
+    harness_.OnStopFaults([this](Duration time, Instant now) {
+      if (phase_ == Phase::kMain) faults_.Suspend(time, now);
+    });
+  }
+
+  absl::StatusOr<SimulationResult> Run();
+
+ private:
+  enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kProbe, kHealth, kEnd };
+
+  void Dispatch(Instant now, const Event& event);
+  void Arrive(Instant now, uint32_t slot);
+  void ArriveInFlow(Instant now, uint32_t flow);
+  uint64_t sent() const { return transit_.sent() + packet_transit_.sent(); }
+  absl::Status OnFaultRequest(std::string_view text, Instant now);
+  void OnHarnessProgress(Instant now);
+  bool CallHook(const std::function<absl::Status()>& hook, Instant now);
+  void StartMain(Instant now);
+  void OnClientsStep(Instant now);
+  void AwaitTests(Instant now);
+  void GiveUpTests(Instant now);
+  void CheckRecovery(Instant now);
+  void CheckHealth(Instant now);
+  void ReportRecovery(Instant now);
+  void Enter(Phase phase, Instant now);
+  void End(EndReason reason, Json facts, Instant now);
+  void CheckBudgets(Instant now);
+  bool IsStorm(Instant now) const;
+  // Adds who sent the most.
+  Json WithBusiestSender(Json facts) const;
+  Json StormFacts() const;
+  SimulationResult Result();
+
+  const SimulationConfig& config_;
+  const SimulationHooks& hooks_;
+  GeneratorPtr opening_generator_;
+  GeneratorPtr final_generator_;
+  const bool converges_;
+  GeneratorPtr main_generator_;
+  const std::shared_ptr<Generator> probes_;
+  const uint64_t probes_per_node_;
+  EventQueue queue_;
+  Transit transit_;
+  PacketTransit packet_transit_;
+  Findings findings_;
+  Servers servers_;
+  Harness harness_;
+  ClientThreads clients_;
+  const std::vector<std::string> struck_;  // names of the nodes that faults may affect
+  FaultInjector faults_;
+  FailureWatch failure_{hooks_.is_invalid_prefix};
+
+  Phase phase_ = Phase::kInit;
+  std::optional<NetStats> net_before_probes_;
+  AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
+  Instant tests_deadline_ = Instant::Max();
+  Instant main_start_;
+  Instant end_;
+  EndReason reason_ = EndReason::kCompleted;
+  Json end_facts_;
+  absl::Status machine_;          // what it could not do
+  uint64_t events_ = 0;
+  Instant instant_;               // of the last event, and
+  uint64_t events_at_instant_ = 0;  // how many there were at it
+
+  std::optional<Invalidation> invalid_since_;
+};
+
+absl::StatusOr<SimulationResult> Simulation::Run() {
+  Enter(Phase::kInit, Instant());
+  transit_.network().BeginCalm();
+  absl::Status started = servers_.Start(NodeRole::kServer, Instant());
+  if (started.ok()) started = servers_.Start(NodeRole::kService, Instant());
+  if (!started.ok()) {
+    servers_.EndAll(Instant());
+    return started;
+  }
+  harness_.SendInit(Instant());
+  while (phase_ != Phase::kEnd) {
+    if (phase_ == Phase::kMain) faults_.RunEpisodes(instant_);
+    // Clients have time-outs and phases have ends, so something always lies ahead.
+    CHECK_THAT(!queue_.empty(), "the run waits for nothing");
+    if (queue_.NextTime() > hooks_.until) {
+      if (hooks_.at_until) hooks_.at_until();
+      End(EndReason::kInterrupted, Json::ObjectOf({{"what", "until"}, {"until_ns", hooks_.until.ns()}}), hooks_.until);
+      break;
+    }
+    const auto [now, event] = queue_.PopNext();
+    current_virtual_time = now;
+    ++events_;
+    events_at_instant_ = now == instant_ ? events_at_instant_ + 1 : 1;
+    instant_ = now;
+    Dispatch(now, event);
+    CheckBudgets(now);
+    if (hooks_.progress && events_ % kProgressEvery == 0) {
+      hooks_.progress({now, clients_.operations(), transit_.sent()});
+    }
+  }
+  servers_.EndAll(end_);
+  if (!machine_.ok()) return machine_;
+  return Result();
+}
+
+void Simulation::Dispatch(Instant now, const Event& event) {
+  struct Visitor {
+    Simulation* simulation;
+    Instant now;
+    void operator()(const ApplyFault& fault) {
+      if (fault.is_later) return simulation->faults_.OnLaterActs(now);
+      simulation->faults_.OnFault(now);
+    }
+    void operator()(const Deliver& deliver) {
+      if (deliver.is_flow) return simulation->ArriveInFlow(now, deliver.slot);
+      simulation->Arrive(now, deliver.slot);
+    }
+    void operator()(const WakeNode& wake) {
+      // A node that died will not answer.
+      if (simulation->servers_.Wake(wake.node, now)) simulation->OnHarnessProgress(now);
+    }
+    void operator()(const TimeOut& timeout) {
+      if (timeout.thread != kHarnessThread) return simulation->clients_.OnTimeout(timeout.thread, now);
+      simulation->harness_.OnTimeout(now);
+      simulation->OnHarnessProgress(now);
+    }
+    void operator()(const StepClients&) { simulation->OnClientsStep(now); }
+  };
+  std::visit(Visitor{this, now}, event);
+  for (const auto& [node, text] : servers_.TakeFaultRequests()) {
+    node->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
+  }
+  if (!faults_.status().ok()) {
+    machine_ = faults_.status();
+    return End(EndReason::kCompleted, Json(), now);
+  }
+  // Any event may have brought the report that the setup is complete.
+  if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
+  if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) CheckRecovery(now);
+  if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
+}
+
+absl::Status Simulation::OnFaultRequest(std::string_view text, Instant now) {
+  if (phase_ <= Phase::kSetup || phase_ == Phase::kEnd || !hooks_.parse_fault_request) {
+    return absl::FailedPreconditionError("the setup is not complete; inject faults from a test.");
+  }
+  absl::StatusOr<std::optional<Fault>> fault = hooks_.parse_fault_request(text);
+  if (!fault.ok()) return fault.status();
+  faults_.OnRequest(*std::move(fault), now);
+  return absl::OkStatus();
+}
+
+void Simulation::Arrive(Instant now, uint32_t slot) {
+  if (!transit_.Admit(slot, now)) return;
+  const NodeId dest = transit_.at(slot).dest;
+  if (dest.value() < servers_.size()) {
+    const NodeId src = transit_.at(slot).src;
+    const MessageId id = transit_.at(slot).id;
+    servers_.Arrive(slot, now);
+    if (config_.refuses_when_down && servers_.Refuses(dest.value())) clients_.OnRefused(src, id, now);
+    return;
+  }
+  transit_.Receive(slot, now);
+  if (dest == harness_.endpoint()) {
+    harness_.OnMessage(slot, now);
+    faults_.ArmLaterActs();  // A node may have left.
+    OnHarnessProgress(now);
+  } else {
+    clients_.OnMessage(slot, now);
+  }
+  transit_.Release(slot);
+}
+
+void Simulation::ArriveInFlow(Instant now, uint32_t flow) {
+  servers_.Receive(packet_transit_.Advance(flow, now), now);
+}
+
+void Simulation::OnHarnessProgress(Instant now) {
+  if (phase_ > Phase::kSetup) return;
+  switch (harness_.state()) {
+    case Harness::State::kWaiting:
+      return;
+    case Harness::State::kFailed:
+      return End(EndReason::kSetupFailed, harness_.failure(), now);
+    case Harness::State::kDone:
+      if (phase_ == Phase::kInit) {
+        phase_ = Phase::kSetup;
+        harness_.SendSetup(now);
+        return OnHarnessProgress(now);  // there may be nothing to set up
+      }
+      if (harness_.has_driver_to_start()) {
+        machine_ = harness_.StartDriver(now);
+        if (!machine_.ok()) End(EndReason::kCompleted, Json(), now);
+        return;
+      }
+      if (!CallHook(hooks_.after_setup, now)) return;
+      if (opening_generator_ == nullptr) return StartMain(now);
+      phase_ = Phase::kOpening;
+      clients_.StartPhase(std::move(opening_generator_), now);
+  }
+}
+
+// Returns false if the hook has ended the run.
+bool Simulation::CallHook(const std::function<absl::Status()>& hook, Instant now) {
+  if (hook) machine_.Update(hook());
+  if (!machine_.ok()) End(EndReason::kCompleted, Json(), now);
+  return machine_.ok();
+}
+
+void Simulation::StartMain(Instant now) {
+  if (!CallHook(hooks_.before_main, now)) return;
+  Enter(Phase::kMain, now);
+  machine_ = servers_.Start(NodeRole::kClient, now);
+  if (!machine_.ok()) End(EndReason::kCompleted, "", now);
+}
+
+void Simulation::OnClientsStep(Instant now) {
+  if (now >= tests_deadline_) return phase_ == Phase::kHealth ? ReportRecovery(now) : GiveUpTests(now);
+  if (phase_ == Phase::kAwaitTests || phase_ == Phase::kHealth) return;
+  if (phase_ == Phase::kRecovery) Enter(Phase::kFinal, now);
+  if (phase_ == Phase::kMain && config_.fails_fast) {
+    if (invalid_since_.has_value()) failure_.OnFailure(invalid_since_->time);
+    failure_.Check(clients_.ops(), sent(), now);
+    if (failure_.ShouldEnd(now)) clients_.Drain();
+  }
+  if (!clients_.Step(now)) return;
+  if (phase_ == Phase::kOpening) return StartMain(now);
+  if (phase_ == Phase::kProbe) return CheckHealth(now);
+  if (phase_ == Phase::kMain && final_generator_ != nullptr) {
+    Enter(Phase::kRecovery, now);
+  } else {
+    AwaitTests(now);
+  }
+}
+
+void Simulation::AwaitTests(Instant now) {
+  if (servers_.UnfinishedTests().empty()) return CheckRecovery(now);
+  phase_ = Phase::kAwaitTests;
+  tests_deadline_ = now + config_.client_timeout;
+  queue_.SetAlarm(tests_alarm_, tests_deadline_);
+  faults_.HealAll(now);
+}
+
+void Simulation::CheckRecovery(Instant now) {
+  const bool can_probe = probes_ != nullptr && clients_.watch().has_served();
+  const bool has_failed = findings_.invalidated() || failure_.has_failed();
+  const bool is_wanted = !faults_.Past().empty() && config_.recover_within > Duration() && !has_failed;
+  if (!is_wanted || (!can_probe && config_.health_checked.empty())) return End(EndReason::kCompleted, Json(), now);
+  tests_deadline_ = Instant::Max();
+  queue_.ClearAlarm(tests_alarm_);
+  net_before_probes_ = transit_.stats();
+  phase_ = Phase::kProbe;
+  faults_.HealAll(now);
+  if (!can_probe) return CheckHealth(now);
+  const uint64_t round = probes_per_node_ * (config_.asked.empty() ? config_.nodes : config_.asked).size();
+  const Instant deadline = std::max(now, *faults_.healed_at() + config_.recover_within);
+  clients_.StartProbes(Probes(probes_, &clients_.watch(), round, deadline), now);
+}
+
+void Simulation::CheckHealth(Instant now) {
+  // One run of a health check may outlast the limit.
+  constexpr Duration kLongestHealthCheck = Seconds(600);
+  phase_ = Phase::kHealth;
+  const Duration limit = std::max(Duration(), *faults_.healed_at() + config_.recover_within - now);
+  for (uint32_t node = 0; node < config_.nodes.size(); ++node) {
+    const bool has_check = std::count(config_.health_checked.begin(), config_.health_checked.end(), struck_[node]) > 0;
+    if (has_check && !servers_.IsStopped(node) && servers_.death(node).empty()) harness_.CheckHealth(node, limit, now);
+  }
+  tests_deadline_ = now + limit + kLongestHealthCheck;
+  queue_.SetAlarm(tests_alarm_, tests_deadline_);
+}
+
+void Simulation::ReportRecovery(Instant now) {
+  const std::optional<Duration> ended = EndOfFaults(faults_.Past());
+  const RecoveryCheck check = {ended.has_value() ? main_start_ + *ended : *faults_.healed_at(), now,
+                               faults_.Past()};
+  const std::vector<std::string>& asked = config_.asked.empty() ? config_.nodes : config_.asked;
+  std::vector<RunFinding> found = OutageFindings(clients_.watch().Outages(), asked, check);
+  for (const auto& [node, output] : harness_.Unhealthy()) {
+    found.push_back(UnhealthyFinding(struck_[node], output, check));
+  }
+  // A crash during the check explains the outage better.
+  if (findings_.invalidated()) found.clear();
+  for (RunFinding& finding : found) {
+    const auto node = std::find(struck_.begin(), struck_.end(), finding.node) - struck_.begin();
+    findings_.Add(NodeId(static_cast<uint32_t>(node)), std::move(finding));
+  }
+  End(EndReason::kCompleted, Json(), now);
+}
+
+void Simulation::GiveUpTests(Instant now) {
+  for (const uint32_t test : servers_.UnfinishedTests()) {
+    RunFinding finding{now, struck_[test], "client-unfinished",
+                       Json::ObjectOf({{"what", "client-unfinished"}, {"limit_ns", config_.client_timeout.ns()}}),
+                       false};
+    finding.casts_doubt = true;
+    findings_.Add(NodeId(test), std::move(finding));
+  }
+  End(EndReason::kCompleted, Json(), now);
+}
+
+void Simulation::Enter(Phase phase, Instant now) {
+  phase_ = phase;
+  JournalRecord record;
+  record.kind = JournalRecord::Kind::kPhase;
+  record.time = now;
+  const bool has_faults = !faults_.plan().empty() || !faults_.Past().empty();
+  switch (phase) {
+    case Phase::kInit:
+    case Phase::kSetup:
+    case Phase::kOpening:
+      record.text = "setup";
+      break;
+    case Phase::kMain:
+      record.text = "main";
+      main_start_ = now;
+      transit_.network().EndCalm();
+      clients_.StartPhase(std::move(main_generator_), now);
+      faults_.Start(now);
+      break;
+    case Phase::kRecovery:
+      record.text = "recovery";
+      faults_.HealAll(now);
+      clients_.StartPhase(std::move(final_generator_),
+                          converges_ || has_faults ? now + config_.recovery : now);
+      break;
+    case Phase::kFinal:
+    case Phase::kAwaitTests:
+    case Phase::kProbe:
+    case Phase::kHealth:
+      record.text = "final";
+      break;
+    case Phase::kEnd:
+      record.text = "end";
+      break;
+  }
+  hooks_.journal->Append(record);
+}
+
+void Simulation::End(EndReason reason, Json facts, Instant now) {
+  if (phase_ == Phase::kEnd) return;
+  reason_ = reason;
+  end_facts_ = std::move(facts);
+  end_ = now;
+  Enter(Phase::kEnd, now);
+}
+
+// Whether the run may end early: it is invalid whatever follows, and its nodes send far more than any protocol needs. A
+// run that may still be valid only ends at max_messages.
+//
+// What is allowed grows with the work there is: for each operation every node may send ten messages to every other, and
+// it may send one every 100 us besides, as in heartbeats to a hundred others every 10 ms. A node that answers each
+// message with several is busy all the time and sends several every 50 us.
+bool Simulation::IsStorm(Instant now) const {
+  constexpr uint64_t kAtLeast = 100'000;
+  constexpr uint64_t kToEachOther = 10;
+  constexpr uint64_t kNsForEachMessage = 100'000;
+  if (!invalid_since_.has_value()) return false;
+  const uint64_t sent = transit_.sent() - invalid_since_->messages;
+  if (sent < kAtLeast) return false;
+  const uint64_t nodes = config_.nodes.size();
+  const uint64_t operations = clients_.operations() - invalid_since_->operations;
+  const uint64_t ns = static_cast<uint64_t>((now - invalid_since_->time).ns());
+  return sent - kAtLeast >= operations * nodes * nodes * kToEachOther + ns / kNsForEachMessage * nodes;
+}
+
+Json Simulation::WithBusiestSender(Json facts) const {
+  const auto [name, count] = servers_.BusiestSender();
+  facts.Set("busiest", name);
+  facts.Set("most", count);
+  return facts;
+}
+
+Json Simulation::StormFacts() const {
+  const uint64_t sent = transit_.sent() - invalid_since_->messages;
+  const uint64_t operations = clients_.operations() - invalid_since_->operations;
+  Json facts = Json::ObjectOf({{"what", "storm"}, {"since_ns", invalid_since_->time.ns()}, {"sent", sent}});
+  if (operations > 0) facts.Set("an_operation", sent / operations);
+  return WithBusiestSender(std::move(facts));
+}
+
+void Simulation::CheckBudgets(Instant now) {
+  if (!invalid_since_.has_value() && findings_.invalidated()) {
+    invalid_since_ = {now, transit_.sent(), clients_.operations()};
+  }
+  if (hooks_.interrupted != nullptr && *hooks_.interrupted != 0) {
+    End(EndReason::kInterrupted, Json::ObjectOf({{"what", "asked-to-end"}}), now);
+  } else if (servers_.stuck().has_value()) {
+    End(EndReason::kStuck, *servers_.stuck(), now);
+  } else if (sent() >= config_.max_messages) {
+    Json facts = Json::ObjectOf({{"what", "message-limit"}, {"sent", sent()}, {"at_ns", now.ns()}});
+    End(EndReason::kMessageLimit, WithBusiestSender(std::move(facts)), now);
+  } else if (IsStorm(now)) {
+    End(EndReason::kMessageStorm, StormFacts(), now);
+  } else if (events_at_instant_ >= config_.max_events_at_one_instant) {
+    Json facts = Json::ObjectOf({{"what", "livelock"}, {"events", events_at_instant_}, {"at_ns", now.ns()}});
+    End(EndReason::kLivelock, WithBusiestSender(std::move(facts)), now);
+  }
+}
+
+SimulationResult Simulation::Result() {
+  SimulationResult result;
+  absl::StatusOr<History> history = History::Make(clients_.TakeOps());
+  CHECK_THAT(history.ok(), history.status().ToString());
+  result.history = *std::move(history);
+  result.main_start = main_start_;
+  result.setup_complete_at = servers_.assertions().setup_complete_at();
+  result.end = end_;
+  result.reason = reason_;
+  result.end_facts = std::move(end_facts_);
+  result.findings = findings_.Take(end_);
+  result.faults = faults_.plan();
+  result.net = net_before_probes_.value_or(transit_.stats());
+  result.packets = packet_transit_.sent();
+  std::set<std::string> took_place = faults_.took_place();
+  took_place.insert(transit_.network().acted().begin(), transit_.network().acted().end());
+  result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
+                     servers_.assertions().Seen()};
+  result.events = events_;
+  result.roster = transit_.roster();
+  DigestStream digest;
+  for (const Digest& part : {hooks_.journal->digest(), result.history.digest()}) {
+    digest.Add(part.high);
+    digest.Add(part.low);
+  }
+  result.digest = digest.Get();
+  return result;
+}
+
+}  // namespace
+
+std::string_view ToString(EndReason reason) {
+  switch (reason) {
+    case EndReason::kCompleted:
+      return "completed";
+    case EndReason::kSetupFailed:
+      return "setup-failed";
+    case EndReason::kMessageLimit:
+      return "message-limit";
+    case EndReason::kMessageStorm:
+      return "message-storm";
+    case EndReason::kLivelock:
+      return "livelock";
+    case EndReason::kStuck:
+      return "stuck";
+    case EndReason::kInterrupted:
+      return "interrupted";
+  }
+  CHECK(false);
+}
+
+Instant CurrentVirtualTime() { return current_virtual_time; }
+
+absl::StatusOr<SimulationResult> Simulate(const SimulationConfig& config, std::vector<std::unique_ptr<Node>>& nodes,
+                                          SimulationLoad load, const SimulationHooks& hooks) {
+  CHECK(hooks.journal != nullptr && hooks.decisions != nullptr);
+  CHECK(nodes.size() == config.nodes.size() + config.others.size() && !config.nodes.empty());
+  CHECK(config.concurrency > 0 && load.generator != nullptr && load.client.make != nullptr);
+  if (absl::Status names = CheckNames(config.nodes); !names.ok()) return names;
+  return Simulation(config, nodes, std::move(load), hooks).Run();
+}
+
+}  // namespace gyre

@@ -1,0 +1,73 @@
+// Simulation: the one event loop. It moves messages between nodes and clients in virtual time, and returns the
+// history, the journal's digest and why it ended. It knows no workload: the clients and the generator are values.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/base/digest.h"
+#include "sim/base/time.h"
+#include "sim/clients/client.h"
+#include "sim/clients/generator.h"
+#include "sim/events/findings.h"
+#include "sim/history/op.h"
+#include "sim/loop/coverage.h"
+#include "sim/loop/simulation_config.h"
+#include "sim/nodes/node.h"
+
+namespace gyre {
+
+// What the workload brings. Consumed by the run.
+struct SimulationLoad {
+  ClientSpec client;
+  GeneratorPtr opening;          // before the main phase, while no fault strikes; nullptr: none
+  GeneratorPtr generator;        // the main phase (time limit included)
+  GeneratorPtr final_generator;  // nullptr: none
+  // Whether nodes may need time to agree. If not, the final phase of a run without faults begins at once.
+  bool converges = true;
+  std::vector<SetupRequest> setup;
+  std::shared_ptr<Generator> probes;  // the operations of the recovery check; nullptr: none
+  uint64_t probes_per_node = 10;      // in each round of that check
+};
+
+enum class EndReason : uint8_t {
+  kCompleted,     // the generator ended and every operation completed
+  kSetupFailed,   // a node did not answer init or setup: see `end_facts`
+  kMessageLimit,  // max_messages
+  kMessageStorm,  // the run was invalid already, and its nodes sent ever more messages
+  kLivelock,      // max_events_at_one_instant
+  kStuck,         // a step's wall limit: no digest
+  kInterrupted,   // the caller's `interrupted` flag, or its `until`
+};
+std::string_view ToString(EndReason reason);
+
+struct SimulationResult {
+  History history;
+  Instant main_start;         // when the main phase began; never, if it is 0
+  std::optional<Instant> setup_complete_at;  // as in assertions.h
+  Instant end;                // virtual time at the end
+  EndReason reason = EndReason::kCompleted;
+  Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted
+  std::vector<RunFinding> findings;
+  std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added
+  NetStats net;
+  uint64_t packets = 0;       // sent by the sockets of nodes
+  Coverage coverage;
+  uint64_t events = 0;
+  Digest digest;              // of journal and history; absent meaning for kStuck and kInterrupted
+  Roster roster;
+};
+
+// Runs `load` on `nodes` (one for each of config.nodes, then of config.others, not started). Nodes are killed at
+// the end. An error is the user's or the machine's (a program that cannot be started); whatever the nodes do wrong is
+// in the result.
+absl::StatusOr<SimulationResult> Simulate(const SimulationConfig& config,
+                                          std::vector<std::unique_ptr<Node>>& nodes, SimulationLoad load,
+                                          const SimulationHooks& hooks);
+
+// The virtual time of the run under way in this process, or of the last one: for the context line of a failed CHECK.
+Instant CurrentVirtualTime();
+
+}  // namespace gyre

@@ -1,0 +1,91 @@
+// The inputs of a simulation other than its nodes and its workload: the settings that determine the run, and the
+// objects that the run borrows. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/base/time.h"
+#include "sim/faults/episode_config.h"
+#include "sim/faults/nemesis.h"
+#include "sim/history/journal.h"
+#include "sim/history/message.h"
+#include "sim/history/op.h"
+#include "sim/net/decisions.h"
+#include "sim/net/network.h"
+#include "sim/net/transit_hooks.h"
+#include "sim/nodes/node_spec.h"
+
+namespace gyre {
+
+struct SimulationConfig {
+  uint64_t seed = 0;
+  std::vector<std::string> nodes;  // names of the servers under test, in order
+  std::vector<std::string> asked;  // the nodes that clients send requests to; empty: all
+  // Client programs, then services. They get no init. Clients start with the main phase, and may exit by themselves.
+  // Faults never target a service.
+  std::vector<NodeSpec> others;
+  // The client program that invokes the operations of a workload program; empty: none. It starts after the setup, and
+  // the main phase waits until it answers init. The network treats it as a server, so its traffic has latency and loss.
+  std::string driver;
+  uint32_t concurrency = 1;  // client threads
+  NetworkConfig network;
+  uint64_t max_messages = 10'000'000;
+  uint64_t max_events_at_one_instant = 1'000'000;
+  size_t max_line_bytes = 16u << 20;
+  Duration init_timeout = Seconds(10);
+  // How long to wait after the setup for a program to report that setup is complete (sim/loop/assertions.h). The main
+  // phase begins at that report, or after this time.
+  Duration setup_report;
+  Duration client_timeout = Seconds(600);  // for client programs to exit after the workload ends
+  Duration recovery = Seconds(10);         // virtual pause before the final phase
+  // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
+  std::vector<Fault> faults;
+  std::optional<EpisodeConfig> episodes;    // adds faults during the run
+  bool fails_fast = false;                  // the main phase ends soon after the first certain failure
+  bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out
+  Duration recover_within;                  // the limit of the recovery check (sim/clients/recovery.h); 0: no check
+  std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
+};
+
+// A setup request of the workload, which the harness sends to `node` after init. The response must have the type
+// `expect`. Requests without dependencies are sent immediately, and the setup ends when all have responses. A node
+// whose init is one of these requests gets no earlier init.
+struct SetupRequest {
+  std::string node;
+  Json body;
+  std::string expect;
+  std::vector<size_t> after = {};  // indexes of the setup requests that must complete first
+};
+
+// Reported periodically during a run (by event count, never by time), for progress lines.
+struct Progress {
+  Instant now;
+  uint64_t operations = 0;
+  uint64_t messages = 0;
+};
+
+// The objects that the simulation borrows. All must outlive the call. Optional ones may be nullptr.
+struct SimulationHooks : TransitHooks {
+  std::function<void(const Progress&)> progress;  // optional
+  const volatile int* interrupted = nullptr;      // optional: non-zero ends the run
+  // Optional: the run ends before its first event after `until`, when `at_until` has returned.
+  Instant until = Instant::Max();
+  std::function<void()> at_until;
+  // Optional: called between steps, before and after the workload's opening. An error ends the run, as its result.
+  std::function<absl::Status()> after_setup;
+  std::function<absl::Status()> before_main;
+  // Optional, for fails_fast: whether every history that begins like this one is invalid.
+  std::function<bool(const History&)> is_invalid_prefix;
+  // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.
+  std::function<absl::StatusOr<std::optional<Fault>>(std::string_view text)> parse_fault_request;
+  // Optional: a node's stderr and non-protocol output, for node-logs.
+  std::function<void(size_t node, Instant time, std::string_view bytes)> log;
+};
+
+}  // namespace gyre

@@ -1,0 +1,16 @@
+// The node of `gyre run`: it speaks the `commands` workload's protocol on behalf of an ordinary program.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "sim/nodes/node.h"
+
+namespace gyre {
+
+// The `run` request starts `program`. The response is sent when the program exits, with its exit status and the end of
+// its log. If the host kills the program, the response is an error, and a finding says why. `directory` is the
+// command's working directory. A later `run` request starts the program again.
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory);
+
+}  // namespace gyre

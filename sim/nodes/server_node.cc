@@ -1,0 +1,84 @@
+#include "sim/nodes/server_node.h"
+
+#include <string>
+#include <utility>
+
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "sim/history/errors.h"
+
+namespace gyre {
+namespace {
+
+class ServerNode : public Node {
+ public:
+  explicit ServerNode(std::unique_ptr<Node> program) : program_(std::move(program)) {}
+
+  absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
+    is_restarted_ = incarnation > 0;
+    return program_->Start(now, incarnation, files);
+  }
+
+  StepResult Step(LocalInstant now, absl::Span<const std::string> inbox, LocalInstant until) override {
+    StepResult result = WithoutProtocol(program_->Step(now, {}, until));
+    for (const std::string& line : inbox) {
+      absl::StatusOr<Json> request = ParseJson(line);
+      CHECK_THAT(request.ok(), line);
+      if (*request->Find("src") != Json("c0")) continue;
+      const Json& type = *request->Find("body")->Find("type");
+      if (type == Json("listen")) {
+        listen_ = *std::move(request);
+      } else if (type == Json("init")) {
+        result.lines.push_back(Response(*request, Json::ObjectOf({{"type", "init_ok"}})));
+      } else {
+        result.lines.push_back(Response(*request, Json::ObjectOf({{"type", "error"}, {"code", kNotSupported}})));
+      }
+    }
+    if (!listen_.is_null() && (is_restarted_ || program_->progress().listens)) {
+      result.lines.push_back(Response(std::exchange(listen_, Json()), Json::ObjectOf({{"type", "listen_ok"}})));
+    }
+    return result;
+  }
+
+  std::vector<Packet> Receive(LocalInstant now, std::vector<Packet> packets) override {
+    return program_->Receive(now, std::move(packets));
+  }
+  void SetRealTime(Duration ahead) override { program_->SetRealTime(ahead); }
+  StepResult Kill(LocalInstant now) override { return WithoutProtocol(program_->Kill(now)); }
+  StepResult LosePower(LocalInstant now) override { return WithoutProtocol(program_->LosePower(now)); }
+  void CrashAt(const Crash& crash) override { program_->CrashAt(crash); }
+  std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override {
+    return program_->SetDiskFault(fault, chance);
+  }
+  std::optional<Json> DamageFile(const FileDamage& damage) override { return program_->DamageFile(damage); }
+  Duration Terminate() override { return program_->Terminate(); }
+  bool Replace(Successor successor) override { return program_->Replace(successor); }
+  std::vector<Packet> ResetsOfPeers() const override { return program_->ResetsOfPeers(); }
+
+ private:
+  static std::string Response(const Json& request, Json body) {
+    body.Set("in_reply_to", *request.Find("body")->Find("msg_id"));
+    return Json::ObjectOf({{"src", *request.Find("dest")}, {"dest", "c0"}, {"body", std::move(body)}}).Dump();
+  }
+
+  // Stdout comes first in the log, since an error on stderr is usually the last thing that a program prints.
+  static StepResult WithoutProtocol(StepResult result) {
+    std::string printed;
+    for (const std::string& line : std::exchange(result.lines, {})) printed += Concat(line, "\n");
+    result.log.insert(0, printed);
+    std::erase_if(result.findings, [](const NodeFinding& finding) { return finding.kind == "partial-line"; });
+    return result;
+  }
+
+  const std::unique_ptr<Node> program_;
+  Json listen_;  // the request, until it is answered
+  bool is_restarted_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Node> MakeServerNode(std::unique_ptr<Node> program) {
+  return std::make_unique<ServerNode>(std::move(program));
+}
+
+}  // namespace gyre

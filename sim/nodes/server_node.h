@@ -1,0 +1,14 @@
+// The node of `--serve`: it answers the harness on behalf of an ordinary server, which speaks no JSON-lines protocol.
+#pragma once
+
+#include <memory>
+
+#include "sim/nodes/node.h"
+
+namespace gyre {
+
+// The `listen` request is answered when `program` listens on a port that other nodes can reach. After a restart it is
+// answered at once, since a server may wait for peers that a fault keeps away. The program's stdout goes to its log.
+std::unique_ptr<Node> MakeServerNode(std::unique_ptr<Node> program);
+
+}  // namespace gyre

@@ -1,0 +1,52 @@
+#include "sim/test_output/error_line.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+
+namespace gyre {
+namespace {
+
+std::vector<absl::string_view> FilledLinesOf(std::string_view log) {
+  return absl::StrSplit(ToAbsl(log), '\n', absl::SkipWhitespace());
+}
+
+bool IsIndented(absl::string_view line) { return line[0] == ' ' || line[0] == '\t'; }
+
+bool IsStackFrame(absl::string_view line) {
+  const absl::string_view text = absl::StripLeadingAsciiWhitespace(line);
+  return IsIndented(line) && (absl::StartsWith(text, "at ") || absl::StartsWith(text, "from "));
+}
+
+// Lines that are not errors, although they are not indented.
+bool IsRuntimeRemark(absl::string_view line) {
+  return line == "}" || line == "stack backtrace:" || absl::StartsWith(line, "Node.js v") ||
+         absl::StartsWith(line, "Emitted 'error' event") || absl::StartsWith(line, "(Use `node ") ||
+         (absl::StartsWith(line, "note: ") && absl::StrContains(line, "RUST_BACKTRACE"));
+}
+
+}  // namespace
+
+std::string_view LastLineOf(std::string_view log) {
+  const std::vector<absl::string_view> lines = FilledLinesOf(log);
+  return lines.empty() ? "" : ToStd(absl::StripAsciiWhitespace(lines.back()));
+}
+
+std::string_view ErrorLineOf(std::string_view log) {
+  const std::vector<absl::string_view> lines = FilledLinesOf(log);
+  if (lines.empty()) return "";
+  // Go does not indent the names of functions in its traces.
+  const bool is_go = IsIndented(lines.back()) && absl::StrContains(ToAbsl(log), "\ngoroutine ");
+  const auto error = std::find_if(lines.rbegin(), lines.rend(), [&](absl::string_view line) {
+    if (is_go) return absl::StartsWith(line, "panic: ") || absl::StartsWith(line, "fatal error: ");
+    return !IsIndented(line) && !IsRuntimeRemark(line);
+  });
+  const bool has_trace = is_go || IsRuntimeRemark(lines.back()) || std::any_of(lines.rbegin(), error, IsStackFrame);
+  return error != lines.rend() && has_trace ? ToStd(absl::StripAsciiWhitespace(*error)) : LastLineOf(log);
+}
+
+}  // namespace gyre

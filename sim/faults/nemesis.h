@@ -16,7 +16,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/net/network.h"
-#include "sim/nodes/node.h"
+#include "sim/nodes/machine.h"
 
 namespace gyre {
 

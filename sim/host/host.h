@@ -15,9 +15,11 @@
 #include "sim/host/start/user_namespace.h"
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"
-#include "sim/nodes/node.h"
+#include "sim/nodes/node_spec.h"
 
 namespace gyre {
+
+class Node;
 
 // What the host saw of one node, for the report.
 struct ProcessReport {

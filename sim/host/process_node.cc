@@ -372,6 +372,10 @@ void ProcessNode::SetRealTime(Duration ahead) {
   if (state_ != nullptr) gyre::SetRealTime(*state_, real_time_);
 }
 
+Duration ProcessNode::real_time_ahead() const {
+  return Duration((state_ == nullptr ? real_time_ : state_->clock.page->realtime) - RealtimeStartOf(config_));
+}
+
 // The processes die, and the kernel closes their sockets as it does on any machine: other nodes learn of it.
 void ProcessNode::CloseSockets() {
   // Docker removes the DNS record of a container that has exited.
@@ -427,9 +431,8 @@ void ProcessNode::TakeFindings(StepResult* result) {
   }
 }
 
-StepResult ProcessNode::Kill(LocalInstant now) { return End(now, false); }
-
-StepResult ProcessNode::LosePower(LocalInstant now) {
+StepResult ProcessNode::Kill(LocalInstant now) {
+  if (!std::exchange(is_power_cut_, false)) return End(now, false);
   const int64_t end = state_ == nullptr ? now.ns() : std::max(now.ns(), state_->now());
   if (state_ != nullptr) {
     NoteClosed(*state_);

@@ -28,7 +28,7 @@ struct NodeFilters {
 // Where the programs of a container keep what they write: its volumes, then where images without any have it.
 std::vector<std::string> DataOf(const Container& container);
 
-class ProcessNode : public Node {
+class ProcessNode : public Node, public Machine {
  public:
   // Borrows config, filters, watchdog, directories and shared volumes, which must outlive it. `observed` gets the
   // report and the opened files, and outlives the node.
@@ -44,9 +44,11 @@ class ProcessNode : public Node {
   StepResult Step(LocalInstant now, absl::Span<const std::string> inbox, LocalInstant until) override;
   std::vector<Packet> Receive(LocalInstant now, std::vector<Packet> packets) override;
   NodeProgress progress() const override;
-  void SetRealTime(Duration ahead) override;
   StepResult Kill(LocalInstant now) override;
-  StepResult LosePower(LocalInstant now) override;
+  Machine* machine() override { return this; }
+  void SetRealTime(Duration ahead) override;
+  Duration real_time_ahead() const override;
+  void CutPower() override { is_power_cut_ = true; }
   void CrashAt(const Crash& crash) override;
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
   std::optional<Json> DamageFile(const FileDamage& damage) override;
@@ -101,6 +103,7 @@ class ProcessNode : public Node {
   std::unique_ptr<Disk> disk_;  // where the run's faults strike its files
   uint32_t power_failures_ = 0;
   bool has_new_image_ = false;   // the next start keeps only the container's volumes
+  bool is_power_cut_ = false;    // until the next Kill
   bool must_terminate_ = false;  // in its next step
   NodeProgress progress_;  // since its start, with what steps know
   int64_t busy_until_ = 0;  // L: when the last step's output left

@@ -2,9 +2,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/loop/servers.h"
 
 namespace gyre {
+
+Machine& Servers::MachineOf(uint32_t node) {
+  Machine* const machine = servers_[node].node->machine();
+  CHECK_THAT(machine != nullptr, names_[node]);
+  return *machine;
+}
 
 // A node that has crashed in its last step ends when the output of that step leaves: now at the latest.
 void Servers::FinishCrash(uint32_t node, Instant now) {
@@ -25,7 +32,7 @@ bool Servers::End(uint32_t node, const Crash& crash, Instant now) {
   }
   if (server.crash.has_value()) return false;
   server.crash = crash;
-  server.node->CrashAt(crash);
+  MachineOf(node).CrashAt(crash);
   return true;
 }
 
@@ -40,13 +47,14 @@ void Servers::Kill(uint32_t node, bool loses_power, Instant now) {
     if (!loses_power) SendAll(std::move(written.packets), now);
   }
   server.written.reset();
-  const LocalInstant local = server.clock.ToLocal(now);
-  StepResult last = loses_power ? server.node->LosePower(local) : server.node->Kill(local);
-  SendAll(std::move(last.packets), now);
+  if (loses_power) MachineOf(node).CutPower();
+  StepResult last = server.node->Kill(server.clock.ToLocal(now));
+  if (!loses_power) SendAll(std::move(last.packets), now);
   TakeLogs(node, written, now);
   TakeLogs(node, last, now);
   AddFindings(node, std::move(last.findings), now);
   Down(node, loses_power, now);
+  CHECK(!server.death.empty() && server.off == loses_power);
 }
 
 absl::StatusOr<bool> Servers::RestorePower(uint32_t node, Instant now) {
@@ -72,11 +80,11 @@ absl::StatusOr<bool> Servers::Join(uint32_t node, Instant now) {
 }
 
 void Servers::SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now) {
-  AddFindings(node, servers_[node].node->SetDiskFault(fault, chance), now);
+  AddFindings(node, MachineOf(node).SetDiskFault(fault, chance), now);
 }
 
 bool Servers::DamageFile(uint32_t node, const FileDamage& damage, Instant now) {
-  const std::optional<Json> facts = servers_[node].node->DamageFile(damage);
+  const std::optional<Json> facts = MachineOf(node).DamageFile(damage);
   const Json missing = Json::ObjectOf({{"what", "no-file-to-damage"}, {"file", damage.path}});
   AddFinding(node, {"disk", facts.value_or(missing)}, now);
   return facts.has_value();
@@ -89,7 +97,7 @@ bool Servers::Stop(uint32_t node, Successor successor, Instant now) {
   if (!server.death.empty() || is_dying || IsStopped(node)) return false;
   ++server.faults;
   server.successor = successor;
-  server.kill_at = now + server.node->Terminate();
+  server.kill_at = now + MachineOf(node).Terminate();
   server.has_received = true;  // makes the node step
   Arm(server, now);
   return true;
@@ -148,7 +156,9 @@ bool Servers::SetClock(uint32_t node, const ClockError& error, Instant now) {
       if (*at > now) *at = server.clock.ToTrue(before.ToLocal(*at));
     }
   }
-  server.node->SetRealTime(error.ahead + Duration(now.ns() - server.clock.ToLocal(now).ns()));
+  const Duration ahead = error.ahead + Duration(now.ns() - server.clock.ToLocal(now).ns());
+  MachineOf(node).SetRealTime(ahead);
+  CHECK(MachineOf(node).real_time_ahead() == ahead);
   if (!server.death.empty()) return true;
   server.wake_at = now;
   Arm(server, now);

@@ -188,7 +188,7 @@ void Servers::Receive(uint32_t node, std::vector<Packet> packets, Instant now) {
 
 bool Servers::ResetConnections(uint32_t node, Instant now) {
   Server& server = servers_[node];
-  std::vector<Packet> resets = server.node->ResetsOfPeers();
+  std::vector<Packet> resets = MachineOf(node).ResetsOfPeers();
   if (resets.empty()) return false;
   for (const Packet& reset : resets) {
     Packet to_peer = AnswerTo(reset, Packet::Kind::kReset);
@@ -298,7 +298,7 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
     std::rotate(server.last_lines.begin(), server.last_lines.begin() + 1, server.last_lines.end());
     server.last_lines.back() = std::move(result.lines[i]);
   }
-  for (std::string& request : result.fault_requests) fault_requests_.emplace_back(server.node, std::move(request));
+  for (std::string& request : result.fault_requests) fault_requests_.emplace_back(&MachineOf(node), std::move(request));
   AddFindings(node, std::move(result.findings), now);
   if (result.death.has_value()) Bury(node, *result.death, now);
 }
@@ -363,7 +363,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
 // A fault has ended the node.
 void Servers::Down(uint32_t node, bool loses_power, Instant now) {
   Server& server = servers_[node];
-  const bool is_replaced = !server.killed && IsStopped(node) && server.node->Replace(*server.successor);
+  const bool is_replaced = !server.killed && IsStopped(node) && MachineOf(node).Replace(*server.successor);
   if (is_replaced && server.successor == Successor::kNewAddress) packet_transit_->RetireAddress(node);
   server.killed = true;
   server.crash.reset();

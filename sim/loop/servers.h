@@ -93,7 +93,7 @@ class Servers {
   }
 
   // The requests of `gyre-fault` since the last call, each with the node that awaits the response.
-  std::vector<std::pair<Node*, std::string>> TakeFaultRequests() { return std::exchange(fault_requests_, {}); }
+  std::vector<std::pair<Machine*, std::string>> TakeFaultRequests() { return std::exchange(fault_requests_, {}); }
 
   uint32_t size() const { return static_cast<uint32_t>(servers_.size()); }
   NodeRole role(uint32_t node) const { return servers_[node].role; }
@@ -157,6 +157,8 @@ class Servers {
     std::string log_tail;                   // of stderr
   };
 
+  // REQUIRES: the node is not a service.
+  Machine& MachineOf(uint32_t node);
   absl::Status StartNode(uint32_t node, Files files, Instant now);
   void Arm(Server& server, Instant now);
   void Step(uint32_t node, Instant now);
@@ -192,7 +194,7 @@ class Servers {
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
   std::optional<Json> stuck_;
   Instant horizon_;
-  std::vector<std::pair<Node*, std::string>> fault_requests_;
+  std::vector<std::pair<Machine*, std::string>> fault_requests_;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
 };
 

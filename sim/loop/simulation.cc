@@ -222,8 +222,8 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
-  for (const auto& [node, text] : servers_.TakeFaultRequests()) {
-    node->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
+  for (const auto& [machine, text] : servers_.TakeFaultRequests()) {
+    machine->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
   }
   if (!faults_.status().ok()) {
     machine_ = faults_.status();

@@ -80,7 +80,7 @@ class CommandNode : public Node {
   }
 
   StepResult Kill(LocalInstant now) override { return program_->Kill(now); }
-  void AnswerFaultRequest(std::string error) override { program_->AnswerFaultRequest(std::move(error)); }
+  Machine* machine() override { return program_->machine(); }
 
  private:
   // The command keeps the files of its earlier runs, as in a shell.

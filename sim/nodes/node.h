@@ -13,6 +13,7 @@
 #include "sim/base/json.h"
 #include "sim/base/time.h"
 #include "sim/history/packet.h"
+#include "sim/nodes/machine.h"
 
 namespace gyre {
 
@@ -23,39 +24,6 @@ struct NodeDeath {
   bool by_request = false;    // killed by Kill, not by itself
   bool by_fault = false;      // at the point that CrashAt named
   bool disk_failed = false;   // it ended by itself, after a fault of its disk had struck it
-};
-
-// How a fault ends a node.
-struct Crash {
-  bool loses_power = false;  // not only its programs end, but its machine: what was not synced may be gone
-  // It ends in a step to come, before so many changes and syncs of files; 0: at once.
-  uint64_t changes = 0;
-};
-
-// What may be wrong with a node's disk (sim/faults/disk_faults.h).
-enum class DiskFault : uint8_t { kNone, kFlippedBit, kFsyncError, kFull, kReadError, kSlow };
-
-struct FileDamage {
-  std::string path;        // as the node sees it; a relative path starts at its working directory
-  uint64_t truncated = 0;  // bytes to remove from the end; 0: flip a bit instead
-  uint64_t bit = 0;        // modulo the size of the file
-};
-
-// What the faults of a run do with the disks of its nodes. What they do not do costs nothing.
-struct DiskUse {
-  bool changes = false;  // they strike at changes and syncs of files, or take them back
-  bool reads = false;    // they strike at reads of files
-};
-
-// Something that the node did wrong, or that the host could not allow.
-struct NodeFinding {
-  // A stable word for grouping: "output-limit", "partial-line", "refused-call", "limit-threads", ...
-  std::string kind;
-  // An object. Its member "what" names a sentence of tools/explain/words, and the others are what that is about: text,
-  // numbers, times in nanoseconds (their names end in _ns), lists of lines, and facts within facts.
-  Json facts;
-  // A finding that makes the run invalid; others are only reported.
-  bool invalidates = false;
 };
 
 struct StepResult {
@@ -76,19 +44,6 @@ struct StepResult {
   std::vector<NodeFinding> findings;
   // The run cannot go on deterministically (the step's wall limit was reached): why, as the facts of a finding.
   std::optional<Json> stuck;
-};
-
-// What a node finds in its private directories when it starts.
-enum class Files : uint8_t {
-  kEmpty,
-  kKept,  // what its last incarnation left there
-};
-
-// How the incarnation that follows a graceful stop differs from the stopped one.
-enum class Successor : uint8_t {
-  kSame,
-  kNewAddress,  // its name does not resolve until it starts, and nothing responds at the old address
-  kNewVersion,  // NodeSpec::upgrade
 };
 
 // How far a node has come with its input and output.
@@ -136,37 +91,14 @@ class Node {
   // What it has done since it started. Nothing, if it has ended.
   virtual NodeProgress progress() const { return {}; }
 
-  // The node's real-time clock shows `ahead` more than its own time from now on, also in later incarnations. Whoever
-  // waits for an instant of that clock learns it in the next Step, which is to follow at once.
-  virtual void SetRealTime(Duration /*ahead*/) {}
-
   // Ends the node at once. Idempotent. Whatever it wrote since its last step is in the result, and as packets what its
   // kernel sends when it closes the sockets of a dead program: for each connection fin, or reset if there was unread
   // data. A node that dies in a step has them in that step's result. The simulation then answers for its machine.
   virtual StepResult Kill(LocalInstant now) = 0;
 
-  // The machine of a node, which may have ended before, loses power. Nothing is sent any more, and the next start finds
-  // of its files what was on disk. The findings say what is gone.
-  virtual StepResult LosePower(LocalInstant now) {
-    StepResult result = Kill(now);
-    result.packets.clear();
-    return result;
-  }
-  // The node ends in a step to come, as the crash says. It may never come so far. REQUIRES: started, alive, and
-  // crash.changes > 0.
-  virtual void CrashAt(const Crash& /*crash*/) {}
-  // The fault holds until the next one, or strikes once, by its kind. `chance` chooses what it strikes.
-  virtual std::vector<NodeFinding> SetDiskFault(DiskFault /*fault*/, uint64_t /*chance*/) { return {}; }
-  // Returns the facts of the damage, or nullopt if the node has no such file or the file is empty.
-  virtual std::optional<Json> DamageFile(const FileDamage& /*damage*/) { return std::nullopt; }
-  // Asks the node to shut down in its next Step. Returns the grace period. REQUIRES: started, alive.
-  virtual Duration Terminate() { return Duration(); }
-  // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
-  virtual bool Replace(Successor /*successor*/) { return false; }
-  // Responds to the oldest unanswered fault request. An empty text means success.
-  virtual void AnswerFaultRequest(std::string /*error*/) {}
-  // For each open TCP connection, a reset as the peer would send it.
-  virtual std::vector<Packet> ResetsOfPeers() const { return {}; }
+  // The target of faults. A wrapper returns the machine of the node that it wraps. A service returns nullptr, because
+  // faults never target it.
+  virtual Machine* machine() = 0;
 };
 
 }  // namespace gyre

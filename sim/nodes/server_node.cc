@@ -43,17 +43,8 @@ class ServerNode : public Node {
   std::vector<Packet> Receive(LocalInstant now, std::vector<Packet> packets) override {
     return program_->Receive(now, std::move(packets));
   }
-  void SetRealTime(Duration ahead) override { program_->SetRealTime(ahead); }
   StepResult Kill(LocalInstant now) override { return WithoutProtocol(program_->Kill(now)); }
-  StepResult LosePower(LocalInstant now) override { return WithoutProtocol(program_->LosePower(now)); }
-  void CrashAt(const Crash& crash) override { program_->CrashAt(crash); }
-  std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override {
-    return program_->SetDiskFault(fault, chance);
-  }
-  std::optional<Json> DamageFile(const FileDamage& damage) override { return program_->DamageFile(damage); }
-  Duration Terminate() override { return program_->Terminate(); }
-  bool Replace(Successor successor) override { return program_->Replace(successor); }
-  std::vector<Packet> ResetsOfPeers() const override { return program_->ResetsOfPeers(); }
+  Machine* machine() override { return program_->machine(); }
 
  private:
   static std::string Response(const Json& request, Json body) {

@@ -19,6 +19,7 @@ class Service : public Node {
   absl::Status Start(LocalInstant, uint32_t, Files) override { return absl::OkStatus(); }
   StepResult Step(LocalInstant now, absl::Span<const std::string> inbox, LocalInstant until) override;
   StepResult Kill(LocalInstant now) override;
+  Machine* machine() override { return nullptr; }
 
  protected:
   // The reply's body, without in_reply_to, to a request of that type.

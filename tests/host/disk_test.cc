@@ -285,7 +285,7 @@ Found CutPowerOf(const std::vector<std::string>& ops, DiskModel model, int64_t m
   REQUIRE_MESSAGE(host.ok(), host.status());
   const std::unique_ptr<Node> node = (*host)->MakeNode({.name = "n1", .program = program}, 0).value();
   REQUIRE(node->Start(LocalInstant(0), 0, Files::kEmpty).ok());
-  if (crash_at > 0) node->CrashAt({.loses_power = true, .changes = crash_at});
+  if (crash_at > 0) node->machine()->CrashAt({.loses_power = true, .changes = crash_at});
   LocalInstant now(0);
   Found found;
   const auto step = [&] {
@@ -304,7 +304,8 @@ Found CutPowerOf(const std::vector<std::string>& ops, DiskModel model, int64_t m
   };
   found.before = step().back();
   if (crash_at == 0) {
-    for (const NodeFinding& finding : node->LosePower(now).findings) found.findings += Told(finding) + "\n";
+    node->machine()->CutPower();
+    for (const NodeFinding& finding : node->Kill(now).findings) found.findings += Told(finding) + "\n";
   }
   now = now + Seconds(2);
   REQUIRE(node->Start(now, 1, Files::kKept).ok());
@@ -478,12 +479,13 @@ std::vector<std::string> LivesWith(DiskFault fault) {
   const LocalInstant begin = LocalInstant(0) + Milliseconds(1500);
   run_until(LocalInstant(0), begin);
   lines.clear();
-  for (const NodeFinding& finding : node->SetDiskFault(fault, 42)) lines.push_back(Told(finding));
+  for (const NodeFinding& finding : node->machine()->SetDiskFault(fault, 42)) lines.push_back(Told(finding));
   run_until(begin, begin + Seconds(1));
-  node->SetDiskFault(DiskFault::kNone, 0);
+  node->machine()->SetDiskFault(DiskFault::kNone, 0);
   const LocalInstant end = begin + Seconds(2);
   run_until(begin + Seconds(1), end);
-  for (const NodeFinding& finding : node->LosePower(end).findings) lines.push_back(Told(finding));
+  node->machine()->CutPower();
+  for (const NodeFinding& finding : node->Kill(end).findings) lines.push_back(Told(finding));
   REQUIRE(node->Start(end, 1, Files::kKept).ok());
   lines.push_back(node->Step(end, {}, LocalInstant::Max()).lines.front());
   return lines;

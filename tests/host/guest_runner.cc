@@ -135,7 +135,7 @@ GuestRun RunGuest(const std::string& bin, const std::vector<std::string>& args, 
     if (passed < events.size() && now >= LocalInstant(0) + events[passed].at) {
       const Event& event = events[passed++];
       inbox = event.lines;
-      if (event.real_time_ahead.has_value()) node->SetRealTime(*event.real_time_ahead);
+      if (event.real_time_ahead.has_value()) node->machine()->SetRealTime(*event.real_time_ahead);
     }
     const LocalInstant until = passed < events.size() ? LocalInstant(0) + events[passed].at : horizon;
     const StepResult result = node->Step(now, inbox, std::max(until, now));

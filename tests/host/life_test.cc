@@ -128,7 +128,8 @@ TEST_CASE("a power failure leaves nothing in memory, and a kill all") {
     if (incarnation == 0) {
       node->Kill(now);
     } else {
-      node->LosePower(now);
+      node->machine()->CutPower();
+      node->Kill(now);
     }
   }
   CHECK(found ==

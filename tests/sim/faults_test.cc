@@ -263,12 +263,9 @@ TEST_CASE("faults of leaders befall the nodes that say they lead when it begins"
 class ClockNode : public TestNode {
  public:
   void OnMessage(const std::string& src, const Json& body) override {
-    Reply(src, body, Json::ObjectOf({{"type", "echo_ok"}, {"echo", Json::Array{now_.ns(), ahead_.ns()}}}));
+    const int64_t ahead = machine_.real_time_ahead().ns();
+    Reply(src, body, Json::ObjectOf({{"type", "echo_ok"}, {"echo", Json::Array{now_.ns(), ahead}}}));
   }
-  void SetRealTime(Duration ahead) override { ahead_ = ahead; }
-
- private:
-  Duration ahead_;
 };
 
 TEST_CASE("clocks jump, drift and strobe, and are right at the end") {

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/json.h"
+#include "sim/nodes/idle_machine.h"
 #include "sim/nodes/node.h"
 
 namespace gyre {
@@ -55,7 +56,11 @@ class TestNode : public Node {
     return last;
   }
 
+  Machine* machine() override { return &machine_; }
+
  protected:
+  IdleMachine machine_;
+
   virtual void OnLine(const std::string& line) {
     const absl::StatusOr<Json> message = ParseJson(line);
     if (!message.ok()) std::abort();

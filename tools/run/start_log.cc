@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/nodes/idle_machine.h"
+
 namespace gyre {
 namespace {
 
@@ -21,6 +23,10 @@ class AbsentNode : public Node {
   absl::Status Start(LocalInstant, uint32_t, Files) override { return absl::OkStatus(); }
   StepResult Step(LocalInstant, absl::Span<const std::string>, LocalInstant) override { return {}; }
   StepResult Kill(LocalInstant) override { return {}; }
+  Machine* machine() override { return &machine_; }
+
+ private:
+  IdleMachine machine_;
 };
 
 }  // namespace
@@ -68,18 +74,8 @@ class StartLog::LoggedNode : public Node {
     return log_.Handle(Request("progress", 0), [&](Entry* entry) { entry->progress = node_.progress(); }).progress;
   }
 
-  void SetRealTime(Duration ahead) override { Unlogged().SetRealTime(ahead); }
   StepResult Kill(LocalInstant now) override { return Unlogged().Kill(now); }
-  StepResult LosePower(LocalInstant now) override { return Unlogged().LosePower(now); }
-  void CrashAt(const Crash& crash) override { Unlogged().CrashAt(crash); }
-  std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override {
-    return Unlogged().SetDiskFault(fault, chance);
-  }
-  std::optional<Json> DamageFile(const FileDamage& damage) override { return Unlogged().DamageFile(damage); }
-  Duration Terminate() override { return Unlogged().Terminate(); }
-  bool Replace(Successor successor) override { return Unlogged().Replace(successor); }
-  void AnswerFaultRequest(std::string error) override { Unlogged().AnswerFaultRequest(std::move(error)); }
-  std::vector<Packet> ResetsOfPeers() const override { return Unlogged().ResetsOfPeers(); }
+  Machine* machine() override { return Unlogged().machine(); }
 
  private:
   Key Request(std::string_view method, int64_t now) const {

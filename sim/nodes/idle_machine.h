@@ -1,0 +1,30 @@
+// IdleMachine: the machine of a node that has no program, and so no files or connections. One thread.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/history/packet.h"
+#include "sim/nodes/machine.h"
+
+namespace gyre {
+
+class IdleMachine final : public Machine {
+ public:
+  void SetRealTime(Duration ahead) override { ahead_ = ahead; }
+  Duration real_time_ahead() const override { return ahead_; }
+  void CutPower() override {}
+  void CrashAt(const Crash&) override {}
+  std::vector<NodeFinding> SetDiskFault(DiskFault, uint64_t) override { return {}; }
+  std::optional<Json> DamageFile(const FileDamage&) override { return std::nullopt; }
+  Duration Terminate() override { return Duration(); }
+  bool Replace(Successor) override { return false; }
+  void AnswerFaultRequest(std::string) override {}
+  std::vector<Packet> ResetsOfPeers() const override { return {}; }
+
+ private:
+  Duration ahead_;
+};
+
+}  // namespace gyre

@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "sim/base/concat.h"
 #include "sim/base/utf8.h"
+#include "tools/wire/credentials.h"
 
 namespace gyre {
 
@@ -41,6 +42,12 @@ void AppendPart(std::string_view separator, std::string_view part, std::string* 
   if (text->size() <= kMaxWireText) return;
   text->resize(kMaxWireText);
   text->append("... (truncated)");
+}
+
+void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message) {
+  const bool is_secret = !name.empty() && IsCredential(name, value);
+  message->has_credentials |= is_secret;
+  AppendPart(", ", is_secret ? kMasked : value, text);
 }
 
 bool IsPlainText(std::string_view bytes) {

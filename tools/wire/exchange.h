@@ -71,6 +71,10 @@ std::vector<WireExchange> PairInOrder(WireMessages requests, WireMessages respon
 // Appends `part`, after `separator` if the text is not empty. Truncates the text at kMaxWireText, and marks the cut.
 void AppendPart(std::string_view separator, std::string_view part, std::string* text);
 
+// Appends a value of a row, or a parameter, to `text`. If the value is a credential by `name`, appends a mask instead
+// and marks the message.
+void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message);
+
 // Whether the bytes are UTF-8 without control characters other than white space.
 bool IsPlainText(std::string_view bytes);
 // Returns text as it is, short binary data in hexadecimal, and only the size of other data.

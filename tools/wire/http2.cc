@@ -2,6 +2,7 @@
 // because they must be one end of the connection.
 #include <nghttp2/nghttp2.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -121,7 +122,10 @@ class Http2Reader {
 
 // Protobuf fields have no names on the wire, so only the method shows that they hold a password.
 bool IsLoginMethod(const std::string& path) {
-  return absl::StrContains(path, "Auth") || absl::StrContains(path, "Login") || absl::StrContains(path, "Password");
+  constexpr std::string_view kWords[] = {"auth",  "authenticate", "authentication", "authorization", "authorize",
+                                         "login", "oauth",        "password"};
+  const std::vector<std::string> words = WordsOfName(path);
+  return std::ranges::find_first_of(words, kWords) != words.end();
 }
 
 WireMessage MessageOfHalf(Http2Half half, bool is_login) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "tools/wire/credentials.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/wire_reader.h"
 
@@ -48,6 +49,7 @@ enum MysqlType {
 struct MysqlColumn {
   uint8_t type = 0;
   bool is_unsigned = false;
+  std::string_view credential = {};  // the name by which its values are masked, or empty
 };
 
 struct MysqlStatement {
@@ -110,13 +112,22 @@ std::string ReadMysqlBinary(MysqlColumn column, WireReader* reader) {
 
 // `nulls` has a bit for each column, from `first_bit` on.
 std::string ReadMysqlBinaryRow(const std::vector<MysqlColumn>& columns, std::string_view nulls, size_t first_bit,
-                               WireReader* reader) {
+                               WireReader* reader, WireMessage* message) {
   std::string text;
   for (size_t i = 0, bit = first_bit; i < columns.size() && bit / 8 < nulls.size() && reader->ok(); ++i, ++bit) {
     const bool is_null = (static_cast<uint8_t>(nulls[bit / 8]) >> (bit % 8) & 1) != 0;
-    AppendPart(", ", is_null ? "NULL" : ReadMysqlBinary(columns[i], reader), &text);
+    AppendValue(columns[i].credential, is_null ? "NULL" : ReadMysqlBinary(columns[i], reader), &text, message);
   }
   return text;
+}
+
+// A definition begins with the catalog, the schema, two names of the table, and two names of the column.
+std::string_view CredentialOfColumn(WireReader definition) {
+  for (int i = 0; i < 6; ++i) {
+    const std::string_view name = definition.Take(ReadMysqlLength(&definition));
+    if (i >= 4 && IsCredentialName(name)) return name;
+  }
+  return "";
 }
 
 // Reads an OK or an ERR packet. Returns false for any other packet.
@@ -154,11 +165,12 @@ class MysqlSession {
     } else if (command == kComExecute) {
       statement = &statements_[packet.LittleEndian(4)];
       AppendPart("", statement->text.empty() ? "execute" : statement->text, &request->head);
-      if (statement->parameter_count > 0) request->body = Concat("(", ReadParameters(packet, statement), ")");
+      if (statement->parameter_count > 0) request->body = Concat("(", ReadParameters(packet, statement, request), ")");
     } else {
       request->head = command == kComPing ? "ping" : Concat("command ", int{command});
       request->has_credentials = command == kComChangeUser;
     }
+    request->has_credentials |= MaskSqlLiterals(&request->head);
     const WireReader first = ReadMysqlPacket(&reply);
     if (command == kComPrepare && first.rest().starts_with('\0')) {
       Prepare(packet.rest(), first, reply);
@@ -174,8 +186,9 @@ class MysqlSession {
     while (columns.size() < std::min(count, kMaxMysqlColumns) && reply->has_more()) {
       // A definition ends with the type, two bytes of flags, the decimals and two bytes of padding.
       WireReader definition = ReadMysqlPacket(reply);
+      const std::string_view credential = CredentialOfColumn(definition);
       definition.Take(definition.rest().size() - 6);
-      columns.push_back({definition.Byte(), (definition.Byte() & 0x20) != 0});
+      columns.push_back({definition.Byte(), (definition.Byte() & 0x20) != 0, credential});
     }
     if (count > 0) SkipEof(reply);
     return columns;
@@ -194,19 +207,20 @@ class MysqlSession {
     statement.columns = ReadColumns(columns, &reply);
   }
 
-  std::string ReadParameters(WireReader packet, MysqlStatement* statement) const {
+  std::string ReadParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) const {
     const bool has_names = (capabilities_ & kMysqlQueryAttributes) != 0;
     packet.Take(5);  // the flags and the iteration count
     const uint64_t count = has_names ? ReadMysqlLength(&packet) : statement->parameter_count;
     const std::string_view nulls = packet.Take((count + 7) / 8);
     if (packet.Byte() == 1) {  // otherwise the types are those of the last execution
       statement->parameters.clear();
+      const std::string_view credential = CredentialInSql(statement->text.substr(0, kMaxWireText));
       while (statement->parameters.size() < count && packet.ok()) {
-        statement->parameters.push_back({packet.Byte(), packet.Byte() != 0});
+        statement->parameters.push_back({packet.Byte(), packet.Byte() != 0, credential});
         if (has_names) ReadMysqlString(&packet);
       }
     }
-    return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet);
+    return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request);
   }
 
   void ReadRows(WireReader first, WireReader reply, bool is_binary, MysqlStatement* statement, WireMessage* response) {
@@ -222,9 +236,12 @@ class MysqlSession {
       std::string text;
       if (is_binary) {
         row.Byte();
-        text = ReadMysqlBinaryRow(statement->columns, row.Take((count + 9) / 8), 2, &row);
+        text = ReadMysqlBinaryRow(statement->columns, row.Take((count + 9) / 8), 2, &row, response);
       }
-      while (!is_binary && row.has_more()) AppendPart(", ", ReadMysqlString(&row), &text);
+      for (size_t i = 0; !is_binary && row.has_more(); ++i) {
+        const std::string_view name = i < statement->columns.size() ? statement->columns[i].credential : "";
+        AppendValue(name, ReadMysqlString(&row), &text, response);
+      }
       AppendPart(" ", Concat("(", text, ")"), &response->body);
     }
     response->is_complete = reply.ok();

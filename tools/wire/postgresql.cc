@@ -1,10 +1,14 @@
 // PostgreSQL's protocol, version 3. A request is the login, a simple query, or all messages up to a Sync. The server
 // ends its response to each of these with ReadyForQuery.
+#include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sim/base/concat.h"
+#include "tools/wire/credentials.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/wire_reader.h"
 
@@ -14,23 +18,38 @@ namespace {
 constexpr uint64_t kPgSslRequest = 80877103;
 constexpr uint64_t kPgGssRequest = 80877104;
 
-// A counted list of parameters or columns: "(7, paid, NULL)".
-std::string ReadPgValues(WireReader* reader) {
+using PgNames = std::vector<std::string_view>;  // of columns; empty for a column that is not a credential
+
+// Appends a counted list of parameters or columns to the body: "(7, paid, NULL)". The last name applies to the rest.
+void ReadPgValues(WireReader* reader, const PgNames& names, WireMessage* message) {
   std::string text;
-  for (uint64_t count = reader->BigEndian(2); count > 0 && reader->ok(); --count) {
+  for (uint64_t i = 0, count = reader->BigEndian(2); i < count && reader->ok(); ++i) {
     const uint64_t size = reader->BigEndian(4);
     const std::string_view value = size == UINT32_MAX ? "NULL" : size == 0 ? "''" : reader->Take(size);
     // Text has no zero byte, so this is the binary format of a small integer.
     const bool is_integer = value.starts_with('\0') && (size == 2 || size == 4 || size == 8);
-    AppendPart(", ", is_integer ? Concat(WireReader(value).BigEndian(size)) : TextOrSize(value), &text);
+    const std::string_view name = names.empty() ? "" : names[std::min<size_t>(i, names.size() - 1)];
+    AppendValue(name, is_integer ? Concat(WireReader(value).BigEndian(size)) : TextOrSize(value), &text, message);
   }
-  return text.empty() ? "" : Concat("(", text, ")");
+  if (!text.empty()) AppendPart(" ", Concat("(", text, ")"), &message->body);
+}
+
+PgNames ReadPgDescription(WireReader reader) {
+  constexpr size_t kBytesAfterName = 18;
+  PgNames names;
+  for (uint64_t count = reader.BigEndian(2); count > 0 && reader.ok(); --count, reader.Take(kBytesAfterName)) {
+    const std::string_view name = reader.CString();
+    names.push_back(IsCredentialName(name) ? name : "");
+  }
+  return names;
 }
 
 std::string ReadPgError(WireReader fields) {
   std::string text;
   while (const uint8_t field = fields.Byte()) {
     const std::string_view value = fields.CString();
+    // This detail has a whole row, without the names of its columns.
+    if (field == 'D' && value.starts_with("Failing row contains")) continue;
     if (field == 'S' || field == 'C' || field == 'M' || field == 'D')
       AppendPart(field == 'C' ? " " : ": ", value, &text);
   }
@@ -57,9 +76,10 @@ void ReadPgRequests(WireReader reader, WireMessages* requests) {
     }
     if (type == 'B') {
       content.CString();  // the portal
-      AppendPart("; ", statements[content.CString()], &request.head);
+      const std::string_view statement = statements[content.CString()].substr(0, kMaxWireText + 1);
+      AppendPart("; ", statement, &request.head);
       content.Take(2 * content.BigEndian(2));  // the formats
-      AppendPart(" ", ReadPgValues(&content), &request.body);
+      ReadPgValues(&content, {CredentialInSql(statement)}, &request);
     }
     if (type != 'Q' && type != 'S' && type != 'F') continue;
     if (request.head.empty()) {
@@ -67,6 +87,7 @@ void ReadPgRequests(WireReader reader, WireMessages* requests) {
       AppendPart(" ", parsed, &request.head);
     }
     parsed = {};
+    request.has_credentials |= MaskSqlLiterals(&request.head);
     requests->Add(std::exchange(request, {}));
   }
 }
@@ -74,6 +95,9 @@ void ReadPgRequests(WireReader reader, WireMessages* requests) {
 WireMessages ReadPgResponses(WireReader reader) {
   WireMessages responses;
   WireMessage response{reader.offset()};
+  std::optional<PgNames> columns;  // of the current result
+  // A prepared statement is described only once. Its rows get the credential columns of all descriptions of their width.
+  std::map<size_t, PgNames> by_width;
   while (reader.has_more() && !responses.is_full()) {
     const auto type = static_cast<char>(reader.Byte());
     WireReader content(reader.Take(reader.BigEndian(4) - 4));
@@ -82,7 +106,13 @@ WireMessages ReadPgResponses(WireReader reader) {
     response.has_credentials |= type == 'R';
     response.is_error |= type == 'E';
     if (type == 'C') AppendPart("; ", content.CString(), &response.head);
-    if (type == 'D') AppendPart(" ", ReadPgValues(&content), &response.body);
+    if (type == 'C' || type == 'Z') columns.reset();
+    if (type == 'T') {
+      columns = ReadPgDescription(content);
+      PgNames& all = by_width.try_emplace(columns->size(), *columns).first->second;
+      for (size_t i = 0; i < all.size(); ++i) all[i] = all[i].empty() ? (*columns)[i] : all[i];
+    }
+    if (type == 'D') ReadPgValues(&content, columns ? *columns : by_width[WireReader(content).BigEndian(2)], &response);
     if (type == 'E') AppendPart("; ", ReadPgError(content), &response.head);
     if (type != 'Z' && type != 'W') continue;
     if (response.head.empty()) response.head = "OK";

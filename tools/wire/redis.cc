@@ -18,8 +18,12 @@ namespace {
 constexpr int kMaxRespDepth = 16;
 constexpr std::string_view kRespLineEnd = "\r\n";
 
+// A script or a JSON document that mentions a password is not the name of the next argument.
+bool IsRedisName(std::string_view word) { return word.find_first_of(" \"'=") == std::string_view::npos; }
+
 // Appends one value to the message's head. Only nested lists get brackets. Returns false if the value is malformed.
-bool ReadRespValue(WireReader* reader, int depth, WireMessage* message) {
+// `last` is the string before it, which may be its key or field: HSET user password VALUE.
+bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMessage* message) {
   const auto type = static_cast<char>(reader->Byte());
   const auto is_one_of = [&](std::string_view types) { return types.find(type) != std::string_view::npos; };
   const auto add = [&](std::string_view word) { AppendPart(" ", word.empty() ? "\"\"" : word, &message->head); };
@@ -37,12 +41,16 @@ bool ReadRespValue(WireReader* reader, int depth, WireMessage* message) {
     return true;
   }
   if (is_one_of("$=!")) {
-    add(TextOrSize(reader->Take(static_cast<uint64_t>(size))));
+    const std::string_view value = reader->Take(static_cast<uint64_t>(size));
+    const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
+    message->has_credentials |= is_secret;
+    add(is_secret ? std::string(kMasked) : TextOrSize(value));
+    *last = is_secret ? "" : value;
     return reader->Take(2) == kRespLineEnd;
   }
   if (depth > 0) add("[");
   for (int64_t left = int64_t{size} * (type == '%' ? 2 : 1); left > 0; --left) {
-    if (!ReadRespValue(reader, depth + 1, message)) return false;
+    if (!ReadRespValue(reader, depth + 1, last, message)) return false;
   }
   if (depth > 0) add("]");
   return true;
@@ -80,13 +88,26 @@ std::vector<WireMessage> ReadRespStream(std::string_view bytes) {
   for (WireReader reader(bytes); reader.has_more() && !messages.is_full();) {
     while (reader.rest().starts_with('\n')) reader.Byte();  // keepalives during replication
     WireMessage message{reader.offset()};
-    if (!(is_snapshot ? ReadRespSnapshot(&reader, &message) : ReadRespValue(&reader, 0, &message))) break;
+    std::string_view last;
+    if (!(is_snapshot ? ReadRespSnapshot(&reader, &message) : ReadRespValue(&reader, 0, &last, &message))) break;
     is_snapshot = bytes.substr(message.begin).starts_with("+FULLRESYNC ");
     message.end = reader.offset();
     if (!message.is_error) MaskRedisLogin(&message);
     messages.Add(std::move(message));
   }
   return std::move(messages.all());
+}
+
+// Masks the response of a command that reads a credential, such as HGET user password.
+void MaskRedisRead(const WireMessage& request, WireMessage* response) {
+  const std::string_view head = request.head;
+  const std::string command = absl::AsciiStrToUpper(ToAbsl(head.substr(0, head.find(' '))));
+  if (!absl::StrContains(command, "GET") || response->is_error || response->head == "(nil)") return;
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(head), ' ')) {
+    if (!IsCredential(ToStd(word), response->head)) continue;
+    response->head = kMasked;
+    response->has_credentials = true;
+  }
 }
 
 // Whether the server sent `reply` on its own, although `request` was waiting for a response.
@@ -117,6 +138,7 @@ std::vector<WireExchange> DecodeRedis(const Conversation& conversation) {
         exchanges.emplace_back(WireExchange{.request = std::move(request), .is_one_way = is_replica});
     if (is_replica || reply == replies.end()) continue;
     exchange.response = std::move(*reply++);
+    MaskRedisRead(exchange.request, &exchange.response);
     const std::string command = absl::AsciiStrToUpper(exchange.request.head.substr(0, exchange.request.head.find(' ')));
     is_replica = command == "PSYNC" && !exchange.response.is_error;
     is_subscriber |= command.ends_with("SUBSCRIBE");

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -25,6 +24,7 @@ namespace gyre {
 namespace {
 
 constexpr int kProtocolDescriptor = 3;
+constexpr size_t kPipeBytes = 64 << 10;
 constexpr size_t kShownOutputBytes = 3000;
 constexpr size_t kMaxResponseBytes = 64u << 20;
 constexpr uint64_t kMaxQuestions = 100'000;  // for one request
@@ -61,18 +61,6 @@ std::vector<char*> NullTerminated(std::vector<std::string>& words) {
   const char* const why = errno == ENOEXEC ? "a script must start with a #! line" : std::strerror(errno);
   dprintf(2, "cannot run %s in %s: %s\n", words[0].c_str(), directory.c_str(), why);
   _exit(1);
-}
-
-bool WaitUntilReadable(int fd, Duration limit) {
-  constexpr int64_t kNsPerSecond = 1'000'000'000;
-  pollfd polled{fd, POLLIN, 0};
-  timespec left{limit.ns() / kNsPerSecond, limit.ns() % kNsPerSecond};
-  // Unlike its wrapper, the system call subtracts the time that has passed. The host's watchdog keeps interrupting it.
-  long ready = 0;
-  do {
-    ready = syscall(SYS_ppoll, &polled, 1, limit == Duration() ? nullptr : &left, nullptr, 0);
-  } while (ready < 0 && errno == EINTR);
-  return ready != 0;
 }
 
 absl::Status BadDescription(std::string_view field, std::string_view expected, const Json& value) {
@@ -147,14 +135,17 @@ WorkloadProgram::~WorkloadProgram() {
 
 absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory) {
   int ends[2] = {-1, -1};
-  output_ = ScopedFd(memfd_create("workload-output", MFD_CLOEXEC));
-  const bool can_talk = output_.valid() && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0;
+  int pipe[2] = {-1, -1};
+  const bool can_talk = pipe2(pipe, O_CLOEXEC) == 0 && fcntl(pipe[0], F_SETFL, O_NONBLOCK) == 0 &&
+                        socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0;
+  output_ = ScopedFd(pipe[0]);
   socket_ = ScopedFd(ends[0]);
+  const ScopedFd written_end(pipe[1]);
   const ScopedFd other_end(ends[1]);
   if (!can_talk || (pid_ = fork()) < 0) {
     return absl::ResourceExhaustedError(Concat("Cannot start the workload: ", std::strerror(errno), "."));
   }
-  if (pid_ == 0) ExecWorkload(program, directory, other_end.get(), output_.get());
+  if (pid_ == 0) ExecWorkload(program, directory, other_end.get(), written_end.get());
   setpgid(pid_, pid_);  // the child may not have run yet
   return absl::OkStatus();
 }
@@ -199,12 +190,33 @@ absl::Status WorkloadProgram::Describe() {
   return status;
 }
 
-// A program that has exited is noticed by the next Receive.
+void WorkloadProgram::ReadOutput() {
+  char bytes[kPipeBytes];
+  const ssize_t count = read(output_.get(), bytes, sizeof bytes);
+  if (count == 0) output_.Reset();
+  if (count > 0) printed_.append(bytes, static_cast<size_t>(count));
+  printed_.erase(0, printed_.size() - std::min(printed_.size(), kShownOutputBytes));
+}
+
+bool WorkloadProgram::Await(int16_t events) {
+  constexpr int64_t kNsPerSecond = 1'000'000'000;
+  timespec left{limit_.ns() / kNsPerSecond, limit_.ns() % kNsPerSecond};
+  // Unlike its wrapper, the system call subtracts the time that has passed. The host's watchdog keeps interrupting it.
+  while (limit_ == Duration() || left.tv_sec > 0 || left.tv_nsec > 0) {
+    pollfd polled[] = {{socket_.get(), events, 0}, {output_.get(), POLLIN, 0}};
+    if (syscall(SYS_ppoll, polled, 2, limit_ == Duration() ? nullptr : &left, nullptr, 0) == 0) break;
+    if (polled[1].revents != 0) ReadOutput();
+    if (polled[0].revents != 0) return true;
+  }
+  return false;
+}
+
+// The next Receive notices a program that has exited or hangs.
 void WorkloadProgram::Send(const Json& message) {
   const std::string line = message.Dump() + "\n";
   for (size_t sent = 0; sent < line.size();) {
-    const ssize_t count = send(socket_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL);
-    if (count < 0 && errno != EINTR) return;
+    const ssize_t count = send(socket_.get(), line.data() + sent, line.size() - sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (count < 0 && (errno != EAGAIN || !Await(POLLOUT))) return;
     if (count > 0) sent += static_cast<size_t>(count);
   }
 }
@@ -213,7 +225,7 @@ absl::StatusOr<Json> WorkloadProgram::Receive(const Json& request) {
   size_t end = received_.find('\n');
   while (end == std::string::npos) {
     if (received_.size() > kMaxResponseBytes) return Mistake(request, "sent a line of more than 64 MiB");
-    if (!WaitUntilReadable(socket_.get(), limit_)) {
+    if (!Await(POLLIN)) {
       return Mistake(request, Concat("exceeded the --step-wall-limit of ", ToString(limit_)));
     }
     char bytes[16384];
@@ -229,18 +241,15 @@ absl::StatusOr<Json> WorkloadProgram::Receive(const Json& request) {
   return Mistake(request, Concat("sent invalid JSON (", ToStd(message.status().message()), ")"));
 }
 
-absl::Status WorkloadProgram::Mistake(const Json& request, std::string_view what) const {
-  const off_t size = std::max<off_t>(lseek(output_.get(), 0, SEEK_END), 0);
-  std::string output(std::min(static_cast<size_t>(size), kShownOutputBytes), '\0');
-  const off_t from = size - static_cast<off_t>(output.size());
-  if (pread(output_.get(), output.data(), output.size(), from) < 0) output.clear();
+absl::Status WorkloadProgram::Mistake(const Json& request, std::string_view what) {
+  ReadOutput();
   const std::string& type = request.Find("type")->AsString();
   std::string where = type == "describe" ? "at startup" : Concat("in ", type);
   if (type == "step") {
     where +=
         Concat(", with the state ", Quoted(*request.Find("state")), " and the operation ", Quoted(*request.Find("op")));
   }
-  const std::string tail = IndentedTail(output);
+  const std::string tail = IndentedTail(printed_);
   const char* const hint = type == "describe" ? ". A workload program must call its library's main function." : ".";
   return absl::InvalidArgumentError(Concat("The workload ", what, " ", where, tail.empty() ? hint : ":", tail));
 }

@@ -60,14 +60,18 @@ class WorkloadProgram {
 
   absl::Status Spawn(const Program& program, const std::string& directory);
   absl::Status Describe();
+  void ReadOutput();
+  // Waits for poll(2) events of the socket, and reads the program's output meanwhile. Returns false after the limit.
+  bool Await(int16_t events);
   void Send(const Json& message);
   absl::StatusOr<Json> Receive(const Json& request);
-  absl::Status Mistake(const Json& request, std::string_view what) const;
+  absl::Status Mistake(const Json& request, std::string_view what);
 
   const Duration limit_;
   pid_t pid_ = 0;
   ScopedFd socket_;
-  ScopedFd output_;  // a memory file with the program's stdout and stderr
+  ScopedFd output_;      // a pipe with the program's stdout and stderr
+  std::string printed_;  // the end of that output
   std::string received_;
   WorkloadDescription description_;
 };

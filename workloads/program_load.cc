@@ -187,6 +187,15 @@ class FinalOperations : public Generator {
   Instant not_before_;
 };
 
+// A workload may report the error page of a proxy, or HTTP 503, as an ordinary failure. This list can only turn a
+// rejection into an outage, never the reverse.
+bool SaysUnavailable(const Json& error) {
+  constexpr std::string_view kDown[] = {"connection refused", "connection-refused", "econnrefused",
+                                        "service unavailable", "temporarily-unavailable"};
+  const std::string text = absl::AsciiStrToLower(error.Dump());
+  return std::ranges::any_of(kDown, [&](std::string_view part) { return text.find(part) != std::string::npos; });
+}
+
 // Sends each operation to the driver. If the program has no `invoke`, the operation is itself a request to the node.
 class ProgramClient : public Client {
  public:
@@ -208,12 +217,17 @@ class ProgramClient : public Client {
   ClientAction OnReply(const Op& op, const Json&, Json reply) override {
     const auto field = [&](std::string_view name) { return reply.Find(name) == nullptr ? Json() : reply.Take(name); };
     if (!description_.invokes) {
-      if (field("type") == Json("error")) return ErrorCompletion(reply, op.value, false);
-      return Succeeded(op, WithoutEnvelope(std::move(reply)));
+      if (field("type") != Json("error")) return Succeeded(op, WithoutEnvelope(std::move(reply)));
+      Completion completion = ErrorCompletion(reply, op.value, false);
+      completion.is_rejection = completion.type == OpType::kFail && FindErrorCode(field("code").AsInt())->is_rejection;
+      return completion;
     }
     const Json outcome = field("outcome");
     if (outcome == Json("ok")) return Succeeded(op, field("result"));
-    return Completion{outcome == Json("fail") ? OpType::kFail : OpType::kInfo, op.value, field("error"), Json()};
+    Completion completion{outcome == Json("fail") ? OpType::kFail : OpType::kInfo, op.value, field("error"), Json()};
+    completion.is_rejection =
+        completion.type == OpType::kFail && field("unreachable") != Json(true) && !SaysUnavailable(completion.error);
+    return completion;
   }
 
   ClientAction OnTimeout(const Op& op, const Json&) override { return TimeoutCompletion(op.value, false); }
@@ -241,16 +255,6 @@ class ProgramClient : public Client {
   const std::string node_;
 };
 
-// Only the program knows whether a rejection such as "sold out" is correct, so every rejection counts as a response.
-// The exceptions are errors that say that the system is down.
-bool HasResponse(const Op& completion) {
-  if (completion.type != OpType::kFail) return completion.type == OpType::kOk;
-  constexpr std::string_view kDown[] = {"connection refused", "connection-refused", "econnrefused",
-                                        "service unavailable", "temporarily-unavailable"};
-  const std::string error = absl::AsciiStrToLower(completion.error.Dump());
-  return std::ranges::none_of(kDown, [&](std::string_view text) { return error.find(text) != std::string::npos; });
-}
-
 }  // namespace
 
 absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
@@ -274,7 +278,6 @@ absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protoc
 Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& options) {
   const WorkloadDescription& description = load.program->description();
   Workload workload;
-  workload.client.is_recovered = HasResponse;
   if (description.generates) {
     workload.generator = std::make_unique<ProgramGenerator>(load);
   } else {

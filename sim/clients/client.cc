@@ -13,11 +13,11 @@ constexpr ErrorCode kErrorCodes[] = {
     {kTemporarilyUnavailable, "temporarily-unavailable", true},
     {12, "malformed-request", true},
     {13, "crash", false},
-    {14, "abort", true},
-    {kKeyDoesNotExist, "key-does-not-exist", true},
-    {21, "key-already-exists", true},
-    {22, "precondition-failed", true},
-    {30, "txn-conflict", true},
+    {14, "abort", true, true},
+    {kKeyDoesNotExist, "key-does-not-exist", true, true},
+    {21, "key-already-exists", true, true},
+    {22, "precondition-failed", true, true},
+    {30, "txn-conflict", true, true},
 };
 
 }  // namespace

@@ -36,6 +36,8 @@ struct Completion {
   Json error;
   Json exception;
   std::optional<ReplyFault> fault = {};  // of the reply that ended it
+  // The system declined the operation, as in "sold out". The recovery check accepts that as a response.
+  bool is_rejection = false;
 };
 
 using ClientAction = std::variant<Rpc, Completion>;
@@ -65,8 +67,6 @@ struct ClientSpec {
   bool reusable = false;
   // Whether a completed operation shows that the system works. Unset: IsAnswered.
   std::function<bool(const Op& completion)> is_served = {};
-  // The same during the recovery check. Unset: is_served.
-  std::function<bool(const Op& completion)> is_recovered = {};
 };
 
 // The protocol's error codes (docs/reference/protocol.md): name, and whether the operation definitely did not happen.
@@ -74,6 +74,7 @@ struct ErrorCode {
   int code;
   const char* name;
   bool definite;
+  bool is_rejection = false;  // the system works, and declined the request because of its data
 };
 // nullptr for a code that the protocol does not name (indefinite).
 const ErrorCode* FindErrorCode(int64_t code);

@@ -238,8 +238,8 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
   op.error = std::move(completion.error);
   op.exception = std::move(completion.exception);
   if (thread.requests > 0) {
-    const auto& test = is_probing_ && spec_.is_recovered ? spec_.is_recovered : spec_.is_served;
-    const bool is_served = test ? test(op) : IsAnswered(op);
+    const bool is_declined = is_probing_ && completion.is_rejection && !watch_.IsDriverIgnoredSince(op.time);
+    const bool is_served = is_declined || (spec_.is_served ? spec_.is_served(op) : IsAnswered(op));
     const auto node = static_cast<uint32_t>(thread.index % servers_.size());
     watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json()});
   }

@@ -42,6 +42,13 @@ class ServiceWatch {
   // cluster without a leader may still serve reads: it takes two kinds of operation, if the workload has two.
   std::optional<Instant> ServedSince() const;
 
+  // A packet from the driver of a workload program has reached a server, or data has reached the driver.
+  void OnDriverRequest(Instant now) { last_request_ = now; }
+  void OnDriverResponse(Instant now) { last_response_ = now; }
+  // Whether the driver has tried to reach a server since then, and has received no data. A failure that the workload
+  // reports for that time cannot be a rejection, whatever its library says.
+  bool IsDriverIgnoredSince(Instant time) const { return last_request_ >= time && last_response_ < time; }
+
   // Called before each fault. Only the first call has an effect.
   void OnFault();
   // Later attempts belong to the recovery check.
@@ -67,6 +74,8 @@ class ServiceWatch {
   // The kinds that every node served before the first fault. Where followers reject requests by design, there are none.
   std::optional<std::vector<std::string>> served_by_all_;
   bool is_probing_ = false;
+  Instant last_request_;
+  Instant last_response_;
 };
 
 }  // namespace gyre

@@ -5,6 +5,8 @@
 package main
 
 import (
+	"bytes"
+	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,17 +17,28 @@ import (
 	"runtime"
 	"strconv"
 	"sync"
+	"syscall"
 	"time"
 )
 
-// Op is an operation: "f", its arguments, and the fields that gyre adds. Numbers from gyre are float64.
+// Op is an operation: "f", its arguments, and the fields that gyre adds. Numbers from gyre are float64. An integer that
+// a float64 would round is an int64 or a uint64 instead.
 type Op map[string]any
 
 func (op Op) Str(field string) string { return op[field].(string) }
-func (op Op) Int(field string) int    { return int(op[field].(float64)) }
+
+func (op Op) Int(field string) int {
+	if exact, isLarge := op[field].(int64); isLarge {
+		return int(exact)
+	}
+	return int(op[field].(float64))
+}
 
 // ErrFail is for Invoke to wrap or return if the operation did not take effect and never will.
 var ErrFail = errors.New("failed")
+
+// ErrUnavailable is an ErrFail that means that the system is down, such as HTTP 503. The recovery check does not accept it.
+var ErrUnavailable = fmt.Errorf("%w: unavailable", ErrFail)
 
 // Any is the expected result of Step if every result is allowed.
 var Any = anyResult{}
@@ -108,33 +121,88 @@ func Elapsed(since, now any, seconds float64) bool {
 func (w Workload[S]) Main() {
 	if fd, err := strconv.Atoi(os.Getenv("GYRE_WORKLOAD_FD")); err == nil {
 		socket := os.NewFile(uintptr(fd), "gyre")
-		fromGyre, toGyre = json.NewDecoder(socket), json.NewEncoder(socket)
+		fromGyre, toGyre = json.NewDecoder(socket), socket
 		w.serveModel()
 	}
-	fromGyre, toGyre = json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	fromGyre, toGyre = json.NewDecoder(os.Stdin), os.Stdout
 	os.Stdout = os.Stderr // Prints must not interleave with messages.
 	w.serveDriver()
 }
 
 var (
 	fromGyre *json.Decoder
-	toGyre   *json.Encoder
+	toGyre   *os.File
 	sending  sync.Mutex
 )
 
 func receive[T any]() (message T) {
+	fromGyre.UseNumber()
 	if err := fromGyre.Decode(&message); err == io.EOF {
 		os.Exit(0)
 	} else if err != nil {
 		panic(err)
 	}
+	convertNumbers(reflect.ValueOf(&message).Elem())
 	return message
 }
 
+// Replaces each json.Number that an `any` holds by the type that Op describes. The value must be settable.
+func convertNumbers(value reflect.Value) {
+	switch value.Kind() {
+	case reflect.Interface:
+		if number, isNumber := value.Interface().(json.Number); isNumber {
+			value.Set(reflect.ValueOf(numberOf(number)))
+		} else if !value.IsNil() {
+			convertNumbers(value.Elem())
+		}
+	case reflect.Pointer:
+		convertNumbers(value.Elem())
+	case reflect.Array, reflect.Slice:
+		for i := 0; i < value.Len(); i++ {
+			convertNumbers(value.Index(i))
+		}
+	case reflect.Map:
+		for _, key := range value.MapKeys() {
+			element := reflect.New(value.Type().Elem()).Elem()
+			element.Set(value.MapIndex(key))
+			convertNumbers(element)
+			value.SetMapIndex(key, element)
+		}
+	case reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			if field := value.Type().Field(i); field.IsExported() || (field.Anonymous && field.Type.Kind() == reflect.Struct) {
+				convertNumbers(value.Field(i))
+			}
+		}
+	}
+}
+
+func numberOf(number json.Number) any {
+	const largestExact = 1 << 53
+	if signed, err := number.Int64(); err == nil && (signed > largestExact || signed < -largestExact) {
+		return signed
+	}
+	if unsigned, err := strconv.ParseUint(string(number), 10, 64); err == nil && unsigned > largestExact {
+		return unsigned
+	}
+	rounded, _ := number.Float64()
+	return rounded
+}
+
+func encode(value any) []byte {
+	text, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	walk(reflect.ValueOf(value), func(part reflect.Value) { checkFields(part.Type()) })
+	return text
+}
+
 func send(message Op) {
+	line := append(encode(message), '\n')
 	sending.Lock()
 	defer sending.Unlock()
-	if err := toGyre.Encode(message); err != nil {
+	if _, err := toGyre.Write(line); err != nil {
 		panic(err)
 	}
 }
@@ -144,27 +212,86 @@ func ask[T any](question Op) T {
 	return receive[struct{ Value T }]().Value
 }
 
-// A state travels as JSON, which would silently drop an unexported field.
-func checkExported(t reflect.Type, seen map[reflect.Type]bool) {
-	if seen[t] || reflect.PointerTo(t).Implements(reflect.TypeOf((*json.Marshaler)(nil)).Elem()) {
+func marshalsItself(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeOf((*json.Marshaler)(nil)).Elem()) ||
+		reflect.PointerTo(t).Implements(reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem())
+}
+
+// Visits the value and each part of it that encoding/json would visit.
+func walk(value reflect.Value, visit func(reflect.Value)) {
+	if !value.IsValid() || marshalsItself(value.Type()) {
 		return
 	}
-	seen[t] = true
-	switch t.Kind() {
-	case reflect.Array, reflect.Map, reflect.Pointer, reflect.Slice:
-		checkExported(t.Elem(), seen)
+	visit(value)
+	switch value.Kind() {
+	case reflect.Interface, reflect.Pointer:
+		walk(value.Elem(), visit)
+	case reflect.Array, reflect.Slice:
+		for i := 0; i < value.Len(); i++ {
+			walk(value.Index(i), visit)
+		}
+	case reflect.Map:
+		for entry := value.MapRange(); entry.Next(); {
+			walk(entry.Value(), visit)
+		}
 	case reflect.Struct:
-		for i := 0; i < t.NumField(); i++ {
-			if field := t.Field(i); !field.IsExported() && !field.Anonymous {
-				panic(fmt.Sprintf("the model's state must be JSON: export the field %s of %s", field.Name, t))
+		for i := 0; i < value.NumField(); i++ {
+			if value.Type().Field(i).Tag.Get("json") != "-" {
+				walk(value.Field(i), visit)
 			}
-			checkExported(t.Field(i).Type, seen)
 		}
 	}
 }
 
+// encoding/json silently drops an unexported field, so two different values would look equal.
+func checkFields(t reflect.Type) {
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		field := t.Field(i)
+		isEmbedded := field.Anonymous && (field.Type.Kind() == reflect.Struct || field.Type.Kind() == reflect.Pointer)
+		if !field.IsExported() && !isEmbedded && field.Tag.Get("json") != "-" {
+			panic(fmt.Sprintf("operations, results and states must be JSON: export the field %s of %s", field.Name, t))
+		}
+	}
+}
+
+// Replaces each empty array and object of a parsed JSON value by null.
+func withoutEmpty(value any) any {
+	switch parts := value.(type) {
+	case []any:
+		for i := range parts {
+			parts[i] = withoutEmpty(parts[i])
+		}
+	case map[string]any:
+		for name := range parts {
+			parts[name] = withoutEmpty(parts[name])
+		}
+	default:
+		return value
+	}
+	if reflect.ValueOf(value).Len() == 0 {
+		return nil
+	}
+	return value
+}
+
+// Go programs treat a nil slice or map as an empty one, but JSON has null for the first and [] or {} for the second.
+func differsOnlyInNil(expected, result any) bool {
+	hasEmpty := false
+	walk(reflect.ValueOf(expected), func(part reflect.Value) {
+		hasEmpty = hasEmpty || ((part.Kind() == reflect.Slice || part.Kind() == reflect.Map) && part.Len() == 0)
+	})
+	normal := func(value any) (parsed any) {
+		decoder := json.NewDecoder(bytes.NewReader(encode(value)))
+		decoder.UseNumber()
+		if err := decoder.Decode(&parsed); err != nil {
+			panic(err)
+		}
+		return withoutEmpty(parsed)
+	}
+	return hasEmpty && reflect.DeepEqual(normal(expected), normal(result))
+}
+
 func (w Workload[S]) describe() Op {
-	checkExported(reflect.TypeOf(&w.Initial), map[reflect.Type]bool{})
 	methods := []string{}
 	for name, has := range map[string]bool{"generate": w.Generate != nil, "invoke": w.Invoke != nil || w.Connect != nil,
 		"step": w.Step != nil, "check": w.Check != nil, "check_final": w.CheckFinal != nil} {
@@ -213,6 +340,9 @@ func (w Workload[S]) serveModel() {
 		case "step":
 			state, expected := w.Step(request.State, request.Op)
 			next := Op{"state": state}
+			if result, isKnown := request.Op["result"]; isKnown && differsOnlyInNil(expected, result) {
+				expected = result
+			}
 			if _, isAny := expected.(anyResult); !isAny {
 				next["result"] = expected
 			}
@@ -249,6 +379,13 @@ func (w Workload[S]) setUp(node string) {
 	}
 }
 
+// Whether the operation failed because the system did not respond.
+func isUnreachable(err error) bool {
+	var errno syscall.Errno
+	var timeout interface{ Timeout() bool }
+	return errors.Is(err, ErrUnavailable) || errors.As(err, &errno) || (errors.As(err, &timeout) && timeout.Timeout())
+}
+
 // Ends after an unknown outcome, since gyre then replaces the client.
 func (w Workload[S]) runClient(requests <-chan driverMessage) {
 	invoke := w.Invoke
@@ -257,7 +394,7 @@ func (w Workload[S]) runClient(requests <-chan driverMessage) {
 		if invoke == nil {
 			if invoke, err = w.Connect(message.Body.Node); err != nil {
 				invoke = nil
-				message.reply(Op{"outcome": "fail", "error": err.Error()})
+				message.reply(Op{"outcome": "fail", "error": err.Error(), "unreachable": true})
 				continue
 			}
 		}
@@ -274,7 +411,7 @@ func (w Workload[S]) runClient(requests <-chan driverMessage) {
 			message.reply(Op{"outcome": "unknown", "error": err.Error()})
 			return
 		}
-		message.reply(Op{"outcome": "fail", "error": err.Error()})
+		message.reply(Op{"outcome": "fail", "error": err.Error(), "unreachable": isUnreachable(err)})
 	}
 }
 

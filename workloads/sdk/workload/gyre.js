@@ -12,15 +12,20 @@
 // docs/reference/workload-programs.md describes all methods.
 'use strict';
 
-const fs = require('node:fs');
-const path = require('node:path');
-const readline = require('node:readline');
+/* global createRequire */
+const load = typeof module === 'object' ? require : createRequire('/');
+const fs = load('node:fs');
+const path = load('node:path');
+const readline = load('node:readline');
 
 // As the expected result of step: every result is allowed.
 const ANY = Symbol('any result');
 
 // Throw it in invoke if the operation did not take effect and never will.
 class Fail extends Error {}
+
+// A Fail that means that the system is down, such as HTTP 503. The recovery check does not accept it.
+class Unavailable extends Fail {}
 
 // Throw it in check or checkFinal, with the operations of the history that prove the violation.
 class Violation extends Error {
@@ -44,12 +49,12 @@ function receive() {
   return JSON.parse(Buffer.concat(parts));
 }
 
-// JSON.stringify alone would turn a Set into {} and NaN into null.
+// JSON.stringify alone would turn a Set into {} and NaN into null, and would drop a function.
 function encode(message) {
   return JSON.stringify(message, (key, value) => {
     const isInstance = value instanceof Object && !Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype;
-    if (isInstance || (typeof value === 'number' && !Number.isFinite(value))) {
-      throw new TypeError(`${value} in "${key}" is not JSON`);
+    if (isInstance || typeof value === 'symbol' || (typeof value === 'number' && !Number.isFinite(value))) {
+      throw new TypeError(`${String(value)} in "${key}" is not JSON`);
     }
     return value;
   });
@@ -117,7 +122,7 @@ class Workload {
 // Reports a mistake in the workload. The stack omits this library and Node.js.
 function exitWith(error) {
   const lines = String(error?.stack ?? error).split('\n');
-  fs.writeSync(2, `${lines.filter((line) => !line.includes(__filename) && !line.includes('node:')).join('\n')}\n`);
+  fs.writeSync(2, `${lines.filter((line) => !line.includes('/gyre.js:') && !line.includes('node:')).join('\n')}\n`);
   process.exit(1);
 }
 
@@ -142,11 +147,24 @@ function violationIn(workload, history) {
   return null;
 }
 
+// gyre would never call a method whose name is spelled as in another language.
+function checkNames(workload) {
+  const known = [...Object.keys(new Workload()), 'check', 'checkFinal', 'connect', 'generate', 'invoke', 'setup', 'step'];
+  const meant = new Map([['finalcheck', 'checkFinal'], ...known.map((name) => [name.toLowerCase(), name])]);
+  for (let owner = workload; owner !== null; owner = Object.getPrototypeOf(owner)) {
+    for (const name of Object.getOwnPropertyNames(owner)) {
+      const right = name.startsWith('_') ? name : meant.get(name.replaceAll('_', '').toLowerCase()) ?? name;
+      if (right !== name && !workload[right]) throw new TypeError(`gyre does not use ${name}: rename it to ${right}`);
+    }
+  }
+}
+
 // The workload outside the simulation.
 function serveModel(workload) {
   const names = { generate: 'generate', invoke: 'invoke', step: 'step', check: 'check', checkFinal: 'check_final' };
   const handlers = {
     describe() {
+      checkNames(workload);
       const { initial, timed, final, checker, checkerOptions, nodes } = workload;
       const methods = Object.keys(names).filter((name) => workload[name]).map((name) => names[name]);
       return { workload: { version: 1, methods, initial, timed, final, checker, checker_options: checkerOptions, nodes } };
@@ -174,6 +192,11 @@ function isMistake(error) {
   if (error instanceof ReferenceError || error?.code === 'MODULE_NOT_FOUND' || !(error instanceof Error)) return true;
   const frame = error.stack.split('\n').find((line) => /^ +at /.test(line)) ?? 'node:';
   return (error instanceof TypeError || error.code === 'ERR_ASSERTION') && !error.cause && !/node:|node_modules/.test(frame);
+}
+
+// Whether the operation failed because the system did not respond. Only errors of the operating system have `syscall`.
+function isUnreachable(error) {
+  return causesOf(error).some((cause) => cause instanceof Unavailable || cause.syscall || cause.name === 'TimeoutError');
 }
 
 function summaryOf(error) {
@@ -215,8 +238,9 @@ function serveDriver(WorkloadClass) {
       if (isMistake(error)) throw error;
       const isDefinite = (cause) => clients.get(client).definite.includes(cause.code);
       const fails = error instanceof Fail || !clients.has(client) || causesOf(error).some(isDefinite);
+      const unreachable = !clients.has(client) || isUnreachable(error);
       if (!fails) clients.delete(client);
-      return { outcome: fails ? 'fail' : 'unknown', error: summaryOf(error) };
+      return { outcome: fails ? 'fail' : 'unknown', error: summaryOf(error), unreachable };
     }
   }
   async function answer({ src, dest, body }) {
@@ -237,4 +261,15 @@ function main(WorkloadClass) {
   }
 }
 
-module.exports = { ANY, Fail, Violation, Workload, main };
+const gyre = { ANY, Fail, Unavailable, Violation, Workload, main };
+if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Violation, Workload, main };
+
+// In a package with "type": "module", Node.js loads this file as an ES module, which needs import and export statements.
+// CommonJS rejects those statements, so the next line hides them. In CommonJS, `await` is a name: a division and a
+// comment follow it. In an ES module, it is an operator: a regular expression and the statements follow it.
+// The spread makes Node.js's scanner for CommonJS exports see a comment too.
+// eslint-disable-next-line no-undef
+if (!gyre) void [...await /1/* 0];
+import { createRequire } from 'node:module';
+export { ANY, Fail, Unavailable, Violation, Workload, main, gyre as default };
+// */ ];

@@ -36,10 +36,17 @@ else:
     Op = dict
 
 ANY = object()  # As the expected result of `step`: every result is allowed.
+_METHODS = ("generate", "invoke", "step", "check", "check_final")
+_FIELDS = ("timed", "final", "checker", "checker_options", "nodes")
+_NAMES = (*_METHODS, *_FIELDS, "connect", "definite", "initial", "setup")
 
 
 class Fail(Exception):
     """Raise it in `invoke` if the operation did not take effect and never will."""
+
+
+class Unavailable(Fail):
+    """A Fail that means that the system is down, such as HTTP 503. The recovery check does not accept it."""
 
 
 class Violation(AssertionError):
@@ -172,6 +179,17 @@ def _encode(value: object, what: str) -> str:
         _exit_with(error, f"{what} is not JSON. ")
 
 
+def _check_names(workload: Any) -> None:
+    """gyre would never call a method whose name is spelled as in another language."""
+    meant = {"finalcheck": "check_final", **{name.replace("_", ""): name for name in _NAMES}}
+    defined = {name for owner in (workload, *type(workload).__mro__) if owner is not Workload
+               for name in getattr(owner, "__dict__", ())}
+    for name in sorted(defined):
+        right = name if name.startswith("_") else meant.get(name.replace("_", "").lower(), name)
+        if right not in defined and not name.isupper():
+            raise TypeError(f"gyre does not use {name}: rename it to {right}")
+
+
 def _as_tuple(value: Any) -> tuple[Any, ...]:
     return tuple(value) if isinstance(value, (list, set, tuple)) else (value,)
 
@@ -213,8 +231,9 @@ class _Model:
         workload = self.workload
         if not all(isinstance(each, type) for each in _as_tuple(workload.definite)):
             raise TypeError("definite must be a tuple of exception types")
-        methods = [name for name in ("generate", "invoke", "step", "check", "check_final") if hasattr(workload, name)]
-        fields = {name: getattr(workload, name) for name in ("timed", "final", "checker", "checker_options", "nodes")}
+        _check_names(workload)
+        methods = [name for name in _METHODS if hasattr(workload, name)]
+        fields = {name: getattr(workload, name) for name in _FIELDS}
         return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
 
     def generate(self, request: dict[str, Any]) -> dict[str, Any]:
@@ -277,6 +296,11 @@ def _summary(error: BaseException) -> str:
     root = error if isinstance(error, Fail) and error.args else list(_causes(error))[-1]
     text = str(root) if isinstance(root, Fail) else f"{type(root).__name__}: {root}"
     return re.sub(r" at 0x[0-9a-f]+", "", text)[:200]
+
+
+def _is_unreachable(error: BaseException) -> bool:
+    """Whether the operation failed because the system did not respond."""
+    return any(isinstance(cause, (Unavailable, ConnectionError, TimeoutError)) for cause in _causes(error))
 
 
 def _is_mistake(error: BaseException) -> bool:
@@ -368,5 +392,5 @@ class _Driver:
                     _exit_with(error)
                 definite = (BaseException,) if workload is None else (Fail, *_as_tuple(workload.definite))
                 outcome = "fail" if any(isinstance(cause, definite) for cause in _causes(error)) else "unknown"
-                body = {"error": _summary(error)}
+                body = {"error": _summary(error), "unreachable": workload is None or _is_unreachable(error)}
             self.reply(message, {"type": "invoke_ok", "outcome": outcome, **body})

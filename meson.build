@@ -46,6 +46,7 @@ xxhash = dependency('libxxhash', include_type: 'system')
 libarchive = dependency('libarchive', include_type: 'system')
 libcrypto = dependency('libcrypto', include_type: 'system')
 libdw = dependency('libdw', include_type: 'system')
+libzstd = dependency('libzstd', include_type: 'system')
 yaml_cpp = dependency('yaml-cpp', include_type: 'system')
 cli11 = dependency('CLI11', include_type: 'system')
 # A header alone. Its package has no file for pkg-config, only one for CMake, which need not be installed.

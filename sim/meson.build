@@ -10,6 +10,7 @@ subdir('clients')
 subdir('loop')
 subdir('agent')
 subdir('init')
+subdir('voidstar')
 subdir('host')
 subdir('services')
 sim = loop

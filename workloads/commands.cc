@@ -237,11 +237,11 @@ class CommandClient : public Client {
   }
   ClientAction OnReply(const Op& op, const Json&, Json reply) override {
     if (reply.Find("status") == nullptr) return ErrorCompletion(reply, op.value, false);
+    if (reply.Find("in_check") != nullptr) return Completion{OpType::kInfo, op.value, kCommandUnfinished, Json()};
     if (reply.Find("stopped") != nullptr) return Completion{OpType::kInfo, op.value, kCommandStopped, Json()};
-    Json::Array value{op.value, reply.Take("status"), reply.Take("output")};
+    Json::Array value{op.value, reply.Take("status"), *reply.Find("output")};
     if (value[1] != Json(0)) {
-      const Json* output = reply.Find("long_output");
-      Json failure = ToJson(FindTestFailure((output == nullptr ? value[2] : *output).AsString()));
+      Json failure = FailureOfResponse(reply);
       if (!failure.is_null()) value.push_back(std::move(failure));
     }
     return Completion{OpType::kOk, std::move(value), Json(), Json()};

@@ -82,16 +82,14 @@ class TestClient : public Client {
     if (reply.Find("status") == nullptr) return ErrorCompletion(reply, op.value, false);
     if (reply.Find("stopped") != nullptr)
       return Tolerated(op, Concat("no result within ", Timeout().ns() / Seconds(1).ns(), " s"));
-    Json::Array value{op.value, reply.Take("status"), reply.Take("output")};
+    Json::Array value{op.value, reply.Take("status"), *reply.Find("output")};
     if (value[1] == Json(0)) return Completion{OpType::kOk, std::move(value), Json(), Json()};
-    const Json* long_output = reply.Find("long_output");
-    const std::string output = (long_output == nullptr ? value[2] : *long_output).AsString();
-    Json failure = ToJson(FindTestFailure(output));
+    Json failure = FailureOfResponse(reply);
     if (state_->is_before_faults()) {
       if (!failure.is_null()) value.push_back(std::move(failure));
       return Completion{OpType::kOk, std::move(value), Json(), Json()};
     }
-    const std::string why = failure.is_null() ? std::string(LastLineOf(output)) : failure.Find("headline")->AsString();
+    const std::string why(failure.is_null() ? LastLineOf(value[2].AsString()) : failure.Find("headline")->AsString());
     return Tolerated(op, why.empty() ? Concat("exit status ", value[1].Dump()) : why);
   }
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 #include <string_view>
+#include <tuple>
 
+#include "absl/strings/str_split.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
@@ -66,6 +68,15 @@ bool HasAnybody(const Json& details) {
   };
   return std::any_of(details.AsObject().begin(), details.AsObject().end(),
                      [&](const Json::Member& member) { return names_any(member.second); });
+}
+
+// Nodes come in the order of the run. A clock's "every" follows the field that it belongs to.
+void SortFields(const std::vector<std::string>& nodes, Json* json) {
+  if (!json->is_object()) return;
+  std::ranges::sort(json->AsObject(), {}, [&](const Json::Member& member) {
+    return std::tuple(std::ranges::find(nodes, member.first), member.first == "every", std::string_view(member.first));
+  });
+  for (auto& [name, value] : json->AsObject()) SortFields(nodes, &value);
 }
 
 absl::Status Wrong(std::string_view why, std::string_view expected) {
@@ -192,6 +203,19 @@ absl::StatusOr<Fault> FaultFromJson(const Json& json, const std::vector<std::str
   const std::string problem = act->problem(fault, nodes);
   if (!problem.empty()) return Wrong(problem, act->example);
   return fault;
+}
+
+Fault Canonical(const Fault& fault, const std::vector<std::string>& nodes) {
+  Fault canonical = fault;
+  canonical.details = Json::Object();
+  for (const absl::string_view name : absl::StrSplit(ActOf(fault).members, ' ')) {
+    const Json* given = fault.details.Find(ToStd(name));
+    if (given == nullptr) continue;
+    Json value = *given;
+    SortFields(nodes, &value);
+    canonical.details.Set(std::string(name), std::move(value));
+  }
+  return canonical;
 }
 
 std::vector<Fault> Merged(std::vector<Fault> plan, const std::vector<Fault>& other) {

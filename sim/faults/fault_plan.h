@@ -45,4 +45,7 @@ absl::StatusOr<Fault> FaultFromJson(const Json& json, const std::vector<std::str
 // Both plans in one, by time.
 std::vector<Fault> Merged(std::vector<Fault> plan, const std::vector<Fault>& other);
 
+// The fault without comments, and with its fields in one order. Equal JSON then gives equal runs and digests.
+Fault Canonical(const Fault& fault, const std::vector<std::string>& nodes);
+
 }  // namespace gyre

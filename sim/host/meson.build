@@ -26,12 +26,12 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/file_damage.cc', 'disk/power_failure.cc',
   'files/cgroup_files.cc', 'files/file_status.cc', 'files/project_files.cc', 'files/system_files.cc',
   'files/constant_files.cc', 'files/files_in_use.cc', 'files/given_files.cc', 'files/mount_plan.cc', 'files/name_files.cc', 'files/paths.cc', 'files/private_files.cc',
-  'files/reserved_room.cc', 'files/runtime_directories.cc', 'files/sealed_files.cc', 'files/socket_tables.cc',
+  'files/reserved_room.cc', 'files/runtime_directories.cc', 'files/sealed_files.cc', 'files/socket_tables.cc', 'files/test_reports.cc',
   'source/dwarf_index.cc', 'source/go_lines.cc', 'source/native_code.cc', 'source/python_frames.cc', 'source/python_runtime.cc', 'source/source_finder.cc',
   'source/elf_sections.cc', 'source/goroutine.cc', 'source/line_table.cc', 'source/own_code.cc', 'source/sync_sites.cc', 'source/v8_frames.cc',
   'start/container_mounts.cc', 'start/mount_owner.cc',
   'start/capabilities.cc', 'start/container_init.cc', 'start/image_files.cc', 'start/image_plan.cc', 'start/machine_files.cc', 'start/mounts.cc',
-  'start/real_directory.cc', 'start/sandbox.cc', 'start/setup_report.cc', 'start/shared_volumes.cc', 'start/stub.cc', 'start/user_namespace.cc', container_init_file,
+  'start/real_directory.cc', 'start/sandbox.cc', 'start/setup_report.cc', 'start/shared_volumes.cc', 'start/stub.cc', 'start/user_namespace.cc', container_init_file, sdk_library_file,
   'threads/call_dispatcher.cc', 'threads/step_limits.cc', 'threads/stop_waiter.cc',
   'threads/endless_loop.cc', 'threads/loop_counter.cc', 'threads/scheduler.cc', 'threads/thread_lives.cc', 'threads/thread_order.cc',
   'threads/line_draws.cc', 'threads/line_stops.cc',
@@ -42,5 +42,5 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'tracee/place.cc', 'tracee/process_table.cc', 'tracee/processors.cc', 'tracee/remote.cc',
   'tracee/resource_limits.cc', 'tracee/virtual_pids.cc',
   host_snapshot_files,
-  include_directories: root, dependencies: [history, host_arch_libraries, libdw, threads])
-host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, threads])
+  include_directories: root, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
+host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])

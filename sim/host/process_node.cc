@@ -25,6 +25,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
 #include "sim/host/files/reserved_room.h"
+#include "sim/host/files/test_reports.h"
 #include "sim/host/host.h"
 #include "sim/host/network/node_network.h"
 #include "sim/host/start/container_init.h"
@@ -116,6 +117,7 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
+  sandbox.is_unprivileged = spec_.is_unprivileged;
   sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
   if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
   sandbox.filter = filters_.usual;
@@ -419,6 +421,7 @@ void ProcessNode::TakeFindings(StepResult* result) {
   node.findings.clear();
   result->death = node.death;
   if (result->death.has_value()) {
+    result->test_reports = ReadTestReports(node);
     result->death->disk_failed = !result->death->by_request && disk_ != nullptr && disk_->has_struck();
   }
   if (node.stuck.has_value() && config_.interrupted != nullptr && *config_.interrupted != 0) {

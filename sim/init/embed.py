@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the C++ source that holds the first program of containers. usage: embed.py PROGRAM OUTPUT"""
+"""Writes the C++ source that holds a program. usage: embed.py HEADER FUNCTION PROGRAM OUTPUT"""
 
 import hashlib
 import os
@@ -7,24 +7,24 @@ import sys
 
 
 def main() -> None:
-    program, output = os.path.abspath(sys.argv[1]), sys.argv[2]
+    header, function, program, output = sys.argv[1], sys.argv[2], os.path.abspath(sys.argv[3]), sys.argv[4]
     # ccache does not read the file of an .incbin, so the source has to change with the program.
     with open(program, "rb") as file:
         digest = hashlib.sha256(file.read()).hexdigest()
     with open(output, "w", encoding="utf-8") as source:
-        source.write(f'''#include "sim/host/start/container_init.h"
+        source.write(f'''#include "{header}"
 
 asm(".pushsection .rodata\\n"
-    "gyre_init_{digest}:\\n"
-    "gyre_init_begin:\\n"
+    "gyre_{function}_{digest}:\\n"
+    "gyre_{function}_begin:\\n"
     ".incbin \\"{program}\\"\\n"
-    "gyre_init_end:\\n"
+    "gyre_{function}_end:\\n"
     ".byte 0\\n"
     ".popsection");
-extern "C" const char gyre_init_begin[], gyre_init_end[];
+extern "C" const char gyre_{function}_begin[], gyre_{function}_end[];
 
 namespace gyre {{
-std::string_view ContainerInitFile() {{ return {{gyre_init_begin, gyre_init_end}}; }}
+std::string_view {function}() {{ return {{gyre_{function}_begin, gyre_{function}_end}}; }}
 }}  // namespace gyre
 ''')
 

@@ -31,6 +31,7 @@ constexpr int64_t kNever = INT64_MAX;
 constexpr int64_t kCheckEveryMs = 1000;
 constexpr int64_t kFirstRestartMs = 100;
 constexpr int64_t kLongestRestartMs = 60'000;
+constexpr int64_t kLongestCheckMs = 480'000;  // from the request; with a driver's grace period, the client's timeout
 constexpr int64_t kStartsForMs = 10'000;  // an end after that is no part of the start
 
 int64_t NowMs() {
@@ -96,6 +97,7 @@ class Supervisor {
     Command command;
     int64_t stop_at = kNever;
     bool stopped = false;
+    int64_t quiet_until = 0;  // the end of the time without faults that it asked for
   };
 
   void ReadRequests();
@@ -104,6 +106,7 @@ class Supervisor {
   void CheckHealth();
   void StopOverdue();
   void TakeWish();
+  void SendNews(const std::string& fields) const;
   void Reap();
   void OnProgramEnd(int status);
   void OnHealthEnd(int status);
@@ -135,6 +138,7 @@ class Supervisor {
   int64_t recheck_began_ = 0;
   int64_t recheck_until_ = kNever;  // while set, this deadline replaces the health check's retries
   bool is_stopping_ = false;
+  bool has_program_stopped_faults_ = false;
   std::vector<Test> tests_;
   std::vector<Request> awaiting_;
 };
@@ -258,12 +262,23 @@ void Supervisor::Take(const Request& request) {
 }
 
 void Supervisor::TakeWish() {
-  long seconds = 0;
-  const int wish = TakeStopFaults(stop_faults_, &seconds);
+  constexpr long kMaxSeconds = 1'000'000;
+  StopFaultsRequest request;
+  const int wish = TakeStopFaults(stop_faults_, &request);
   if (wish < 0) return;
   wishes_.push_back(wish);
-  const char* const format = "{\"src\":\"%s\",\"dest\":\"c0\",\"body\":{\"type\":\"stop_faults\",\"seconds\":%ld}}\n";
-  std::printf(format, node_.c_str(), seconds);
+  const auto test = std::find_if(tests_.begin(), tests_.end(), [&](const Test& t) { return t.command.pid() == request.group; });
+  // The caller now checks that the system recovers, so a driver is not killed before the quiet period is over.
+  if (test != tests_.end()) test->quiet_until = NowMs() + std::min(request.seconds, kMaxSeconds) * 1000;
+  if (test != tests_.end()) test->stop_at = std::max(test->stop_at, std::min(test->quiet_until, NowMs() + kLongestCheckMs));
+  const bool is_of_program = test == tests_.end() && program_ != 0;
+  has_program_stopped_faults_ = has_program_stopped_faults_ || is_of_program;
+  SendNews("\"type\":\"stop_faults\",\"seconds\":" + std::to_string(request.seconds) +
+           (is_of_program ? ",\"by_program\":true" : ""));
+}
+
+void Supervisor::SendNews(const std::string& fields) const {
+  std::printf("{\"src\":\"%s\",\"dest\":\"c0\",\"body\":{%s}}\n", node_.c_str(), fields.c_str());
   std::fflush(stdout);
 }
 
@@ -331,8 +346,11 @@ void Supervisor::Reap() {
     test->command.Read();
     const bool has_long_output = status != 0 && !test->stopped && test->command.printed_much();
     const std::string more = has_long_output ? ",\"long_output\":\"" + test->command.Printed(kLongOutput) + "\"" : "";
+    const char* const stopped = !test->stopped                ? ""
+                                : test->quiet_until > NowMs() ? ",\"stopped\":true,\"in_check\":true"
+                                                              : ",\"stopped\":true";
     Answer(test->request, "\"type\":\"run_ok\",\"status\":" + std::to_string(status) + ",\"output\":\"" +
-                              test->command.Printed() + "\"" + more + (test->stopped ? ",\"stopped\":true" : ""));
+                              test->command.Printed() + "\"" + more + stopped);
     std::vector<Test> others;
     for (Test& other : tests_) {
       if (&other != &*test) others.push_back(std::move(other));
@@ -344,6 +362,7 @@ void Supervisor::Reap() {
 void Supervisor::OnProgramEnd(int status) {
   program_ = 0;
   if (is_stopping_) _exit(0);
+  if (std::exchange(has_program_stopped_faults_, false)) SendNews("\"type\":\"program_ended\"");
   const bool starts_again =
       orders_.restart == Orders::Restart::kAlways || (orders_.restart == Orders::Restart::kOnFailure && status != 0);
   if (starts_again && (orders_.most_restarts == 0 || restarts_ < orders_.most_restarts)) {

@@ -1,7 +1,17 @@
+# The arguments of the build that choose the target machine, for programs that are compiled apart from the rest.
+target_args = []
+foreach argument : get_option('cpp_args')
+  if argument.startswith('--sysroot') or argument.startswith('--target')
+    target_args += argument
+  endif
+endforeach
+embed_program = [find_program('python3'), files('embed.py')]
+
 # The first program of every container, which the host carries along. It depends on nothing, so that it is small and runs
 # in any image.
 container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'main.cc', 'names.cc', 'orders.cc', 'stop_faults.cc',
   include_directories: root, override_options: separate_files + ['optimization=s'],
-  cpp_args: ['-fno-exceptions', '-fno-rtti', '-ffunction-sections'], link_args: ['-static', '-s', '-Wl,--gc-sections'])
+  cpp_args: ['-fno-exceptions', '-fno-rtti', '-ffunction-sections', '-fno-sanitize=all'],
+  link_args: ['-static', '-s', '-Wl,--gc-sections', '-fno-sanitize=all'])
 container_init_file = custom_target('container_init_file', input: container_init, output: 'container_init_file.cc',
-  command: [find_program('python3'), files('embed.py'), '@INPUT@', '@OUTPUT@'])
+  command: [embed_program, 'sim/host/start/container_init.h', 'ContainerInitFile', '@INPUT@', '@OUTPUT@'])

@@ -38,7 +38,8 @@ int StopFaults(int argc, char** argv) {
   }
   const int server = WithSocket(connect);
   char done;
-  if (write(server, &seconds, sizeof seconds) == sizeof seconds && read(server, &done, 1) == 1) return 0;
+  const StopFaultsRequest request = {seconds, getpgrp()};
+  if (write(server, &request, sizeof request) == sizeof request && read(server, &done, 1) == 1) return 0;
   std::fprintf(stderr, "%s: gyre does not answer\n", kStopFaultsName);
   return 1;
 }
@@ -49,9 +50,9 @@ int OpenStopFaults() {
   return server;
 }
 
-int TakeStopFaults(int server, long* seconds) {
+int TakeStopFaults(int server, StopFaultsRequest* request) {
   const int command = accept4(server, nullptr, nullptr, SOCK_CLOEXEC);
-  if (command >= 0 && read(command, seconds, sizeof *seconds) == sizeof *seconds) return command;
+  if (command >= 0 && read(command, request, sizeof *request) == sizeof *request) return command;
   if (command >= 0) close(command);
   return -1;
 }

@@ -11,7 +11,11 @@ int StopFaults(int argc, char** argv);
 
 // The first program's side: where commands ask.
 int OpenStopFaults();
-// Takes a command that waits there: a socket to answer it by, and the seconds that it asks for. -1: there is none.
-int TakeStopFaults(int server, long* seconds);
+struct StopFaultsRequest {
+  long seconds = 0;
+  long group = 0;  // the process group of the command
+};
+// Takes a command that waits there: a socket to answer it by, and its request. -1: there is none.
+int TakeStopFaults(int server, StopFaultsRequest* request);
 
 }  // namespace gyre

@@ -196,8 +196,9 @@ void FaultInjector::ArmLaterActs() {
   queue_->SetAlarm(later_alarm_, later_.begin()->first);
 }
 
-void FaultInjector::Apply(const Fault& fault, Instant now, Origin origin) {
+void FaultInjector::Apply(const Fault& given, Instant now, Origin origin) {
   if (!status_.ok()) return;
+  const Fault fault = Canonical(given, *nodes_);
   // Without the planned time, which counts from the main phase: the record has its own.
   Json applied = ToJson(fault);
   std::erase_if(applied.AsObject(), [](const auto& member) { return member.first == "at"; });

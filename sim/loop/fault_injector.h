@@ -58,7 +58,7 @@ class FaultInjector {
 
  private:
   enum class Origin : uint8_t { kPlan, kRequest };
-  void Apply(const Fault& fault, Instant now, Origin origin = Origin::kPlan);
+  void Apply(const Fault& given, Instant now, Origin origin = Origin::kPlan);
   void Arm(Instant now);
   SystemView ViewAt(Instant now) const;
 

@@ -219,10 +219,24 @@ void Harness::OnNews(NodeId src, const Json& body, Instant now) {
   // What a dead node said last is no longer so.
   if (*type == Json("leads")) servers_->SetLeads(src.value(), servers_->death(src.value()).empty());
   if (*type == Json("follows")) servers_->SetLeads(src.value(), false);
+  if (*type == Json("program_ended")) final_checks_.erase(src.value());
   const Json* seconds = body.Find("seconds");
   if (*type != Json("stop_faults") || seconds == nullptr || !seconds->is_int() || !stop_faults_) return;
-  stop_faults_(Seconds(std::clamp<int64_t>(seconds->AsInt(), 0, 1'000'000)), now);
+  const Duration quiet = Seconds(std::clamp<int64_t>(seconds->AsInt(), 0, 1'000'000));
+  if (takes_checks_ && body.Find("by_program") != nullptr) {
+    final_checks_[src.value()] = {servers_->incarnation(src.value()), now + quiet};
+  }
+  stop_faults_(quiet, now);
   Send(src.value(), Json::ObjectOf({{"type", "faults_stopped"}}), "", now);
+}
+
+std::vector<std::pair<uint32_t, Instant>> Harness::OpenChecks(Instant now) const {
+  std::vector<std::pair<uint32_t, Instant>> open;
+  for (const auto& [node, check] : final_checks_) {
+    const bool is_running = servers_->death(node).empty() && servers_->incarnation(node) == check.incarnation;
+    if (is_running && now < check.until) open.emplace_back(node, check.until);
+  }
+  return open;
 }
 
 void Harness::OnStray(NodeId src, const Json& body, std::string_view text) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,6 +28,11 @@ class Harness {
   // Called when a program asks that no fault strikes for so long: {"type": "stop_faults", "seconds": 10}. Once it has
   // returned the node is told {"type": "faults_stopped"}.
   void OnStopFaults(std::function<void(Duration, Instant)> stop) { stop_faults_ = std::move(stop); }
+  // A service's main program that stops the faults then checks that the system recovers. Returns the nodes whose check
+  // may still run: the program has not exited, and its quiet period has not ended. Each comes with the end of that period.
+  std::vector<std::pair<uint32_t, Instant>> OpenChecks(Instant now) const;
+  // Later requests open no check, so a program that stops the faults in a loop does not keep the run alive.
+  void CloseChecks() { takes_checks_ = false; }
   // Each begins a new round of requests, and its time-out.
   void SendInit(Instant now);
   void SendSetup(Instant now);
@@ -123,6 +129,12 @@ class Harness {
   std::vector<Revival> revivals_;  // one a node at most
   std::vector<Leaving> leaving_;   // the same
   std::vector<Request> health_checks_;
+  struct FinalCheck {
+    uint32_t incarnation = 0;
+    Instant until;
+  };
+  std::map<uint32_t, FinalCheck> final_checks_;  // by node
+  bool takes_checks_ = true;
 };
 
 }  // namespace gyre

@@ -35,6 +35,14 @@ bool LooksLikeMessage(std::string_view line) {
   return line.starts_with('{') && line.find("\"dest\"") != std::string_view::npos;
 }
 
+// Output without a newline, such as that of a child process, ends up in front of the driver's next response. Returns
+// the length of that output. The libraries begin a response with one of these fields.
+size_t OutputBeforeResponse(std::string_view line) {
+  const size_t begin = std::min(line.find(R"({"src":)"), line.find(R"({"body":)"));
+  if (begin == 0 || begin == std::string_view::npos || ParseJson(line).ok()) return 0;
+  return ParseJson(line.substr(begin)).ok() ? begin : 0;
+}
+
 // Whom the line asks something; empty: it is no request.
 std::string WhomItAsks(std::string_view line) {
   const absl::StatusOr<Json> message = ParseJson(line);
@@ -304,6 +312,10 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
 }
 
 void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
+  if (const size_t printed = names_[node] == config_->driver ? OutputBeforeResponse(line) : 0; printed > 0) {
+    Log(node, absl::StrCat(std::string(line.substr(0, printed)), "\n"), now);
+    line.remove_prefix(printed);
+  }
   const bool follows_greeting = std::exchange(servers_[node].greets, IsGreetingOfSdk(line));
   const bool is_output = servers_[node].role == NodeRole::kClient && !LooksLikeMessage(line);
   if (is_output || servers_[node].greets || (follows_greeting && line.empty())) {

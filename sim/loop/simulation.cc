@@ -115,6 +115,7 @@ class Simulation {
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
   void AwaitTests(Instant now);
+  void ContinueAwaiting(Instant now);
   void GiveUpTests(Instant now);
   void CheckRecovery(Instant now);
   void CheckHealth(Instant now);
@@ -231,7 +232,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   }
   // Any event may have brought the report that the setup is complete.
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
-  if (phase_ == Phase::kAwaitTests && servers_.UnfinishedTests().empty()) CheckRecovery(now);
+  if (phase_ == Phase::kAwaitTests) ContinueAwaiting(now);
   if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
 }
 
@@ -267,7 +268,15 @@ void Simulation::Arrive(Instant now, uint32_t slot) {
 }
 
 void Simulation::ArriveInFlow(Instant now, uint32_t flow) {
-  servers_.Receive(packet_transit_.Advance(flow, now), now);
+  std::vector<Packet> packets = packet_transit_.Advance(flow, now);
+  for (size_t i = 0; phase_ == Phase::kProbe && i < packets.size(); ++i) {
+    const Packet& packet = packets[i];
+    // A datagram without ports is an ICMP error.
+    const bool has_data = !packet.bytes.empty() && packet.dest_port != 0;
+    if (struck_[packet.src] == config_.driver) clients_.watch().OnDriverRequest(now);
+    if (struck_[packet.dest] == config_.driver && has_data) clients_.watch().OnDriverResponse(now);
+  }
+  servers_.Receive(std::move(packets), now);
 }
 
 void Simulation::OnHarnessProgress(Instant now) {
@@ -329,11 +338,18 @@ void Simulation::OnClientsStep(Instant now) {
 }
 
 void Simulation::AwaitTests(Instant now) {
-  if (servers_.UnfinishedTests().empty()) return CheckRecovery(now);
+  harness_.CloseChecks();
+  if (servers_.UnfinishedTests().empty() && harness_.OpenChecks(now).empty()) return CheckRecovery(now);
   phase_ = Phase::kAwaitTests;
   tests_deadline_ = now + config_.client_timeout;
   queue_.SetAlarm(tests_alarm_, tests_deadline_);
   faults_.HealAll(now);
+}
+
+void Simulation::ContinueAwaiting(Instant now) {
+  const auto checks = harness_.OpenChecks(now);
+  if (servers_.UnfinishedTests().empty() && checks.empty()) return CheckRecovery(now);
+  queue_.SetAlarm(tests_alarm_, checks.empty() ? tests_deadline_ : std::min(tests_deadline_, checks[0].second));
 }
 
 void Simulation::CheckRecovery(Instant now) {
@@ -384,13 +400,14 @@ void Simulation::ReportRecovery(Instant now) {
 }
 
 void Simulation::GiveUpTests(Instant now) {
-  for (const uint32_t test : servers_.UnfinishedTests()) {
-    RunFinding finding{now, struck_[test], "client-unfinished",
-                       Json::ObjectOf({{"what", "client-unfinished"}, {"limit_ns", config_.client_timeout.ns()}}),
-                       false};
+  const auto doubt = [&](uint32_t node, const char* what) {
+    Json facts = Json::ObjectOf({{"what", what}, {"limit_ns", config_.client_timeout.ns()}});
+    RunFinding finding{now, struck_[node], "client-unfinished", std::move(facts), false};
     finding.casts_doubt = true;
-    findings_.Add(NodeId(test), std::move(finding));
-  }
+    findings_.Add(NodeId(node), std::move(finding));
+  };
+  for (const uint32_t test : servers_.UnfinishedTests()) doubt(test, "client-unfinished");
+  for (const auto& [node, until] : harness_.OpenChecks(now)) doubt(node, "check-unfinished");
   End(EndReason::kCompleted, Json(), now);
 }
 

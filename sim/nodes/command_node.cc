@@ -14,6 +14,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kOutputInAnswer = 2000;  // bytes
+constexpr size_t kMaxListedOutput = 32 << 20;  // bytes that are searched for all failed tests
 constexpr int kStatusOfSignals = 128;     // as in a shell
 constexpr int kCrashCode = 13;            // the protocol's code for an unknown outcome
 
@@ -35,8 +36,8 @@ std::string LastLines(std::string text, size_t bytes) {
 
 class CommandNode : public Node {
  public:
-  CommandNode(std::unique_ptr<Node> program, std::string directory)
-      : program_(std::move(program)), directory_(std::move(directory)) {}
+  CommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results)
+      : program_(std::move(program)), directory_(std::move(directory)), results_(results) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
     has_ended_ = false;
@@ -69,7 +70,7 @@ class CommandNode : public Node {
     if (!result.death.has_value()) result.wake_at = std::min(result.wake_at, std::max(stop_at_, result.output_at));
     KeepOutput(result.log, result.death.has_value());
     if (!result.death.has_value()) return result;
-    result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death))};
+    result.lines = {ReplyTo(std::exchange(run_, Json()), AnswerFor(*result.death, std::move(result.test_reports)))};
     result.death.reset();
     has_ended_ = true;
     return result;
@@ -92,20 +93,32 @@ class CommandNode : public Node {
   }
 
   // Paths below the command's directory become relative, so that a copy of the project elsewhere has the same digest.
+  void MakePathsRelative(std::string* text) const {
+    if (directory_.size() > 1) absl::StrReplaceAll({{directory_ + "/", ""}, {directory_, "."}}, text);
+  }
+
   void KeepOutput(std::string_view bytes, bool is_last) {
     partial_line_ += bytes;
     const bool takes_all = is_last || partial_line_.size() > kMaxSearchedOutput;
     if (!takes_all && bytes.find('\n') == std::string_view::npos) return;
     std::string lines = partial_line_.substr(0, takes_all ? partial_line_.size() : partial_line_.rfind('\n') + 1);
     partial_line_.erase(0, lines.size());
-    if (directory_.size() > 1) absl::StrReplaceAll({{directory_ + "/", ""}, {directory_, "."}}, &lines);
+    MakePathsRelative(&lines);
     output_digest_.AddRaw(lines);
     tail_ += lines;
-    if (tail_.size() > 2 * kMaxSearchedOutput) tail_.erase(0, tail_.size() - kMaxSearchedOutput);
+    const size_t kept = results_ == nullptr ? kMaxSearchedOutput : kMaxListedOutput;
+    if (tail_.size() <= 2 * kept) return;
+    tail_.erase(0, tail_.size() - kept);
+    is_cut_ = true;
   }
 
   // Includes a digest of all output, so that the run's digest covers the output.
-  Json AnswerFor(const NodeDeath& death) const {
+  Json AnswerFor(const NodeDeath& death, std::vector<std::string> reports) const {
+    for (std::string& report : reports) MakePathsRelative(&report);
+    if (results_ != nullptr && (death.by_signal || death.code != 0)) {
+      *results_ = ReadTestResults(tail_, reports);
+      if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) results_->counted.reset();
+    }
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request && !is_overdue_)
       return Json::ObjectOf({{"type", "error"}, {"code", kCrashCode}, {"digest", digest}});
@@ -113,12 +126,17 @@ class CommandNode : public Node {
     Json answer = Json::ObjectOf(
         {{"type", "run_ok"}, {"status", status}, {"output", LastLines(tail_, kOutputInAnswer)}, {"digest", digest}});
     if (status != 0 && tail_.size() > kOutputInAnswer) answer.Set("long_output", LastLines(tail_, kMaxSearchedOutput));
+    if (status != 0 && !reports.empty()) {
+      answer.Set("failure", ToJson(FindTestFailure(LastLines(tail_, kMaxSearchedOutput), reports)));
+    }
     if (is_overdue_) answer.Set("stopped", true);
     return answer;
   }
 
   const std::unique_ptr<Node> program_;
   const std::string directory_;
+  TestResults* const results_;
+  bool is_cut_ = false;  // tail_ lacks the beginning of the output
   Json run_;  // the request, while the program runs
   bool has_ended_ = false;
   uint32_t incarnation_ = 0;
@@ -131,8 +149,8 @@ class CommandNode : public Node {
 
 }  // namespace
 
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory) {
-  return std::make_unique<CommandNode>(std::move(program), std::move(directory));
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results) {
+  return std::make_unique<CommandNode>(std::move(program), std::move(directory), results);
 }
 
 }  // namespace gyre

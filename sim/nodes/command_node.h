@@ -5,12 +5,14 @@
 #include <string>
 
 #include "sim/nodes/node.h"
+#include "sim/test_output/test_failure.h"
 
 namespace gyre {
 
 // The `run` request starts `program`. The response is sent when the program exits, with its exit status and the end of
 // its log. If the host kills the program, the response is an error, and a finding says why. `directory` is the
 // command's working directory. A later `run` request starts the program again.
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory);
+// If the command fails, `results` gets its failed tests. It is borrowed, and may be nullptr.
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results);
 
 }  // namespace gyre

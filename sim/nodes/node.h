@@ -39,6 +39,7 @@ struct StepResult {
   LocalInstant reached;               // the node's own time at the end of the step, which may be after output_at
   std::string log;                    // what it wrote to stderr, raw
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
+  std::vector<std::string> test_reports;    // with the death of a user's command: the JUnit XML files that it wrote
   std::vector<std::string> fault_requests;  // the arguments of each `gyre-fault` command that it ran
   std::optional<NodeDeath> death;
   std::vector<NodeFinding> findings;

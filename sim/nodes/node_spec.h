@@ -55,10 +55,14 @@ struct NodeSpec {
   std::optional<Container> container = {};  // none: the program sees this machine's files
   std::optional<UserCommand> command = {};  // none: the program is a node of a cluster
   std::vector<std::string> files = {};      // absolute paths to copy into its working directory
+  bool is_unprivileged = false;               // the node has the caller's user id, and not root's
   // The version that an upgrade switches to; nullptr: none.
   std::shared_ptr<const NodeSpec> upgrade = {};
 
   bool operator==(const NodeSpec& other) const = default;  // compares `upgrade` by address
 };
+
+// The user's directory, if the node runs in a copy of it. Otherwise empty.
+inline std::string ProjectOf(const NodeSpec& spec) { return spec.command.has_value() ? spec.command->directory : ""; }
 
 }  // namespace gyre

@@ -1,9 +1,12 @@
-// TestFailure: the first failed test in the output of a test command, and its assertion. Pure functions, any thread.
+// Reads the results of test runners: the failed tests with their assertions, and whether that list is complete. Pure
+// functions, any thread.
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/base/json.h"
 
@@ -13,21 +16,36 @@ namespace gyre {
 inline constexpr size_t kMaxSearchedOutput = 256 << 10;  // bytes
 
 struct TestFailure {
-  std::string test = {};       // empty: the output is not from a known test framework
+  std::string test = {};       // empty: the output is not from a known test runner
   std::string assertion = {};  // one line, with the values of this run; empty: the output names no reason
   // The assertion without values, such as counts and ids, that differ between two runs with the same bug.
   std::string signature = {};
+  std::string id = {};  // the name in the runner's own list of failures, if that differs from `test`
 
   bool operator==(const TestFailure& other) const = default;
 };
 
-// Understands pytest, unittest, go test, JUnit (its runners, Maven and Gradle), cargo test, node --test, jest, mocha
-// and minitest. For other output, the assertion is the last error line that is not a summary such as "FAIL".
-TestFailure FindTestFailure(std::string_view output);
+struct TestResults {
+  std::vector<TestFailure> failures = {};
+  std::optional<size_t> counted = {};  // the runner's own count of failures; nullopt: it did not end normally
+
+  // Whether the runner ran all its tests, and `failures` accounts for its count.
+  bool is_complete() const { return counted == failures.size(); }
+};
+
+// `reports` are the JUnit XML files that the runner wrote. They replace the output, unless the output lists as many
+// failures: its names are the ones that users type.
+TestResults ReadTestResults(std::string_view output, const std::vector<std::string>& reports = {});
+
+// The first failed test. For output of an unknown runner, the assertion is the last error line that is not a summary
+// such as "FAIL".
+TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports = {});
 
 // {"headline", "identity"}: the test's name with its assertion, and with its signature. Two runs have the same failure
 // if their identities are equal. Null if the output names neither a test nor an assertion.
 Json ToJson(const TestFailure& failure);
+// The same for the `run_ok` response of a failed command.
+Json FailureOfResponse(const Json& response);
 // That field of the "failure" in a witness or in a finding's facts; empty if there is none.
 std::string FailureField(const Json& facts, std::string_view field);
 

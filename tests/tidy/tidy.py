@@ -21,7 +21,7 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_o
 LAYERS = [f"sim/{name}" for name in ("base", "history", "events", "net", "test_output", "nodes", "faults", "clients", "loop")]
 SIM = LAYERS + ["sim", "sim/host", "sim/services"]
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
-NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes"]
+NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start",
                                         "snapshot")]
@@ -39,6 +39,7 @@ MAY_INCLUDE = {
     "sim/host": ["sim/base", "sim/history"] + NODE + HOST,
     **{room: ["sim/base", "sim/history"] + NODE + HOST[:number] for number, room in enumerate(HOST)},
     "sim/init": [],
+    "sim/voidstar": [],
     "sim/services": ["sim/base", "sim/history", "sim/nodes"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},

@@ -59,6 +59,7 @@ struct OptionSpec {
   // Returns what is wrong with a text, as a clause: "'x' is neither total nor a fraction from 0 to 1".
   absl::Status (*check)(const std::string& text) = nullptr;
   bool typed = true;  // false: it is only a member of run.json
+  bool is_safe = false;  // run.json stores the text unmasked, because gyre must read it without the secrets
 };
 
 // The help, with the choices in the place of {}.
@@ -108,6 +109,7 @@ struct OptionEntry {
   Kind kind = kValue;
   std::function<absl::Status(const Texts& texts)> read;
   std::function<Json()> show;
+  bool is_number = false;  // or a flag, a time or another value that is not free text
 };
 
 // The options of a struct under construction: each enters itself in the list that the thread has open.
@@ -129,6 +131,12 @@ class OptionList {
   std::vector<OptionEntry> entries_;
 };
 
+template <typename Value>
+inline constexpr bool kIsNumber =
+    std::is_arithmetic_v<Value> || std::is_enum_v<Value> || std::same_as<Value, Duration> || std::same_as<Value, Ratio>;
+template <typename Value>
+inline constexpr bool kIsNumber<std::optional<Value>> = kIsNumber<Value>;
+
 // Declares a member whose default is set elsewhere, as in a base class.
 template <typename Value>
 void DescribeOption(Value* place, const OptionSpec& spec) {
@@ -139,7 +147,7 @@ void DescribeOption(Value* place, const OptionSpec& spec) {
              : std::same_as<Value, Ignored> ? OptionEntry::kIgnored
                                             : OptionEntry::kValue,
              [=](const Texts& texts) { return ReadOption(spec, texts, place); },
-             [=] { return ShowOption(spec, *place); }});
+             [=] { return ShowOption(spec, *place); }, kIsNumber<Value>});
 }
 
 // Declares the member at `place`; the initializer of that member. Returns the default.

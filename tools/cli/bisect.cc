@@ -85,6 +85,8 @@ class BisectRun {
     } else if (Interrupted() || (trials.stopped() && !bisector.cause().blame.has_value())) {
       console_.Print(Interrupted() ? "Interrupted: the search is incomplete.\n"
                                    : "The time budget ran out: the search is incomplete.\n");
+    } else if (trials.stopped()) {
+      console_.Print("The time budget cut the search short, so the answer may depend on this machine's load.\n");
     }
     const std::optional<ExitStatus> end = Conclude(bisector, *recorded, trials);
     if (!end.has_value()) {

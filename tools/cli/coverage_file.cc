@@ -79,6 +79,7 @@ absl::Status ReportLines(const LineReport& report, const RunConfig& config, cons
     console.Print(Concat("Note: ", PathFromHere(*binaries.begin()), more, problem));
   };
   note(report.without_lines, " has no debug information. Compile it with -g, so that gyre can stop at every line.\n");
+  note(report.misplaced, " has a line table that does not match its instructions, so gyre set no breakpoints in it.\n");
   note(report.given_up, " handles SIGTRAP or generates code, so gyre removed its line breakpoints at that point.\n");
   if (path.empty()) return absl::OkStatus();
   const LineReport on_host = WithHostPaths(report, config);

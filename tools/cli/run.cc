@@ -27,6 +27,7 @@
 #include "tools/run/store/store.h"
 #include "tools/run/user_command.h"
 #include "tools/search/aim.h"
+#include "tools/search/pauses.h"
 
 namespace gyre {
 namespace {
@@ -143,7 +144,7 @@ class CommandRuns {
     options.surroundings.directory = entry->path();
     options.surroundings.command = ShellCommand(config);
     options.surroundings.interrupted = InterruptFlag();
-    if (lines_.wants_coverage) options.surroundings.line_report = &lines_;
+    options.surroundings.line_report = &lines_;
     options.surroundings.logged = [&](size_t, Instant, std::string_view bytes) { output.Add(bytes); };
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     output.Finish();
@@ -168,11 +169,25 @@ class CommandRuns {
         "The run is leaky (nondeterministic) and may differ next time: ", EscapeForTerminal(summary.leak), "\n"));
   }
 
+  // Reports and counts the run as unknown if only gyre's breakpoints make it fail.
+  bool IsOwnFault(RunSummary run) {
+    if (run.valid != Validity::kInvalid || !FailsOnlyWithBreakpoints(Aimed(WithSeed(run.seed)))) return false;
+    run.valid = Validity::kUnknown;
+    run.anomaly = "breakpoints";
+    run.text = Concat("Seed ", run.seed,
+                      " fails only with gyre's line breakpoints, even if no thread pauses. This is not a bug in the "
+                      "program. To test without breakpoints, add --sources none.");
+    console_.Print(Concat(run.text, "\n"));
+    Count(run, ExitStatus::kUnknown);
+    return true;
+  }
+
   absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
     const absl::StatusOr<StoredRun> run = Show(Aimed(WithSeed(seed)), true);
     if (!run.ok()) return run.status();
-    Count(run->record.result, run->status);
     PrintEnd(*run);
+    if (lines_.has_breakpoints && IsOwnFault(run->record.result)) return ExitStatus::kUnknown;
+    Count(run->record.result, run->status);
     if (run->result.valid != Validity::kInvalid) return run->status;
     const std::string& store = options_.place.store;
     console_.Print(HintForCommand(config_, run->result));
@@ -229,7 +244,9 @@ class CommandRuns {
                                    suite_.seeds() == 1 ? "seed" : "seeds", seconds()));
     std::fflush(console_.out);
     for (SuiteReport::Test& test : suite_.tests()) {
-      if (!test.is_ignored) Count(test.first, Examine(&test));
+      if (test.is_ignored) continue;
+      if (IsOwnFault(test.first)) return Worst(report_.status(), ExitStatus::kUnknown);
+      Count(test.first, Examine(&test));
     }
     console_.Print(suite_.FailedText());
     return report_.status();
@@ -285,6 +302,8 @@ class CommandRuns {
     if (!again.ok()) return again.status();
     if (Interrupted()) return ExitStatus::kInterrupted;
     PrintEnd(*again);
+    console_.Print(suite_.WhyNotIgnored(first));
+    if (lines_.has_breakpoints && IsOwnFault(first)) return ExitStatus::kUnknown;
     if (again->record.result.digest != first.digest && first.leak.empty()) {
       Count(first, ExitStatus::kNotReproduced);
       console_.Print(
@@ -302,7 +321,7 @@ class CommandRuns {
     if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);
       console_.Print(hint.empty() ? HintOfWithheldSecrets(config_.program.env) : hint);
-    } else if (!first.failed_tests.empty()) {
+    } else if (!first.failed_tests.names.empty()) {
       console_.Print("To look for more flaky tests, add --keep-going.\n");
     }
     return ExitStatus::kInvalid;

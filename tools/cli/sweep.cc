@@ -112,6 +112,7 @@ class Sweep {
         if (!block.empty()) failure = StartBlock(block);
         continue;
       }
+      lacks_time_ = more && TimeIsOver();
       if (pool_.idle()) break;  // no time for more, and none still runs
       WorkerPool::Ended ended;
       if (!pool_.WaitOne(&ended)) continue;
@@ -121,6 +122,7 @@ class Sweep {
     if (failure.ok()) failure = FinishInOrder(0);
     // A program that is being written cannot be started, and a changed one cancels the rest of a block.
     const bool is_cut_short = !failure.ok() || (pool_.idle() && !places_.empty());
+    lacks_time_ = (lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver())) && !Interrupted() && !EnoughFailures();
     if (const absl::Status changed = ProgramsUnchanged(); is_cut_short && !changed.ok()) failure = changed;
     return End(failure);
   }
@@ -478,7 +480,7 @@ class Sweep {
       console_.Print(absl::StrFormat("\n%.0f seeds per hour\n", SeedsAnHour()));
     }
     if (const std::string advice = start_advice_.Text(options_); !advice.empty()) console_.Complain(advice);
-    if (TimeIsOver()) console_.Print("\nThe time budget ran out.\n");
+    if (lacks_time_) console_.Print("\nThe time budget ran out.\n");
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
     if (!options_.report.junit.empty()) {
@@ -496,6 +498,7 @@ class Sweep {
 
   const SweepOptions& options_;
   const Words& words_;
+  bool lacks_time_ = false;  // the time budget left seeds out
   const VariedRuns& runs_;
   const std::optional<OldVersion>& old_;
   const Console& console_;

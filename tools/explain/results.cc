@@ -354,7 +354,9 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   if (!summary.store.empty()) {
     out += WhereToLook(result, names.latest.empty() ? summary.store : names.latest, names, colour);
   } else if (!names.keep.empty()) {
-    out += Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
+    out += result.valid == Validity::kValid
+               ? Concat("This run is not stored. To store it: ", names.keep, "\n")
+               : Concat("This run is not stored. To explain it: ", names.keep, "; ", ProgramName(), " explain\n");
   }
   const std::string replay = EscapeForTerminal(names.again.empty() ? HowToReplay(config, summary) : names.again);
   out += Concat("Seed ", ToString(SeedOf(config)), ". Replay: ", Painted(Paint::kStrong, replay, colour), "\n");

@@ -10,10 +10,12 @@
 namespace gyre {
 namespace {
 
+constexpr char kIncompleteRun[] = "(incomplete test run)";
+
 // A run that hangs after a failed test has both failures.
 std::vector<std::string> FailuresOfSuite(const RunSummary& run) {
   if (run.valid == Validity::kValid) return {};
-  std::vector<std::string> names = run.failed_tests;
+  std::vector<std::string> names = run.failed_tests.names;
   if (names.empty() || run.anomaly != "command-failed") names.push_back(run.site.empty() ? run.anomaly : run.site);
   return names;
 }
@@ -36,16 +38,36 @@ bool SuiteReport::IsIgnored(const std::string& name) const {
 
 bool SuiteReport::Accepts(const RunSummary& run) const {
   const std::vector<std::string> names = FailuresOfSuite(run);
-  return std::all_of(names.begin(), names.end(), [&](const std::string& name) { return IsIgnored(name); });
+  const auto is_ignored = [&](const std::string& name) { return IsIgnored(name); };
+  return std::all_of(names.begin(), names.end(), is_ignored) && !MayHideFailures(run);
+}
+
+bool SuiteReport::MayHideFailures(const RunSummary& run) const {
+  const FailedTests& failed = run.failed_tests;
+  const auto is_ignored = [&](const std::string& name) { return IsIgnored(name); };
+  return !failed.names.empty() && !failed.is_complete && std::ranges::all_of(failed.names, is_ignored);
 }
 
 void SuiteReport::Add(const RunSummary& run) {
   ++seeds_;
-  for (const std::string& name : FailuresOfSuite(run)) {
+  std::vector<std::string> names = FailuresOfSuite(run);
+  if (MayHideFailures(run)) names.emplace_back(kIncompleteRun);
+  for (const std::string& name : names) {
     auto test = std::find_if(tests_.begin(), tests_.end(), [&](const Test& each) { return each.name == name; });
-    if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, IsIgnored(name)});
+    if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, name != kIncompleteRun && IsIgnored(name)});
     ++test->failures;
   }
+}
+
+std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {
+  if (MayHideFailures(run)) {
+    return "This seed is not ignored: the test runner crashed, stopped early, or counted failures that its output does "
+           "not name.\n";
+  }
+  for (const std::string& name : ignored_.empty() ? std::vector<std::string>() : FailuresOfSuite(run)) {
+    if (!IsIgnored(name)) return Concat("Not ignored: ", EscapeForTerminal(name), "\n");
+  }
+  return "";
 }
 
 std::string SuiteReport::FailedText() const {

@@ -33,6 +33,8 @@ class SuiteReport {
   uint64_t seeds() const { return seeds_; }
   std::vector<Test>& tests() { return tests_; }
 
+  // One line, or nothing without --ignore. REQUIRES: !Accepts(run).
+  std::string WhyNotIgnored(const RunSummary& run) const;
   std::string FailedText() const;
   std::string IgnoredText() const;
   // A test case for each test that failed. If none did, the command is the only case.
@@ -40,6 +42,8 @@ class SuiteReport {
 
  private:
   bool IsIgnored(const std::string& name) const;
+  // Whether all named failures are ignored, but the list of them is not known to be complete.
+  bool MayHideFailures(const RunSummary& run) const;
 
   const std::vector<std::string> ignored_;
   std::vector<Test> tests_;

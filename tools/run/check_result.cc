@@ -1,5 +1,6 @@
 // The verdict of a run, from its history and from how its nodes behaved (run.h).
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/strip.h"
@@ -27,15 +28,29 @@ bool KeepsClients(std::string_view workload) {
 
 MessageCounts CountsOf(const NetCounts& counts) { return {counts.send, counts.recv, counts.messages}; }
 
-// A user's operation may be rare, or may usually fail. So only many attempts without a success raise a doubt. A
-// sweep reports the operations that no seed got to succeed.
-Verdict StatsOf(const RunConfig& config, const History& history, const CheckOptions& options) {
+// The operations that no fault excuses if they never succeed. Without faults, these are all operations. Otherwise
+// they are the final operations, and the operations that had an unknown outcome before the first fault.
+std::set<std::string_view> OperationsWithoutExcuse(const History& history) {
+  const auto first_fault = std::ranges::find(history.ops(), kNemesis, &Op::process);
+  std::set<std::string_view> names;
+  for (auto op = history.ops().begin(); op != history.ops().end(); ++op) {
+    const bool is_early_error = op < first_fault && op->type == OpType::kInfo;
+    if (first_fault == history.ops().end() || op->final || is_early_error) names.insert(op->f.text());
+  }
+  return names;
+}
+
+// Under faults, a user's operation may be rare, or may usually fail. So only many attempts without a success raise a
+// doubt. A sweep reports the operations that no seed got to succeed.
+Verdict StatsOf(const RunConfig& config, const History& history, const CheckOptions& options, bool has_failed) {
   constexpr int64_t kManyAttempts = 50;
   Verdict stats = CheckStats(history, options);
   if (WorkloadNodeOf(config) == nullptr || options.availability_asked) return stats;
   if (*stats.details.Find("ok-count") == Json(0)) return stats;
-  const auto is_rare = [](const Anomaly& each) { return each.witness.Find("count")->AsInt() < kManyAttempts; };
-  std::erase_if(stats.anomalies, is_rare);
+  const std::set<std::string_view> strict = has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
+  std::erase_if(stats.anomalies, [&](const Anomaly& each) {
+    return each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(each.witness.Find("f")->AsString());
+  });
   stats.valid = stats.anomalies.empty() ? Validity::kValid : Validity::kUnknown;
   stats.details.Set("valid?", ToJson(stats.valid));
   return stats;
@@ -63,7 +78,8 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   std::optional<Anomaly> doubt = workload.doubt;
   std::vector<Anomaly> anomalies = workload.anomalies;
   workload.anomalies.clear();
-  Verdict all = Compose({{"stats", StatsOf(config, history, options)},
+  Verdict stats = StatsOf(config, history, options, workload.valid == Validity::kInvalid);
+  Verdict all = Compose({{"stats", std::move(stats)},
                          {"availability", CheckAvailability(history, goal, options.parity)},
                          {"exceptions", CheckExceptions(history)},
                          {"net", CheckNet(history, traffic)},

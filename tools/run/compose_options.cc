@@ -13,6 +13,7 @@
 #include "sim/host/host.h"
 #include "tools/base/console.h"
 #include "tools/containers/compose/compose.h"
+#include "tools/containers/compose/setup_signal.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/run/containers.h"
 #include "tools/run/environment.h"
@@ -92,8 +93,7 @@ bool LooksLikeTest(const ContainerNode& node, const std::vector<ContainerNode>& 
 }
 
 Duration TimeForSetup(const std::vector<ContainerNode>& nodes) {
-  const auto reports = [](const ContainerNode& node) { return node.reports_setup; };
-  if (std::any_of(nodes.begin(), nodes.end(), reports)) return kTimeToStart;
+  if (compose::CanSignalSetup(nodes)) return kTimeToStart;
   return std::any_of(nodes.begin(), nodes.end(), HasCommands) ? kShortSetup : Duration();
 }
 

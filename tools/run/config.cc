@@ -122,6 +122,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
     specs.push_back({node.name, node.is_client() ? NodeRole::kClient : NodeRole::kServer, ProgramOf(config, node),
                      config.limits, node.container, node.workspace});
     NodeSpec& spec = specs.back();
+    spec.is_unprivileged = IsServed(config, node) && config.serve_as == "user";
     if (node.lifetime == NodeConfig::Lifetime::kTimeLimit) spec.command->time_limit = config.time_limit;
     if (IsServed(config, node)) spec.program = ServedProgramOf(config, node);
     if (!spec.container.has_value()) {

@@ -93,7 +93,8 @@ struct FaultOptions : NemesisOptions {
                               .takes = "NAMES",
                               .help = "any, leaders, minority or names: n3,n4",
                               .page = HelpPage::kFaults,
-                              .form = ListForm::kOneText});
+                              .form = ListForm::kOneText,
+                              .is_safe = true});
     DescribeOption(&partition_kinds, {.name = "partition-kinds",
                                       .takes = "A,B,C",
                                       .help = "Partition kinds (Maelstrom's four and one-way)",
@@ -171,7 +172,8 @@ struct ProgramOptions : Program {
   ProgramOptions() {
     DescribeOption(&bin, {.name = "bin",
                           .takes = "PROGRAM",
-                          .help = "Node program: a path, or a name on PATH"});
+                          .help = "Node program: a path, or a name on PATH",
+                          .is_safe = true});
     // What is typed is in run_options.h.
     DescribeOption(&env, {.name = "env", .form = ListForm::kRepeated, .typed = false});
   }
@@ -234,14 +236,16 @@ struct RunConfig {
   // What these are on the command line is in run_options.h.
   uint64_t seed = Option(&seed, 0, {.name = "seed", .typed = false});
   bool is_varied = false;  // as in Seed; the options below have the values that were drawn
-  NodeList nodes = Option(&nodes, ServersNamed({"n1", "n2", "n3", "n4", "n5"}), {.name = "nodes", .typed = false});
+  NodeList nodes =
+      Option(&nodes, ServersNamed({"n1", "n2", "n3", "n4", "n5"}), {.name = "nodes", .typed = false, .is_safe = true});
   uint32_t concurrency = Option(&concurrency, 5, {.name = "concurrency", .min = 1, .typed = false});
 
   std::string workload = Option(&workload, "lin-kv",
                                 {.name = "workload",
                                  .takes = "NAME",
                                  .help = "Workload (`gyre doc`) or your program",
-                                 .letter = 'w'});
+                                 .letter = 'w',
+                                 .is_safe = true});
   ProgramOptions program;            // of each node that has none of its own
   bool serves = false;               // that program is an ordinary server (tools/run/serve.h)
   std::vector<std::string> asked;    // the nodes that a workload program names for its clients; empty: all
@@ -255,7 +259,13 @@ struct RunConfig {
   std::optional<Date> date = Option(&date, {}, {.name = "date",
                                                 .takes = "DATE",
                                                 .help = "UTC start date, or now (default: 2030-01-01)",
-                                                .page = HelpPage::kLimits});
+                                                .page = HelpPage::kLimits,
+                                                .is_safe = true});
+  std::string serve_as = Option(&serve_as, "root", {.name = "serve-as",
+                                                    .takes = "NAME",
+                                                    .help = "root or user (default: root, if the server starts)",
+                                                    .page = HelpPage::kLimits,
+                                                    .choices = "root user"});
   std::string parity = Option(&parity, "", {.name = "parity",
                                             .takes = "NAME",
                                             .help = "Judge by the rules of NAME: maelstrom",
@@ -305,7 +315,8 @@ struct RunConfig {
                                     {.name = "availability",
                                      .takes = "FRACTION",
                                      .help = "Share of operations that must succeed, or total",
-                                     .check = CheckAvailabilityText});
+                                     .check = CheckAvailabilityText,
+                                     .is_safe = true});
 
   NetworkOptions network;
   uint64_t seq_kv_staleness = Option(&seq_kv_staleness, 32,

@@ -85,7 +85,6 @@ void WriteInputs(const RunConfig& config, Json* json) {
     if (!stack.left_out.empty()) inputs.Set("left-out", list(stack.left_out));
     json->Set("stack", std::move(inputs));
   }
-  HideSecrets(config.secrets, json);
 }
 
 void ReadInputs(const Json& json, RunConfig* config) {
@@ -120,6 +119,11 @@ Json ConfigToJson(const RunConfig& config) {
   for (const Fault& fault : config.faults) faults.push_back(ToJson(fault));
   json.Set("faults", std::move(faults));
   WriteInputs(config, &json);
+  FieldNames safe = {"compose", "episodes", "faults", "files", "interpreter", "overrides"};
+  for (const OptionEntry& entry : described.entries()) {
+    if (entry.is_number || entry.spec.is_safe || !entry.spec.choices.names().empty()) safe.emplace_back(entry.spec.name);
+  }
+  HideSecrets(config.secrets, safe, &json);
   return json;
 }
 

@@ -94,11 +94,11 @@ std::string WhatWasMeant(const NemesisAct& act, std::string_view name) {
 }
 
 // Whether the value is a person's remark, which may stand under any name that resembles none: no number or time. With
-// several words it is one in any case.
+// several words, or with characters outside ASCII, it is one in any case.
 bool IsRemark(const Json& value, bool resembles) {
   if (!value.is_string()) return false;
   const std::string& text = value.AsString();
-  if (text.find(' ') != std::string::npos) return true;
+  if (std::ranges::any_of(text, [](unsigned char c) { return c == ' ' || !absl::ascii_isascii(c); })) return true;
   return !resembles && !text.empty() && !absl::ascii_isdigit(static_cast<unsigned char>(text[0]));
 }
 

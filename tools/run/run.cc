@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <memory>
+#include <set>
 #include <utility>
 
 #include "checkers/availability.h"
@@ -13,7 +14,6 @@
 #include "sim/services/services.h"
 #include "sim/test_output/error_line.h"
 #include "tools/run/containers.h"
-#include "tools/run/failed_tests.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
@@ -103,6 +103,7 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.watch = surroundings.watch;
   host.at_point = surroundings.at_point;
   host.sources = config.sources;
+  host.omits_breakpoints = surroundings.omits_breakpoints;
   host.line_report = surroundings.line_report;
   host.thread_priorities = config.thread_schedule == "pct";
   if (config.thread_schedule == kLateSchedule) host.late = config.late;
@@ -213,11 +214,14 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   return hooks;
 }
 
-void WatchForFailedTests(FailedTests* failed, SimulationHooks* hooks) {
-  hooks->log = [failed, log = hooks->log](size_t node, Instant time, std::string_view bytes) {
-    failed->Add(bytes);
-    log(node, time, bytes);
-  };
+FailedTests FailedTestsOf(const TestResults& results) {
+  FailedTests failed = {.is_complete = results.is_complete()};
+  std::set<std::string> seen;
+  for (const TestFailure& failure : results.failures) {
+    const std::string& name = failure.id.empty() ? failure.test : failure.id;
+    if (seen.insert(name).second) failed.names.push_back(name);
+  }
+  return failed;
 }
 
 // A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
@@ -241,12 +245,12 @@ Json ExtraMembersOf(const ReplyCensus& census) {
 }
 
 // Wraps commands and plain servers, which lack the JSON protocol. `specs` are those of config.nodes.
-void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs,
+void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, TestResults* tests,
                 std::vector<std::unique_ptr<Node>>* nodes) {
   for (size_t i = 0; i < specs.size(); ++i) {
     std::unique_ptr<Node>& node = (*nodes)[i];
     const bool is_command = specs[i].role == NodeRole::kServer && specs[i].command.has_value();
-    if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory);
+    if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory, tests);
     if (IsServed(config, config.nodes[i])) node = MakeServerNode(std::move(node));
   }
 }
@@ -300,7 +304,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();
   std::vector<std::unique_ptr<Node>>& nodes = *made;
-  AdaptNodes(config, *specs, &nodes);
+  TestResults tests;
+  AdaptNodes(config, *specs, LoneTestOf(config) == nullptr ? nullptr : &tests, &nodes);
   AddServices(config, choose, &nodes);
 
   RunFiles files(surroundings.directory, NodeNames(config.nodes));
@@ -318,8 +323,6 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks = HooksOf(config, surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
-  FailedTests failed;
-  if (LoneTestOf(config) != nullptr) WatchForFailedTests(&failed, &hooks);
   hooks.until = surroundings.until;
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host().LeaveStanding()); };
   host.AddHooks(&hooks);
@@ -339,7 +342,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
       program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(result.simulation);
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), &result);
-  if (result.valid == Validity::kInvalid) result.failed_tests = failed.names();
+  if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests);
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(host, config, &result);

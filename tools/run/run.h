@@ -26,6 +26,7 @@ struct RunSurroundings {
   int core = -1;          // pin to this core; -1: the current one
   // Differ on purpose, for --doublecheck (docs/internals/simulation.md): reversed wait order, shifted descriptors, ...
   bool differ = false;
+  bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
   bool keep_files = false;
   size_t keep_calls = 0;  // so many of each node's system calls, in the result
   bool log_stderr = false;
@@ -69,6 +70,12 @@ struct NodeReport {
   Json leak = {};                          // the facts of its first leak, or null
 };
 
+// The tests that the output of a failed `gyre run` names.
+struct FailedTests {
+  std::vector<std::string> names = {};
+  bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
+};
+
 struct RunResult {
   SimulationResult simulation;
   Validity valid = Validity::kUnknown;
@@ -87,7 +94,7 @@ struct RunResult {
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;
-  std::vector<std::string> failed_tests;  // in the output of a failed `gyre run`
+  FailedTests failed_tests;
   double wall_seconds = 0;  // from the first event to the verdict
   double start_seconds = 0;  // the part of wall_seconds until the setup was complete
   std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty

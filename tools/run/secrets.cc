@@ -29,10 +29,10 @@ constexpr std::string_view kTokenPrefixes[] = {"-----BEGIN", "AKIA", "eyJ", "ghp
 constexpr std::string_view kSwitchValues[] = {"false", "none", "true", "trust"};
 constexpr size_t kMinSecretBytes = 4;
 
-// The fields of run.json's config that have commands and environments, and the fields in those that gyre itself fills.
-constexpr std::string_view kFieldsWithSecrets[] = {"clients", "containers", "env", "programs"};
-constexpr std::string_view kFieldsWithoutSecrets[] = {"after", "digest", "home",   "image",        "kind",
-                                                      "names", "source", "target", "test-commands"};
+// The nested fields of run.json's config that gyre reads without the secrets: names, paths and keywords.
+constexpr std::string_view kSafeNestedFields[] = {"after", "archives", "date", "digest", "directory", "files", "hidden",
+                                                  "home", "image", "kind", "left-out", "names", "node", "nodes",
+                                                  "restart", "source", "target", "test-commands"};
 
 template <typename Words, typename Predicate>
 bool AnyOf(const Words& words, Predicate matches) {
@@ -47,23 +47,18 @@ bool IsSecretWord(std::string_view word) {
 
 std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
 
-void EditTexts(Json* json, absl::FunctionRef<std::string(const std::string&)> edit) {
+enum class TextScope : uint8_t { kAll, kUnsafe };
+
+void EditTexts(Json* json, TextScope scope, absl::FunctionRef<std::string(const std::string&)> edit) {
   if (json->is_string()) *json = edit(json->AsString());
   if (json->is_array()) {
-    for (Json& element : json->AsArray()) EditTexts(&element, edit);
+    for (Json& element : json->AsArray()) EditTexts(&element, scope, edit);
   }
   if (!json->is_object()) return;
   for (auto& [name, value] : json->AsObject()) {
-    const auto is_this = [&name = name](std::string_view field) { return field == name; };
     // The fields of "containers" are named by the user, and are objects.
-    if (value.is_object() || !AnyOf(kFieldsWithoutSecrets, is_this)) EditTexts(&value, edit);
-  }
-}
-
-void EditConfig(Json* config, absl::FunctionRef<std::string(const std::string&)> edit) {
-  for (auto& [name, value] : config->AsObject()) {
-    const auto is_this = [&name = name](std::string_view field) { return field == name; };
-    if (AnyOf(kFieldsWithSecrets, is_this)) EditTexts(&value, edit);
+    const bool is_safe = !value.is_object() && std::ranges::count(kSafeNestedFields, name) > 0;
+    if (scope == TextScope::kAll || !is_safe) EditTexts(&value, scope, edit);
   }
 }
 
@@ -128,9 +123,12 @@ void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<S
   }
 }
 
-void HideSecrets(const std::vector<Secret>& secrets, Json* config) {
+void HideSecrets(const std::vector<Secret>& secrets, const std::vector<std::string_view>& safe, Json* config) {
   if (secrets.empty()) return;
-  EditConfig(config, [&](const std::string& text) { return WithPlaceholders(text, secrets); });
+  for (auto& [name, value] : config->AsObject()) {
+    if (std::ranges::count(safe, name) > 0) continue;
+    EditTexts(&value, TextScope::kUnsafe, [&](const std::string& text) { return WithPlaceholders(text, secrets); });
+  }
   Json::Array list;
   for (const Secret& secret : secrets) {
     list.push_back(Json::ObjectOf({{"name", secret.name}, {"file", secret.file}, {"checksum", secret.checksum}}));
@@ -144,7 +142,7 @@ void RevealSecrets(const std::vector<Secret>& secrets, Json* config) {
   for (size_t i = 0; i < std::min(stored.size(), secrets.size()); ++i) {
     values.emplace_back(PlaceholderOf(stored[i]), secrets[i].value);
   }
-  EditConfig(config, [&](const std::string& text) { return absl::StrReplaceAll(text, values); });
+  EditTexts(config, TextScope::kAll, [&](const std::string& text) { return absl::StrReplaceAll(text, values); });
 }
 
 std::vector<Secret> SecretsIn(const Json& config) {

@@ -26,8 +26,9 @@ bool LooksSecret(std::string_view name, std::string_view value);
 // Adds the secrets that --env NAME copies from the shell. A value that is typed as --env NAME=VALUE is stored as typed.
 void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets);
 
-// These work on run.json's config. HideSecrets also lists the secrets in it, which SecretsIn reads.
-void HideSecrets(const std::vector<Secret>& secrets, Json* config);
+// These work on run.json's config. HideSecrets also lists the secrets in it, which SecretsIn reads. It masks every
+// field that `safe` does not name, so a new field cannot leak a secret.
+void HideSecrets(const std::vector<Secret>& secrets, const std::vector<std::string_view>& safe, Json* config);
 void RevealSecrets(const std::vector<Secret>& secrets, Json* config);
 std::vector<Secret> SecretsIn(const Json& config);
 

@@ -10,6 +10,8 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "tools/run/node_command.h"
+#include "tools/run/run.h"
+#include "tools/run/worker_pool.h"
 
 namespace gyre {
 namespace {
@@ -38,7 +40,33 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
   return filled;
 }
 
+// Starts only the servers. Runs in a child process, because a run pins its process to one CPU.
+bool DoServersStart(RunConfig config) {
+  std::erase_if(config.nodes, [&](const NodeConfig& node) { return !IsServed(config, node); });
+  config.seed = config.seeds_per_start = 1;
+  config.workload = "echo";
+  config.asked = {};
+  config.time_limit = Duration();
+  config.faults = {};
+  config.nemesis.faults = {};
+  config.awaits_episodes = config.repeats_client = false;
+  WorkerPool pool(1, [&](uint64_t, int core) -> std::string {
+    RunSurroundings surroundings;
+    surroundings.core = core;
+    const absl::StatusOr<RunResult> result = Run(config, surroundings);
+    return result.ok() && result->simulation.reason == EndReason::kSetupFailed ? "failed" : "started";
+  });
+  WorkerPool::Ended ended;
+  return !pool.Start(0).ok() || !pool.WaitOne(&ended) || ended.line != "failed";
+}
+
 }  // namespace
+
+void ChooseServingUser(RunConfig* config) {
+  RunConfig as_user = *config;
+  as_user.serve_as = "user";
+  if (!DoServersStart(*config) && DoServersStart(as_user)) config->serve_as = as_user.serve_as;
+}
 
 absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
   RunConfig& run = options->config;

@@ -24,4 +24,8 @@ Program ServedProgramOf(const RunConfig& config, const NodeConfig& node);
 // The argument of --serve that gives this run's program.
 std::string ServeCommandOf(const RunConfig& config);
 
+// Sets `serve_as` to "user" if the server exits at its start as root, and starts as an ordinary user. PostgreSQL does
+// that. The trial runs do not depend on the seed, so all seeds of a sweep get the same user.
+void ChooseServingUser(RunConfig* config);
+
 }  // namespace gyre

@@ -38,7 +38,7 @@ struct RunSummary {
   // JSON.
   bool at_end = false;
   Coverage coverage;
-  std::vector<std::string> failed_tests = {};  // as in RunResult; not in JSON
+  FailedTests failed_tests = {};  // not in JSON
 };
 
 // Where in the history the operations are that an anomaly's witness names, ascending.

@@ -23,13 +23,15 @@ bool HasSameVersion(const NodeConfig& old, const NodeConfig& node, const RunConf
          std::ranges::equal(old.container->mounts, node.container->mounts, is_same);
 }
 
-// Compose gives a recreated container the volumes of the old one, including the anonymous volumes.
+// Compose gives a recreated container the old container's volume wherever the new one has an anonymous volume. A named
+// volume is found by its name alone.
 void ShareVolumes(const std::string& node, Container* old, Container* current) {
   for (Mount& mount : current->mounts) {
     const auto before = std::ranges::find(old->mounts, mount.target, &Mount::target);
-    if (mount.kind != Mount::Kind::kVolume || before == old->mounts.end() || before->kind != mount.kind) continue;
-    if (mount.source.empty()) mount.source = Concat(node, ":", mount.target);
-    before->source = mount.source;
+    const bool is_anonymous = mount.kind == Mount::Kind::kVolume && mount.source.empty();
+    if (!is_anonymous || before == old->mounts.end() || before->kind != mount.kind) continue;
+    if (before->source.empty()) before->source = Concat(node, ":", mount.target);
+    mount.source = before->source;
   }
 }
 

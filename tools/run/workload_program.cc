@@ -88,6 +88,8 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
   if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty()) {
     words->notes.emplace_back(
         "The workload has no model, check or checker. Only a crash or an assertion can fail a run.");
+  } else if (!description.final_ops.empty() && !description.checks_final && !description.checks) {
+    words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");
   }
   return absl::OkStatus();
 }
@@ -144,6 +146,11 @@ absl::Status ProgramRun::CheckWorkloadNode(const SimulationResult& simulation) c
   for (const RunFinding& finding : simulation.findings) {
     // An assertion in the workload is about the system.
     if (!finding.invalidates || finding.kind == "assertion") continue;
+    if (finding.node == name && finding.facts.Find("what") != nullptr && *finding.facts.Find("what") == Json("long-line")) {
+      return absl::InvalidArgumentError(Concat("The workload's invoke returned a result of more than ",
+                                               config_.max_line_bytes >> 20,
+                                               " MiB. Return less, such as a hash, or raise --max-line."));
+    }
     if (finding.node == name) {
       const bool has_exited = finding.kind == "exit" || finding.kind == "signal";
       return absl::InvalidArgumentError(Concat("The workload ", has_exited ? "exited" : "failed (" + finding.kind + ")",

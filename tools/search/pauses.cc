@@ -53,11 +53,11 @@ std::vector<int64_t> LengthsBelow(int64_t length) {
 // The failure that the search preserves.
 struct WantedFailure {
   bool HasTest(const RunSummary& run) const {
-    return std::count(run.failed_tests.begin(), run.failed_tests.end(), test) > 0;
+    return std::count(run.failed_tests.names.begin(), run.failed_tests.names.end(), test) > 0;
   }
   bool IsIn(const RunSummary& run) const { return HasTest(given) ? HasTest(run) : FailsLike(given, run); }
   bool Passes(const RunSummary& run) const {
-    return run.valid == Validity::kValid || (HasTest(given) && !run.failed_tests.empty() && !HasTest(run));
+    return run.valid == Validity::kValid || (HasTest(given) && !run.failed_tests.names.empty() && !HasTest(run));
   }
 
   RunSummary given;
@@ -215,6 +215,17 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
   found.cause.pauses->is_smallest = !trials->stopped() && pauses.size() <= kMaxShortened;
   found.cause.pauses->events = Watch(found.smallest, failure);
   return found;
+}
+
+bool FailsOnlyWithBreakpoints(const RunConfig& config) {
+  const RunConfig without_pauses = WithPauses(config, {});
+  RunSurroundings surroundings;
+  surroundings.interrupted = InterruptFlag();
+  const absl::StatusOr<RunResult> with = Run(without_pauses, surroundings);
+  if (!with.ok() || with->valid != Validity::kInvalid) return false;
+  surroundings.omits_breakpoints = true;
+  const absl::StatusOr<RunResult> without = Run(without_pauses, surroundings);
+  return without.ok() && without->valid == Validity::kValid && with->grade == "exact" && without->grade == "exact";
 }
 
 }  // namespace gyre

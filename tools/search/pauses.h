@@ -19,4 +19,8 @@ struct FoundPauses {
 absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials,
                                        const std::string& test = "");
 
+// Whether gyre's line breakpoints, and not the program, make the run fail. A breakpoint without a pause must have no
+// effect. So this is true if the run fails without any pause, and passes once the breakpoints are left out too.
+bool FailsOnlyWithBreakpoints(const RunConfig& config);
+
 }  // namespace gyre

@@ -27,6 +27,7 @@
 #include "sim/host/tracee/descriptors.h"
 #include "sim/init/fault_command.h"
 #include "sim/init/random_key.h"
+#include "sim/voidstar/library_file.h"
 
 namespace gyre {
 namespace {
@@ -93,6 +94,13 @@ std::optional<Outcome> OpenProgramStream(Call& call, const Opening& opening) {
   if (!call.node.spec->container.has_value() || !name.starts_with("/proc/1/fd/")) return std::nullopt;
   const std::string path = absl::StrCat(kProgramLink, name.substr(kFirstProcess.size()));
   return LendPath(call, opening.slot, opening.path, path) ? PassToExit() : Return(-ENOENT);
+}
+
+// The Antithesis SDKs prefer libvoidstar.so to their output file. Images ship a stub of it that discards everything, or
+// expect the simulator to provide it. Replacing the file when it is opened covers every search path of the loader.
+bool IsSdkLibrary(const NodeState& node, const Opening& opening) {
+  if (!opening.path.ends_with("/libvoidstar.so") || (opening.flags & (O_ACCMODE | O_PATH)) != O_RDONLY) return false;
+  return opening.opened.file.valid() || (node.spec->container.has_value() && opening.path == "/usr/lib/libvoidstar.so");
 }
 
 // Why a device makes two runs differ, as a finding names it; nullptr for null, zero, full and terminals, which do not.
@@ -200,6 +208,10 @@ Outcome OnOpen(Call& call) {
   if (const auto stream = OpenProgramStream(call, opening)) return *stream;
   if (call.node.assertions.IsAt(opening.opened.name) && (opening.flags & O_ACCMODE) != O_RDONLY) {
     return OpenAssertions(call);
+  }
+  if (IsSdkLibrary(call.node, opening)) return OpenInstead(call, opening, std::string(SdkLibraryFile()));
+  if (call.node.spec->command.has_value() && (opening.flags & O_ACCMODE) != O_RDONLY && path.ends_with(".xml")) {
+    call.node.written_xml.insert(opening.opened.name);
   }
   std::string content;
   const Seal seal = SealedContent(call.node, call.thread, opening.opened.name, &content);

@@ -3,7 +3,9 @@
 
 #include <gelf.h>
 
+#include <deque>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "sim/host/source/go_lines.h"
@@ -14,5 +16,15 @@ namespace gyre {
 Elf_Scn* SectionOf(Elf* elf, std::string_view name, GElf_Shdr* header);
 // The result borrows from `elf`. nullopt if the file has no Go code.
 std::optional<GoLines> GoLinesOf(Elf* elf);
+
+// Decompresses the zstd debug sections of `elf` in memory, for as long as it lives. libdw before 0.189 knows only zlib.
+// REQUIRES: the headers of `elf` are writable, as with ELF_C_READ_MMAP_PRIVATE.
+class DecompressedSections {
+ public:
+  explicit DecompressedSections(Elf* elf);
+
+ private:
+  std::deque<std::string> contents_;
+};
 
 }  // namespace gyre

@@ -18,6 +18,10 @@ constexpr uint64_t kFunctionName = 4;
 constexpr uint64_t kFunctionFiles = 20;
 constexpr uint64_t kFunctionLines = 24;
 constexpr uint64_t kFunctionUnit = 32;
+constexpr std::string_view kStandardDirectories =
+    " archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt go"
+    " hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime slices sort"
+    " strconv strings structs sync syscall testing text time unicode unique vendor weak ";
 
 }  // namespace
 
@@ -35,8 +39,13 @@ std::string_view GoLines::Name(uint64_t offset) const {
   return table_.substr(offset, table_.find('\0', offset) - offset);
 }
 
-std::optional<GoLines> GoLines::Parse(std::string_view table, uint64_t text) {
+std::optional<GoLines> GoLines::Parse(std::string_view table, uint64_t text, std::string_view build_info) {
   GoLines lines(table);
+  constexpr std::string_view kMainModule = "\nmod\t";
+  if (const size_t at = build_info.find(kMainModule); at != std::string_view::npos) {
+    const std::string_view rest = build_info.substr(at + kMainModule.size());
+    lines.module_ = std::string(rest.substr(0, rest.find('\t'))) + "/";
+  }
   const auto magic = lines.Load<uint32_t>(0);
   const auto header = [&](uint64_t word) { return lines.Load<uint64_t>(8 * word); };
   lines.count_ = header(1);
@@ -142,8 +151,9 @@ SourceLine GoLines::LineAt(uint64_t address) const {
 bool GoLines::IsOfGo(const SourceLine& line) const {
   if (line.file.ends_with("_testmain.go")) return true;
   if (!root_.empty()) return line.file.starts_with(root_);
-  // Module paths begin with a host name.
-  return line.file.find('.') > line.file.find('/');
+  if (!module_.empty() && line.file.starts_with(module_)) return false;
+  // Test binaries of older versions record no module. An unknown directory counts as the user's.
+  return kStandardDirectories.find(" " + line.file.substr(0, line.file.find('/')) + " ") != std::string_view::npos;
 }
 
 }  // namespace gyre

@@ -16,8 +16,9 @@ namespace gyre {
 
 class GoLines {
  public:
-  // `text`: the address of the section .text, as linked. Nothing if the table has another format.
-  static std::optional<GoLines> Parse(std::string_view table, uint64_t text);
+  // `text` is the start of Go's code, as linked, unless the table has it. `build_info` is the section .go.buildinfo.
+  // Returns nullopt if the table has another format.
+  static std::optional<GoLines> Parse(std::string_view table, uint64_t text, std::string_view build_info);
 
   // `address` is as linked. The result has no file if no function contains the address.
   SourceLine LineAt(uint64_t address) const;
@@ -55,6 +56,7 @@ class GoLines {
   uint64_t steps_ = 0;
   uint64_t functions_ = 0;
   std::string root_;  // path prefix of the standard library; empty with -trimpath
+  std::string module_;  // the main module's path with a final slash; empty if the program does not record it
 };
 
 }  // namespace gyre

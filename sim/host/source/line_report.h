@@ -17,6 +17,8 @@ struct LineReport {
   std::map<std::string, Lines> files = {};
   std::set<std::string> without_lines = {};  // the user's binaries that have no debug information
   std::set<std::string> given_up = {};       // binaries whose breakpoints had to be removed
+  std::set<std::string> misplaced = {};      // binaries whose line table does not match their instructions
+  bool has_breakpoints = false;              // not kept by NewLines
 };
 
 }  // namespace gyre

@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "sim/base/rng.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/source/elf_sections.h"
@@ -72,26 +73,39 @@ class LineTableReader {
       table_.sites.push_back({offset, file, static_cast<uint32_t>(line)});
   }
 
-  std::set<uint64_t> BranchTargets(uint64_t address, uint64_t end) const {
+  // Decodes a function from its first byte. Also notes the start of each instruction.
+  std::set<uint64_t> BranchTargets(uint64_t address, uint64_t end, absl::flat_hash_set<uint64_t>* starts) const {
     std::set<uint64_t> targets;
     for (uint64_t offset = 0; address < end && image_.OffsetOf(address, offset) && offset < bytes_.size();) {
       const std::optional<ControlFlow> flow = ControlFlowOf(bytes_.subspan(offset), address);
       if (!flow.has_value()) break;
+      starts->insert(address);
       if (flow->target != 0) targets.insert(flow->target);
       address += flow->length;
     }
     return targets;
   }
 
+  // With a wrong base address, a site is an instruction start only by chance. So a table with many misses is dropped as
+  // a whole. A few misses are normal: assembly code may have data, or instructions that the decoder does not know.
   void ReadGo(const GoLines& go) {
+    constexpr size_t kSitesPerMiss = 10;
     table_.is_go = true;
-    go.VisitLines([&](const std::string& path) { return AddFile(path, go.IsOfGo({path}) || IsLibraryPath(path)); },
-                  [&](uint64_t begin, uint64_t end) { return BranchTargets(begin, end); },
-                  [&](uint64_t address, uint32_t file, int64_t line) { AddSite(address, file, line); });
+    absl::flat_hash_set<uint64_t> starts;  // looked up only
+    size_t misses = 0;
+    go.VisitLines([&](const std::string& path) { return AddFile(path, go.IsOfGo({path}) || own_.IsLibrary(path)); },
+                  [&](uint64_t begin, uint64_t end) { return BranchTargets(begin, end, &starts); },
+                  [&](uint64_t address, uint32_t file, int64_t line) {
+                    if (starts.contains(address)) return AddSite(address, file, line);
+                    ++misses;
+                  });
+    table_.is_misplaced = misses * kSitesPerMiss > table_.sites.size();
+    if (table_.is_misplaced) table_.sites.clear();
   }
 
   // Returns false if only libraries have debug information, as in a Rust program that was built without it.
   bool ReadDwarf(Elf* elf) {
+    const DecompressedSections sections(elf);
     const std::unique_ptr<Dwarf, int (*)(Dwarf*)> dwarf(dwarf_begin_elf(elf, DWARF_C_READ, nullptr), dwarf_end);
     bool has_own_unit = false;
     Dwarf_CU* unit = nullptr;
@@ -100,7 +114,7 @@ class LineTableReader {
       Dwarf_Attribute attribute{};
       const char* name = dwarf_formstring(dwarf_attr(&entry, DW_AT_comp_dir, &attribute));
       const std::filesystem::path directory = name == nullptr ? "" : name;
-      const bool is_library = IsLibraryPath((directory / "").native());
+      const bool is_library = own_.IsLibrary((directory / "").native());
       has_own_unit = has_own_unit || !is_library;
       if (!is_library || own_.may_add()) ReadUnit(&entry, directory);
     }
@@ -124,7 +138,7 @@ class LineTableReader {
       const auto [file, is_new] = files_by_name.try_emplace(name);
       if (is_new) {
         const std::string path = (directory / name).lexically_normal();
-        file->second = AddFile(path, IsLibraryPath(path));
+        file->second = AddFile(path, own_.IsLibrary(path));
       }
       Dwarf_Addr address = 0;
       int line = 0;
@@ -181,7 +195,7 @@ LineTable ReadLineTable(const BinaryFile& binary, const OwnCode& own) {
   // Node.js is recognized by its symbols, because users call their own programs "node" too.
   if (!image.ok() || HasV8(*image)) return {};
   elf_version(EV_CURRENT);
-  const std::unique_ptr<Elf, int (*)(Elf*)> elf(elf_begin(binary.fd, ELF_C_READ_MMAP, nullptr), elf_end);
+  const std::unique_ptr<Elf, int (*)(Elf*)> elf(elf_begin(binary.fd, ELF_C_READ_MMAP_PRIVATE, nullptr), elf_end);
   return elf == nullptr ? LineTable() : LineTableReader(binary, own, *image, file.bytes()).Read(elf.get());
 }
 

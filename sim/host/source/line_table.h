@@ -22,6 +22,7 @@ struct LineTable {
   std::vector<std::string> files;
   std::vector<Site> sites;  // by offset; optimized code can have several lines at one offset
   bool is_go = false;
+  bool is_misplaced = false;  // the binary's lines do not begin at instructions, so there are no sites
   bool has_lines = true;  // otherwise the sites are lock calls and atomic instructions, and `files` names the binary
 };
 

@@ -42,7 +42,8 @@ struct SourceFinder::Image {
   absl::flat_hash_map<uint64_t, SourceLine> own_lines;  // by address; looked up only
 };
 
-SourceFinder::SourceFinder(const std::vector<std::string>& sources) : own_(OnlyAdding(sources)) {}
+SourceFinder::SourceFinder(const std::vector<std::string>& sources, const std::string& project)
+    : own_(OnlyAdding(sources), project) {}
 SourceFinder::~SourceFinder() = default;
 
 SourceFinder::Image& SourceFinder::ImageOf(const Process& process) {

@@ -16,7 +16,7 @@ namespace gyre {
 class SourceFinder {
  public:
   // `sources` is as in HostConfig.
-  explicit SourceFinder(const std::vector<std::string>& sources);
+  SourceFinder(const std::vector<std::string>& sources, const std::string& project);
   ~SourceFinder();
   SourceFinder(const SourceFinder&) = delete;
   SourceFinder& operator=(const SourceFinder&) = delete;

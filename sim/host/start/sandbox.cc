@@ -439,11 +439,19 @@ absl::StatusOr<SpawnedNode> Birth::Run(unsigned long namespaces, bool& refused) 
   return node;
 }
 
+// The line of uid_map or gid_map for the caller's id. An unprivileged node of root is the user nobody.
+std::string IdMap(const SandboxConfig& config, uint32_t id) {
+  constexpr uint32_t kNobody = 65534;
+  const uint32_t unprivileged = id == 0 ? kNobody : id;
+  return absl::StrCat(config.is_unprivileged ? unprivileged : config.command.has_value() ? id : 0, " ", id, " 1\n");
+}
+
 // Everything that the stub will need, apart from what depends on the namespaces that it has.
 StubPlan PlanStub(const SandboxConfig& config) {
   StubPlan plan;
   if (!config.container.has_value()) plan.mounts = PlanMounts(config.program, config.network, config.command);
   if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
+  if (config.is_unprivileged) plan.first_open_port = "0";
   plan.shifted = config.shifted;
   plan.keeps_capabilities = config.keeps_capabilities;
   plan.memory_bytes = config.limits.memory_bytes;
@@ -456,8 +464,8 @@ StubPlan PlanStub(const SandboxConfig& config) {
   plan.limits = InitialLimits(config.container);
   plan.stack = UlimitOf(config.container, "stack", {kStackBytes, kStackBytes});
   plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=", kVolumeInodes, ",size=", config.limits.file_bytes);
-  plan.uid_map = absl::StrCat(config.command.has_value() ? geteuid() : 0, " ", geteuid(), " 1\n");
-  plan.gid_map = absl::StrCat(config.command.has_value() ? getegid() : 0, " ", getegid(), " 1\n");
+  plan.uid_map = IdMap(config, geteuid());
+  plan.gid_map = IdMap(config, getegid());
   for (const PrivateDirectory& directory : plan.mounts.private_directories) {
     plan.hidden_directories.push_back(absl::StrCat(kHiddenDirectory, "/", PlaceOnVolume(directory)));
   }
@@ -554,7 +562,7 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
   std::vector<std::string> strings;
   StubPlan plan = PlanStub(config);
   absl::Span<const unsigned long> attempts = kAttemptsOfOthers;
-  if (geteuid() == 0) attempts = kAttemptsOfRoot;
+  if (geteuid() == 0 && !config.is_unprivileged) attempts = kAttemptsOfRoot;
   absl::StatusOr<SpawnedNode> node = absl::InternalError("no attempt was made");
   for (unsigned long namespaces : attempts) {
     if (config.network) namespaces &= ~static_cast<unsigned long>(CLONE_NEWNET);

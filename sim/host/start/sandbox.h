@@ -35,6 +35,7 @@ struct SandboxConfig {
   std::optional<UserCommand> command;
   std::vector<MountSource> mount_sources;  // by mount of the container
   int64_t project_time = 0;                // FileClock::project_time
+  bool is_unprivileged = false;            // as in NodeSpec
   bool has_fault_command = false;          // at kFaultCommandOnHost
   bool network = false;            // the caller's network instead of one of its own
   std::string host_name = "gyre";  // cut off where it is too long for one

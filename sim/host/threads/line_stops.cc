@@ -56,7 +56,7 @@ bool LineStops::IsWanted(const HostConfig& config) {
 LineStops::LineStops(NodeState* node)
     : node_(*node),
       report_(node->config->line_report),
-      own_(node->config->sources),
+      own_(node->config->sources, ProjectOf(*node->spec)),
       draws_(node->config->seed, Key("node").Add(node->index).Add(node->incarnation).hash(),
              node->config->draws_long_pauses) {}
 
@@ -81,7 +81,7 @@ const LineTable* LineStops::TableOf(const Process& process, const Mapping& mappi
   const std::string& path = mapping.path;
   // An installed program is a tool when a test runs it, but it is the system under test when a node does.
   const bool is_server = !node_.spec->command.has_value() && path.find(".so") == std::string::npos;
-  const bool is_own = is_server || !IsLibraryPath(path);
+  const bool is_own = is_server || !own_.IsLibrary(path);
   if (!path.starts_with('/') || IsRuntimeBinary(path) || (!is_own && !own_.may_add())) return nullptr;
   const ScopedFd file(open(absl::StrCat("/proc/", process.pid, "/root", path).c_str(), O_RDONLY | O_CLOEXEC));
   struct stat status {};
@@ -89,7 +89,8 @@ const LineTable* LineStops::TableOf(const Process& process, const Mapping& mappi
   const auto [known, is_new] =
       tables_.try_emplace({path, {static_cast<int64_t>(status.st_ino), status.st_size, FromTimespec(status.st_ctim)}});
   if (is_new) known->second = ReadLineTable({file.get(), path, is_own}, own_);
-  if (report_ != nullptr && !known->second.has_lines && !IsLibraryPath(path)) report_->without_lines.insert(path);
+  if (report_ != nullptr && !known->second.has_lines && !own_.IsLibrary(path)) report_->without_lines.insert(path);
+  if (report_ != nullptr && known->second.is_misplaced) report_->misplaced.insert(path);
   return &known->second;
 }
 
@@ -106,7 +107,8 @@ void LineStops::Scan(const Thread& thread, uint64_t start, uint64_t end) {
     if (!mapping.executable || mapping.writable || mapping.shared) continue;
     if (covers() && mapping.path.find("python") != std::string::npos) space.may_have_python = true;
     const LineTable* table = TableOf(*thread.process, mapping);
-    if (table == nullptr || table->sites.empty()) continue;
+    if (table == nullptr || table->sites.empty() || node_.config->omits_breakpoints) continue;
+    if (report_ != nullptr) report_->has_breakpoints = true;
     // The kernel may have merged the new mapping with its neighbors.
     mapping.offset += std::max(mapping.start, start) - mapping.start;
     mapping.start = std::max(mapping.start, start);

@@ -17,7 +17,7 @@ namespace gyre {
 class PauseWatch {
  public:
   // `node` is borrowed. Events go to its HostConfig::watch.
-  explicit PauseWatch(const NodeState* node) : node_(*node), finder_(node->config->sources) {}
+  explicit PauseWatch(const NodeState* node) : node_(*node), finder_(node->config->sources, ProjectOf(*node->spec)) {}
 
   // A pause lies some instructions ahead.
   void PlanPause(const Thread& thread);

@@ -10,7 +10,7 @@ namespace gyre {
 
 Json WaitingThreads(const NodeState& node) {
   constexpr size_t kMostListed = 12;
-  SourceFinder finder(node.config->sources);
+  SourceFinder finder(node.config->sources, ProjectOf(*node.spec));
   Json::Array threads;
   for (const auto& thread : node.threads) {
     if (thread->state == ThreadState::kDead) continue;

@@ -99,6 +99,7 @@ struct HostConfig {
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
   std::vector<std::string> sources;           // selects the user's own files (source/own_code.h)
+  bool omits_breakpoints = false;  // on lines of native code; without pauses, that must make no difference
   LineReport* line_report = nullptr;          // borrowed; optional
   DiskUse disk_use;                           // of the run's faults
   DiskModel disk_model = DiskModel::kExt4;

@@ -346,6 +346,7 @@ struct NodeState {
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
+  std::set<std::string> written_xml; // of a user's command: absolute paths of the .xml files that it opened to write
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   bool reaches_outside = false;  // has a socket that reaches beyond it
   bool listens = false;          // as in NodeProgress

@@ -17,7 +17,6 @@ struct ContainerNode {
   std::string name = {};
   Program program = {};
   Container container = {};
-  bool reports_setup = false;  // its command, or a script in its command, mentions setup-complete
 };
 
 struct ComposeCluster {

@@ -1,8 +1,6 @@
 #include "tools/containers/compose/node.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <system_error>
 
 #include "tools/base/console.h"
 #include "tools/containers/compose/container_files.h"
@@ -46,22 +44,6 @@ HealthCheck HealthOf(const ServiceHealth& own, const ImageConfig& image) {
 std::string_view InitThatNeedsPid1(const ContainerFiles& files, const std::string& program) {
   if (program == "/init" && files.Find("/package/admin/s6-overlay").has_value()) return "s6-overlay";
   return files.Find(program).value_or(program).ends_with("/systemd/systemd") ? "systemd" : "";
-}
-
-bool MentionsSetup(std::string_view text) {
-  constexpr std::string_view kMarks[] = {"antithesis_setup", "setup_complete", "setup-complete", "setupComplete"};
-  return std::any_of(std::begin(kMarks), std::end(kMarks),
-                     [&](std::string_view mark) { return text.find(mark) != std::string_view::npos; });
-}
-
-bool ReportsSetup(const ContainerFiles& files, const std::string& directory, const Texts& words) {
-  constexpr uintmax_t kMaxScriptBytes = 1 << 20;
-  return std::any_of(words.begin(), words.end(), [&](const std::string& word) {
-    const std::string path = word.starts_with('/') ? word : Concat(directory, "/", word);
-    std::error_code error;
-    const bool is_script = std::filesystem::file_size(files.Find(path).value_or(""), error) <= kMaxScriptBytes;
-    return MentionsSetup(word) || (is_script && MentionsSetup(files.Read(path)));
-  });
 }
 
 }  // namespace
@@ -111,7 +93,6 @@ ContainerNode MakeNode(const std::string& name, const Service& service, const Im
                                           ", which must run as process 1, and cannot under gyre; give the service an "
                                           "entrypoint that starts its program directly."));
   }
-  node.reports_setup = ReportsSetup(files, container.directory, words);
   node.program.bin = words[0];
   node.program.args.assign(words.begin() + 1, words.end());
   return node;

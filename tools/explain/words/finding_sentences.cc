@@ -118,6 +118,9 @@ constexpr Sentence kSentences[] = {
     {"busy-loop", Lead::kName,
      "polled for input {polls} times in a busy loop, which slows down the run.\n"
      "Block instead: read without O_NONBLOCK, or poll with a timeout."},
+    {"check-unfinished", Lead::kName,
+     "stopped the faults for a final check, and [was still running] {limit_ns} after the time limit.\n"
+     "Make it exit when it is done, ask for a shorter quiet period, or raise --rpc-timeout to wait longer."},
     {"client-ended", Lead::kName, "[{exited}]{at}. A client must exit with status 0." LAST_LINES},
     {"client-failed", Lead::kName, "[failed:] {headline}\nIt {exited}{at}." LAST_LINES},
     {"client-unfinished", Lead::kName,

@@ -38,6 +38,7 @@ Json NewLines(const LineReport& before, const LineReport& now) {
   }
   return Json::ObjectOf({{"files", std::move(files)},
                          {"without_lines", Json::Array(now.without_lines.begin(), now.without_lines.end())},
+                         {"misplaced", Json::Array(now.misplaced.begin(), now.misplaced.end())},
                          {"given_up", Json::Array(now.given_up.begin(), now.given_up.end())}});
 }
 
@@ -47,6 +48,7 @@ void MergeLines(const Json& added, LineReport* report) {
     for (const Json& number : numbers.AsArray()) lines[std::abs(number.AsInt())] |= number.AsInt() > 0;
   }
   for (const Json& path : added.Find("without_lines")->AsArray()) report->without_lines.insert(path.AsString());
+  for (const Json& path : added.Find("misplaced")->AsArray()) report->misplaced.insert(path.AsString());
   for (const Json& path : added.Find("given_up")->AsArray()) report->given_up.insert(path.AsString());
 }
 

@@ -10,18 +10,20 @@ namespace gyre {
 namespace {
 
 using Role = Operand::Role;
-using Machine = user_regs_struct;
+using KernelRegisters = user_regs_struct;
 
 constexpr uint64_t kFlagCount = 12;  // up to the overflow flag
-constexpr uint64_t kFlagsAt = kRegistersAt + sizeof(Machine);
+constexpr uint64_t kFlagsAt = kRegistersAt + sizeof(KernelRegisters);
 
-// The offset of a general register in `Machine`.
+// The offset of a general register in `KernelRegisters`.
 std::optional<size_t> RegisterOffset(ZydisRegister reg) {
   static constexpr std::array<size_t, 16> kOffsets = {
-      offsetof(Machine, rax), offsetof(Machine, rcx), offsetof(Machine, rdx), offsetof(Machine, rbx),
-      offsetof(Machine, rsp), offsetof(Machine, rbp), offsetof(Machine, rsi), offsetof(Machine, rdi),
-      offsetof(Machine, r8),  offsetof(Machine, r9),  offsetof(Machine, r10), offsetof(Machine, r11),
-      offsetof(Machine, r12), offsetof(Machine, r13), offsetof(Machine, r14), offsetof(Machine, r15)};
+      offsetof(KernelRegisters, rax), offsetof(KernelRegisters, rcx), offsetof(KernelRegisters, rdx),
+      offsetof(KernelRegisters, rbx), offsetof(KernelRegisters, rsp), offsetof(KernelRegisters, rbp),
+      offsetof(KernelRegisters, rsi), offsetof(KernelRegisters, rdi), offsetof(KernelRegisters, r8),
+      offsetof(KernelRegisters, r9),  offsetof(KernelRegisters, r10), offsetof(KernelRegisters, r11),
+      offsetof(KernelRegisters, r12), offsetof(KernelRegisters, r13), offsetof(KernelRegisters, r14),
+      offsetof(KernelRegisters, r15)};
   const ZydisRegister whole = ZydisRegisterGetLargestEnclosing(ZYDIS_MACHINE_MODE_LONG_64, reg);
   if (whole < ZYDIS_REGISTER_RAX || whole > ZYDIS_REGISTER_R15) return std::nullopt;
   const bool is_high_byte = reg >= ZYDIS_REGISTER_AH && reg <= ZYDIS_REGISTER_BH;
@@ -181,7 +183,7 @@ std::optional<DataFlow> DataFlowOf(absl::Span<const uint8_t> code, const Registe
 }
 
 std::string RegisterImage(const Registers& regs) {
-  std::string image(reinterpret_cast<const char*>(&regs.machine()), sizeof(Machine));
+  std::string image(reinterpret_cast<const char*>(&regs.machine()), sizeof(KernelRegisters));
   for (uint64_t bit = 0; bit < kFlagCount; ++bit) image.push_back(static_cast<char>(regs.machine().eflags >> bit & 1));
   return image;
 }

@@ -1,0 +1,151 @@
+// pytest and unittest.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_replace.h"
+#include "sim/base/concat.h"
+#include "sim/test_output/runners.h"
+
+namespace gyre::test_output {
+namespace {
+
+// Matching the summary with the tracebacks takes quadratic time.
+constexpr size_t kMaxListedFailures = 1000;
+
+// `source` is the statement that raised the exception; it may be empty.
+TestFailure OfPythonException(std::string_view test, std::string_view source, std::string_view exception) {
+  const bool is_assertion = exception.starts_with("AssertionError") || exception.starts_with("assert ");
+  const std::string_view message = exception == "AssertionError" ? "" : TextAfter(exception, "AssertionError: ");
+  if (is_assertion && source.starts_with("assert ") && (message.empty() || message.starts_with("assert "))) {
+    return WithSourceLine(test, source, TextAfter(message, "assert "));
+  }
+  // unittest puts the author's message after " : ".
+  if (is_assertion && source.starts_with("self.assert") && !Contains(message, " : ")) {
+    return WithSourceLine(test, source, message);
+  }
+  TestFailure failure = WithMessage(test, is_assertion && !message.empty() ? message : exception);
+  if (is_assertion) failure.signature = MaskValues(TextAfter(failure.assertion, " : "));
+  return failure;
+}
+
+bool IsPytestHeading(std::string_view line) {
+  return line.starts_with('_') && line.ends_with('_') && Contains(line, "_ ") &&
+         line.find_first_not_of("_ ") != std::string_view::npos;
+}
+
+// "== 3 failed, 1 error in 0.06s ==". With -q, the line has no "=".
+bool IsPytestSummary(std::string_view line) {
+  const std::string_view text = line.substr(std::min(line.find_first_not_of("= "), line.size()));
+  const std::string_view time = text.substr(std::min(text.rfind(" in "), text.size()));
+  return IndentOf(line) == 0 && time.size() > 4 && IsDigit(time[4]) && IsDigit(text[0]) &&
+         ContainsAny(text, {" failed", " error", " passed"});
+}
+
+// `section` begins with the test's heading.
+TestFailure OfPytestSection(Lines section) {
+  std::string_view test = TextAfter(section[0], "_ ");
+  test = test.substr(0, test.rfind(" _"));
+  const Lines lines = section.subspan(0, FindLine(section, 1, [](std::string_view line) {
+    return line.starts_with("---") && Contains(line, " Captured ");
+  }));
+  // The last of several chained exceptions is the one that failed the test.
+  const auto is_error = [&](size_t i) { return lines[i].starts_with("E "); };
+  size_t error = lines.size() - 1;
+  while (error > 0 && !(is_error(error) && !is_error(error - 1))) --error;
+  if (error == 0) return OfLastTraceback(test, lines).value_or(WithMessage(test, MessageAt(lines, 1)));
+  // --tb=short has no ">" in front of the statement.
+  size_t source = error - 1;
+  while (source > 0 && !lines[source].starts_with('>') && IndentOf(lines[source]) > 0) --source;
+  const std::string_view statement = lines[source].starts_with('>') ? lines[source].substr(1) : lines[source + 1];
+  return OfPythonException(test, Trimmed(statement), Trimmed(lines[error].substr(1)));
+}
+
+// "FAILED test_shop.py::test_total[a - b] - assert 3 == 4"
+TestFailure OfPytestSummaryLine(std::string_view line) {
+  const std::string_view rest = TextAfter(line, " ");
+  size_t end = rest.find(" - ");
+  if (rest.find('[') < end) end = Contains(rest, "] - ") ? rest.find("] - ") + 1 : std::string_view::npos;
+  return OfPythonException(rest.substr(0, end), "", end == std::string_view::npos ? "" : rest.substr(end + 3));
+}
+
+// A heading has "TestCart.test_total" or "ERROR at setup of TestCart.test_total" for that id.
+bool IsHeadingOf(std::string_view heading, std::string_view id) {
+  const std::string name = absl::StrReplaceAll(ToAbsl(TextAfter(id, "::")), {{"::", "."}});
+  return heading == name || heading.ends_with(Concat(" ", name));
+}
+
+// Gives each failure its id from the short summary. Without tracebacks (--tb=no), only that summary has the failures.
+void AddPytestSummary(Lines summary, size_t first, std::vector<TestFailure>* failures) {
+  for (const std::string_view line : summary) {
+    if (!line.starts_with("FAILED ") && !line.starts_with("ERROR ")) continue;
+    TestFailure listed = OfPytestSummaryLine(line);
+    const auto detailed = std::find_if(failures->begin() + static_cast<ptrdiff_t>(first), failures->end(), [&](const TestFailure& each) {
+      return each.id.empty() && IsHeadingOf(each.test, listed.test);
+    });
+    listed.id = listed.test;
+    if (detailed == failures->end()) {
+      failures->push_back(std::move(listed));
+    } else {
+      detailed->id = listed.id;
+    }
+    if (failures->size() > kMaxListedFailures) return;
+  }
+}
+
+}  // namespace
+
+std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines) {
+  size_t last = lines.size();
+  for (size_t i = 0; i < lines.size(); ++i) last = lines[i].starts_with("Traceback (most recent call") ? i : last;
+  const size_t exception = FindLine(lines, last + 1, [](std::string_view line) { return IndentOf(line) == 0; });
+  if (exception == lines.size()) return std::nullopt;
+  size_t frame = exception - 1;
+  while (frame > last && !LineAt(lines, frame).starts_with("File \"")) --frame;
+  return OfPythonException(test, frame + 1 < exception ? LineAt(lines, frame + 1) : "", Trimmed(lines[exception]));
+}
+
+TestResults ReadPytest(Lines lines) {
+  TestResults results;
+  size_t starts = 0;
+  size_t first = 0;  // failure of the current session
+  for (const Lines part : Sections(lines, [](std::string_view line) { return line.starts_with("==") && Contains(line, "= "); })) {
+    if (Contains(part[0], " test session starts ")) {
+      ++starts;
+      first = results.failures.size();
+    }
+    if (Contains(part[0], " short test summary info ")) AddPytestSummary(part, first, &results.failures);
+    if (!ContainsAny(part[0], {"= FAILURES =", "= ERRORS ="})) continue;
+    for (const Lines section : Sections(part, IsPytestHeading)) results.failures.push_back(OfPytestSection(section));
+  }
+  // -x, --maxfail and an interruption leave tests out.
+  const auto stops_early = [](std::string_view line) { return line.starts_with("!!!") && line.ends_with("!!!"); };
+  if (std::ranges::any_of(lines, stops_early)) return results;
+  const auto count = [](std::string_view line) { return NumberBefore(line, "failed") + NumberBefore(line, "error"); };
+  results.counted = SumOfSummaries(lines, IsPytestSummary, count, starts);
+  return results;
+}
+
+TestResults ReadUnittest(Lines lines) {
+  TestResults results;
+  for (const Lines section : Sections(lines, [](std::string_view line) { return line.starts_with("=========="); })) {
+    const std::string_view heading = LineAt(section, 1);
+    if (!heading.starts_with("FAIL: ") && !heading.starts_with("ERROR: ")) continue;
+    // "test_stock (shop.Shop.test_stock)"; before Python 3.11, "test_stock (shop.Shop)".
+    const std::string_view method = TextBefore(TextAfter(heading, ": "), " (");
+    const std::string_view place = TextBefore(TextAfter(heading, " ("), ")");
+    const std::string test = place.ends_with(method) ? std::string(place) : Concat(place, ".", method);
+    results.failures.push_back(OfLastTraceback(test, section).value_or(WithMessage(test, "")));
+    results.failures.back().id = TextAfter(heading, ": ");
+  }
+  results.counted = SumOfSummaries(
+      lines, [](std::string_view line) { return line.starts_with("FAILED ("); },
+      [](std::string_view line) {
+        return NumberAfter(line, "(failures=") + NumberAfter(line, "errors=") + NumberAfter(line, "successes=");
+      });
+  return results;
+}
+
+}  // namespace gyre::test_output

@@ -1,0 +1,10 @@
+// gyre's own libvoidstar.so, which is embedded in gyre. Any thread.
+#pragma once
+
+#include <string_view>
+
+namespace gyre {
+
+std::string_view SdkLibraryFile();
+
+}  // namespace gyre

@@ -80,7 +80,7 @@ TEST_CASE("what was sent has arrived when the barrier returns") {
   int status = 0, late[2] = {};
   REQUIRE(waitpid(child, &status, 0) == child);
   if (WIFEXITED(status) && WEXITSTATUS(status) == kNoNamespaces) {
-    MESSAGE("skipped: packets can be handed to another core only by root on a machine that has one");
+    MESSAGE("SKIPPED: packets can be handed to another core only by root on a machine that has one");
     return;
   }
   REQUIRE(status == 0);

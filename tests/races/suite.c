@@ -22,5 +22,6 @@ int main(void) {
   puts("--- FAIL: TestKnown (0.00s)");
   test("TestSell", sell, &sold);
   test("TestBook/<a&b>", book, &seats);
+  puts("FAIL");
   return 1;
 }

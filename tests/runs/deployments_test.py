@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """New addresses, rolling upgrades, and the faults that a test injects itself."""
 
+import json
 import os
 import re
 import shutil
@@ -45,6 +46,14 @@ class Nodes(runs.RunsTestCase):
         os.rename(self.path("project"), self.path("moved"))
         self.assertIn("duplicated", self.gyre("replay", "moved/seed.json").out)
 
+    def test_key_order_and_comments_of_a_fault_are_not_in_the_digest(self):
+        fault = {"at": "1s", "f": "start-lag", "nodes": ["n0"], "way": "into", "by": "10ms"}
+        digests = set()
+        for written in fault, dict(sorted(fault.items())), {**fault, "comment": "遅延"}:
+            self.write("faults", json.dumps(written, ensure_ascii=False))
+            digests.add(self.run_with("--faults", "faults", status=0).json()["digest"])
+        self.assertEqual(len(digests), 1)
+
     def test_an_upgrade_needs_two_versions(self):
         self.assertEqual(self.run_with("--nemesis", "upgrade", status=254).err, Message("upgrade-without-version"))
         self.assertEqual(self.run_with("--upgrade-from", "/bin/cat", status=254).err, Message("version-without-upgrade"))
@@ -75,6 +84,15 @@ class Stacks(StackTestCase):
         self.assertEqual(self.log("migrate"), ["old", "new"])
         self.assertEqual([fault["nodes"] for fault in self.record()["config"]["faults"] if "nodes" in fault], [["migrate"], ["app"]])
         self.sh("gyre save store/latest seed.json && gyre replay --strict && gyre replay seed.json")
+
+    def test_an_upgrade_to_a_renamed_volume_starts_empty_and_stores_no_secret(self):
+        service = ("  app: {image: busybox, command: sh -c 'echo x >> /data/log; wc -l < /data/log; exec sleep infinity', "
+                   "environment: ['API_TOKEN=${API_TOKEN}'], volumes: ['NAME:/data']}\nvolumes: {NAME: {}}\n")
+        self.project(service.replace("NAME", "new"), {"old.yaml": "services:\n" + service.replace("NAME", "old")})
+        self.env["API_TOKEN"] = "marked-secret"
+        self.sh(f"{TEST} --upgrade-from old.yaml --nemesis upgrade && gyre save store/latest seed.json && gyre replay --strict")
+        self.assertEqual(self.log("app"), ["1", "1"])
+        self.sh("grep -r marked-secret store seed.json", status=1)
 
     def test_a_test_injects_and_heals_faults(self):
         script = """#!/bin/sh

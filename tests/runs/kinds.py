@@ -73,6 +73,7 @@ for _ in range(12):
         continue
     assert new not in seen, f"the id {new} was given twice"
     seen.add(new)
+assert seen, "no id at all"
 """
 WORKLOAD = PYTHON + ASK + """import gyre
 class Ids(gyre.Workload):
@@ -96,6 +97,7 @@ for i in $(seq ${1:-1}); do
     if grep -qsx "$id" /tmp/seen; then echo "the id $id was given twice"; echo FAIL; exit 1; fi
     echo "$id" >> /tmp/seen
 done
+[ -z "$1" ] || [ -s /tmp/seen ] || { echo "no id at all"; exit 1; }
 """
 START = """#!/bin/sh
 mkdir -p /data /srv/cgi-bin
@@ -138,6 +140,20 @@ class Kind:
 
     def __post_init__(self):
         self.files["faults.jsonl"] = FAULTS.replace("NODE", "ids" if self.has_images else "n0")
+        if self.has_images:
+            self.files["compose.yaml"] = self.files["compose.yaml"].replace("'ids:1',", "'ids:1', environment: [API_TOKEN],")
+        else:
+            self.options = f"--env API_TOKEN {self.options}"
+
+    @property
+    def broken(self):
+        """The files of a version that starts, but in which every operation fails."""
+        if self.has_images:
+            script = "app/run.sh" if "app/run.sh" in self.files else "start.sh"
+            return {script: "#!/bin/sh\n" + ("exec httpd -f -h /tmp\n" if self.failure == TWICE else "sleep 0.2; exit 3\n")}
+        edits = {"ids.py": ('"count", "a"', '"/no/count", "a"'), "other.py": ('"count", "a"', '"/no/count", "a"'),
+                 "server.py": ("connection.sendall", "len"), "test_pool.py": ("started.append(1)", "None")}
+        return {name: self.files[name].replace(*edit) for name, edit in edits.items() if name in self.files}
 
     @property
     def has_images(self):

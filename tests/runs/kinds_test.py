@@ -21,6 +21,8 @@ EXCEPTIONS = {
     ("gyre_run", "against"): "gyre run has no --against: run it in both checkouts",
 }
 SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
+# Every node gets this secret: from the environment, from --env, or from the compose file.
+SECRET = "marked-secret-4711"
 # Far more than a search needs, so that a busy machine gets the same result.
 SEARCH = "--jobs 1 --time-budget 600"
 
@@ -33,7 +35,7 @@ class Project:
         self.is_command = " -- " in kind.options
         self.home = case.path("projects/shop")
         self.env = {"PATH": os.environ["PATH"], "HOME": case.path("home"), "GYRE_IMAGES": case.path("images"),
-                    "USER": os.environ.get("USER", "root"), "GIT_CONFIG_NOSYSTEM": "1"}
+                    "USER": os.environ.get("USER", "root"), "GIT_CONFIG_NOSYSTEM": "1", "API_TOKEN": SECRET}
         os.makedirs(case.path("home"))
         os.makedirs(self.home)
         self.sh("git init -q . && git config user.name test && git config user.email test@example.com")
@@ -213,16 +215,31 @@ class Project:
         self.build(self.home)
         Message("holds-seeds-another-program").assert_in(self.sh(line, status=254))
 
+    def no_stored_secret(self):
+        self.case.assertIn("API_TOKEN", self.sh("cat seeds/bug.json"))
+        self.case.assertNotIn(SECRET, self.printed)
+        self.sh(f"grep -rl {SECRET} {self.case.scratch}", status=1)
+
+    def broken_system(self):
+        broken = self.copy("broken", has_bug=False)
+        for name, text in self.kind.broken.items():
+            with open(os.path.join(broken, name), "w", encoding="utf-8") as file:
+                file.write(text)
+        self.build(broken)
+        line = f"gyre {'run' if self.is_command else 'test --recover-within 3'} --seed 1 {self.kind.options}"
+        self.case.assertRegex(self.sh(f"{line}; echo status $?", broken), r"status [12]\n\Z")
+
 
 CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",
-         "bisect", "explain", "look_in", "page", "junit", "against", "shared_start", "db_after_a_change")
+         "bisect", "explain", "look_in", "page", "junit", "against", "shared_start", "db_after_a_change",
+         "no_stored_secret", "broken_system")
 
 
 class Kinds(runs.RunsTestCase):
     def cross(self, name):
         project = Project(self, KINDS[name])
         project.sweep()
-        for cell in CELLS[1:]:
+        for cell in os.environ.get("GYRE_CELLS", ",".join(CELLS[1:])).split(","):
             if (name, cell) not in EXCEPTIONS:
                 with self.subTest(cell):
                     getattr(project, cell)()

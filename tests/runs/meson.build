@@ -1,13 +1,13 @@
 # Whole runs of build/gyre with real nodes. They take seconds each, so they are a suite of their own. They run as an ordinary
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
-foreach name : ['against', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
-    'limits', 'mistakes', 'mounts', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
+foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
+    'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
     'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
     suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach
-foreach name : ['command', 'endings', 'explain', 'faults', 'nodes', 'power', 'shrink', 'sweep']
+foreach name : ['command', 'endings', 'explain', 'faults', 'mutations', 'nodes', 'power', 'shrink', 'sweep']
   test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
     suite: ['runs', 'long'], timeout: 900)
 endforeach
@@ -23,6 +23,8 @@ test('servers_tshark', as_user, args: ['python3', files('requests_test.py'), '--
   suite: ['runs', 'servers'], timeout: 900)
 test('servers_snapshots', as_user, args: ['python3', files('snapshots_test.py'), '--all', '-k', 'AnyStep'], env: runs_env,
   depends: gyre, suite: ['runs', 'servers'], timeout: 3600)
+test('servers_snapshot', as_user, args: ['python3', files('snapshots_test.py'), '--all', '-k', 'test_etcd'], env: runs_env,
+  depends: gyre, suite: ['runs', 'servers-short'], timeout: 900)
 foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
     depends: gyre, suite: 'runs', timeout: 1800)

@@ -56,6 +56,12 @@ initial = 0
 def step(self, state, op):
     return state + op["n"], state + op["n"]
 """
+GO_WORKLOAD = """package main
+func main() {
+	Workload[int]{Generate: func(Draw) Op { return Op{"f": "get"} }, Invoke: func(string, Op) (any, error) { return %s, nil },
+		Step: func(state int, op Op) (int, any) { return state, %s }}.Main()
+}
+"""
 SERVE = ("--serve", "./server.py 0.0.0.0", "--time-limit", 1, "--rate", 20, "--seed", 1)
 
 
@@ -163,6 +169,39 @@ class Checks(OwnWorkloadTestCase):
         options = ("--node-count", 1, "--faults", "faults", "--recover-within", 5)
         self.run_own(body % "gyre.Fail('sold out')", *options, status=0)
         self.assertIn("no-recovery", self.run_own(body % "TimeoutError()", *options, status=1).out)
+
+    def test_a_failed_connect_and_unavailable_are_no_responses(self):
+        self.write("faults", '{"at": "0.3s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.5s", "f": "start", "files": "kept"}\n')
+        body = """
+            def %s(self, node, *op):
+                if not ask(node, "data.setdefault('is_first', not os.path.exists('x')) and not open('x', 'w').close()"):
+                    raise %s
+            def check(self, history):
+                pass
+            """
+        options = ("--node-count", 1, "--faults", "faults", "--recover-within", 5)
+        for method, error in ("connect", "TimeoutError('no greeting')"), ("invoke", "gyre.Unavailable('503')"):
+            self.assertIn("no-recovery", self.run_own(body % (method, error), *options, status=1).out)
+
+    def test_an_operation_that_never_succeeds_without_faults_is_unknown(self):
+        done = self.run_own("""
+            def generate(self, draw):
+                return {"f": draw.choice(["get", "put"])}
+            def invoke(self, node, op):
+                if op["f"] == "put":
+                    raise ConnectionResetError("the handler crashed")
+            def check(self, history):
+                pass
+            """, status=2)
+        self.assertRegex(done.out, r"(?s)\bput\b.*the\s+handler\s+crashed")
+
+    def test_output_without_a_newline_does_not_swallow_a_response(self):
+        self.run_own(MODEL + textwrap.dedent("""
+            def invoke(self, node, op):
+                os.write(1, b"working...")
+                return super().invoke(node, op)
+            """), status=0)
+        self.assertEqual({op["type"] for op in self.history()}, {"invoke", "ok"})
 
     def test_async_methods(self):
         self.run_own(MODEL + textwrap.dedent("""
@@ -327,6 +366,7 @@ class Mistakes(OwnWorkloadTestCase):
             ("def check(self, history): raise gyre.Violation('wrong', history)", r"own\.py\", line 13.*TypeError"),
             ("def check_final(self, history, op): pass", "final"),
             ("def setup(self, node): raise OSError('no table')", "--init-timeout.*no table"),
+            ("def checkFinal(self, history, op): pass", "checkFinal.*check_final"),
             ("checker = 'elle'", "'elle'"),
             ("definite = ('ECONNREFUSED',)", "definite"),
             ("nodes = ['db']", "'db'"),
@@ -359,6 +399,13 @@ class Serve(OwnWorkloadTestCase):
                 assert ask(node, "data.update(tries=data.get('tries', 0) + 1) or data['tries']") > 20
             """), status=0)
         self.assertGreater(self.invocations()[0]["time"], 2e9)
+
+    def test_a_server_that_rejects_root_runs_as_a_user(self):
+        self.write("strict.py", SERVER.replace("data = {}", "data = {}\nassert os.getuid() != 0, 'cannot be run as root'"), 0o755)
+        options = (*self.workload(MODEL), *SERVE, "--serve", "./strict.py 0.0.0.0")
+        self.gyre("test", *options, "--doublecheck", status=0)
+        self.gyre("replay", "--strict", status=0)
+        self.assertIn("cannot be run as root", self.gyre("test", *options, "--serve-as", "root", status=1).out)
 
     def test_options_that_do_not_fit(self):
         for options in ("-w", "lin-kv"), (), (*self.workload(MODEL), "--bin", "./server.py"):
@@ -396,6 +443,29 @@ class Libraries(OwnWorkloadTestCase):
                                        ("initial = null", "initial = new Map()", "not JSON")]:
             self.write("workload/seats.js", source.replace(right, wrong), 0o755)
             self.assertRegex(self.gyre("test", "-w", "workload/seats.js", *SERVE, status=USAGE).err, "(?s)" + expected)
+
+    @runs.long
+    def test_go_values_are_compared_exactly(self):
+        self.needs("go")
+        for result, expected, status in [("int64(1<<62 + 1)", 'op["result"]', 0), ("int64(1<<62 + 1)", "int64(1 << 62)", 1),
+                                         ("[]int{}", "[]int(nil)", 0), ("struct{ n int }{999}", "struct{ n int }{0}", USAGE)]:
+            with self.subTest(expected):
+                self.write("own.go", GO_WORKLOAD % (result, expected))
+                self.shell("go build -o own own.go gyre.go", status=0)
+                self.gyre("test", "-w", "./own", *SERVE, status=status)
+
+    @runs.long
+    def test_javascript_modules(self):
+        self.needs("node")
+        body = "class Own extends Workload { generate() { return { f: 'get' }; } invoke() { return 1; } %s } main(Own);"
+        for package, imports in ("module", "import gyre from './gyre.js'; const { Workload, main } = gyre;"), \
+                                ("module", "import { Workload, main } from './gyre.js';"), \
+                                ("commonjs", "import { Workload, main } from './gyre.js';"):
+            self.write("package.json", json.dumps({"type": package}))
+            self.write("own.mjs", imports + body % "step(state) { return [state, 1]; }")
+            self.gyre("test", "-w", "node own.mjs", *SERVE, status=0)
+        self.write("own.mjs", imports + body % "check_final() {}")
+        self.assertIn("checkFinal", self.gyre("test", "-w", "node own.mjs", *SERVE, status=USAGE).err)
 
     def test_functions_for_pytest(self):
         self.workload(MODEL.replace("= 0", "= 1"))

@@ -18,6 +18,7 @@ import runs
 from golden import Message
 
 RACES = Path(__file__).resolve().parents[1] / "races"
+OUTPUTS = RACES.parent / "sim/test_outputs"
 DATE = ("--date", "2031-05-17")
 IDS = ("-w", "unique-ids", "--bin", "./ids", "--node-count", 1, "--time-limit", 2)
 
@@ -50,20 +51,26 @@ const start = Date.now();
 for (let i = 0; i < 20; i++) fs.statSync(".");
 if (Date.now() - start > 50) throw new Error("slow");
 """
-# One failed test as each framework prints it.
-HEADINGS = {
-    "TestA/sub": "--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/sub (0.00s)",
-    "t.py::test_b[1]": "FAILED t.py::test_b[1] - assert 1 == 2",
-    "test_c (t.T.test_c)": "FAIL: test_c (t.T.test_c)",
-    "tests::d": "---- tests::d stdout ----",
-    "Suite.E": "[  FAILED  ] Suite.E (0 ms)\n[  FAILED  ] 1 test, listed below:",
-    "f(a.FTest)": "1) f(a.FTest)",
-    "GTest:g()": "  JUnit Jupiter:GTest:g()",
-    "a.HTest.h": "[ERROR] Tests run: 1, Failures: 1 <<< FAILURE!\n[ERROR] a.HTest.h -- Time elapsed: 0 s <<< FAILURE!",
-    "ITest > i()": "ITest > i() FAILED\n> Task :test FAILED",
-    "adds j": "not ok 1 - adds j\nnot ok 2 - later # todo",
-    "sum › k": "  ● sum › k\n  ● Console",
+# What --ignore must be given for the failed tests in a file of tests/sim/test_outputs.
+FAILED_TESTS = {
+    "go": ["TestStock/after_restart"],
+    "pytest": ["test_shop.py::test_orders_are_kept", "test_shop.py::TestSeats::test_sold_once"],
+    "unittest": ["test_stock (test_shop.Shop.test_stock)"],
+    "cargo": ["keeps_stock"],
+    "gtest": ["Shop.Known", "Shop.Total"],
+    "junit4": ["keepsStock(ShopTest)"],
+    "junit5": ["SeatTest:soldOnce()"],
+    "node-tap-two": ["known", "total"],
+    "jest-two": ["shop › known", "total"],
 }
+GO_BUILDS = {"plain": "", "cgo": "-tags=c", "external linker": "-tags=c -ldflags=-linkmode=external", "race": "-race",
+             "trimpath": "-trimpath"}
+CALLS_C = """//go:build c
+package main
+// int one(void) { return 1; }
+import "C"
+var one = C.one()
+"""
 
 
 class RacesTestCase(runs.RunsTestCase):
@@ -141,6 +148,35 @@ class Races(RacesTestCase):
                 if what in ("handles", "patches"):
                     Message("races-breakpoints-removed").assert_in(done.out)
 
+    def test_a_failure_that_breakpoints_cause_is_unknown(self) -> None:
+        self.build("checksum.c")
+        self.assertIn("--sources none", self.run_command("--seeds", "1-20", "./checksum", status=2).out)
+        self.run_command("--seeds", "1-20", "--sources", "none", "./checksum", status=0)
+
+    def test_own_code_is_recognized_in_any_directory_and_with_compressed_debug_sections(self) -> None:
+        for directory in "rustchat", "my-vendor", "go/src":
+            with self.subTest(directory):
+                os.makedirs(self.path(directory))
+                shutil.copy(RACES / "lock_order.c", self.path(directory))
+                self.build("lock_order.c", f"cc -g -pthread {directory}/lock_order.c -o race")
+                self.build("lock_order.c", "objcopy --compress-debug-sections=zstd race")
+                self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./race", status=0)
+                self.assertTrue(self.covered(f"{directory}/lock_order.c"))
+
+    @runs.long
+    def test_each_kind_of_go_build(self) -> None:
+        """GYRE_TEST_GO selects another Go toolchain."""
+        self.write("go.mod", "module shop\ngo 1.19\n")
+        self.write("c.go", CALLS_C)
+        for kind, flags in GO_BUILDS.items():
+            with self.subTest(kind):
+                self.build("withdraw.go", f"{os.environ.get('GYRE_TEST_GO', 'go')} build {flags} -o withdraw .")
+                self.run_command("--seeds", "1-50", "./withdraw", status=0)
+                if kind == "race":
+                    self.assertIn("DATA RACE", self.run_command("./withdraw", "race").out)
+                else:
+                    self.assert_found("withdraw.go:1[78]", "./withdraw", "race")
+
     @runs.long
     def test_go(self) -> None:
         self.build("reread_test.go", "go test -vet=off -c -o reread reread_test.go")
@@ -188,10 +224,24 @@ class Suites(RacesTestCase):
         self.run_command("--ignore", "Test", "--seeds", "1-5", "./suite", status=0)
 
     def test_names_in_each_framework(self) -> None:
-        self.write("output", "\n".join(HEADINGS.values()) + "\n")
-        ignore = [word for name in HEADINGS for word in ("--ignore", name)]
-        self.run_command("--keep-going", *ignore, "--seeds", "1-1", "--junit", "junit.xml", "sh", "-c", "! cat output", status=0)
-        self.assertEqual(list(self.cases()), list(HEADINGS))
+        for file, names in FAILED_TESTS.items():
+            with self.subTest(file):
+                ignore = [word for name in names for word in ("--ignore", name)]
+                self.run_command("--keep-going", *ignore, "--seeds", "1-1", "--junit", "junit.xml", "sh", "-c",
+                                 f"! cat {OUTPUTS}/{file}.txt", status=0)
+                self.assertEqual(list(self.cases()), names)
+
+    def test_an_ignored_test_hides_no_other_failure(self) -> None:
+        for file in ("go-worker", "go-hang", "gtest-abort", "pytest-rs", "pytest-color", "pytest-x", "unittest-class", "jest-two",
+                     "mocha-two", "minitest-two"):
+            with self.subTest(file):
+                self.run_command("--ignore", "Known", "--ignore", "known", "--seeds", "1-1", "sh", "-c", f"! cat {OUTPUTS}/{file}.txt")
+
+    def test_a_junit_report_names_the_test(self) -> None:
+        script = f"mkdir reports; cp {OUTPUTS}/pytest.xml reports/TEST-shop.xml; echo BUILD FAILED; exit 1"
+        self.assertIn("test_shop.test_known: assert 1 == 2", self.run_command("--seed", 1, "sh", "-c", script).out)
+        self.run_command("--ignore", "test_shop", "--seeds", "1-1", "sh", "-c", script, status=0)
+        self.run_command("--ignore", "test_known", "--seeds", "1-1", "sh", "-c", script)
 
     def test_bad_input(self) -> None:
         self.build("ids.c")

@@ -22,6 +22,9 @@ ALL = "--all" in sys.argv
 # With --long only the tests run that are marked `long`; without it or --all, only the others.
 LONG = "--long" in sys.argv
 sys.argv = [word for word in sys.argv if word not in ("--all", "--long")]
+# Only a verbose unittest prints why it skipped a case, which tests/skips/count.py reads.
+if sys.argv[0].endswith("_test.py"):
+    sys.argv.insert(1, "-v")
 wide = unittest.skipUnless(ALL, "wide: with --all")
 
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))

@@ -203,13 +203,19 @@ class AnyStep(SnapshotTestCase):
             options = f"-w {workload} --bin {os.path.join(ROOT, program)} --node-count 2 --rate 20 --time-limit 1 --converge-within 0.2"
             self.assert_unchanged_by_copies(os.path.basename(program), f"{options} -- {arguments}", 11)
 
+    def check_server(self, name, workload, count, every):
+        options = f"-w {workload} --bin {ROOT}/workloads/adapters/{name}.py --node-count {count} --time-limit 2 --converge-within 1"
+        self.assert_unchanged_by_copies(name, f"{options} --latency 2", every)
+
+    def test_etcd(self):
+        self.check_server("etcd", "lin-kv", 3, 101)
+
     def test_servers(self):
-        for name, workload, count, every in (
-                ("etcd", "lin-kv", 3, 101), ("leveldb", "g-set", 1, 3), ("mariadb", "bank", 1, 7), ("nats", "kafka", 3, 211),
+        for server in (
+                ("leveldb", "g-set", 1, 3), ("mariadb", "bank", 1, 7), ("nats", "kafka", 3, 211),
                 ("ovsdb", "lin-kv", 3, 41), ("postgresql", "bank", 2, 41), ("pysyncobj_set", "g-set", 3, 211),
                 ("redis", "lin-kv", 3, 101), ("zookeeper", "lin-kv", 3, 101)):
-            options = f"-w {workload} --bin {ROOT}/workloads/adapters/{name}.py --node-count {count} --time-limit 2 --converge-within 1"
-            self.assert_unchanged_by_copies(name, f"{options} --latency 2", every)
+            self.check_server(*server)
 
     def test_clusters(self):
         clients = {"web": "--date now --client 'TRAFFIC_SECONDS=2 pytest -qx tests'", "bullmq": "--client test", "celery": "--client test"}

@@ -3,6 +3,7 @@
 
 #include <cstdlib>
 #include <string>
+#include <utility>
 
 #include "doctest/doctest.h"
 #include "sim/base/concat.h"
@@ -22,6 +23,8 @@ constexpr FrameworkRow kFrameworkRows[] = {
     {"cargo", "keeps_stock", "assertion `left == right` failed: stock is wrong (left: 3, right: 4)",
      "assertion `left == right` failed: stock is wrong"},
     {"go", "TestStock/after_restart", "stock is 3, want 4", "stock is #, want #"},
+    {"go-json", "TestKnown/a_b", "got 1, want 2", "got #, want #"},
+    {"go-log", "TestKnown/a_b", "got 1, want 2", "got #, want #"},
     {"go-panic", "TestPanic", "panic: assignment to entry in nil map", "panic: assignment to entry in nil map"},
     {"go-v", "TestStock/after_restart", "stock is 3, want 4", "stock is #, want #"},
     {"jest", "shop › keeps stock", "expect(stock).toBe(4); (Expected: 4 Received: 3)", "expect(stock).toBe(4);"},
@@ -41,16 +44,70 @@ constexpr FrameworkRow kFrameworkRows[] = {
      "ConnectionRefusedError: [Errno #] Connection refused"},
     {"pytest-no", "test_shop.py::TestSeats::test_sold_once", "seat 3 was s...", "seat # was s..."},
     {"pytest-short", "TestSeats.test_sold_once", "seat 3 was sold twice", "seat # was sold twice"},
+    {"rspec", "shop known", "it(\"known\") { expect(1).to eq(2) } (expected: 2 got: 1)",
+     "it(\"known\") { expect(1).to eq(2) }"},
+    {"surefire", "shop.ShopTest.known", "org.opentest4j.AssertionFailedError: Expecting value to be true but was false",
+     "org.#.AssertionFailedError: Expecting value to be true but was false"},
+    {"vitest", "a.test.js > shop > known", "AssertionError: expected 1 to be 2 // Object.is equality",
+     "AssertionError: expected # to be # // Object.is equality"},
     {"unittest", "test_shop.Shop.test_stock", "self.assertEqual([stock(), 1], [4, 1]) (Lists differ: [3, 1] != [4, 1])",
      "self.assertEqual([stock(), 1], [4, 1])"},
 };
 
-std::string OutputOfFramework(const FrameworkRow& row) {
+std::string SavedOutput(std::string_view file) {
   const char* const source = std::getenv("GYRE_SOURCE");
   REQUIRE(source != nullptr);
-  const absl::StatusOr<std::string> output = ReadFile(Concat(source, "/tests/sim/test_outputs/", row.file, ".txt"));
+  const absl::StatusOr<std::string> output = ReadFile(Concat(source, "/tests/sim/test_outputs/", file));
   REQUIRE(output.ok());
   return *output;
+}
+
+std::string OutputOfFramework(const FrameworkRow& row) { return SavedOutput(Concat(row.file, ".txt")); }
+
+// "a; b", followed by "; ..." if there may be more failures.
+std::string ListedFailures(const TestResults& results) {
+  std::string names;
+  for (const TestFailure& failure : results.failures) names += Concat(names.empty() ? "" : "; ", failure.test);
+  return results.is_complete() ? names : names + "; ...";
+}
+
+TEST_CASE("a list of failures is complete only if the runner ended normally and counted as many") {
+  const char* const pytest = "test_known; test_param[a - b]; test_param[c d]; TestCart.test_total";
+  const std::pair<std::string, std::string> rows[] = {
+      {"go-hang", "TestKnown/a_b; TestHang; ..."},
+      {"go-json", "TestKnown/a_b"},
+      {"go-json-worker", "TestKnown/a_b; TestWorker; ..."},
+      {"go-package", "TestKnown/a_b"},
+      {"go-package-worker", "TestKnown/a_b; TestWorker; ..."},
+      {"go-worker", "TestKnown/a_b; TestWorker; ..."},
+      {"gtest", "Shop.Known; Shop.Total"},
+      {"gtest-abort", "Shop.Known; Shop.Crash; ..."},
+      {"jest-two", "shop › known; total"},
+      {"minitest-two", "Shop#test_known; Shop#test_total"},
+      {"mocha-two", "shop known; shop total (cart)"},
+      {"node-spec-two", "known; total"},
+      {"node-tap-two", "known; total"},
+      {"pytest-color", pytest},
+      {"pytest-rs", pytest},
+      {"pytest-x", "test_known; ..."},
+      {"rspec", "shop known; shop total"},
+      {"surefire", "shop.ShopTest.known; shop.ShopTest.total(int, long)[2]; ..."},
+      {"unittest-class", "test_unit.Cart.setUpClass; test_unit.Shop.test_known"},
+      {"vitest", "a.test.js > shop > known; a.test.js > total"},
+  };
+  for (const auto& row : rows) {
+    CAPTURE(row.first);
+    const std::string output = SavedOutput(row.first + ".txt");
+    CHECK(ListedFailures(ReadTestResults(output)) == row.second);
+  }
+}
+
+TEST_CASE("a JUnit report replaces output that names no test, unless the report is cut off") {
+  const std::string report = SavedOutput("pytest.xml");
+  CHECK(ListedFailures(ReadTestResults("BUILD FAILED\n", {report})) ==
+        "test_shop.test_known; test_shop.test_param[a - b]; test_shop.test_param[c d]; test_shop.TestCart.test_total");
+  CHECK(FindTestFailure("", {report}).assertion == "assert 1 == 2");
+  CHECK_FALSE(ReadTestResults("", {report.substr(0, report.size() / 2)}).is_complete());
 }
 
 TEST_CASE("the first failed test and its assertion are found in each framework's output") {

@@ -35,6 +35,11 @@ TEST_CASE("the output is bounded") {
   CHECK(static_cast<size_t>(std::count(lines.begin(), lines.end(), '\n')) == kMaxWireMessages);
 }
 
+TEST_CASE("a name is a credential by its words") {
+  for (const char* name : {"Authorization", "newPassword2", "X-Api-Key", "db_secret"}) CHECK(IsCredentialName(name));
+  for (const char* name : {"GetAuthor", "author", "key", "passenger"}) CHECK_FALSE(IsCredentialName(name));
+}
+
 TEST_CASE("credentials are masked") {
   const std::pair<std::string, std::string> rows[] = {
       {R"({"accessToken": "a\"b", "n": 1})", R"({"accessToken": "***", "n": 1})"},
@@ -42,6 +47,14 @@ TEST_CASE("credentials are masked") {
       {"redis://a:b@c:1/0 http://c:1/a@b", "redis://a:***@c:1/0 http://c:1/a@b"},
       {"CREATE USER a IDENTIFIED BY 'b'", "CREATE USER a IDENTIFIED BY '***'"},
       {"SET password = 'b", "SET password = '***"},
+      {R"({"password" : "b", "pin": 1})", R"({"password" : "***", "pin": 1})"},
+      {R"({"password": 1234, "n": 1})", R"({"password": ***, "n": 1})"},
+      {R"({"body": "{\"password\": \"b\"}"})", R"({"body": "{\"password\": \"***\"}"})"},
+      {"user[password]=b&user%5Bpassword%5D=b&password1=b", "user[password]=***&user%5Bpassword%5D=***&password1=***"},
+      {"--x\r\nContent-Disposition: form-data; name=\"password\"\r\n\r\nb\r\n--x--",
+       "--x\r\nContent-Disposition: form-data; name=\"password\"\r\n\r\n***\r\n--x--"},
+      {"<user>a</user><password>b</password>", "<user>a</user><password>***</password>"},
+      {"user: a\npassword: b c\nn: 1", "user: a\npassword: ***\nn: 1"},
       {"token=33 key=a author='b' SELECT password FROM t", "token=33 key=a author='b' SELECT password FROM t"},
   };
   for (const auto& row : rows) {

@@ -271,7 +271,7 @@ std::set<uint64_t> SitesByObjdump(const std::string& path) {
 TEST_CASE("the same as objdump, in files of the system") {
   setenv("XDG_CACHE_HOME", "/dev/null", 1);  // no cache
   if (system("objdump --version > /dev/null 2>&1") != 0) {
-    MESSAGE("skipped: there is no objdump");
+    MESSAGE("SKIPPED: there is no objdump");
     return;
   }
   for (const char* path : {"/lib64/ld-linux-x86-64.so.2", "/lib/x86_64-linux-gnu/libc.so.6"}) {

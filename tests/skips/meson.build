@@ -1,0 +1,1 @@
+test('skips', find_program('python3'), args: files('count_test.py'))

@@ -324,6 +324,7 @@ void Servers::PublishLine(uint32_t node, std::string_view line, Instant now) {
   const uint32_t slot = transit_->Acquire();
   std::optional<LineProblem> problem = reader_.Read(ids_[node], line, &transit_->at(slot));
   if (!problem.has_value() || problem->is_warning) {
+    servers_[node].has_sent = true;
     transit_->Send(slot, ids_[node], now);
     if (problem.has_value() && !std::exchange(servers_[node].is_warned, true)) {
       findings_->Add(ids_[node], {now, names_[node], problem->kind, std::move(problem->facts), false});

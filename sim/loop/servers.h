@@ -103,7 +103,7 @@ class Servers {
   const std::string& death(uint32_t node) const { return servers_[node].death; }
   NodeProgress progress(uint32_t node) const { return servers_[node].node->progress(); }
   // Whether it wrote a line that is a message; and what was wrong with the first that is none: facts, or null.
-  bool has_sent(uint32_t node) const { return transit_->sent_by(ids_[node]) > 0; }
+  bool has_sent(uint32_t node) const { return servers_[node].has_sent; }
   const Json& bad_line(uint32_t node) const { return servers_[node].bad_line; }
   // How often it was started again.
   uint32_t incarnation(uint32_t node) const { return servers_[node].incarnation; }
@@ -141,6 +141,7 @@ class Servers {
     uint32_t faults = 0;                // applied so far
     std::optional<Instant> paused_at;
     bool leads = false;
+    bool has_sent = false;              // a message; packets do not count
     Json bad_line;                      // facts of the first
     bool is_warned = false;             // of a line that was sent all the same
     bool greets = false;                // its last line on stdout was the greeting of an SDK

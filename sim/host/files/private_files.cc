@@ -173,23 +173,29 @@ void GoOnWith(NodeState& node, KeptFiles& kept) {
   node.reserved = std::exchange(kept.reserved, {});
 }
 
-void RebindFiles(NodeState& node, const Renumbering& numbers) {
+// Binds all fields for the reason given in snapshot/rebind.cc, which also rebinds `disk`.
+void RebindFiles(NodeFiles& part, const Renumbering& numbers) {
+  [[maybe_unused]] auto& [private_files, has_index_copies, private_devices, kernel_devices, proc_device,
+                          namespace_device, unnamed_devices, volume_device, volume_blocks, reserved, file_clock,
+                          project_devices, shared_mounts, awaits_lock, listings, next_listing, files, plain_code,
+                          file_numbers, most_files, devices, directory, stand_in, root, has_inotify, cookies, disk] =
+      part;
   const auto device = [&](uint64_t old) { return Renumbered(numbers.devices, old); };
-  for (std::set<uint64_t>* set : {&node.private_devices, &node.kernel_devices}) {
+  for (std::set<uint64_t>* set : {&private_devices, &kernel_devices}) {
     for (const uint64_t old : std::exchange(*set, {})) set->insert(device(old));
   }
-  node.proc_device = device(node.proc_device);
-  node.volume_device = device(node.volume_device);
-  for (SharedMount& mount : node.shared_mounts) mount.device = device(mount.device);
-  RenumberKeys(numbers.devices, &node.project_devices);
-  for (const auto& [old, shown] : std::exchange(node.devices, {})) node.devices[device(old)] = shown;
-  RenumberFiles(numbers, &node.files);
-  RenumberFiles(numbers, &node.plain_code);
-  for (auto& [key, listing] : std::exchange(node.listings, {})) {
+  proc_device = device(proc_device);
+  volume_device = device(volume_device);
+  for (SharedMount& mount : shared_mounts) mount.device = device(mount.device);
+  RenumberKeys(numbers.devices, &project_devices);
+  for (const auto& [old, shown] : std::exchange(devices, {})) devices[device(old)] = shown;
+  RenumberFiles(numbers, &files);
+  RenumberFiles(numbers, &plain_code);
+  for (auto& [key, listing] : std::exchange(listings, {})) {
     const auto [id, old_device, old_inode] = key;
     const auto inode = [&, on = old_device](uint64_t old) { return Renumbered(numbers.files, {on, old}).second; };
     for (DirectoryEntry& entry : listing.entries) entry.inode = inode(entry.inode);
-    node.listings[{id, device(old_device), inode(old_inode)}] = std::move(listing);
+    listings[{id, device(old_device), inode(old_inode)}] = std::move(listing);
   }
 }
 

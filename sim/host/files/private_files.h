@@ -30,7 +30,7 @@ KeptFiles KeepFileNumbers(NodeState& node);
 // Takes the reserved ranges out of `kept`.
 void GoOnWith(NodeState& node, KeptFiles& kept);
 // Replaces the kernel's device and inode numbers after a restore. Containers share a clock, which is rebound once.
-void RebindFiles(NodeState& node, const Renumbering& numbers);
+void RebindFiles(NodeFiles& part, const Renumbering& numbers);
 void RebindFiles(FileClock& clock, const Renumbering& numbers);
 // Whether the numbers of such a file are the node's own: private files, pipes, sockets, and others without a path.
 bool IsPrivate(const NodeState& node, const struct stat& status);

@@ -13,6 +13,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/snapshot/proc_text.h"
+#include "sim/host/snapshot/rebind.h"
 
 namespace gyre::snapshot {
 namespace {
@@ -256,25 +257,7 @@ void SavedNode::RestoreProcesses(Renumbering* numbers, Attempt& attempt) {
 void SavedNode::Rebind(const Renumbering& numbers) {
   node_.stub = std::exchange(spawned_.stub, 0);
   *subject_.volume = std::move(spawned_.volume);
-  for (const auto& process : node_.processes) {
-    if (!numbers.threads.contains(process->pid)) continue;
-    process->pid = numbers.threads.at(process->pid);
-    process->pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, process->pid, 0)));
-  }
-  node_.by_tid.clear();
-  for (const auto& thread : node_.threads) {
-    thread->tid = Renumbered(numbers.threads, thread->tid);
-    thread->opened.reset();
-    if (thread->state != ThreadState::kDead) node_.by_tid[thread->tid] = thread.get();
-    if (thread->wait != nullptr) thread->wait->Rebind(numbers);
-    for (FutexKey& key : thread->exit_futexes.to_wake) {
-      std::tie(key.device, key.space) = Renumbered(numbers.mapped, {key.device, key.space});
-    }
-  }
-  RebindFiles(node_, numbers);
-  node_.assertions.Rebind(numbers);
-  if (node_.disk != nullptr) node_.disk->Rebind(numbers);
-  if (node_.network != nullptr) node_.network->Rebind(numbers);
+  RebindState(node_, numbers);
 }
 
 }  // namespace gyre::snapshot

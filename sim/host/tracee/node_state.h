@@ -254,15 +254,19 @@ class LineStops;
 class NodeNetwork;
 class PauseWatch;
 
-struct NodeState {
+// The parts of NodeState, by owner. A new field does not compile until it is named where snapshots rebind its
+// part (snapshot/rebind.cc).
+struct NodeIdentity {
   const HostConfig* config = nullptr;
   const NodeSpec* spec = nullptr;
   std::string name;
   uint32_t index = 0;
   uint32_t incarnation = 0;
   uint32_t power_failures = 0;  // before this incarnation
-
   VirtualClock clock;
+};
+
+struct NodeFiles {
   bool private_files = false;    // its /tmp is its own
   bool has_index_copies = false; // it finds copies of the machine's indexes (files/mount_plan.h)
   std::set<uint64_t> private_devices;                   // file systems that only it has
@@ -285,10 +289,15 @@ struct NodeState {
   uint64_t file_numbers = 0;     // given so far
   size_t most_files = 8192;      // when `files` has so many, those that are no more are forgotten
   absl::flat_hash_map<uint64_t, uint64_t> devices;      // real number -> the node's; looked up only
-
   std::string directory;         // its working directory
   std::string stand_in = "/tmp/.g";  // a file of ours for the time of a call: shorter than any path that it replaces
   ScopedFd root;                 // its root directory, as seen from inside (O_PATH)
+  bool has_inotify = false;      // made an inotify descriptor at some time
+  RenameCookies cookies;
+  Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
+};
+
+struct NodeThreads {
   pid_t stub = 0;
   bool getfd_denied = false;     // pidfd_getfd was refused once
   bool user_namespace = false;   // of its own, in which only our ids are mapped
@@ -306,9 +315,6 @@ struct NodeState {
   std::deque<Thread*> run_queue;
   std::vector<Thread*> parked;                 // runnable ones of stopped processes, in order of arrival
   std::vector<Process*> killed;                // by SIGKILL from within, not yet reaped
-  std::vector<SignalTimer> signal_timers;
-  std::vector<DescriptorTimer> descriptor_timers;
-  int64_t timer_numbers = 0;     // given so far
   uint64_t thread_choices = 0;   // taken so far, of which thread runs and for how long
   Thread* last_picked = nullptr;  // who has or had the last turn: to be compared, as it may have died
   uint32_t turns_in_row = 0;      // that it had although others could run
@@ -317,17 +323,30 @@ struct NodeState {
   uint64_t address_spaces = 0;
   uint32_t live_threads = 0;
   uint32_t thread_ordinals = 0;  // threads ever; dead ones are forgotten
+  // A descriptor may have become ready since the held threads were last probed.
+  bool probe_needed = false;
+  uint64_t changes = 0;          // how often that was so, or a timer of ours was shown
+};
+
+struct NodeTimers {
+  std::vector<SignalTimer> signal_timers;
+  std::vector<DescriptorTimer> descriptor_timers;
+  int64_t timer_numbers = 0;     // given so far
   int next_timer_id = 0;
+};
+
+struct NodeSockets {
   uint16_t next_port = 32768;    // of those that the kernel would pick, for sockets
   uint32_t next_socket_name = 0; // likewise
   std::shared_ptr<NodeNetwork> network;  // towards other nodes, once it has made a socket
   bool network_failed = false;
   bool awaits_packets = false;   // has sockets whose packets may be on their way when a call returns (packet_barrier.h)
   bool names_at_send = false;    // has sockets, besides those of IP, that the kernel may name when they first send
-  // A descriptor may have become ready since the held threads were last probed.
-  bool probe_needed = false;
-  uint64_t changes = 0;          // how often that was so, or a timer of ours was shown
+  bool reaches_outside = false;  // has a socket that reaches beyond it
+  bool listens = false;          // as in NodeProgress
+};
 
+struct NodeStreams {
   std::optional<struct stat> stdin_status;  // what fstat of stdin reports
   bool kernel_signals = false;   // asked for signals that the kernel sends by itself (O_ASYNC, urgent data)
   bool stdin_signals = false;    // stdin was opened so
@@ -339,17 +358,14 @@ struct NodeState {
   std::vector<std::string> fault_requests;   // as in StepResult
   std::vector<std::string> fault_responses;  // by the number of the request
   uint64_t fault_request_count = 0;
-  bool has_inotify = false;      // made an inotify descriptor at some time
-  RenameCookies cookies;
+};
 
-  Disk* disk = nullptr;          // where faults strike its files; nullptr: nowhere
+struct NodeReports {
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::set<std::string> written_xml; // of a user's command: absolute paths of the .xml files that it opened to write
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
-  bool reaches_outside = false;  // has a socket that reaches beyond it
-  bool listens = false;          // as in NodeProgress
   std::vector<LoggedCall> call_log;  // of the call digest, if the run keeps them
   DigestStream calls;
   uint64_t digested_calls = 0;   // in it: their number decides, as it is the same in each run
@@ -364,7 +380,11 @@ struct NodeState {
   std::optional<NodeDeath> death;
   std::optional<std::string> stuck;
   std::set<std::string> opened;  // the machine's files, by absolute paths, for the manifest
+};
 
+struct NodeParts : NodeIdentity, NodeFiles, NodeThreads, NodeTimers, NodeSockets, NodeStreams, NodeReports {};
+
+struct NodeState : NodeParts {
   int64_t now() const { return clock.now(); }
   // After timers of signals were changed: a clock read may no longer pass their deadlines.
   void SetClockRate();
@@ -375,5 +395,6 @@ struct NodeState {
   // The same of one that lowers the grade. The first leak's place is reported, if it is one of `thread`.
   void FindLeak(const char* kind, const char* what, Json::Object about = {}, const Thread* thread = nullptr);
 };
+static_assert(sizeof(NodeState) == sizeof(NodeParts), "add the field to one of the parts");
 
 }  // namespace gyre

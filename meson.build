@@ -30,6 +30,12 @@ endif
 root = include_directories('.')
 # For targets whose files use the same names, each for something of its own.
 separate_files = ['unity=off']
+# For code that runs once for each command or each run. GCC compiles it in little more than half the time.
+cold_code = cpp.get_id() == 'gcc' and get_option('optimization') in ['1', '2'] ? ['optimization=g'] : []
+# Optimizing instrumented code takes several times as long.
+if get_option('b_sanitize') != 'none'
+  cold_code = ['optimization=0']
+endif
 
 absl = [
   dependency('absl_strings', include_type: 'system'),

@@ -11,6 +11,8 @@ if has_precompiled_headers and cpp.get_id() == 'gcc'
   quick_doctest = declare_dependency(dependencies: doctest, include_directories: '.', compile_args: ['-O0', '-Wno-invalid-pch'],
     sources: custom_target('unoptimized_header', input: '../sim/base/precompiled.h', output: 'precompiled.h.gch',
       command: [header_command, '-O0', '-DNOMINMAX']))
+elif get_option('b_sanitize') != 'none'
+  quick_doctest = declare_dependency(dependencies: doctest, compile_args: '-O0')
 endif
 
 as_user = find_program('as-user')

@@ -1,12 +1,14 @@
 # Each architecture has files of its own, for what docs/internals/host.md lists.
 host_arch = host_machine.cpu_family() == 'aarch64' ? 'arm64' : host_machine.cpu_family()
 subdir('arch' / host_arch)
+# With GCC's option, Clang rejects the standard headers, because they mention long double.
+no_vector_registers = cpp.get_id() == 'clang' ? '-mno-implicit-float' : '-mgeneral-regs-only'
 # It runs in other programs, so it gets nothing that a compiler may add, whatever the build asks for.
 host_arch_libraries = [host_arch_libraries, declare_dependency(link_with: static_library('handler_code', 'arch/handler_code.cc',
   include_directories: root, override_options: separate_files,
   cpp_args: cpp.get_supported_arguments('-O2', '-fcf-protection=none', '-fno-exceptions', '-fno-jump-tables', '-fno-lto',
     '-fno-profile-arcs', '-fno-sanitize=all', '-fno-sanitize-coverage=inline-8bit-counters,indirect-calls,pc-table,trace-cmp',
-    '-fno-stack-protector', '-mbranch-protection=none', '-mgeneral-regs-only', '-mno-red-zone', '-Wframe-larger-than=768')))]
+    '-fno-stack-protector', '-mbranch-protection=none', no_vector_registers, '-mno-red-zone', '-Wframe-larger-than=768')))]
 subdir('network')
 subdir('snapshot')
 host_lib = static_library('host', host_arch_files, host_network_files,

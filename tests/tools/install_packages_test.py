@@ -11,7 +11,7 @@ import time
 import unittest
 
 SCRIPT = pathlib.Path(sys.argv.pop()) / "tools/install-packages"
-INSTALL = "install --yes --no-install-recommends"
+INSTALL = "install --yes --no-install-recommends -o DPkg::Lock::Timeout=600"
 UPDATE = "update --error-on=any"
 
 APT_CACHE = """for package in "${@:2}"; do

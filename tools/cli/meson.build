@@ -11,6 +11,7 @@ cli_lib = static_library('cli',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
   'coverage_file.cc',
-  text_source, include_directories: root, dependencies: [web])
+  text_source, override_options: cold_code,
+  include_directories: root, dependencies: [web])
 # Whole, as each command registers itself.
 cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [web, workloads])

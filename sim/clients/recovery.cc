@@ -61,11 +61,7 @@ class ProbeGenerator : public Generator {
 // Names a fault after which even a correct system may need an operator. Empty if there was none.
 std::string DestructiveFault(const std::vector<Fault>& faults) {
   for (const Fault& fault : faults) {
-    const Json* files = fault.details.Find("files");
-    if (files != nullptr && *files == Json("wiped")) return "a restart without files";
-    if (fault.f == "leave") return "a membership change";
-    const bool damages = fault.kind == "flipped-bit" || fault.kind == "truncated" || fault.kind == "fsync-error";
-    if (fault.f == "start-disk-fault" && damages) return "a disk fault that damaged data";
+    if (std::string name = NemesisOf(fault).needs_operator(fault); !name.empty()) return name;
   }
   return "";
 }
@@ -93,19 +89,6 @@ std::string ErrorAsText(const Json& error) {
 
 GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, Instant deadline) {
   return std::make_unique<ProbeGenerator>(std::move(workload), watch, round, deadline);
-}
-
-std::optional<Duration> EndOfFaults(const std::vector<Fault>& faults) {
-  std::set<const Nemesis*> open;
-  Duration end;
-  for (const Fault& fault : faults) {
-    const NemesisAct* act = FindNemesisAct(fault.f);
-    const Nemesis* nemesis = &NemesisOf(*act);
-    if (act == &nemesis->begin) open.insert(nemesis);
-    if (act == &nemesis->end) open.erase(nemesis);
-    end = fault.at;
-  }
-  return open.empty() ? std::optional(end) : std::nullopt;
 }
 
 std::vector<RunFinding> OutageFindings(const std::vector<Outage>& outages, const std::vector<std::string>& asked,

@@ -21,9 +21,6 @@ inline constexpr char kNoRecovery[] = "no-recovery";  // the kind of the finding
 // outage, or at `deadline`. `watch` is borrowed.
 GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, Instant deadline);
 
-// When the last fault ended, in the time of `faults`. Returns nullopt if a fault is still in effect.
-std::optional<Duration> EndOfFaults(const std::vector<Fault>& faults);
-
 // The circumstances of a recovery check.
 struct RecoveryCheck {
   Instant healed;  // when the last fault ended

@@ -1,5 +1,7 @@
 #include "sim/events/event_queue.h"
 
+#include <algorithm>
+
 #include "sim/base/check.h"
 #include "sim/base/digest.h"
 
@@ -63,6 +65,17 @@ void EventQueue::Push(Instant at, uint64_t hash, MessageId message, Deliver deli
   CHECK(at >= now_);
   heap_.emplace_back();
   SiftUp(heap_.size() - 1, Entry{at, hash, message.value(), delivery, kNone});
+}
+
+void EventQueue::Hasten(absl::FunctionRef<Instant(uint32_t slot)> latest) {
+  // SiftUp only moves entries that the loop has already visited.
+  for (size_t position = 0; position < heap_.size(); ++position) {
+    Entry entry = heap_[position];
+    if (entry.alarm != kNone) continue;
+    entry.at = std::min(entry.at, latest(std::get<Deliver>(entry.event).slot));
+    CHECK(entry.at >= now_);
+    SiftUp(position, entry);
+  }
 }
 
 AlarmId EventQueue::MakeAlarm(std::string_view name, Event event) {

@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/base/ids.h"
 #include "sim/base/time.h"
 
@@ -46,6 +47,8 @@ class EventQueue {
   // A delivery at `at`. `hash` is that of its content's key, `message` breaks ties.
   // REQUIRES: at is not before the time of the last event popped (time never goes back).
   void Push(Instant at, uint64_t hash, MessageId message, Deliver delivery);
+  // Moves each pushed delivery to `latest(slot)`, if that is earlier. REQUIRES: as for Push.
+  void Hasten(absl::FunctionRef<Instant(uint32_t slot)> latest);
 
   // Makes an alarm for `event`, not set. `name` orders it among the alarms of its class at one instant.
   AlarmId MakeAlarm(std::string_view name, Event event);

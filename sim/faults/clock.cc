@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -137,15 +138,18 @@ absl::StatusOr<NemesisRecord> Reset(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kClockNemesis{
     .name = "clock",
+    .noun = "clock fault",
+    .excluded_by = "clock",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("clock", options); },
-    .begin = {.f = "skew-clock",
+    .begin = {.f = act_name::kSkewClock,
               .example = R"({"at": 0, "f": "skew-clock", "kind": "one", "clocks": {"n1": {"jump": -2000000000}}})",
               .members = "clocks",
               .apply = Skew,
               .draw = DrawClocks,
               .problem = ProblemWithClocks,
               .words = ClocksInWords},
-    .end = {.f = "reset-clock", .example = R"({"at": 0, "f": "reset-clock"})", .apply = Reset},
+    .end = {.f = act_name::kResetClock, .example = R"({"at": 0, "f": "reset-clock"})", .apply = Reset},
+    .sets_level = [](const Fault&) { return true; },
 };
 
 }  // namespace gyre

@@ -37,9 +37,9 @@ std::string CrashInWords(const Fault& fault) {
 DiskUse DiskUseOf(const std::vector<Fault>& faults) {
   DiskUse use;
   for (const Fault& fault : faults) {
-    const bool breaks_disk = fault.f == "start-disk-fault";
-    use.changes = use.changes || breaks_disk || fault.f == "power-off" || CrashPointOf(fault) > 0;
-    use.reads = use.reads || breaks_disk;
+    const DiskUse own = IsBeginning(fault) ? NemesisOf(fault).disk_use : DiskUse();
+    use.changes = use.changes || own.changes || CrashPointOf(fault) > 0;
+    use.reads = use.reads || own.reads;
   }
   return use;
 }

@@ -2,6 +2,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/disk_faults.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -70,9 +71,14 @@ NemesisRecord DamageFiles(const Fault& fault, Cluster& cluster) {
   const FileDamage damage = {fault.details.Find(kFile)->AsString(),
                              fault.kind == kTruncated ? number(kBytes, UINT64_MAX) : 0, number(kChance, 0)};
   Json damaged = ActOnNodes(fault, cluster, fault.kind.c_str(), [&](uint32_t node) {
-    if (!cluster.DamageFile(node, damage)) return false;
-    cluster.TookPlace(Concat("disk ", fault.kind));
-    return true;
+    std::optional<Json> facts;
+    cluster.Alter(node, [&](Machine& machine) {
+      facts = machine.DamageFile(damage);
+      const Json missing = Json::ObjectOf({{"what", "no-file-to-damage"}, {"file", damage.path}});
+      return std::vector<NodeFinding>{{"disk", facts.value_or(missing)}};
+    });
+    if (facts.has_value()) cluster.TookPlace(Concat("disk ", fault.kind));
+    return facts.has_value();
   });
   return {fault.kind, std::move(damaged)};
 }
@@ -83,7 +89,8 @@ absl::StatusOr<NemesisRecord> BreakDisks(const Fault& fault, Cluster& cluster) {
   CHECK_THAT(kind != nullptr, fault.kind);
   const Json* chance = fault.details.Find(kChance);
   Json struck = ActOnNodes(fault, cluster, kind->name, [&](uint32_t node) {
-    cluster.SetDiskFault(node, kind->fault, chance == nullptr ? 0 : static_cast<uint64_t>(chance->AsInt()));
+    const uint64_t place = chance == nullptr ? 0 : static_cast<uint64_t>(chance->AsInt());
+    cluster.Alter(node, [&](Machine& machine) { return machine.SetDiskFault(kind->fault, place); });
     return true;
   });
   if (!struck.AsObject().empty()) cluster.TookPlace(Concat("disk ", fault.kind));
@@ -94,13 +101,19 @@ absl::StatusOr<NemesisRecord> BreakDisks(const Fault& fault, Cluster& cluster) {
 absl::StatusOr<NemesisRecord> RepairDisks(const Fault&, Cluster& cluster) {
   Json::Object started;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    cluster.SetDiskFault(node, DiskFault::kNone, 0);
+    if (!cluster.Concerns(node)) continue;
+    cluster.Alter(node, [](Machine& machine) { return machine.SetDiskFault(DiskFault::kNone, 0); });
     if (!cluster.IsEndedByDisk(node)) continue;
     const absl::StatusOr<bool> starts = cluster.Start(node, Files::kKept);
     if (!starts.ok()) return starts.status();
     if (*starts) started.emplace_back(cluster.nodes()[node], "started");
   }
   return NemesisRecord{Json(), started.empty() ? Json("disks-repaired") : Json(std::move(started))};
+}
+
+std::string DamageOfData(const Fault& fault) {
+  const bool damages = fault.kind == "flipped-bit" || fault.kind == kTruncated || fault.kind == "fsync-error";
+  return damages ? "a disk fault that damaged data" : "";
 }
 
 }  // namespace
@@ -115,9 +128,11 @@ const DiskFaultKind* FindDiskFaultKind(std::string_view name) {
 }
 
 extern constinit const Nemesis kDiskNemesis{
-    .name = "disk",
+    .name = nemesis_name::kDisk,
+    .noun = "disk fault",
+    .excluded_by = "disk",
     .coverage = DiskCoverage,
-    .begin = {.f = "start-disk-fault",
+    .begin = {.f = act_name::kStartDiskFault,
               .example = R"({"at": 0, "f": "start-disk-fault", "kind": "full", "nodes": ["n1"]})",
               .members = "nodes chance file bytes",
               .apply = BreakDisks,
@@ -125,6 +140,9 @@ extern constinit const Nemesis kDiskNemesis{
               .problem = ProblemWithDisks,
               .words = NodesInWords},
     .end = {.f = "stop-disk-fault", .example = R"({"at": 0, "f": "stop-disk-fault"})", .apply = RepairDisks},
+    .disk_use = {.changes = true, .reads = true},
+    .sets_level = [](const Fault& fault) { return fault.kind == "full" || fault.kind == "slow"; },
+    .needs_operator = DamageOfData,
 };
 
 }  // namespace gyre

@@ -35,13 +35,6 @@ Duration DrawGap(bool begins, const NemesisOptions& options, Draw& draw) {
   return begins ? Duration(DrawMagnitude(kShortestFault.ns(), kLongestFault.ns(), draw)) : DrawQuiet(draw);
 }
 
-const Nemesis& NemesisOf(std::string_view name) {
-  for (const Nemesis& nemesis : Nemeses()) {
-    if (nemesis.name == name) return nemesis;
-  }
-  CHECK_THAT(false, std::string(name));
-}
-
 const NemesisAct& ActOf(const Fault& fault) {
   const NemesisAct* act = FindNemesisAct(fault.f);
   CHECK_THAT(act != nullptr, fault.f);
@@ -139,18 +132,19 @@ std::vector<std::string> FaultNames(const std::vector<Fault>& plan) {
   return {names.begin(), names.end()};
 }
 
+Fault EndOf(const Nemesis& nemesis, Duration at, std::string id) {
+  Fault end{.at = at, .f = nemesis.end.f, .kind = "", .id = std::move(id)};
+  // As without any options: a killed node finds its files.
+  Draw draw(0, kStream, 0);
+  nemesis.end.draw({}, NemesisOptions(), draw, &end);
+  return end;
+}
+
 std::vector<Fault> Healing(const std::vector<Fault>& plan, Duration at) {
   std::vector<Fault> healing;
   for (const Nemesis& nemesis : Nemeses()) {
     const auto begins = [&](const Fault& fault) { return fault.f == nemesis.begin.f; };
-    if (std::none_of(plan.begin(), plan.end(), begins)) continue;
-    Fault heal;
-    heal.at = at;
-    heal.f = nemesis.end.f;
-    // As without any options: a killed node finds its files.
-    Draw draw(0, kStream, 0);
-    nemesis.end.draw({}, NemesisOptions(), draw, &heal);
-    healing.push_back(std::move(heal));
+    if (std::any_of(plan.begin(), plan.end(), begins)) healing.push_back(EndOf(nemesis, at));
   }
   return healing;
 }
@@ -173,6 +167,7 @@ Json ToJson(const Fault& fault) {
   Json json = Json::ObjectOf({{"at", fault.at.ns()}, {"f", fault.f}});
   if (!fault.kind.empty()) json.Set("kind", fault.kind);
   for (const auto& [name, value] : fault.details.AsObject()) json.Set(name, value);
+  if (!fault.id.empty()) json.Set(kFaultId, fault.id);
   return json;
 }
 
@@ -191,7 +186,9 @@ absl::StatusOr<Fault> FaultFromJson(const Json& json, const std::vector<std::str
   for (const auto& [name, value] : json.AsObject()) {
     if (name == "at" && value.is_int()) fault.at = Duration(value.AsInt());
     if (name == "kind" && value.is_string()) fault.kind = value.AsString();
-    if (name != "at" && name != "f" && name != "kind") fault.details.Set(name, value);
+    if (name == kFaultId && !value.is_string()) return Wrong("needs a string in \"fault-id\"", act->example);
+    if (name == kFaultId) fault.id = value.AsString();
+    if (name != "at" && name != "f" && name != "kind" && name != kFaultId) fault.details.Set(name, value);
   }
   const Json* at = json.Find("at");
   if (at == nullptr || !at->is_int() || at->AsInt() < 0) {

@@ -30,7 +30,9 @@ std::vector<std::string> FaultNames(const NemesisOptions& options, size_t node_c
 // The same of that plan, as far as it begins faults.
 std::vector<std::string> FaultNames(const std::vector<Fault>& plan);
 
-// What ends, at `at`, all that the plan may have begun.
+// The plain end of a fault.
+Fault EndOf(const Nemesis& nemesis, Duration at, std::string id = "");
+// One end without an id for each nemesis that the plan begins.
 std::vector<Fault> Healing(const std::vector<Fault>& plan, Duration at);
 
 // The fault in a run without that node. Nothing if it concerned nobody else.

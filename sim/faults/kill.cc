@@ -4,6 +4,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/crash_point.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -91,6 +92,7 @@ absl::StatusOr<NemesisRecord> Start(const Fault& fault, Cluster& cluster) {
   const Json* after = fault.details.Find(kAfter);
   Json::Object done;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
+    if (!cluster.Concerns(node)) continue;
     const std::string& name = cluster.nodes()[node];
     const Json* wait = after == nullptr ? nullptr : after->Find(name);
     if (wait == nullptr) {
@@ -109,9 +111,11 @@ absl::StatusOr<NemesisRecord> Start(const Fault& fault, Cluster& cluster) {
 }  // namespace
 
 extern constinit const Nemesis kKillNemesis{
-    .name = "kill",
+    .name = nemesis_name::kKill,
+    .noun = "kill",
+    .excluded_by = "kill",
     .coverage = KillCoverage,
-    .begin = {.f = "kill",
+    .begin = {.f = act_name::kKill,
               .example = R"({"at": 0, "f": "kill", "kind": "one", "nodes": ["n1"]})",
               .members = "nodes changes",
               .apply = Kill,
@@ -126,6 +130,10 @@ extern constinit const Nemesis kKillNemesis{
             .problem = ProblemWithStart,
             .words = StartInWords},
     .strikes_again = true,
+    .needs_operator = [](const Fault& fault) {
+      return std::string(!IsBeginning(fault) && AreWiped(fault) ? "a restart without files" : "");
+    },
+    .verb = "kill",
 };
 
 }  // namespace gyre

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -16,9 +17,11 @@ constexpr char kOutOf[] = "out-of";
 constexpr char kBy[] = "by";
 constexpr char kOver[] = "over";
 constexpr char kBreaksAfter[] = "breaks-after";
+constexpr char kHold[] = "hold";
 constexpr char kPeers[] = "peers";
 constexpr char kBandwidth[] = "bytes-per-second";
 
+constexpr Duration kHeld = kYear * 2;  // longer than any "by"
 constexpr Duration kLeastLag = Milliseconds(50);
 constexpr Duration kMostLag = Seconds(5);
 // Less would be over before anybody notices that the link has broken.
@@ -63,7 +66,11 @@ std::string ProblemWithLag(const Fault& fault, const std::vector<std::string>& n
     return json.is_int() && json.AsInt() >= 0 && json.AsInt() <= kYear.ns();
   };
   const Json* bandwidth = fault.details.Find(kBandwidth);
-  if (by == nullptr ? bandwidth == nullptr : !is_time(*by)) {
+  const Json* hold = fault.details.Find(kHold);
+  if (hold != nullptr && (*hold != Json(true) || by != nullptr || fault.details.Find(kOver) != nullptr)) {
+    return "needs true in \"hold\", and then has neither \"by\" nor \"over\"";
+  }
+  if (by == nullptr ? bandwidth == nullptr && hold == nullptr : !is_time(*by)) {
     return "needs \"by\", the added delay in nanoseconds (0 or more)";
   }
   if (bandwidth != nullptr && (!bandwidth->is_int() || bandwidth->AsInt() < 1)) {
@@ -84,6 +91,9 @@ Lag LagOf(const Fault& fault) {
   lag.nodes = NamesIn(fault);
   lag.inbound = *fault.details.Find(kWay) == Json(kInto);
   if (const Json* by = fault.details.Find(kBy)) lag.by = Duration(by->AsInt());
+  const bool holds = fault.details.Find(kHold) != nullptr;
+  if (holds) lag.by = kHeld;
+  lag.releases = holds || !fault.id.empty();
   if (const Json* bandwidth = fault.details.Find(kBandwidth)) lag.bytes_per_second = bandwidth->AsInt();
   if (const Json* peers = fault.details.Find(kPeers)) {
     lag.peers.emplace();
@@ -101,7 +111,11 @@ std::string LagInWords(const Lag& lag) {
   std::string words = lag.inbound ? "into " : "out of ";
   words += absl::StrJoin(lag.nodes, " ");
   if (lag.peers.has_value()) words += Concat(lag.inbound ? " from " : " to ", absl::StrJoin(*lag.peers, " "));
-  if (lag.by > Duration() || lag.bytes_per_second == 0) words += Concat(" by ", ToString(lag.by));
+  if (lag.by == kHeld) {
+    words += ", held until the end";
+  } else if (lag.by > Duration() || lag.bytes_per_second == 0) {
+    words += Concat(" by ", ToString(lag.by));
+  }
   if (lag.bytes_per_second > 0) words += Concat(" at ", lag.bytes_per_second, " bytes per second");
   if (lag.over > Duration()) words += Concat(", growing over ", ToString(lag.over));
   if (!lag.breaks_after.has_value()) return words;
@@ -116,12 +130,12 @@ absl::StatusOr<NemesisRecord> StartLag(const Fault& fault, Cluster& cluster) {
     const auto node = std::find(nodes.begin(), nodes.end(), name) - nodes.begin();
     return !IsAimedAt(fault, static_cast<uint32_t>(node), cluster);
   });
-  cluster.network().Slow(lag, cluster.roster(), Concat("lag ", fault.kind));
+  cluster.Slow(lag, Concat("lag ", fault.kind));
   return NemesisRecord{fault.kind, LagInWords(lag)};
 }
 
 absl::StatusOr<NemesisRecord> StopLag(const Fault&, Cluster& cluster) {
-  cluster.network().EndLag();
+  cluster.EndLag();
   return NemesisRecord{Json(), "lag-ended"};
 }
 
@@ -129,19 +143,23 @@ absl::StatusOr<NemesisRecord> StopLag(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kLagNemesis{
     .name = "lag",
+    .noun = "lag",
+    .excluded_by = "network",
     .coverage = [](const NemesisOptions& options, size_t count) {
       return count > 1 ? CoverageOfChoices("lag", options) : std::vector<std::string>();
     },
-    .begin = {.f = "start-lag",
+    .begin = {.f = act_name::kStartLag,
               .example =
                   R"({"at": 0, "f": "start-lag", "kind": "one", "nodes": ["n1"], "way": "into", "by": 200000000})",
-              .members = "nodes way by over breaks-after peers bytes-per-second",
+              .members = "nodes way by over breaks-after peers bytes-per-second hold",
               .apply = StartLag,
               .draw = DrawLag,
               .problem = ProblemWithLag,
               .words = [](const Fault& fault) { return LagInWords(LagOf(fault)); },
               .lasts = Lasts},
-    .end = {.f = "stop-lag", .example = R"({"at": 0, "f": "stop-lag"})", .apply = StopLag},
+    .end = {.f = act_name::kStopLag, .example = R"({"at": 0, "f": "stop-lag"})", .apply = StopLag},
+    .is_of_network = true,
+    .verb = "lag",
 };
 
 }  // namespace gyre

@@ -18,6 +18,7 @@ absl::StatusOr<NemesisRecord> Leave(const Fault& fault, Cluster& cluster) {
 absl::StatusOr<NemesisRecord> Join(const Fault&, Cluster& cluster) {
   Json::Object done;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
+    if (!cluster.Concerns(node)) continue;
     const std::string& name = cluster.nodes()[node];
     const absl::StatusOr<bool> joins = cluster.Join(node);
     if (!joins.ok()) return joins.status();
@@ -38,6 +39,8 @@ absl::StatusOr<NemesisRecord> Join(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kMemberNemesis{
     .name = "member",
+    .noun = "member",
+    .excluded_by = "stop",
     .coverage = [](const NemesisOptions&, size_t node_count) {
       return node_count > 1 ? std::vector<std::string>{"member one"} : std::vector<std::string>();
     },
@@ -49,6 +52,7 @@ extern constinit const Nemesis kMemberNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "join", .example = R"({"at": 0, "f": "join"})", .apply = Join},
+    .needs_operator = [](const Fault& fault) { return std::string(IsBeginning(fault) ? "a membership change" : ""); },
 };
 
 }  // namespace gyre

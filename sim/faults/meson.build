@@ -1,4 +1,5 @@
 faults_lib = static_library('faults',
+  'active_faults.cc',
   'aimed_faults.cc', 'clock.cc', 'crash_point.cc', 'disk.cc', 'episodes.cc', 'fault_plan.cc', 'kill.cc', 'lag.cc',
   'member.cc', 'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc', 'reset.cc', 'restart.cc', 'slow.cc',
   'some_nodes.cc',

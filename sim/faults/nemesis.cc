@@ -1,5 +1,7 @@
 #include "sim/faults/nemesis.h"
 
+#include <algorithm>
+
 #include "sim/base/check.h"
 
 namespace gyre {
@@ -30,6 +32,24 @@ const Nemesis& NemesisOf(const NemesisAct& act) {
     if (&nemesis.begin == &act || &nemesis.end == &act) return nemesis;
   }
   CHECK_THAT(false, act.f);
+}
+
+const Nemesis& NemesisOf(std::string_view name) {
+  for (const Nemesis& nemesis : Nemeses()) {
+    if (nemesis.name == name) return nemesis;
+  }
+  CHECK_THAT(false, std::string(name));
+}
+
+const Nemesis& NemesisOf(const Fault& fault) {
+  const NemesisAct* act = FindNemesisAct(fault.f);
+  CHECK_THAT(act != nullptr, fault.f);
+  return NemesisOf(*act);
+}
+
+bool AnyFaultHas(bool Nemesis::* trait, const NemesisOptions& options, const std::vector<Fault>& faults) {
+  return std::ranges::any_of(options.faults, [&](const std::string& name) { return NemesisOf(name).*trait; }) ||
+         std::ranges::any_of(faults, [&](const Fault& each) { return IsBeginning(each) && NemesisOf(each).*trait; });
 }
 
 }  // namespace gyre

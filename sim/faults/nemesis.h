@@ -10,12 +10,13 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
 #include "sim/base/json.h"
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
-#include "sim/net/network.h"
+#include "sim/net/link_faults.h"
 #include "sim/nodes/machine.h"
 
 namespace gyre {
@@ -31,6 +32,8 @@ struct NemesisOptions {
   std::vector<std::string> targets = {"any"};
 };
 
+inline constexpr char kFaultId[] = "fault-id";  // Fault::id in JSON
+
 // One act of a nemesis. Data: as JSON, the details stand beside the rest.
 // {"at": ns, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n2"]}}, {"at": ns, "f": "stop-partition"}
 struct Fault {
@@ -38,6 +41,8 @@ struct Fault {
   std::string f;     // of a NemesisAct: "start-partition", "stop-partition"
   std::string kind;  // of a beginning: "one", "bridge", ...
   Json details = Json::Object();
+  // Pairs a beginning with its end. Faults with different ids overlap. Those without an id share one slot per nemesis.
+  std::string id = {};
 
   bool operator==(const Fault& other) const = default;
 };
@@ -55,6 +60,8 @@ class Cluster {
  public:
   virtual ~Cluster() = default;
   virtual const std::vector<std::string>& nodes() const = 0;
+  // Whether the act may change the node. An end leaves alone the nodes of the faults that stay active.
+  virtual bool Concerns(uint32_t node) const = 0;
   // Each returns false, and changes nothing, if the node is not in a state for it: sim/loop/servers.h.
   virtual bool End(uint32_t node, const Crash& crash) = 0;  // kills it, or cuts its power
   virtual absl::StatusOr<bool> Start(uint32_t node, Files files) = 0;  // an error is the machine's
@@ -66,11 +73,10 @@ class Cluster {
   // Ends a node that has left the cluster, for good unless it joins: then it starts with empty files, and init says so.
   virtual bool Remove(uint32_t node) = 0;
   virtual absl::StatusOr<bool> Join(uint32_t node) = 0;
-  virtual void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance) = 0;
-  // Whether the program has ended by itself after such a fault, and not been started since.
+  // Acts on the node's machine, and reports the findings. An action that the loop need not know about needs only this.
+  virtual void Alter(uint32_t node, absl::FunctionRef<std::vector<NodeFinding>(Machine&)> action) = 0;
+  // Whether the program has ended by itself after a disk fault, and not been started since.
   virtual bool IsEndedByDisk(uint32_t node) = 0;
-  // Returns whether the file exists and has any content.
-  virtual bool DamageFile(uint32_t node, const FileDamage& damage) = 0;
   // Begins a graceful stop. The node counts as killed once it has exited, and as stopped until it starts again.
   virtual bool Stop(uint32_t node, Successor successor) = 0;
   virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
@@ -85,10 +91,13 @@ class Cluster {
   virtual bool SetClock(uint32_t node, const ClockError& error) = 0;
   // Each step of the node takes so many times as long from now on. Returns false if it does already.
   virtual bool SlowDown(uint32_t node, int64_t times) = 0;
-  // Calls `act` after that time, unless another act of the same nemesis comes first. Its error is the machine's.
+  // Calls `act` after that time, unless an act with the same nemesis and id comes first. Its error is the machine's.
   virtual void Later(Duration wait, std::function<absl::Status(Cluster&)> act) = 0;
-  virtual Network& network() = 0;
-  virtual const Roster& roster() = 0;
+  // These replace or end the link fault with the act's id. `name` is for Coverage.
+  virtual void Partition(const Grudge& grudge, std::string name) = 0;
+  virtual void EndPartition() = 0;
+  virtual void Slow(const Lag& lag, std::string name) = 0;
+  virtual void EndLag() = 0;
   // The fault changed something: for Coverage.
   virtual void TookPlace(std::string name) = 0;
 };
@@ -121,14 +130,27 @@ struct NemesisAct {
                                    Draw& draw) = nullptr;
 };
 
+// Every trait of a fault. The fields without a default are required, so a row that omits one does not compile.
 struct Nemesis {
-  const char* name;  // as in --nemesis
+  const char* name;         // as in --nemesis
+  const char* noun;         // in reports: "power failure"
+  const char* excluded_by;  // its value in the label com.antithesis.exclude_from_faults; empty: none
   // What Coverage may name after runs of so many nodes, "kill one"; nothing: the nemesis can do nothing to them.
   std::vector<std::string> (*coverage)(const NemesisOptions& options, size_t node_count);
   NemesisAct begin;
   NemesisAct end;
   // Whether a beginning sometimes follows an end so soon that nodes are still busy with it.
   bool strikes_again = false;
+  bool is_of_network = false;    // it affects only links and connections, so it may name the test's own node
+  bool changes_address = false;  // the node restarts at another address
+  bool changes_version = false;  // the node restarts with NodeSpec::upgrade
+  DiskUse disk_use = {};         // what the host must track from the start of the run
+  // Whether the beginning sets a level of its nodes, such as a clock error. An overlapping end restores it.
+  bool (*sets_level)(const Fault& fault) = [](const Fault&) { return false; };
+  // Names the act if even a correct system may need an operator after it: "a membership change". Otherwise empty.
+  std::string (*needs_operator)(const Fault& fault) = [](const Fault&) { return std::string(); };
+  // The request `$GYRE_FAULT VERB NODE...`. Empty: there is only the JSON form.
+  const char* verb = "";
 };
 
 // Alphabetical.
@@ -137,5 +159,14 @@ absl::Span<const Nemesis> Nemeses();
 const NemesisAct* FindNemesisAct(std::string_view f);
 // The nemesis that has the act. REQUIRES: FindNemesisAct returned it.
 const Nemesis& NemesisOf(const NemesisAct& act);
+// REQUIRES: the name, or the fault's `f`, exists.
+const Nemesis& NemesisOf(std::string_view name);
+const Nemesis& NemesisOf(const Fault& fault);
+
+inline bool IsBeginning(const Fault& fault) { return fault.f == NemesisOf(fault).begin.f; }
+// Whether both have the same nemesis and id: the later one then ends or replaces the earlier one.
+inline bool HaveSameSlot(const Fault& a, const Fault& b) { return &NemesisOf(a) == &NemesisOf(b) && a.id == b.id; }
+// Whether any nemesis of `options`, or that of any fault, has the trait.
+bool AnyFaultHas(bool Nemesis::* trait, const NemesisOptions& options, const std::vector<Fault>& faults = {});
 
 }  // namespace gyre

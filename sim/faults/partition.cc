@@ -5,6 +5,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/net/partition.h"
 
@@ -70,12 +71,12 @@ Grudge GrudgeOf(const Fault& fault) {
 }
 
 absl::StatusOr<NemesisRecord> StartPartition(const Fault& fault, Cluster& cluster) {
-  cluster.network().Partition(GrudgeOf(fault), cluster.roster(), Concat("partition ", fault.kind));
+  cluster.Partition(GrudgeOf(fault), Concat("partition ", fault.kind));
   return NemesisRecord{fault.kind, Json::Array{"isolated", *fault.details.Find(kGrudge)}};
 }
 
 absl::StatusOr<NemesisRecord> StopPartition(const Fault&, Cluster& cluster) {
-  cluster.network().Heal();
+  cluster.EndPartition();
   return NemesisRecord{Json(), "network-healed"};
 }
 
@@ -104,16 +105,20 @@ std::string PartitionInWords(const Fault& fault) {
 }  // namespace
 
 extern constinit const Nemesis kPartitionNemesis{
-    .name = "partition",
+    .name = nemesis_name::kPartition,
+    .noun = "partition",
+    .excluded_by = "network",
     .coverage = PartitionCoverage,
-    .begin = {.f = "start-partition",
+    .begin = {.f = act_name::kStartPartition,
               .example = R"({"at": 0, "f": "start-partition", "kind": "one", "grudge": {"n1": ["n2"]}})",
               .members = "grudge",
               .apply = StartPartition,
               .draw = DrawGrudge,
               .problem = ProblemWithGrudge,
               .words = PartitionInWords},
-    .end = {.f = "stop-partition", .example = R"({"at": 0, "f": "stop-partition"})", .apply = StopPartition},
+    .end = {.f = act_name::kStopPartition, .example = R"({"at": 0, "f": "stop-partition"})", .apply = StopPartition},
+    .is_of_network = true,
+    .verb = "partition",
 };
 
 }  // namespace gyre

@@ -1,5 +1,6 @@
 // Pauses: the programs of some nodes stand still for a while, as by SIGSTOP. Their kernels go on.
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -19,15 +20,18 @@ absl::StatusOr<NemesisRecord> Resume(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kPauseNemesis{
     .name = "pause",
+    .noun = "pause",
+    .excluded_by = "pause",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("pause", options); },
-    .begin = {.f = "pause",
+    .begin = {.f = act_name::kPause,
               .example = R"({"at": 0, "f": "pause", "kind": "one", "nodes": ["n1"]})",
               .members = "nodes",
               .apply = Pause,
               .draw = DrawNodes,
               .problem = ProblemWithNodes,
               .words = NodesInWords},
-    .end = {.f = "resume", .example = R"({"at": 0, "f": "resume"})", .apply = Resume},
+    .end = {.f = act_name::kResume, .example = R"({"at": 0, "f": "resume"})", .apply = Resume},
+    .verb = "pause",
 };
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/faults/crash_point.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -62,9 +63,11 @@ std::vector<Fault> OneByOne(const Fault& end, const Fault& begun, const NemesisO
 }  // namespace
 
 extern constinit const Nemesis kPowerNemesis{
-    .name = "power",
+    .name = nemesis_name::kPower,
+    .noun = "power failure",
+    .excluded_by = "kill",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("power", options); },
-    .begin = {.f = "power-off",
+    .begin = {.f = act_name::kPowerOff,
               .example = R"({"at": 0, "f": "power-off", "kind": "one", "nodes": ["n1"]})",
               .members = "nodes changes",
               .apply = Fail,
@@ -82,6 +85,7 @@ extern constinit const Nemesis kPowerNemesis{
               return fault.details.Find(kNodes) == nullptr ? std::string() : NodesInWords(fault);
             },
             .one_by_one = OneByOne},
+    .disk_use = {.changes = true},
 };
 
 }  // namespace gyre

@@ -36,13 +36,15 @@ absl::StatusOr<NemesisRecord> ResetConnections(const Fault& fault, Cluster& clus
   return NemesisRecord{fault.kind, std::move(reset)};
 }
 
-// Any act of this nemesis cancels the repetition (Cluster::Later).
+// The end cancels the repetition (Cluster::Later).
 absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster&) { return NemesisRecord{Json(), "resets-ended"}; }
 
 }  // namespace
 
 extern constinit const Nemesis kResetNemesis{
     .name = "reset",
+    .noun = "reset",
+    .excluded_by = "network",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },
     .begin = {.f = "start-resets",
               .example = R"({"at": 0, "f": "start-resets", "kind": "one", "nodes": ["n1"]})",
@@ -52,6 +54,8 @@ extern constinit const Nemesis kResetNemesis{
               .problem = ProblemWithResets,
               .words = ResetsInWords},
     .end = {.f = "stop-resets", .example = R"({"at": 0, "f": "stop-resets"})", .apply = StopResets},
+    .is_of_network = true,
+    .verb = "reset",
 };
 
 }  // namespace gyre

@@ -11,7 +11,7 @@ constexpr Duration kCheckForExitEvery = Milliseconds(50);
 template <Successor kSuccessor>
 absl::StatusOr<NemesisRecord> StopNodes(const Fault& fault, Cluster& cluster) {
   Json stopped = ActOnNodes(fault, cluster, "stopping", [&](uint32_t node) { return cluster.Stop(node, kSuccessor); });
-  const char* const name = NemesisOf(*FindNemesisAct(fault.f)).name;
+  const char* const name = NemesisOf(fault).name;
   if (!stopped.AsObject().empty()) cluster.TookPlace(Concat(name, " ", fault.kind));
   return NemesisRecord{fault.kind, std::move(stopped)};
 }
@@ -27,7 +27,7 @@ template <Successor kSuccessor>
 absl::StatusOr<NemesisRecord> StartStopped(const Fault&, Cluster& cluster) {
   Json::Object done;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    if (!cluster.IsStoppedFor(node, kSuccessor)) continue;
+    if (!cluster.Concerns(node) || !cluster.IsStoppedFor(node, kSuccessor)) continue;
     done.emplace_back(cluster.nodes()[node], cluster.IsKilled(node) ? "started" : "starts after its exit");
     if (const absl::Status status = StartOnceStopped(node, kSuccessor, cluster); !status.ok()) return status;
   }
@@ -38,6 +38,8 @@ absl::StatusOr<NemesisRecord> StartStopped(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kReplaceNemesis{
     .name = "replace",
+    .noun = "replace",
+    .excluded_by = "stop",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("replace", options); },
     .begin = {.f = "remove",
               .example = R"({"at": 0, "f": "remove", "kind": "one", "nodes": ["n1"]})",
@@ -47,10 +49,14 @@ extern constinit const Nemesis kReplaceNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "recreate", .example = R"({"at": 0, "f": "recreate"})", .apply = StartStopped<Successor::kNewAddress>},
+    .changes_address = true,
+    .verb = "replace",
 };
 
 extern constinit const Nemesis kRestartNemesis{
     .name = "restart",
+    .noun = "restart",
+    .excluded_by = "stop",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("restart", options); },
     .begin = {.f = "stop",
               .example = R"({"at": 0, "f": "stop", "kind": "one", "nodes": ["n1"]})",
@@ -60,10 +66,13 @@ extern constinit const Nemesis kRestartNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "restart", .example = R"({"at": 0, "f": "restart"})", .apply = StartStopped<Successor::kSame>},
+    .verb = "stop",
 };
 
 extern constinit const Nemesis kUpgradeNemesis{
     .name = "upgrade",
+    .noun = "upgrade",
+    .excluded_by = "",
     .coverage = [](const NemesisOptions&, size_t) { return std::vector<std::string>{"upgrade one"}; },
     .begin = {.f = "start-upgrade",
               .example = R"({"at": 0, "f": "start-upgrade", "kind": "one", "nodes": ["n1"]})",
@@ -75,6 +84,8 @@ extern constinit const Nemesis kUpgradeNemesis{
     .end = {.f = "finish-upgrade",
             .example = R"({"at": 0, "f": "finish-upgrade"})",
             .apply = StartStopped<Successor::kNewVersion>},
+    .changes_version = true,
+    .verb = "upgrade",
 };
 
 }  // namespace gyre

@@ -44,6 +44,8 @@ absl::StatusOr<NemesisRecord> SpeedUp(const Fault&, Cluster& cluster) {
 
 extern constinit const Nemesis kSlowNemesis{
     .name = "slow",
+    .noun = "slow",
+    .excluded_by = "throttle",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("slow", options); },
     .begin = {.f = "start-slow",
               .example = R"({"at": 0, "f": "start-slow", "kind": "one", "nodes": ["n1"], "times": 40})",
@@ -53,6 +55,7 @@ extern constinit const Nemesis kSlowNemesis{
               .problem = ProblemWithSlowness,
               .words = SlownessInWords},
     .end = {.f = "stop-slow", .example = R"({"at": 0, "f": "stop-slow"})", .apply = SpeedUp},
+    .sets_level = [](const Fault&) { return true; },
 };
 
 }  // namespace gyre

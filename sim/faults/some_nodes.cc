@@ -108,7 +108,7 @@ Json ActOnNodes(const Fault& fault, Cluster& cluster, const char* done, absl::Fu
 Json ActOnAll(Cluster& cluster, const char* done, absl::FunctionRef<bool(uint32_t)> act) {
   Json::Object befallen;
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
-    if (act(node)) befallen.emplace_back(cluster.nodes()[node], done);
+    if (cluster.Concerns(node) && act(node)) befallen.emplace_back(cluster.nodes()[node], done);
   }
   return befallen;
 }

@@ -53,7 +53,7 @@ int64_t DrawMagnitude(int64_t least, int64_t most, Draw& draw);
 // Acts on each of the fault's nodes, in list order. Returns what became of whom, {"n1": "killed"}; those for which
 // `act` returns false are left out.
 Json ActOnNodes(const Fault& fault, Cluster& cluster, const char* done, absl::FunctionRef<bool(uint32_t)> act);
-// The same for all nodes of the cluster.
+// The same for all nodes that the act concerns.
 Json ActOnAll(Cluster& cluster, const char* done, absl::FunctionRef<bool(uint32_t)> act);
 
 }  // namespace gyre

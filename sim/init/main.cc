@@ -32,7 +32,7 @@ constexpr int64_t kCheckEveryMs = 1000;
 constexpr int64_t kFirstRestartMs = 100;
 constexpr int64_t kLongestRestartMs = 60'000;
 constexpr int64_t kLongestCheckMs = 480'000;  // from the request; with a driver's grace period, the client's timeout
-constexpr int64_t kStartsForMs = 10'000;  // an end after that is no part of the start
+constexpr int64_t kStartsForMs = 10'000;      // an end after that is no part of the start
 
 int64_t NowMs() {
   timespec now;
@@ -267,10 +267,12 @@ void Supervisor::TakeWish() {
   const int wish = TakeStopFaults(stop_faults_, &request);
   if (wish < 0) return;
   wishes_.push_back(wish);
-  const auto test = std::find_if(tests_.begin(), tests_.end(), [&](const Test& t) { return t.command.pid() == request.group; });
+  const auto test =
+      std::find_if(tests_.begin(), tests_.end(), [&](const Test& t) { return t.command.pid() == request.group; });
   // The caller now checks that the system recovers, so a driver is not killed before the quiet period is over.
   if (test != tests_.end()) test->quiet_until = NowMs() + std::min(request.seconds, kMaxSeconds) * 1000;
-  if (test != tests_.end()) test->stop_at = std::max(test->stop_at, std::min(test->quiet_until, NowMs() + kLongestCheckMs));
+  if (test != tests_.end())
+    test->stop_at = std::max(test->stop_at, std::min(test->quiet_until, NowMs() + kLongestCheckMs));
   const bool is_of_program = test == tests_.end() && program_ != 0;
   has_program_stopped_faults_ = has_program_stopped_faults_ || is_of_program;
   SendNews("\"type\":\"stop_faults\",\"seconds\":" + std::to_string(request.seconds) +

@@ -3,96 +3,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "sim/faults/fault_plan.h"
 
 namespace gyre {
-namespace {
-
-// The state that a fault acts on, at one instant.
-class FaultTarget : public Cluster {
- public:
-  FaultTarget(const std::vector<std::string>* nodes, Transit* transit, Servers* servers, Harness* harness,
-              std::set<std::string>* took_place, LaterActs* later, const Nemesis* nemesis, Instant now)
-      : nodes_(nodes),
-        transit_(transit),
-        servers_(servers),
-        harness_(harness),
-        took_place_(took_place),
-        later_(later),
-        nemesis_(nemesis),
-        now_(now) {}
-
-  const std::vector<std::string>& nodes() const override { return *nodes_; }
-  bool End(uint32_t node, const Crash& crash) override { return servers_->End(node, crash, now_); }
-  absl::StatusOr<bool> Start(uint32_t node, Files files) override {
-    return Revived(node, servers_->Restart(node, files, now_));
-  }
-  absl::StatusOr<bool> RestorePower(uint32_t node) override {
-    return Revived(node, servers_->RestorePower(node, now_));
-  }
-  bool AskToLeave(uint32_t node, std::function<absl::Status(Cluster&)> then) override {
-    if (!servers_->death(node).empty() || servers_->role(node) != NodeRole::kServer) return false;
-    harness_->AskToLeave(node, now_, [later = later_, nemesis = nemesis_, then = std::move(then)](Instant left) {
-      later->emplace(left, LaterAct{nemesis, then});
-    });
-    return true;
-  }
-  bool IsLeaving(uint32_t node) override { return harness_->IsLeaving(node); }
-  bool Remove(uint32_t node) override { return servers_->Remove(node, now_); }
-  absl::StatusOr<bool> Join(uint32_t node) override {
-    return Revived(node, servers_->Join(node, now_), /*joins=*/true);
-  }
-  void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance) override {
-    servers_->SetDiskFault(node, fault, chance, now_);
-  }
-  bool IsEndedByDisk(uint32_t node) override { return servers_->IsEndedByDisk(node); }
-  bool DamageFile(uint32_t node, const FileDamage& damage) override { return servers_->DamageFile(node, damage, now_); }
-  bool Stop(uint32_t node, Successor successor) override { return servers_->Stop(node, successor, now_); }
-  bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_->successor(node) == successor; }
-  bool ResetConnections(uint32_t node) override { return servers_->ResetConnections(node, now_); }
-  bool Pause(uint32_t node) override { return servers_->Pause(node, now_); }
-  bool Resume(uint32_t node) override { return servers_->Resume(node, now_); }
-  bool IsKilled(uint32_t node) override { return servers_->IsKilled(node); }
-  bool Leads(uint32_t node) override { return servers_->leads(node); }
-  bool SetClock(uint32_t node, const ClockError& error) override { return servers_->SetClock(node, error, now_); }
-  bool SlowDown(uint32_t node, int64_t times) override { return servers_->SlowDown(node, times); }
-  void Later(Duration wait, std::function<absl::Status(Cluster&)> act) override {
-    later_->emplace(now_ + wait, LaterAct{nemesis_, std::move(act)});
-  }
-  Network& network() override { return transit_->network(); }
-  const Roster& roster() override { return transit_->roster(); }
-  void TookPlace(std::string name) override { took_place_->insert(std::move(name)); }
-
- private:
-  absl::StatusOr<bool> Revived(uint32_t node, absl::StatusOr<bool> started, bool joins = false) {
-    const bool needs_init = servers_->role(node) == NodeRole::kServer;
-    if (started.ok() && *started && needs_init) harness_->Revive(node, joins, now_);
-    return started;
-  }
-
-  const std::vector<std::string>* nodes_;
-  Transit* transit_;
-  Servers* servers_;
-  Harness* harness_;
-  std::set<std::string>* took_place_;
-  LaterActs* later_;
-  const Nemesis* nemesis_;
-  Instant now_;
-};
-
-}  // namespace
-
 FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<std::string>* nodes,
-                             JournalWriter* journal, EventQueue* queue, Transit* transit, Servers* servers,
-                             Harness* harness, ClientThreads* clients)
+                             JournalWriter* journal, EventQueue* queue, Transit* transit, PacketTransit* packets,
+                             Servers* servers, Harness* harness, ClientThreads* clients)
     : config_(config),
-      nodes_(nodes),
       journal_(journal),
       queue_(queue),
-      transit_(transit),
-      servers_(servers),
-      harness_(harness),
+      system_{nodes, transit, packets, servers, harness},
       clients_(clients),
       alarm_(queue->MakeAlarm("nemesis", ApplyFault{})),
       later_alarm_(queue->MakeAlarm("nemesis, later", ApplyFault{true})),
@@ -104,8 +25,8 @@ void FaultInjector::Start(Instant now) {
   Arm(now);
   if (!config_->episodes.has_value()) return;
   episodes_.emplace(config_->seed, *config_->episodes);
-  servers_->OnLog([this](uint32_t node, std::string_view bytes, Instant time) {
-    if (node < nodes_->size()) episodes_->OnLog((*nodes_)[node], bytes, time - start_);
+  system_.servers->OnLog([this](uint32_t node, std::string_view bytes, Instant time) {
+    if (node < system_.nodes->size()) episodes_->OnLog((*system_.nodes)[node], bytes, time - start_);
   });
 }
 
@@ -127,7 +48,7 @@ void FaultInjector::RunEpisodes(Instant last) {
   for (std::optional<Duration> look = episodes_->next_look(); look.has_value() && start_ + *look < queue_->NextTime();
        look = episodes_->next_look()) {
     const Instant now = std::max(last, start_ + *look);
-    const Instant earliest = std::max(now, servers_->horizon()) + Microseconds(1);
+    const Instant earliest = std::max(now, system_.servers->horizon()) + Microseconds(1);
     const std::vector<Fault> planned = episodes_->Look(ViewAt(now), earliest - start_);
     if (planned.empty()) continue;
     plan_ = Merged(std::move(plan_), planned);
@@ -142,9 +63,10 @@ SystemView FaultInjector::ViewAt(Instant now) const {
   }
   const auto add = [&](const NodeNameList& names) {
     for (const std::string& name : names) {
-      const auto node = static_cast<uint32_t>(std::find(nodes_->begin(), nodes_->end(), name) - nodes_->begin());
-      const bool is_up = !servers_->IsKilled(node) && !servers_->IsStopped(node) && !harness_->IsReviving(node);
-      view.nodes[name] = {servers_->leads(node), is_up, transit_->sent_by(NodeId(node))};
+      const auto node = static_cast<uint32_t>(std::ranges::find(*system_.nodes, name) - system_.nodes->begin());
+      const Servers& servers = *system_.servers;
+      const bool is_up = !servers.IsKilled(node) && !servers.IsStopped(node) && !system_.harness->IsReviving(node);
+      view.nodes[name] = {servers.leads(node), is_up, system_.transit->sent_by(NodeId(node))};
     }
   };
   for (const NodeNameList& group : config_->episodes->groups) add(group);
@@ -154,6 +76,23 @@ SystemView FaultInjector::ViewAt(Instant now) const {
 
 std::vector<Fault> FaultInjector::Past() const {
   return Merged({plan_.begin(), plan_.begin() + static_cast<ptrdiff_t>(next_)}, requested_);
+}
+
+std::optional<Duration> FaultInjector::EndOfFaults() const {
+  const std::vector<Fault> past = Past();
+  ActiveFaults active;
+  for (const Fault& fault : past) {
+    if (IsBeginning(fault)) {
+      active.Begin(fault);
+    } else if (fault.id.empty() && std::ranges::count(requested_, fault) > 0) {
+      active.EndAll(NemesisOf(fault));
+    } else {
+      active.End(fault);
+    }
+  }
+  const auto is_over = [&](const Nemesis& nemesis) { return active.Of(nemesis).empty(); };
+  if (!std::ranges::all_of(Nemeses(), is_over)) return std::nullopt;
+  return past.empty() ? Duration() : past.back().at;
 }
 
 void FaultInjector::OnRequest(std::optional<Fault> fault, Instant now) {
@@ -168,7 +107,7 @@ void FaultInjector::OnRequest(std::optional<Fault> fault, Instant now) {
 
 void FaultInjector::Suspend(Duration time, Instant now) {
   const Duration since_start = now - start_;
-  for (const Fault& heal : Healing(Past(), since_start)) Apply(heal, now);
+  for (const Fault& heal : Healing(Past(), since_start)) Apply(heal, now, Origin::kHealing);
   while (next_ < plan_.size() && plan_[next_].at < since_start + time) ++next_;
   if (episodes_.has_value()) episodes_->Suspend(since_start + time);
   Arm(now);
@@ -178,28 +117,41 @@ void FaultInjector::HealAll(Instant now) {
   if (!std::exchange(has_request_to_heal_, false) && healed_at_.has_value()) return;
   healed_at_ = now;
   queue_->ClearAlarm(alarm_);
-  for (const Fault& heal : Healing(Past(), now - start_)) Apply(heal, now);
+  for (const Fault& heal : Healing(Past(), now - start_)) Apply(heal, now, Origin::kHealing);
 }
 
 void FaultInjector::OnLaterActs(Instant now) {
-  while (!later_.empty() && later_.begin()->first <= now && status_.ok()) {
-    const LaterAct next = std::move(later_.begin()->second);
-    later_.erase(later_.begin());
-    FaultTarget target(nodes_, transit_, servers_, harness_, &took_place_, &later_, next.nemesis, now);
+  while (!system_.later.empty() && system_.later.begin()->first <= now && status_.ok()) {
+    const LaterAct next = std::move(system_.later.begin()->second);
+    system_.later.erase(system_.later.begin());
+    FaultTarget target(&system_, next.nemesis, next.id, now);
     status_ = next.act(target);
   }
   ArmLaterActs();
 }
 
 void FaultInjector::ArmLaterActs() {
-  if (later_.empty()) return queue_->ClearAlarm(later_alarm_);
-  queue_->SetAlarm(later_alarm_, later_.begin()->first);
+  if (system_.later.empty()) return queue_->ClearAlarm(later_alarm_);
+  queue_->SetAlarm(later_alarm_, system_.later.begin()->first);
 }
 
 void FaultInjector::Apply(const Fault& given, Instant now, Origin origin) {
   if (!status_.ok()) return;
-  const Fault fault = Canonical(given, *nodes_);
-  // Without the planned time, which counts from the main phase: the record has its own.
+  Fault fault = Canonical(given, *system_.nodes);
+  Json applied = Record(fault, now);
+  const bool ends_all = origin != Origin::kPlan && fault.id.empty();
+  // This id stays out of the records, so that a request has the same digest as in earlier releases.
+  if (origin == Origin::kRequest && fault.id.empty()) fault.id = Concat("\n", requested_.size());
+  absl::StatusOr<NemesisRecord> done = IsBeginning(fault) ? Begin(fault, now) : End(fault, ends_all, now);
+  ArmLaterActs();
+  status_ = done.status();
+  if (!done.ok()) return;
+  // run.json does not list a requested fault, so reports read the whole fault from the history.
+  Json asked = origin == Origin::kRequest ? std::move(applied) : std::move(done->asked);
+  clients_->RecordNemesis(Atom(fault.f), std::move(asked), std::move(done->done), now);
+}
+
+Json FaultInjector::Record(const Fault& fault, Instant now) {
   Json applied = ToJson(fault);
   std::erase_if(applied.AsObject(), [](const auto& member) { return member.first == "at"; });
   const std::string text = applied.Dump();
@@ -208,18 +160,46 @@ void FaultInjector::Apply(const Fault& given, Instant now, Origin origin) {
   record.time = now;
   record.text = text;
   journal_->Append(record);
-  const NemesisAct* act = FindNemesisAct(fault.f);
-  CHECK_THAT(act != nullptr, fault.f);
-  const Nemesis& nemesis = NemesisOf(*act);
-  std::erase_if(later_, [&](const auto& later) { return later.second.nemesis == &nemesis; });
-  FaultTarget target(nodes_, transit_, servers_, harness_, &took_place_, &later_, &nemesis, now);
-  absl::StatusOr<NemesisRecord> done = act->apply(fault, target);
-  ArmLaterActs();
-  status_ = done.status();
-  if (!done.ok()) return;
-  // run.json does not list a requested fault, so reports read the whole fault from the history.
-  Json asked = origin == Origin::kRequest ? std::move(applied) : std::move(done->asked);
-  clients_->RecordNemesis(Atom(fault.f), std::move(asked), std::move(done->done), now);
+  return applied;
+}
+
+void FaultInjector::CancelLaterActs(const Fault& fault) {
+  std::erase_if(system_.later, [&](const auto& later) {
+    return later.second.nemesis == &NemesisOf(fault) && later.second.id == fault.id;
+  });
+}
+
+absl::StatusOr<NemesisRecord> FaultInjector::Begin(const Fault& fault, Instant now) {
+  CancelLaterActs(fault);
+  active_.Begin(fault);
+  FaultTarget target(&system_, &NemesisOf(fault), fault.id, now);
+  return NemesisOf(fault).begin.apply(fault, target);
+}
+
+absl::StatusOr<NemesisRecord> FaultInjector::End(const Fault& end, bool ends_all, Instant now) {
+  const Nemesis& nemesis = NemesisOf(end);
+  const std::vector<Fault> ended = ends_all ? active_.EndAll(nemesis) : active_.End(end);
+  std::vector<Fault> staying = active_.Of(nemesis);
+  // A fault that occurs once, such as a read error, does not prolong a level.
+  if (std::ranges::any_of(ended, nemesis.sets_level)) std::erase_if(staying, std::not_fn(nemesis.sets_level));
+  CancelLaterActs(end);
+  if (ends_all) std::erase_if(system_.later, [&](const auto& later) { return later.second.nemesis == &nemesis; });
+  FaultTarget target(&system_, &nemesis, end.id, now);
+  // An end without an id also concerns nodes that no fault names: `start` restarts a node that a failed disk has ended.
+  const auto is_released = [&](const std::string& node) {
+    return (ends_all || end.id.empty() || NamesNode(ended, node)) && !NamesNode(staying, node);
+  };
+  target.SetScope(ended, is_released);
+  absl::StatusOr<NemesisRecord> done = nemesis.end.apply(end, target);
+  for (const Fault& other : staying) {
+    const auto is_shared = [&](const std::string& node) { return NamesNode(ended, node) && NamesNode({other}, node); };
+    if (!done.ok() || !nemesis.sets_level(other) || std::ranges::none_of(*system_.nodes, is_shared)) continue;
+    CancelLaterActs(other);
+    FaultTarget again(&system_, &nemesis, other.id, now);
+    if (const absl::StatusOr<NemesisRecord> restored = nemesis.begin.apply(other, again); !restored.ok())
+      done = restored;
+  }
+  return done;
 }
 
 }  // namespace gyre

@@ -2,31 +2,25 @@
 // One thread.
 #pragma once
 
-#include <functional>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/clients/client_threads.h"
+#include "sim/faults/active_faults.h"
 #include "sim/faults/episodes.h"
+#include "sim/loop/fault_target.h"
 #include "sim/loop/harness.h"
 
 namespace gyre {
-
-// An action that a fault scheduled for later.
-struct LaterAct {
-  const Nemesis* nemesis;
-  std::function<absl::Status(Cluster&)> act;
-};
-using LaterActs = std::multimap<Instant, LaterAct>;
 
 class FaultInjector {
  public:
   // `nodes` are the names of the nodes that faults may affect. All pointers are borrowed.
   FaultInjector(const SimulationConfig* config, const std::vector<std::string>* nodes, JournalWriter* journal,
-                EventQueue* queue, Transit* transit, Servers* servers, Harness* harness, ClientThreads* clients);
+                EventQueue* queue, Transit* transit, PacketTransit* packets, Servers* servers, Harness* harness,
+                ClientThreads* clients);
 
   // The main phase begins.
   void Start(Instant now);
@@ -39,7 +33,7 @@ class FaultInjector {
   void RunEpisodes(Instant last);
 
   // Applies a fault that a test has requested, or ends all faults if there is none. The fault stays out of the plan,
-  // because the test requests it again in a replay.
+  // because the test requests it again in a replay. Requests add up, and an end without an id ends all of its nemesis.
   void OnRequest(std::optional<Fault> fault, Instant now);
   // Ends all faults, and skips those that would begin within `time`.
   void Suspend(Duration time, Instant now);
@@ -51,24 +45,28 @@ class FaultInjector {
   const std::vector<Fault>& plan() const { return plan_; }
   // The part of the plan whose time has come, and the requested faults.
   std::vector<Fault> Past() const;
+  // When the last fault ended, after the start of the main phase. nullopt: a fault was active until HealAll.
+  std::optional<Duration> EndOfFaults() const;
   // The faults of nodes that had an effect, as Coverage names them.
-  const std::set<std::string>& took_place() const { return took_place_; }
+  const std::set<std::string>& took_place() const { return system_.took_place; }
   // An error means that this machine could not apply a fault. The run must end.
   const absl::Status& status() const { return status_; }
 
  private:
-  enum class Origin : uint8_t { kPlan, kRequest };
+  enum class Origin : uint8_t { kPlan, kRequest, kHealing };
   void Apply(const Fault& given, Instant now, Origin origin = Origin::kPlan);
+  // Without the planned time, which counts from the main phase: the record has its own.
+  Json Record(const Fault& fault, Instant now);
+  absl::StatusOr<NemesisRecord> Begin(const Fault& fault, Instant now);
+  absl::StatusOr<NemesisRecord> End(const Fault& end, bool ends_all, Instant now);
+  void CancelLaterActs(const Fault& fault);
   void Arm(Instant now);
   SystemView ViewAt(Instant now) const;
 
   const SimulationConfig* config_;
-  const std::vector<std::string>* nodes_;
   JournalWriter* journal_;
   EventQueue* queue_;
-  Transit* transit_;
-  Servers* servers_;
-  Harness* harness_;
+  FaultedSystem system_;
   ClientThreads* clients_;
   const AlarmId alarm_;
   const AlarmId later_alarm_;
@@ -79,8 +77,7 @@ class FaultInjector {
   Instant start_;
   std::optional<Episodes> episodes_;
   std::optional<Instant> healed_at_;
-  LaterActs later_;
-  std::set<std::string> took_place_;
+  ActiveFaults active_;
   absl::Status status_;
 };
 

@@ -29,7 +29,8 @@ class Harness {
   // returned the node is told {"type": "faults_stopped"}.
   void OnStopFaults(std::function<void(Duration, Instant)> stop) { stop_faults_ = std::move(stop); }
   // A service's main program that stops the faults then checks that the system recovers. Returns the nodes whose check
-  // may still run: the program has not exited, and its quiet period has not ended. Each comes with the end of that period.
+  // may still run: the program has not exited, and its quiet period has not ended. Each comes with the end of that
+  // period.
   std::vector<std::pair<uint32_t, Instant>> OpenChecks(Instant now) const;
   // Later requests open no check, so a program that stops the faults in a loop does not keep the run alive.
   void CloseChecks() { takes_checks_ = false; }

@@ -79,15 +79,8 @@ absl::StatusOr<bool> Servers::Join(uint32_t node, Instant now) {
   return Restart(node, Files::kEmpty, now);
 }
 
-void Servers::SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now) {
-  AddFindings(node, MachineOf(node).SetDiskFault(fault, chance), now);
-}
-
-bool Servers::DamageFile(uint32_t node, const FileDamage& damage, Instant now) {
-  const std::optional<Json> facts = MachineOf(node).DamageFile(damage);
-  const Json missing = Json::ObjectOf({{"what", "no-file-to-damage"}, {"file", damage.path}});
-  AddFinding(node, {"disk", facts.value_or(missing)}, now);
-  return facts.has_value();
+void Servers::Alter(uint32_t node, absl::FunctionRef<std::vector<NodeFinding>(Machine&)> action, Instant now) {
+  AddFindings(node, action(MachineOf(node)), now);
 }
 
 bool Servers::Stop(uint32_t node, Successor successor, Instant now) {

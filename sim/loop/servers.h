@@ -65,8 +65,7 @@ class Servers {
   // A node that has left the cluster ends, and only starts again when it joins: on a new machine, with empty files.
   bool Remove(uint32_t node, Instant now);
   absl::StatusOr<bool> Join(uint32_t node, Instant now);
-  void SetDiskFault(uint32_t node, DiskFault fault, uint64_t chance, Instant now);
-  bool DamageFile(uint32_t node, const FileDamage& damage, Instant now);
+  void Alter(uint32_t node, absl::FunctionRef<std::vector<NodeFinding>(Machine&)> action, Instant now);
   // A graceful stop: whichever way the node ends within its grace period, that is not a finding. Then it is killed.
   bool Stop(uint32_t node, Successor successor, Instant now);
   bool IsStopped(uint32_t node) const { return servers_[node].successor.has_value(); }

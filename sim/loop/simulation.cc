@@ -94,7 +94,8 @@ class Simulation {
         clients_(&config.nodes, config.concurrency, std::move(load.client), AskedOf(config, servers_.node_ids()),
                  hooks.decisions, &queue_, &transit_, &findings_),
         struck_(ProgramsIn(config)),
-        faults_(&config, &struck_, hooks.journal, &queue_, &transit_, &servers_, &harness_, &clients_) {
+        faults_(&config, &struck_, hooks.journal, &queue_, &transit_, &packet_transit_, &servers_, &harness_,
+                &clients_) {
     harness_.OnStopFaults([this](Duration time, Instant now) {
       if (phase_ == Phase::kMain) faults_.Suspend(time, now);
     });
@@ -382,7 +383,7 @@ void Simulation::CheckHealth(Instant now) {
 }
 
 void Simulation::ReportRecovery(Instant now) {
-  const std::optional<Duration> ended = EndOfFaults(faults_.Past());
+  const std::optional<Duration> ended = faults_.EndOfFaults();
   const RecoveryCheck check = {ended.has_value() ? main_start_ + *ended : *faults_.healed_at(), now,
                                faults_.Past()};
   const std::vector<std::string>& asked = config_.asked.empty() ? config_.nodes : config_.asked;
@@ -525,7 +526,7 @@ SimulationResult Simulation::Result() {
   result.net = net_before_probes_.value_or(transit_.stats());
   result.packets = packet_transit_.sent();
   std::set<std::string> took_place = faults_.took_place();
-  took_place.insert(transit_.network().acted().begin(), transit_.network().acted().end());
+  took_place.merge(transit_.network().acted());
   result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
                      servers_.assertions().Seen()};
   result.events = events_;

@@ -69,7 +69,7 @@ std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, c
 std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, const Roster& roster, Instant now,
                                         uint64_t bytes, Ratio reorder) {
   const bool between_servers = IsBetweenServers(src, dest, roster);
-  if (between_servers && IsBroken(src, dest, now)) return std::nullopt;
+  if (between_servers && links_.IsBroken(src, dest, now)) return std::nullopt;
   // Asked even without a loss rate: an override may lose one message of a run that loses none.
   const bool lost = decisions_->Choose("loss", key, now, 0, [&](Draw& draw) {
     return static_cast<int64_t>(between_servers && draw.Chance(Now(config_.loss)));
@@ -86,7 +86,7 @@ std::optional<Instant> Network::Arrival(uint64_t key, NodeId src, NodeId dest, c
   });
   // An override may say anything; a message cannot arrive before it was sent.
   const Instant at = now + Duration(delay < 0 ? 0 : delay);
-  return between_servers ? at + Slowness(src, dest, now) + TransferTime(src, dest, bytes, now) : at;
+  return between_servers ? at + links_.Delay(src, dest, bytes, now) : at;
 }
 
 Deliveries Network::Route(const Message& message, const Roster& roster, Instant now) {
@@ -109,82 +109,15 @@ Deliveries Network::Route(const Message& message, const Roster& roster, Instant 
   return deliveries;
 }
 
-void Network::Slow(const Lag& lag, const Roster& roster, std::string name) {
-  const auto by_id = [&](const std::vector<std::string>& nodes) {
-    std::vector<bool> is_named(roster.size(), false);
-    for (const std::string& node : nodes) {
-      NodeId id;
-      CHECK_THAT(roster.Find(node, &id), node);
-      is_named[id.value()] = true;
-    }
-    return is_named;
-  };
-  lagging_ = by_id(lag.nodes);
-  lag_peers_ = lag.peers.has_value() ? by_id(*lag.peers) : std::vector<bool>();
-  link_free_at_.clear();
-  lag_ = lag;
-  lag_start_.reset();
-  lag_name_ = std::move(name);
-}
-
-bool Network::IsLagging(NodeId id, NodeId peer) const {
-  const auto has = [](const std::vector<bool>& set, NodeId each) {
-    return each.value() < set.size() && set[each.value()];
-  };
-  return has(lagging_, id) && (lag_peers_.empty() || has(lag_peers_, peer));
-}
-
-Duration Network::TransferTime(NodeId src, NodeId dest, uint64_t bytes, Instant now) {
-  if (lag_.bytes_per_second == 0 || !(lag_.inbound ? IsLagging(dest, src) : IsLagging(src, dest))) return Duration();
-  Instant& free_at = link_free_at_[{src, dest}];
-  // Capped, so that a long queue on a very slow link cannot overflow the clock.
-  constexpr Duration kLongestQueue = Seconds(1'000'000);
-  const int64_t microseconds = static_cast<int64_t>(bytes) * 1'000'000 / lag_.bytes_per_second;
-  free_at = std::min(std::max(free_at, now) + Microseconds(microseconds), now + kLongestQueue);
-  return free_at - now;
-}
-
-Duration Network::Slowness(NodeId src, NodeId dest, Instant now) {
-  if (!(lag_.inbound ? IsLagging(dest, src) : IsLagging(src, dest))) return Duration();
-  Acts(&lag_name_);
-  if (!lag_start_.has_value()) lag_start_ = now;
-  const Duration grown = now - *lag_start_;
-  if (grown >= lag_.over) return lag_.by;
-  // In microseconds, as the product of two times would be too large.
-  return Duration(lag_.by.ns() / 1000 * (grown.ns() / 1000) / std::max<int64_t>(lag_.over.ns() / 1000, 1) * 1000);
-}
-
-bool Network::IsBroken(NodeId src, NodeId dest, Instant now) {
-  return lag_.breaks_after.has_value() && lag_start_.has_value() && now - *lag_start_ >= *lag_.breaks_after &&
-         (lag_.inbound ? IsLagging(src, dest) : IsLagging(dest, src));
-}
-
 // A copy of the name goes into acted_ once, so that later acts cost nothing.
 void Network::Acts(std::string* name) {
   if (!name->empty()) acted_.insert(std::exchange(*name, ""));
 }
 
-void Network::Partition(const Grudge& grudge, const Roster& roster, std::string name) {
-  partition_ = std::move(name);
-  dropped_by_.assign(roster.size(), {});
-  for (const auto& [node, dropped] : grudge) {
-    NodeId dest;
-    CHECK_THAT(roster.Find(node, &dest), node);
-    for (const std::string& name : dropped) {
-      NodeId src;
-      CHECK_THAT(roster.Find(name, &src), name);
-      dropped_by_[dest.value()].push_back(src);
-    }
-    std::sort(dropped_by_[dest.value()].begin(), dropped_by_[dest.value()].end());
-  }
-}
-
-std::string_view Network::Admit(NodeId src, NodeId dest) {
-  if (dest.value() >= dropped_by_.size()) return "";
-  const std::vector<NodeId>& dropped = dropped_by_[dest.value()];
-  if (!std::binary_search(dropped.begin(), dropped.end(), src)) return "";
-  Acts(&partition_);
-  return "partition";
+std::set<std::string> Network::acted() const {
+  std::set<std::string> names = links_.acted();
+  names.insert(acted_.begin(), acted_.end());
+  return names;
 }
 
 }  // namespace gyre

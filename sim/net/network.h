@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,7 +17,7 @@
 #include "sim/base/time.h"
 #include "sim/net/decisions.h"
 #include "sim/history/message.h"
-#include "sim/net/partition.h"
+#include "sim/net/link_faults.h"
 
 namespace gyre {
 
@@ -32,18 +31,6 @@ struct NetworkConfig {
   Ratio loss{};                                                         // between nodes and services
   Ratio duplicate{};                                                    // the same, of messages that arrive twice
   Ratio reorder{};                                                      // the same, of messages that others overtake
-};
-
-// Nodes to which, or from which, everything takes longer.
-struct Lag {
-  std::vector<std::string> nodes;
-  bool inbound = false;
-  Duration by;
-  Duration over{};  // in which it grows evenly, from the first message that it slows; 0: it is whole at once
-  // So long after that message nothing gets through in the other direction any more. Nothing: the link does not break.
-  std::optional<Duration> breaks_after = {};
-  std::optional<std::vector<std::string>> peers = {};  // the other ends of the slow links; nullopt: all nodes
-  int64_t bytes_per_second = 0;                        // of each slow link; 0: no limit
 };
 
 struct Delivery {
@@ -71,35 +58,21 @@ class Network {
   void BeginCalm() { calm_ = true; }
   void EndCalm() { calm_ = false; }
 
-  // From now on nodes drop what the grudge says, in place of any grudge before. `name` is what acted() calls it.
-  // REQUIRES: the grudge's names are in the roster.
-  void Partition(const Grudge& grudge, const Roster& roster, std::string name);
-  // No node drops anything any more.
-  void Heal() { dropped_by_.clear(); }
-  // From now on what the lag's nodes get from others, or send to them, takes longer, in place of any lag before. What
-  // clients send and get does not, as with partitions.
-  void Slow(const Lag& lag, const Roster& roster, std::string name);
-  void EndLag() { lagging_.clear(); }
+  // Partitions and lags do not affect what clients send and get.
+  LinkFaults& links() { return links_; }
   // Whether what arrives now gets through: "", or why it is dropped.
-  std::string_view Admit(NodeId src, NodeId dest);
-  // Whether what is sent at `now` is lost on a link that broke.
-  bool IsBroken(NodeId src, NodeId dest, Instant now);
+  std::string_view Admit(NodeId src, NodeId dest) { return links_.IsCut(src, dest) ? "partition" : ""; }
   // How long a packet between nodes and its answer usually take: what TCP measures.
   Duration RoundTrip() const { return config_.latency * 2 + config_.jitter; }
   // What has changed the fate of any message or packet so far: "loss", "duplicate", "reorder", and names of partitions
   // and lags.
-  const std::set<std::string>& acted() const { return acted_; }
+  std::set<std::string> acted() const;
 
  private:
   uint64_t NameHash(NodeId id, const Roster& roster);
   int64_t DrawDelay(bool between_servers, Draw& draw) const;
   std::optional<Instant> Arrival(uint64_t fate_key, NodeId src, NodeId dest, const Roster& roster, Instant now,
                                  uint64_t bytes, Ratio reorder);
-  // How much longer it takes, by the lag, what is sent at `now`.
-  Duration Slowness(NodeId src, NodeId dest, Instant now);
-  // How long `bytes` wait for a link with a bandwidth limit, and then occupy it.
-  Duration TransferTime(NodeId src, NodeId dest, uint64_t bytes, Instant now);
-  bool IsLagging(NodeId id, NodeId peer) const;
   void Acts(std::string* name);
 
   // The chance of a misfortune now.
@@ -114,18 +87,11 @@ class Network {
   // grows with the run (about 12 bytes a distinct content).
   absl::flat_hash_set<uint64_t> seen_;                 // looked up only
   absl::flat_hash_map<uint64_t, uint32_t> repeated_;   // looked up only
-  std::vector<std::vector<NodeId>> dropped_by_;        // by NodeId of the destination, sorted; empty: no partition
-  std::vector<bool> lagging_;                          // by NodeId; empty: no lag
-  std::vector<bool> lag_peers_;                        // by NodeId; empty: all
-  std::map<std::pair<NodeId, NodeId>, Instant> link_free_at_;
-  Lag lag_;
-  std::optional<Instant> lag_start_;  // when it first slowed anything
+  LinkFaults links_;
   std::set<std::string> acted_;
   std::string loss_ = "loss";  // names that have not acted yet, else empty
   std::string duplicate_ = "duplicate";
   std::string reorder_ = "reorder";
-  std::string partition_;
-  std::string lag_name_;
 };
 
 }  // namespace gyre

@@ -197,8 +197,22 @@ void PacketTransit::RetireAddress(uint32_t node) {
   }
 }
 
+void PacketTransit::Hasten(const LatestArrival& latest, Instant now) {
+  for (uint32_t index = 0; index < flows_.size(); ++index) {
+    Flow& flow = flows_[index];
+    if (flow.is_over()) continue;
+    const Packet& packet = flow.packets.empty() ? flow.unheard->packet : flow.packets.front().packet;
+    const Instant limit = latest(NodeId(packet.src), NodeId(packet.dest));
+    for (size_t i = 0; i < flow.in_flight; ++i) flow.packets[i].at = std::min(flow.packets[i].at, limit);
+    if (flow.unheard.has_value() && flow.unheard->at != Instant::Max()) {
+      flow.unheard->at = std::min(flow.unheard->at, limit);
+    }
+    Arm(index, now);
+  }
+}
+
 bool PacketTransit::IsOpen(uint32_t src, uint32_t dest, Instant now) const {
-  return Admit(src, dest).empty() && !transit_->network().IsBroken(NodeId(src), NodeId(dest), now);
+  return Admit(src, dest).empty() && !transit_->network().links().IsBroken(NodeId(src), NodeId(dest), now);
 }
 
 void PacketTransit::LosePower(uint32_t node, Instant now) {

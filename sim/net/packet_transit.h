@@ -43,6 +43,8 @@ class PacketTransit {
   void RestorePower(uint32_t node) { off_[node] = false; }
   // The node moves to another address. The packets in flight to it never arrive.
   void RetireAddress(uint32_t node);
+  // Moves the arrivals of the packets in flight forward.
+  void Hasten(const LatestArrival& latest, Instant now);
 
   // Packets sent so far, each once.
   uint64_t sent() const { return sent_; }

@@ -93,6 +93,10 @@ MessageId Transit::Send(uint32_t slot, NodeId sender, Instant now) {
   return id;
 }
 
+void Transit::Hasten(const LatestArrival& latest) {
+  queue_->Hasten([&](uint32_t slot) { return latest(slots_[slot].src, slots_[slot].dest); });
+}
+
 bool Transit::Admit(uint32_t slot, Instant now) {
   const std::string_view reason = network_.Admit(slots_[slot].src, slots_[slot].dest);
   if (reason.empty()) return true;

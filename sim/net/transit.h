@@ -41,6 +41,8 @@ class Transit {
   void Hold(uint32_t slot, Instant now, std::string_view reason);
   // The message is lost, with a reason. The slot is given up.
   void Drop(uint32_t slot, Instant now, std::string_view reason);
+  // Moves the arrivals of the messages in flight forward.
+  void Hasten(const LatestArrival& latest);
 
   // For PacketTransit, whose packets share ids and network with messages, and for faults.
   MessageId MakeId(NodeId sender);

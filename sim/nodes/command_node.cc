@@ -13,10 +13,10 @@
 namespace gyre {
 namespace {
 
-constexpr size_t kOutputInAnswer = 2000;  // bytes
+constexpr size_t kOutputInAnswer = 2000;       // bytes
 constexpr size_t kMaxListedOutput = 32 << 20;  // bytes that are searched for all failed tests
-constexpr int kStatusOfSignals = 128;     // as in a shell
-constexpr int kCrashCode = 13;            // the protocol's code for an unknown outcome
+constexpr int kStatusOfSignals = 128;          // as in a shell
+constexpr int kCrashCode = 13;                 // the protocol's code for an unknown outcome
 
 std::string ReplyTo(const Json& request, Json body) {
   body.Set("in_reply_to", *request.Find("body")->Find("msg_id"));
@@ -137,7 +137,7 @@ class CommandNode : public Node {
   const std::string directory_;
   TestResults* const results_;
   bool is_cut_ = false;  // tail_ lacks the beginning of the output
-  Json run_;  // the request, while the program runs
+  Json run_;             // the request, while the program runs
   bool has_ended_ = false;
   uint32_t incarnation_ = 0;
   LocalInstant stop_at_ = LocalInstant::Max();

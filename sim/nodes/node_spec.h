@@ -55,7 +55,7 @@ struct NodeSpec {
   std::optional<Container> container = {};  // none: the program sees this machine's files
   std::optional<UserCommand> command = {};  // none: the program is a node of a cluster
   std::vector<std::string> files = {};      // absolute paths to copy into its working directory
-  bool is_unprivileged = false;               // the node has the caller's user id, and not root's
+  bool is_unprivileged = false;             // the node has the caller's user id, and not root's
   // The version that an upgrade switches to; nullptr: none.
   std::shared_ptr<const NodeSpec> upgrade = {};
 

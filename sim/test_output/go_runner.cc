@@ -61,7 +61,9 @@ class GoPackageReader {
     for (size_t i = 0; i < lines.size() && crash == lines.size(); ++i) {
       ReadLine(lines[i]);
       has_ended = has_ended || lines[i] == "FAIL";
-      if (IsGoCrash(lines[i]) && FindPrefix(lines.subspan(i, kMaxLinesOfCrash), 0, "goroutine ") < lines.subspan(i, kMaxLinesOfCrash).size()) crash = i;
+      if (IsGoCrash(lines[i]) &&
+          FindPrefix(lines.subspan(i, kMaxLinesOfCrash), 0, "goroutine ") < lines.subspan(i, kMaxLinesOfCrash).size())
+        crash = i;
     }
     const size_t first = failures->size();
     for (const std::string_view test : failed_) {
@@ -83,7 +85,8 @@ class GoPackageReader {
  private:
   static constexpr size_t kMaxLinesOfCrash = 30;  // before its first stack trace
 
-  // With -v, the log comes in parts that begin with "=== RUN", "=== CONT" or "=== NAME". Otherwise it follows the result.
+  // With -v, the log comes in parts that begin with "=== RUN", "=== CONT" or "=== NAME". Otherwise it follows the
+  // result.
   void ReadLine(std::string_view line) {
     const std::string_view text = Trimmed(line);
     if (text.starts_with(kGoFail)) {
@@ -116,7 +119,9 @@ TestResults ReadGoTest(Lines lines) {
   TestResults results;
   bool has_ended = true;
   // `go test` ends the output of each package with one of these lines.
-  const auto ends_package = [](std::string_view line) { return line.starts_with("FAIL\t") || line.starts_with("ok  \t"); };
+  const auto ends_package = [](std::string_view line) {
+    return line.starts_with("FAIL\t") || line.starts_with("ok  \t");
+  };
   for (size_t begin = 0, end = 0; begin < lines.size(); begin = end + 1) {
     end = FindLine(lines, begin, ends_package);
     if (LineAt(lines, end).starts_with("ok")) continue;
@@ -140,14 +145,16 @@ TestResults ReadGoJson(Lines lines) {
   };
   std::map<std::string, Package> packages;
   for (const std::string_view line : lines) {
-    const absl::StatusOr<Json> event = line.starts_with('{') && Contains(line, "\"Action\":") ? ParseJson(line) : Json();
+    const absl::StatusOr<Json> event =
+        line.starts_with('{') && Contains(line, "\"Action\":") ? ParseJson(line) : Json();
     if (!event.ok() || !event->is_object()) continue;
     Package& package = packages[TextOfEvent(*event, "Package")];
     const std::string test = TextOfEvent(*event, "Test");
     const std::string output = TextOfEvent(*event, "Output");
     package.has_failed |= TextOfEvent(*event, "Action") == "fail";
     if (output.empty() || output.starts_with("FAIL\t")) continue;
-    if (std::exchange(package.test, test) != test && IndentOf(output) > 0) package.text += Concat("=== NAME ", test, "\n");
+    if (std::exchange(package.test, test) != test && IndentOf(output) > 0)
+      package.text += Concat("=== NAME ", test, "\n");
     package.text += output;
   }
   std::string text;

@@ -17,8 +17,10 @@ std::string JavaMessageAt(Lines lines, size_t index) {
 
 TestResults ReadJunit4(Lines lines) {
   TestResults results;
-  const size_t list = FindLine(lines, 0, [](std::string_view line) { return line.starts_with("There w") && Contains(line, " failure"); });
-  for (const Lines section : Sections(lines.subspan(list), [](std::string_view line) { return IndentOf(line) == 0 && IsNumbered(line); })) {
+  const size_t list = FindLine(
+      lines, 0, [](std::string_view line) { return line.starts_with("There w") && Contains(line, " failure"); });
+  for (const Lines section :
+       Sections(lines.subspan(list), [](std::string_view line) { return IndentOf(line) == 0 && IsNumbered(line); })) {
     results.failures.push_back(WithMessage(TextAfter(section[0], ") "), JavaMessageAt(section, 1)));
   }
   results.counted = SumOfSummaries(
@@ -35,7 +37,10 @@ TestResults ReadJunit5(Lines lines) {
     results.failures.push_back(WithMessage(TextAfter(LineAt(section, 0), ":"), TextAfter(message, "=> ")));
   }
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return line.starts_with('[') && ContainsAny(line, {" tests failed ", " containers failed "}); },
+      lines,
+      [](std::string_view line) {
+        return line.starts_with('[') && ContainsAny(line, {" tests failed ", " containers failed "});
+      },
       [](std::string_view line) { return NumberAfter(line, "["); });
   return results;
 }
@@ -66,7 +71,10 @@ TestResults ReadGradle(Lines lines) {
     results.failures.push_back(WithMessage(TextBefore(section[0], " FAILED"), JavaMessageAt(section, 1)));
   }
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return ContainsAny(line, {" test completed, ", " tests completed, "}); },
+      lines,
+      [](std::string_view line) {
+        return ContainsAny(line, {" test completed, ", " tests completed, "});
+      },
       [](std::string_view line) { return NumberBefore(line, "failed"); });
   return results;
 }

@@ -55,12 +55,14 @@ TestResults ReadTap(Lines lines) {
     failed_indent = indent;
     // A parent fails with its subtest. Node.js says whether the parent has another reason.
     const std::string_view type = LineAt(section, FindPrefix(section, 0, "failureType: "));
-    if (!is_parent || (!type.empty() && !Contains(type, "subtestsFailed"))) results.failures.push_back(OfTapResult(section));
+    if (!is_parent || (!type.empty() && !Contains(type, "subtestsFailed")))
+      results.failures.push_back(OfTapResult(section));
   }
   const std::optional<size_t> planned = SumOfSummaries(
       lines, [](std::string_view line) { return line.starts_with("1.."); },
       [](std::string_view line) { return NumberAfter(line, "1.."); });
-  if (planned == outermost && FindPrefix(lines, 0, "Bail out!") == lines.size()) results.counted = results.failures.size();
+  if (planned == outermost && FindPrefix(lines, 0, "Bail out!") == lines.size())
+    results.counted = results.failures.size();
   return results;
 }
 
@@ -69,7 +71,8 @@ TestResults ReadNodeSpec(Lines lines) {
   const Lines list = lines.subspan(FindPrefix(lines, 0, "✖ failing tests:"));
   for (const Lines section : Sections(list, [](std::string_view line) { return line.starts_with("✖ "); })) {
     const std::string_view test = TextAfter(section[0], " ");
-    if (test != "failing tests:") results.failures.push_back(WithMessage(test.substr(0, test.rfind(" (")), MessageAt(section, 1)));
+    if (test != "failing tests:")
+      results.failures.push_back(WithMessage(test.substr(0, test.rfind(" (")), MessageAt(section, 1)));
   }
   results.counted = SumOfSummaries(
       lines, [](std::string_view line) { return line.starts_with("ℹ fail ") || line.starts_with("ℹ cancelled "); },
@@ -97,7 +100,8 @@ TestResults ReadJest(Lines lines) {
 TestResults ReadVitest(Lines lines) {
   TestResults results;
   const auto is_heading = [](std::string_view line) { return line.starts_with(" FAIL  "); };
-  const Lines list = lines.subspan(FindLine(lines, 0, [](std::string_view line) { return Contains(line, "⎯ Failed "); }));
+  const Lines list =
+      lines.subspan(FindLine(lines, 0, [](std::string_view line) { return Contains(line, "⎯ Failed "); }));
   const std::vector<Lines> sections = Sections(list, is_heading);
   results.failures.resize(sections.size());
   std::string_view message;
@@ -108,7 +112,10 @@ TestResults ReadVitest(Lines lines) {
   }
   // "Errors" counts exceptions outside of any test.
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return Trimmed(line).starts_with("Tests  ") || Trimmed(line).starts_with("Errors  "); },
+      lines,
+      [](std::string_view line) {
+        return Trimmed(line).starts_with("Tests  ") || Trimmed(line).starts_with("Errors  ");
+      },
       [](std::string_view line) { return NumberBefore(line, "failed") + NumberBefore(line, "error"); });
   return results;
 }
@@ -125,7 +132,8 @@ TestResults ReadMocha(Lines lines) {
     if (test.ends_with(':')) test.pop_back();
     results.failures.push_back(WithMessage(test, MessageAt(section, i + 1)));
   }
-  results.counted = SumOfSummaries(lines, is_count, [](std::string_view line) { return NumberBefore(line, "failing"); });
+  results.counted =
+      SumOfSummaries(lines, is_count, [](std::string_view line) { return NumberBefore(line, "failing"); });
   return results;
 }
 

@@ -18,7 +18,8 @@ TestFailure OfRustPanic(std::string_view test, Lines lines) {
   // Before Rust 1.73, the message is on the same line.
   if (!lines[0].ends_with(':')) return WithMessage(test, TextBefore(TextAfter(lines[0], "panicked at '"), "', "));
   TestFailure failure = WithMessage(test, LineAt(lines, 1));
-  if (LineAt(lines, 2).starts_with("left: ")) failure.assertion += Concat(" (", LineAt(lines, 2), ", ", LineAt(lines, 3), ")");
+  if (LineAt(lines, 2).starts_with("left: "))
+    failure.assertion += Concat(" (", LineAt(lines, 2), ", ", LineAt(lines, 3), ")");
   return failure;
 }
 
@@ -26,8 +27,11 @@ TestFailure OfRustPanic(std::string_view test, Lines lines) {
 void AddCargoFailures(Lines binary, std::vector<TestFailure>* failures) {
   std::map<std::string_view, Lines> reports;
   // With --nocapture there are no headings, and a test is named by its thread.
-  for (const Lines panic : Sections(binary, IsRustPanic)) reports.try_emplace(TextBefore(TextAfter(panic[0], "thread '"), "'"), panic);
-  const auto is_heading = [](std::string_view line) { return line.starts_with("---- ") && line.ends_with(" stdout ----"); };
+  for (const Lines panic : Sections(binary, IsRustPanic))
+    reports.try_emplace(TextBefore(TextAfter(panic[0], "thread '"), "'"), panic);
+  const auto is_heading = [](std::string_view line) {
+    return line.starts_with("---- ") && line.ends_with(" stdout ----");
+  };
   for (const Lines output : Sections(binary, is_heading)) {
     const size_t panic = FindLine(output, 0, IsRustPanic);
     reports[TextBefore(output[0].substr(5), " stdout")] = output.subspan(panic < output.size() ? panic : 0);
@@ -61,8 +65,8 @@ TestResults ReadGoogleTest(Lines lines) {
   bool has_crashed = false;
   for (const Lines section : Sections(lines, [&](std::string_view line) { return line.starts_with(kRun); })) {
     const Lines test = section.subspan(0, FindLine(section, 1, [](std::string_view line) {
-      return ContainsAny(line, {"[       OK ] ", "[  SKIPPED ] ", "[  FAILED  ] "});
-    }));
+                                         return ContainsAny(line, {"[       OK ] ", "[  SKIPPED ] ", "[  FAILED  ] "});
+                                       }));
     has_crashed = has_crashed || test.size() == section.size();
     if (test.size() < section.size() && !Contains(section[test.size()], "[  FAILED  ] ")) continue;
     const size_t place = FindLine(test, 1, [](std::string_view line) { return line.ends_with(": Failure"); });

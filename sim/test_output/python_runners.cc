@@ -49,8 +49,8 @@ TestFailure OfPytestSection(Lines section) {
   std::string_view test = TextAfter(section[0], "_ ");
   test = test.substr(0, test.rfind(" _"));
   const Lines lines = section.subspan(0, FindLine(section, 1, [](std::string_view line) {
-    return line.starts_with("---") && Contains(line, " Captured ");
-  }));
+                                        return line.starts_with("---") && Contains(line, " Captured ");
+                                      }));
   // The last of several chained exceptions is the one that failed the test.
   const auto is_error = [&](size_t i) { return lines[i].starts_with("E "); };
   size_t error = lines.size() - 1;
@@ -82,9 +82,9 @@ void AddPytestSummary(Lines summary, size_t first, std::vector<TestFailure>* fai
   for (const std::string_view line : summary) {
     if (!line.starts_with("FAILED ") && !line.starts_with("ERROR ")) continue;
     TestFailure listed = OfPytestSummaryLine(line);
-    const auto detailed = std::find_if(failures->begin() + static_cast<ptrdiff_t>(first), failures->end(), [&](const TestFailure& each) {
-      return each.id.empty() && IsHeadingOf(each.test, listed.test);
-    });
+    const auto detailed =
+        std::find_if(failures->begin() + static_cast<ptrdiff_t>(first), failures->end(),
+                     [&](const TestFailure& each) { return each.id.empty() && IsHeadingOf(each.test, listed.test); });
     listed.id = listed.test;
     if (detailed == failures->end()) {
       failures->push_back(std::move(listed));
@@ -111,7 +111,8 @@ TestResults ReadPytest(Lines lines) {
   TestResults results;
   size_t starts = 0;
   size_t first = 0;  // failure of the current session
-  for (const Lines part : Sections(lines, [](std::string_view line) { return line.starts_with("==") && Contains(line, "= "); })) {
+  for (const Lines part :
+       Sections(lines, [](std::string_view line) { return line.starts_with("==") && Contains(line, "= "); })) {
     if (Contains(part[0], " test session starts ")) {
       ++starts;
       first = results.failures.size();

@@ -29,16 +29,20 @@ TestResults ReadRspec(Lines lines) {
   constexpr std::string_view kSource = "Failure/Error: ";
   TestResults results;
   const Lines list = lines.subspan(FindLine(lines, 0, [](std::string_view line) { return line == "Failures:"; }));
-  for (const Lines section : Sections(list, [](std::string_view line) { return IndentOf(line) == 2 && IsNumbered(line); })) {
+  for (const Lines section :
+       Sections(list, [](std::string_view line) { return IndentOf(line) == 2 && IsNumbered(line); })) {
     const size_t source = FindPrefix(section, 0, kSource);
     const Lines message = section.subspan(0, FindPrefix(section, source, "# "));
     const std::string_view test = TextAfter(section[0], ") ");
-    results.failures.push_back(source == section.size()
-                                   ? WithMessage(test, MessageAt(section, 1))
-                                   : WithSourceLine(test, TextAfter(section[source], kSource), MessageAt(message, source + 1)));
+    results.failures.push_back(source == section.size() ? WithMessage(test, MessageAt(section, 1))
+                                                        : WithSourceLine(test, TextAfter(section[source], kSource),
+                                                                         MessageAt(message, source + 1)));
   }
   results.counted = SumOfSummaries(
-      lines, [](std::string_view line) { return !line.empty() && IsDigit(line[0]) && ContainsAny(line, {" example, ", " examples, "}); },
+      lines,
+      [](std::string_view line) {
+        return !line.empty() && IsDigit(line[0]) && ContainsAny(line, {" example, ", " examples, "});
+      },
       [](std::string_view line) { return NumberBefore(line, "failure") + NumberBefore(line, "error"); });
   return results;
 }

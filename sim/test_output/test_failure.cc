@@ -71,9 +71,10 @@ TestFailure Truncated(TestFailure failure) {
 }
 
 TestResults ReadConsole(Lines lines) {
-  constexpr TestResults (*kReaders[])(Lines) = {
-      ReadPytest, ReadUnittest, ReadGoJson,   ReadGoTest, ReadCargoTest, ReadGoogleTest, ReadJunit4,   ReadJunit5, ReadMaven,
-      ReadGradle, ReadTap,      ReadNodeSpec, ReadJest,   ReadVitest,    ReadMocha,      ReadMinitest, ReadRspec};
+  constexpr TestResults (*kReaders[])(Lines) = {ReadPytest,     ReadUnittest, ReadGoJson, ReadGoTest, ReadCargoTest,
+                                                ReadGoogleTest, ReadJunit4,   ReadJunit5, ReadMaven,  ReadGradle,
+                                                ReadTap,        ReadNodeSpec, ReadJest,   ReadVitest, ReadMocha,
+                                                ReadMinitest,   ReadRspec};
   TestResults all;
   bool is_complete = true;
   for (const auto read : kReaders) {

@@ -142,13 +142,13 @@ TEST_CASE("reordered messages are held back; all others are as without, and noth
 
 TEST_CASE("a lag can slow one link, and limit its bandwidth") {
   Wires wires({.latency = Nanoseconds(10), .jitter = Nanoseconds(0)});
-  wires.network.Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n2"}}}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n2"}}}, wires.roster, "lag");
   CHECK(wires.Send(wires.n1, wires.n2, 1) == 510);
   CHECK(wires.Send(wires.n2, wires.n1, 1) == 10);
-  wires.network.Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n1"}}}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, false, Nanoseconds(500), {}, {}, {{"n1"}}}, wires.roster, "lag");
   CHECK(wires.Send(wires.n1, wires.n2, 2) == 10);
 
-  wires.network.Slow({{"n1"}, false, {}, {}, {}, {}, 1000}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, false, {}, {}, {}, {}, 1000}, wires.roster, "lag");
   const auto arrival = [&](uint64_t key, uint64_t bytes, Instant now) {
     return wires.network.Arrival(key, wires.n1, wires.n2, wires.roster, now, bytes)->ns();
   };
@@ -159,30 +159,30 @@ TEST_CASE("a lag can slow one link, and limit its bandwidth") {
 
 TEST_CASE("a lag slows what goes into some nodes, or out of them, but nothing of clients") {
   Wires wires({.latency = Nanoseconds(10), .jitter = Nanoseconds(0)});
-  wires.network.Slow({{"n1"}, true, Nanoseconds(500)}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, true, Nanoseconds(500)}, wires.roster, "lag");
   CHECK(wires.network.acted().empty());
   CHECK(wires.Send(wires.n1, wires.n2, 1) == 10);
   CHECK(wires.Send(wires.n2, wires.n1, 1) == 510);
   CHECK(wires.Send(wires.c1, wires.n1, 1) == 0);
   CHECK(wires.network.acted() == std::set<std::string>{"lag"});
-  wires.network.Slow({{"n1"}, false, Nanoseconds(700)}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, false, Nanoseconds(700)}, wires.roster, "lag");
   CHECK(wires.Send(wires.n1, wires.n2, 2) == 710);
   CHECK(wires.Send(wires.n2, wires.n1, 2) == 10);
   // One that grows does so from the first message on.
-  wires.network.Slow({{"n1"}, false, Microseconds(40), Microseconds(80)}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, false, Microseconds(40), Microseconds(80)}, wires.roster, "lag");
   for (const auto& [after, longer] : {std::pair(0, 0), {20, 10}, {60, 30}, {80, 40}, {500, 40}}) {
     const Instant sent = Instant(1000) + Microseconds(after);
     CHECK(wires.Send(wires.n1, wires.n2, 100 + after, sent) == 10 + Microseconds(longer).ns());
   }
   // One whose link breaks does so in the other direction, so long after the first slow message.
-  wires.network.Slow({{"n1"}, true, Microseconds(40), {}, Microseconds(80)}, wires.roster, "lag");
+  wires.network.links().Slow({{"n1"}, true, Microseconds(40), {}, Microseconds(80)}, wires.roster, "lag");
   CHECK(wires.Send(wires.n1, wires.n2, 200, Instant(0) + Microseconds(90)) == 10);
   CHECK(wires.Send(wires.n2, wires.n1, 200, Instant(0) + Microseconds(100)) == 40'010);
   CHECK(wires.Send(wires.n1, wires.n2, 201, Instant(0) + Microseconds(179)) == 10);
   CHECK(wires.Send(wires.n1, wires.n2, 202, Instant(0) + Microseconds(180)) == -1);
   CHECK(wires.Send(wires.n2, wires.n1, 202, Instant(0) + Microseconds(180)) == 40'010);
   CHECK(wires.Send(wires.c1, wires.n2, 202, Instant(0) + Microseconds(180)) == 0);
-  wires.network.EndLag();
+  wires.network.links().EndLag();
   CHECK(wires.Send(wires.n1, wires.n2, 3) == 10);
 }
 

@@ -1,11 +1,13 @@
 # Whole runs of build/gyre with real nodes. They take seconds each, so they are a suite of their own. They run as an ordinary
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
+# They take 25 s or more, so they are in the part `long`.
+slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
 foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
-    'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
+    'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'overlap', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
     'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
-    suite: name in ['new', 'txn_nodes'] ? ['runs', 'long'] : 'runs', timeout: 900)
+    suite: name in slow_tests ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach
 foreach name : ['command', 'endings', 'explain', 'faults', 'mutations', 'nodes', 'power', 'shrink', 'sweep']
   test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
@@ -15,9 +17,11 @@ foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'languages
   test('runs_races' + name, as_user, args: ['python3', files('races_test.py'), how[0]], env: runs_env, depends: gyre,
     suite: how[1], timeout: 900)
 endforeach
-test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
+test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: ['runs', 'long'],
+  timeout: 900)
 foreach name : ['evidence', 'requests', 'snapshots']
-  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs', timeout: 900)
+  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
+    suite: name == 'requests' ? 'runs' : ['runs', 'long'], timeout: 900)
 endforeach
 test('servers_tshark', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'tshark'], env: runs_env, depends: gyre,
   suite: ['runs', 'servers'], timeout: 900)
@@ -27,7 +31,7 @@ test('servers_snapshot', as_user, args: ['python3', files('snapshots_test.py'), 
   depends: gyre, suite: ['runs', 'servers-short'], timeout: 900)
 foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
-    depends: gyre, suite: 'runs', timeout: 1800)
+    depends: gyre, suite: part == '1' ? 'runs' : ['runs', 'long'], timeout: 1800)
 endforeach
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',

@@ -15,11 +15,11 @@ RULES = int(re.search(r"kRules = (\d+)", (Path(__file__).resolve().parents[2] / 
 WRITE = "--write" in sys.argv
 # The node never reads the clock, so the digests are the same with every compiler and C library.
 COMMON = ("--node-count", 3, "--rate", 20, "--time-limit", 10, "--latency", 10, "--latency-dist", "exponential",
-          "--nemesis-interval", 1, "--seed", 1)
+          "--seed", 1)
 RUNS = {
     "no faults": (),
-    "network": ("--nemesis", "partition,lag", "--p-loss", 0.05),
-    "processes": ("--nemesis", "kill,pause,clock"),
+    "network": ("--nemesis", "partition,lag", "--nemesis-interval", 1, "--p-loss", 0.05),
+    "processes": ("--nemesis", "kill,pause,clock", "--nemesis-interval", 1),
     "episodes": ("--nemesis", "kill,partition", "--nemesis-schedule", "episodes"),
 }
 

@@ -8,6 +8,7 @@ import sys
 
 sys.dont_write_bytecode = True  # The imports below must leave nothing in the source tree.
 
+import declarations
 import definitions
 import documents
 import planted
@@ -27,8 +28,8 @@ HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "fi
                                         "snapshot")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "base", "containers/images", "containers/compose", "wire", "trace", "run", "run/store", "search/cause", "search/sweep", "search",
-    "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
+    "base", "containers/images", "containers/compose", "wire", "trace", "run", "resolve", "run/store", "search/cause",
+    "search/sweep", "search", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
@@ -59,11 +60,15 @@ BANS = [
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
-     "tools/explain tools/run tools/search tools/web", "tools/explain/words tools/run/histories tools/web/plot",
+     "tools/explain tools/resolve tools/run tools/search tools/web", "tools/explain/words tools/run/histories tools/web/plot",
      "a text is not searched for what it says: ask tools/explain/words for the part, or whoever wrote it for the fact"),
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
      "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
+    (r"\bcompose\.(empty|size)\(\)|(\.|->)serves\b|\btyped\.\w+\.empty\(\)", "tools",
+     "tools/resolve tools/run/config_fields.cc tools/run/node_json.cc tools/run/serve.cc "
+     "tools/cli/replay.cc tools/run/store/recorded.cc",  # These two resolve a stored run again.
+     "only tools/resolve knows the kind of run: ask the nodes for a property, such as HasContainers"),
     (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/run/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]
@@ -208,6 +213,8 @@ def header_of(path, files):
 RULES = {
     "bans": each_file(CODE, lambda path, lines, files: check_bans(path, lines)),
     "citations": each_file(SOURCES, check_citations),
+    "config-fields": declarations.config_fields,
+    "fault-names": declarations.fault_names,
     "function-length": definitions.check_function_length,
     "hash-order": each_file(SOURCES, lambda path, lines, files: check_hash_order(path, lines, header_of(path, files))),
     "includes": each_file(SOURCES, lambda path, lines, files: check_includes(path, lines, files.__contains__)),

@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/faults/nemesis.h"
 #include "tests/tools/golden.h"
 #include "tools/cli/all_options.h"
 #include "workloads/registry.h"
@@ -63,6 +64,15 @@ std::string WorkloadTable() {
   return table;
 }
 
+TEST_CASE("each fault is in the manual") {
+  const absl::StatusOr<std::string> page = ReadFile(SourceRoot() + "/docs/reference/faults.md");
+  REQUIRE(page.ok());
+  for (const Nemesis& nemesis : Nemeses()) {
+    CAPTURE(std::string(nemesis.name));
+    CHECK(page->find(Concat("\n| `", nemesis.name, "` | ")) != std::string::npos);
+    CHECK(page->find(Concat("\n| `", nemesis.begin.f, "` | ")) != std::string::npos);
+  }
+}
 TEST_CASE("the workloads in the manual") { CheckPart("docs/reference/workloads.md", "workloads", WorkloadTable()); }
 TEST_CASE("the protocol in the manual") {
   CheckPart("docs/reference/protocol.md", "protocol", MakeProtocolDoc(Protocols()));

@@ -1,4 +1,4 @@
-#include "tools/run/interpreter.h"
+#include "tools/resolve/interpreter.h"
 
 #include <doctest/doctest.h>
 #include <stdlib.h>

@@ -15,9 +15,9 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
-#include "tools/run/run_options.h"
 #include "workloads/registry.h"
 
 namespace gyre::options_test {

@@ -13,7 +13,7 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/told_run.h"
 #include "tools/explain/words/findings.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/store/run_record.h"
 
 namespace gyre::results_test {

@@ -17,10 +17,10 @@
 #include "sim/base/file.h"
 #include "sim/base/rng.h"
 #include "tests/tools/golden.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
-#include "tools/run/node_command.h"
 #include "tools/run/run.h"
-#include "tools/run/run_options.h"
 
 namespace gyre::same_again_test {
 namespace {

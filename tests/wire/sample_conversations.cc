@@ -89,9 +89,9 @@ std::vector<SampleConversation> SampleConversations() {
       {"*4\r\n$4\r\nHSET\r\n$1\r\nu\r\n$8\r\npassword\r\n$7\r\nhunter2\r\n~~:1\r\n",
        "redis\nHSET u password ***| => 1|"},
       {PgMessage("", "\0\3\0\0user\0shop\0\0"s) + "~~" + PgMessage("R", "\0\0\0\0"s) + PgMessage("Z", "I") + "~~" +
-           PgMessage("P", "\0UPDATE u SET password = $1\0\0\0"s) +
-           PgMessage("B", "\0\0\0\0\0\1\0\0\0\7hunter2\0\0"s) + PgMessage("E", "\0\0\0\0\0"s) + PgMessage("S", "") +
-           "~~" + PgMessage("C", "UPDATE 1\0"s) + PgMessage("Z", "I"),
+           PgMessage("P", "\0UPDATE u SET password = $1\0\0\0"s) + PgMessage("B", "\0\0\0\0\0\1\0\0\0\7hunter2\0\0"s) +
+           PgMessage("E", "\0\0\0\0\0"s) + PgMessage("S", "") + "~~" + PgMessage("C", "UPDATE 1\0"s) +
+           PgMessage("Z", "I"),
        "postgresql\nlog in as shop| => OK|\nUPDATE u SET password = $1|(***) => UPDATE 1|"},
       {"*1\r\n$5\r\nPSYNC\r\n~~+FULLRESYNC a "
        "0\r\n\n$5\r\nREDIS~~*1\r\n$8\r\nREPLCONF\r\n~~*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n",

@@ -11,9 +11,9 @@
 #include "tools/cli/check_judgement.h"
 #include "tools/cli/command.h"
 #include "tools/explain/words/anomaly.h"
+#include "tools/resolve/workload_options.h"
 #include "tools/run/config.h"
 #include "tools/run/expectation.h"
-#include "tools/run/workload_program.h"
 #include "tools/web/plot/cycle_picture.h"
 #include "workloads/judges.h"
 

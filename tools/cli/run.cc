@@ -22,10 +22,10 @@
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/suite_report.h"
 #include "tools/explain/sweep_report.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
+#include "tools/resolve/user_command.h"
 #include "tools/run/seed_range.h"
 #include "tools/run/store/store.h"
-#include "tools/run/user_command.h"
 #include "tools/search/aim.h"
 #include "tools/search/pauses.h"
 

@@ -30,10 +30,10 @@
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
+#include "tools/resolve/old_version.h"
+#include "tools/resolve/stack.h"
 #include "tools/run/cores.h"
-#include "tools/run/old_version.h"
 #include "tools/run/saved_start.h"
-#include "tools/run/stack.h"
 #include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
@@ -55,27 +55,6 @@ bool MayRunTwice(const SweepOptions& options, uint64_t seed) {
 }
 
 constexpr uint64_t kManySeeds = 1000;  // before their number an hour says something
-
-// The part of `seeds` that this job of an array is to do. Errors say what is missing.
-absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
-  for (const char* name : {"JOB_COMPLETION_INDEX", "SLURM_ARRAY_TASK_ID"}) {
-    const char* text = std::getenv(name);
-    uint64_t index = 0;
-    if (text == nullptr) continue;
-    if (!absl::SimpleAtoi(text, &index)) {
-      return absl::InvalidArgumentError(Concat("--batch: ", name, " is not a number."));
-    }
-    if (index > (seeds.last - seeds.first) / batch) {
-      return absl::InvalidArgumentError(
-          Concat("--batch: there is no part ", index, " of seeds ", seeds.first, "-", seeds.last, " in batches of ",
-                 batch, "."));
-    }
-    const uint64_t first = seeds.first + index * batch;
-    return SeedRange{first, seeds.last - first < batch ? seeds.last : first + batch - 1};
-  }
-  return absl::InvalidArgumentError(
-      "--batch: set JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID to select a batch of seeds.");
-}
 
 constexpr size_t kMostHeldBack = 100;  // blocks of seeds that have ended before an earlier one
 
@@ -122,7 +101,8 @@ class Sweep {
     if (failure.ok()) failure = FinishInOrder(0);
     // A program that is being written cannot be started, and a changed one cancels the rest of a block.
     const bool is_cut_short = !failure.ok() || (pool_.idle() && !places_.empty());
-    lacks_time_ = (lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver())) && !Interrupted() && !EnoughFailures();
+    lacks_time_ = lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver());
+    if (Interrupted() || EnoughFailures()) lacks_time_ = false;
     if (const absl::Status changed = ProgramsUnchanged(); is_cut_short && !changed.ok()) failure = changed;
     return End(failure);
   }
@@ -539,7 +519,7 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& optio
   const RunConfig& config = options.run.config;
   absl::StatusOr<OldVersion> old = OldVersion::Of("--against", *options.against, config);
   if (!old.ok()) return old.status();
-  if (!config.compose.empty() && ChangesOfStack(old->In(config), config).empty()) {
+  if (HasContainers(config.nodes) && ChangesOfStack(old->In(config), config).empty()) {
     notes->emplace_back("--against: both versions have the same images and services. If the new build replaced the old "
                         "images, save those first with `docker save`, and add the archive: --against DIR,old.tar");
   }

@@ -11,6 +11,7 @@
 #include <span>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
@@ -226,6 +227,26 @@ class Elsewhere {
 };
 
 }  // namespace
+
+absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch) {
+  for (const char* name : {"JOB_COMPLETION_INDEX", "SLURM_ARRAY_TASK_ID"}) {
+    const char* text = std::getenv(name);
+    uint64_t index = 0;
+    if (text == nullptr) continue;
+    if (!absl::SimpleAtoi(text, &index)) {
+      return absl::InvalidArgumentError(Concat("--batch: ", name, " is not a number."));
+    }
+    if (index > (seeds.last - seeds.first) / batch) {
+      return absl::InvalidArgumentError(
+          Concat("--batch: there is no part ", index, " of seeds ", seeds.first, "-", seeds.last, " in batches of ",
+                 batch, "."));
+    }
+    const uint64_t first = seeds.first + index * batch;
+    return SeedRange{first, seeds.last - first < batch ? seeds.last : first + batch - 1};
+  }
+  return absl::InvalidArgumentError(
+      "--batch: set JOB_COMPLETION_INDEX or SLURM_ARRAY_TASK_ID to select a batch of seeds.");
+}
 
 absl::Status SweepElsewhere(const SweepOptions& options, const Words& words, const Console& console) {
   CHECK(options.seeds.has_value() && options.engine != "local");

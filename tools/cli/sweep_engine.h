@@ -14,4 +14,7 @@ namespace gyre {
 // they have. Errors say what is missing. REQUIRES: the options have seeds, and an engine that is not the local one.
 absl::Status SweepElsewhere(const SweepOptions& options, const Words& words, const Console& console);
 
+// The part of `seeds` that this job of an array is to do. Errors say what is missing.
+absl::StatusOr<SeedRange> PartOf(const SeedRange& seeds, uint64_t batch);
+
 }  // namespace gyre

@@ -16,7 +16,7 @@
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/words/findings.h"
-#include "tools/run/environment.h"
+#include "tools/resolve/environment.h"
 
 namespace gyre {
 namespace {

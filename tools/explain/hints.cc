@@ -89,7 +89,7 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
 std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
   const std::vector<Op>& ops = simulation.history.ops();
   const std::optional<Instant> complete = simulation.setup_complete_at;
-  if (config.compose.empty() || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
+  if (!HasContainers(config.nodes) || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
   return Concat("Hint: the test began at ", ToString(ops[0].time), ", but setup-complete was not reported until ",
                 ToString(*complete), ". With --setup-timeout 300, gyre waits for it.\n");
 }

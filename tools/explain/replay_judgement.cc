@@ -7,7 +7,7 @@
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/explain/comparison.h"
-#include "tools/run/stack.h"
+#include "tools/resolve/stack.h"
 
 namespace gyre {
 namespace {

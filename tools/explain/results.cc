@@ -16,7 +16,7 @@
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/store/store.h"
 
 namespace gyre {

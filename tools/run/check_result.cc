@@ -47,7 +47,8 @@ Verdict StatsOf(const RunConfig& config, const History& history, const CheckOpti
   Verdict stats = CheckStats(history, options);
   if (WorkloadNodeOf(config) == nullptr || options.availability_asked) return stats;
   if (*stats.details.Find("ok-count") == Json(0)) return stats;
-  const std::set<std::string_view> strict = has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
+  const std::set<std::string_view> strict =
+      has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
     return each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(each.witness.Find("f")->AsString());
   });

@@ -229,7 +229,8 @@ struct StackInputs {
   std::vector<std::string> left_out = {};   // services that the shrinker removed; a replay does not add them again
 };
 
-// A run, whole: after parsing nothing is looked up elsewhere.
+// A run, whole: after parsing nothing is looked up elsewhere. A member that is not an option needs a row in
+// config_fields.cc, or a comment with the words "not stored". tests/tidy checks that.
 struct RunConfig {
   RunConfig();  // the initializers below
 
@@ -263,7 +264,7 @@ struct RunConfig {
                                                 .is_safe = true});
   std::string serve_as = Option(&serve_as, "root", {.name = "serve-as",
                                                     .takes = "NAME",
-                                                    .help = "root or user (default: root, if the server starts)",
+                                                    .help = "root, or user if the server rejects root",
                                                     .page = HelpPage::kLimits,
                                                     .choices = "root user"});
   std::string parity = Option(&parity, "", {.name = "parity",
@@ -291,7 +292,7 @@ struct RunConfig {
                                   .takes = "SECONDS",
                                   .help = "Timeout for setup-complete (default: 10 or 300)",
                                   .page = HelpPage::kLimits});
-  std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file; not recorded
+  std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file; not stored
   OptionsOfWorkloads of_workloads;
   TransactionOptions txn;
   std::vector<std::string> consistency_models =
@@ -356,7 +357,7 @@ struct RunConfig {
                                                           .page = HelpPage::kLimits,
                                                           .min = 1,
                                                           .max = 1000});
-  std::optional<uint64_t> start_seed;  // replaces that of StartSeedOf, in runs of a search that are never stored
+  std::optional<uint64_t> start_seed;  // replaces that of StartSeedOf, in runs of a search; not stored
   bool repeats_client = Option(&repeats_client, false, {.name = "repeat-client",
                                                         .help = "Run --client before, during and after faults",
                                                         .page = HelpPage::kFaults});
@@ -367,10 +368,10 @@ struct RunConfig {
                                             .choices = "ext4 ordered posix"});
   std::vector<Fault> faults;  // what the nemesis does: those of ScheduleFaults, or fewer
   // The run has not happened yet, and episodes will add to `faults`. A stored run never has this (fault_schedule.h).
-  bool awaits_episodes = false;
+  bool awaits_episodes = false;  // not stored
   std::string episodes_digest;  // of the faults that episodes chose; shows whether a search has changed them
   // Of these, those of --faults, and its file. In run.json they are among the others.
-  std::vector<Fault> faults_by_hand;
+  std::vector<Fault> faults_by_hand;  // not stored
   std::string faults_file;
   Duration service_time = Option(&service_time, Microseconds(50),
                                  {.name = "service-time",

@@ -6,7 +6,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"
-#include "tools/run/node_json.h"
+#include "tools/run/config_fields.h"
 
 namespace gyre {
 namespace {
@@ -48,59 +48,6 @@ absl::Status ReadMembers(const Json& json, const std::vector<OptionEntry>& entri
   return absl::OkStatus();
 }
 
-// run.json's `faults`.
-absl::StatusOr<std::vector<Fault>> FaultsFromJson(const Json& json, const std::vector<std::string>& nodes) {
-  std::vector<Fault> faults;
-  if (!json.is_array()) return absl::InvalidArgumentError("the faults are not a list");
-  for (const Json& each : json.AsArray()) {
-    absl::StatusOr<Fault> fault = FaultFromJson(each, nodes);
-    if (!fault.ok()) return fault.status();
-    if (!faults.empty() && fault->at < faults.back().at) {
-      return absl::InvalidArgumentError("the faults are not sorted by time");
-    }
-    faults.push_back(*std::move(fault));
-  }
-  return faults;
-}
-
-// run.json's `overrides`: lines as in decisions.jsonl.
-absl::StatusOr<std::vector<Decision>> OverridesFromJson(const Json& json) {
-  std::vector<Decision> overrides;
-  for (const std::string& text : TextsOf(json)) {
-    absl::StatusOr<Decision> decision = ParseDecision(text);
-    if (!decision.ok()) return decision.status();
-    overrides.push_back(*std::move(decision));
-  }
-  return overrides;
-}
-
-// Writes the fields that say where the inputs of the run came from.
-void WriteInputs(const RunConfig& config, Json* json) {
-  const auto list = [](const Texts& texts) { return Json::Array(texts.begin(), texts.end()); };
-  if (config.is_varied) json->Set("varied", true);
-  if (!config.episodes_digest.empty()) json->Set("episodes", config.episodes_digest);
-  if (const StackInputs& stack = config.stack; !stack.files.empty() || !stack.left_out.empty()) {
-    Json inputs = Json::ObjectOf(
-        {{"archives", list(stack.archives)}, {"files", list(stack.files)}, {"variables", list(stack.variables)}});
-    if (!stack.left_out.empty()) inputs.Set("left-out", list(stack.left_out));
-    json->Set("stack", std::move(inputs));
-  }
-}
-
-void ReadInputs(const Json& json, RunConfig* config) {
-  config->is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
-  if (const Json* digest = json.Find("episodes"); digest != nullptr && digest->is_string()) {
-    config->episodes_digest = digest->AsString();
-  }
-  config->compose = TextsIn(json, "compose");
-  config->files = TextsIn(json, "files");
-  if (const Json* stack = json.Find("stack")) {
-    config->stack = {TextsIn(*stack, "archives"), TextsIn(*stack, "files"), TextsIn(*stack, "variables"),
-                     TextsIn(*stack, "left-out")};
-  }
-  config->secrets = SecretsIn(json);
-}
-
 }  // namespace
 
 Json ConfigToJson(const RunConfig& config) {
@@ -108,20 +55,14 @@ Json ConfigToJson(const RunConfig& config) {
   described.value = config;
   Json json{Json::Object{}};
   for (const OptionEntry& entry : described.entries()) json.Set(entry.spec.name, entry.show());
-  WriteArguments(config.program, &json);
-  WriteNodes(config, &json);
-  if (!config.compose.empty()) json.Set("compose", Json::Array(config.compose.begin(), config.compose.end()));
-  if (!config.files.empty()) json.Set("files", Json::Array(config.files.begin(), config.files.end()));
-  Json::Array overrides;
-  for (const Decision& decision : config.overrides) overrides.emplace_back(ToJsonLine(decision));
-  json.Set("overrides", std::move(overrides));
-  Json::Array faults;
-  for (const Fault& fault : config.faults) faults.push_back(ToJson(fault));
-  json.Set("faults", std::move(faults));
-  WriteInputs(config, &json);
-  FieldNames safe = {"compose", "episodes", "faults", "files", "interpreter", "overrides"};
+  FieldNames safe;
+  for (const ConfigField& field : ConfigFields()) {
+    if (Json value = field.write(config); !value.is_null()) json.Set(field.name, std::move(value));
+    if (field.is_safe) safe.emplace_back(field.name);
+  }
   for (const OptionEntry& entry : described.entries()) {
-    if (entry.is_number || entry.spec.is_safe || !entry.spec.choices.names().empty()) safe.emplace_back(entry.spec.name);
+    const bool is_safe = entry.is_number || entry.spec.is_safe || !entry.spec.choices.names().empty();
+    if (is_safe) safe.emplace_back(entry.spec.name);
   }
   HideSecrets(config.secrets, safe, &json);
   return json;
@@ -132,26 +73,18 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   // Seed files omit defaults, and a run of containers has no bin.
   const bool needs_bin = json.Find("containers") == nullptr && json.Find("compose") == nullptr;
   const FieldNames needed = needs_bin ? FieldNames{"bin", "seed", "workload"} : FieldNames{"seed", "workload"};
-  absl::Status read = ReadMembers(json, described.entries(), needed,
-                                  {"args", "client-place", "clients", "command", "compose", "containers", "episodes",
-                                   "faults", "files", "interpreter", "overrides", "programs", "secrets", "serve",
-                                   "stack", "test", "upgrade-from", "varied", "workload-program"});
-  if (!read.ok()) return read;
+  FieldNames others = {"secrets"};
+  for (const ConfigField& field : ConfigFields()) others.emplace_back(field.name);
+  if (absl::Status read = ReadMembers(json, described.entries(), needed, others); !read.ok()) return read;
   RunConfig config = std::move(described.value);
-  const Json none{Json::Array()};
-  const auto list = [&](const char* name) -> const Json& {
-    const Json* given = json.Find(name);
-    return given == nullptr ? none : *given;
-  };
-  ReadArguments(json, &config.program);
-  ReadInputs(json, &config);
-  if (const absl::Status nodes = ReadNodes(json, &config); !nodes.ok()) return WrongConfig(ToStd(nodes.message()));
-  absl::StatusOr<std::vector<Decision>> decisions = OverridesFromJson(list("overrides"));
-  if (!decisions.ok()) return WrongConfig(Concat("has an invalid override: ", decisions.status().message()));
-  config.overrides = *std::move(decisions);
-  absl::StatusOr<std::vector<Fault>> plan = FaultsFromJson(list("faults"), NodeNames(config.nodes));
-  if (!plan.ok()) return WrongConfig(ToStd(plan.status().message()));
-  config.faults = *std::move(plan);
+  config.secrets = SecretsIn(json);
+  for (const bool is_first : {true, false}) {
+    for (const ConfigField& field : ConfigFields()) {
+      const Json* value = json.Find(field.name);
+      if (value == nullptr || field.is_read_first != is_first) continue;
+      if (const absl::Status read = field.read(*value, &config); !read.ok()) return WrongConfig(ToStd(read.message()));
+    }
+  }
   if (const absl::Status status = CheckRun(config); !status.ok()) {
     return WrongConfig(Concat("cannot be run: ", absl::StripSuffix(status.message(), ".")));
   }

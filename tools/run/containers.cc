@@ -39,13 +39,6 @@ bool IsAwaitedToEnd(const RunConfig& config, const std::string& node) {
   });
 }
 
-// The values of the label com.antithesis.exclude_from_faults, and the nemeses that each value excludes.
-constexpr std::pair<std::string_view, std::string_view> kSpares[] = {
-    {"clock", "clock"}, {"disk", "disk"},         {"kill", "kill"},     {"kill", "power"},
-    {"network", "lag"}, {"network", "partition"}, {"network", "reset"}, {"pause", "pause"},
-    {"stop", "member"}, {"stop", "replace"},      {"stop", "restart"},  {"throttle", "slow"},
-};
-
 bool Has(const std::vector<std::string>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
@@ -140,12 +133,11 @@ bool IsTested(const RunConfig& config, const NodeConfig& node) {
 }
 
 std::vector<std::string> StruckBy(std::string_view nemesis, const RunConfig& config) {
-  if (nemesis == "upgrade") return NodeNames(config.old_nodes);
+  if (NemesisOf(nemesis).changes_version) return NodeNames(config.old_nodes);
   std::vector<std::string> names;
   for (const NodeConfig& node : config.nodes) {
-    const bool is_spared = std::any_of(std::begin(kSpares), std::end(kSpares), [&](const auto& row) {
-      return node.container.has_value() && row.second == nemesis && Has(node.container->spared_from, row.first);
-    });
+    const bool is_spared =
+        node.container.has_value() && Has(node.container->spared_from, NemesisOf(nemesis).excluded_by);
     if (Has(config.nemesis.targets, node.name) || (IsTested(config, node) && !is_spared)) names.push_back(node.name);
   }
   return names;

@@ -8,12 +8,15 @@
 #include "sim/base/concat.h"
 #include "sim/base/json_values.h"
 #include "sim/base/spelling.h"
+#include "sim/faults/active_faults.h"
+#include "sim/faults/some_nodes.h"
 #include "tools/base/decimal.h"
 
 namespace gyre {
 namespace {
 
 constexpr std::string_view kAt = "at";
+constexpr std::string_view kFor = "for";
 constexpr std::string_view kAfter = "after";  // has a time for each node
 constexpr std::string_view kTimes[] = {kAt, kAfter, "breaks-after", "by", "every", "jump", "over", "strobe"};
 
@@ -67,7 +70,7 @@ absl::Status ReadTimes(Json* object) {
 
 std::vector<std::string> MembersOf(const NemesisAct& act) {
   std::vector<std::string> members = absl::StrSplit(act.members, ' ', absl::SkipEmpty());
-  members.insert(members.end(), {"at", "f", "kind"});
+  members.insert(members.end(), {"at", "f", "kind", kFaultId});
   return members;
 }
 
@@ -124,7 +127,49 @@ absl::Status CheckMembers(const Json& fault) {
   return absl::OkStatus();
 }
 
+// Appends the fault, and its end if it has a duration. Such a fault gets an id if it has none.
+absl::Status AddFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes, std::vector<Fault>* plan) {
+  std::optional<Json> duration;
+  if (json.ok() && DurationIn(*json) != nullptr) {
+    duration = *DurationIn(*json);
+    std::erase_if(json->AsObject(), [](const Json::Member& member) { return member.first == kFor; });
+    if (absl::Status status = ReadTime(kFor, &*duration); !status.ok()) return status;
+  }
+  absl::StatusOr<Fault> fault = ParseFault(std::move(json), nodes);
+  if (!fault.ok()) return fault.status();
+  if (duration.has_value() && fault->id.empty()) fault->id = Concat("#", plan->size() + 1);
+  plan->push_back(*fault);
+  if (!duration.has_value()) return absl::OkStatus();
+  const bool is_time = duration->is_int() && duration->AsInt() > 0 && duration->AsInt() <= kYear.ns();
+  if (!is_time || !IsBeginning(*fault) || fault->at > kYear) {
+    return absl::InvalidArgumentError("\"for\" belongs to the start of a fault, and takes a time such as \"2s\"");
+  }
+  plan->push_back(EndOf(NemesisOf(*fault), fault->at + Duration(duration->AsInt()), fault->id));
+  return absl::OkStatus();
+}
+
+// An end with a misspelled id would end nothing.
+absl::Status CheckEnds(const std::vector<Fault>& plan, std::string_view file) {
+  ActiveFaults active;
+  for (const Fault& fault : plan) {
+    if (fault.id.empty()) continue;
+    if (IsBeginning(fault)) {
+      active.Begin(fault);
+    } else if (active.End(fault).empty()) {
+      return absl::InvalidArgumentError(Concat(file, ": \"", fault.f, "\" at ", ToString(fault.at),
+                                               " has the \"fault-id\" ", Json(fault.id).Dump(), ", but no \"",
+                                               NemesisOf(fault).begin.f, "\" with that id is active then"));
+    }
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+const Json* DurationIn(const Json& fault) {
+  const Json* value = fault.Find(kFor);
+  return value == nullptr || IsRemark(*value, false) ? nullptr : value;
+}
 
 absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes) {
   if (!json.ok()) return json.status();
@@ -139,11 +184,8 @@ absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::strin
                                                const std::vector<std::string>& nodes) {
   std::vector<Fault> plan;
   for (JsonValues values(text); values.More();) {
-    absl::StatusOr<Fault> fault = ParseFault(values.Take(), nodes);
-    if (!fault.ok()) {
-      return absl::InvalidArgumentError(Concat(file, ":", values.line(), ": ", fault.status().message()));
-    }
-    plan.push_back(*std::move(fault));
+    const absl::Status status = AddFault(values.Take(), nodes, &plan);
+    if (!status.ok()) return absl::InvalidArgumentError(Concat(file, ":", values.line(), ": ", status.message()));
   }
   plan = Merged({}, plan);
   if (!plan.empty() && plan.back().at > Duration() && plan.back().at.ns() < kLeastPlanNs) {
@@ -151,6 +193,7 @@ absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::strin
                                              " ns, because plain integers are nanoseconds; "
                                              "write \"2s\" for 2 seconds"));
   }
+  if (absl::Status status = CheckEnds(plan, file); !status.ok()) return status;
   return plan;
 }
 

@@ -19,4 +19,7 @@ absl::StatusOr<std::vector<Fault>> ParseFaults(std::string_view text, std::strin
 // One fault of such a file.
 absl::StatusOr<Fault> ParseFault(absl::StatusOr<Json> json, const std::vector<std::string>& nodes);
 
+// The fault's "for", unless that is a comment. Otherwise nullptr.
+const Json* DurationIn(const Json& fault);
+
 }  // namespace gyre

@@ -7,6 +7,7 @@
 
 #include "sim/base/digest.h"
 #include "sim/faults/crash_point.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/run/containers.h"
 #include "tools/run/upgrade.h"
@@ -135,7 +136,7 @@ std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
   std::vector<std::string> names = FaultNames(options, replicas == 1 ? ServerNames(config.nodes).size() : replicas);
   std::erase_if(names, [&](const std::string& name) {
     const bool is_of_several = name.ends_with(" all") || name.ends_with(" majority") || name.ends_with(" minority");
-    return hits_one && is_of_several && !name.starts_with("partition");
+    return hits_one && is_of_several && !name.starts_with(nemesis_name::kPartition);
   });
   return names;
 }
@@ -150,24 +151,25 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
     if (!node.container.has_value()) continue;
     for (const Dependency& dependency : node.container->after) episodes.links.emplace_back(node.name, dependency.node);
   }
-  if (IsAmong(config.nemesis.faults, "upgrade")) episodes.upgrade_order = UpgradeOrderOf(config);
+  if (AnyFaultHas(&Nemesis::changes_version, config.nemesis)) episodes.upgrade_order = UpgradeOrderOf(config);
   episodes.time_limit = config.time_limit;
   episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
   return episodes;
 }
 
 bool ChangesAddresses(const RunConfig& config) {
-  return IsAmong(config.nemesis.faults, "replace") ||
-         std::ranges::any_of(config.faults, [](const Fault& fault) { return fault.f == "remove"; });
+  return AnyFaultHas(&Nemesis::changes_address, config.nemesis, config.faults);
 }
 
 DiskUse DiskUseOf(const RunConfig& config) {
   DiskUse use = DiskUseOf(config.faults);
   // The seeds of a shared start have different timetables, and need the same seccomp filter.
   if (!UsesEpisodes(config) && config.seeds_per_start == 1) return use;
-  const NemesisOptions& nemesis = config.nemesis;
-  use.reads = use.reads || IsAmong(nemesis.faults, "disk");
-  use.changes = use.changes || use.reads || IsAmong(nemesis.faults, "power") || nemesis.crash_at == "call";
+  use.changes = use.changes || config.nemesis.crash_at == "call";
+  for (const std::string& name : config.nemesis.faults) {
+    use.changes = use.changes || NemesisOf(name).disk_use.changes;
+    use.reads = use.reads || NemesisOf(name).disk_use.reads;
+  }
   return use;
 }
 

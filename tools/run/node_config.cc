@@ -34,6 +34,10 @@ const NodeConfig* FindNode(const NodeList& nodes, NodeConfig::Role role) {
   return found == nodes.end() ? nullptr : &*found;
 }
 
+bool HasContainers(const NodeList& nodes) {
+  return std::ranges::any_of(nodes, [](const NodeConfig& node) { return node.container.has_value(); });
+}
+
 bool IsContainer(const NodeList& nodes, std::string_view name) {
   const NodeConfig* node = FindNode(nodes, name);
   return node != nullptr && node->container.has_value();

@@ -59,6 +59,7 @@ const NodeConfig* FindNode(const NodeList& nodes, std::string_view name);
 NodeConfig* FindNode(NodeList& nodes, std::string_view name);
 // The first node with that role, or nullptr.
 const NodeConfig* FindNode(const NodeList& nodes, NodeConfig::Role role);
+bool HasContainers(const NodeList& nodes);
 bool IsContainer(const NodeList& nodes, std::string_view name);
 
 std::vector<const NodeConfig*> SortedByName(const NodeList& nodes);

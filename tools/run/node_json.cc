@@ -10,8 +10,6 @@
 namespace gyre {
 namespace {
 
-Json JsonList(const Texts& texts) { return Json::Array(texts.begin(), texts.end()); }
-
 std::string StringIn(const Json& json, const char* name) {
   const Texts texts = TextsIn(json, name);
   return texts.size() == 1 ? texts[0] : "";
@@ -23,6 +21,16 @@ absl::Status WrongField(std::string_view field, std::string_view why) {
   return absl::InvalidArgumentError(Concat("has an invalid '", field, "': ", why));
 }
 
+void WriteArguments(const Program& program, Json* json) {
+  json->Set("args", JsonList(program.args));
+  if (!program.interpreter.empty()) json->Set("interpreter", JsonList(program.interpreter));
+}
+
+void ReadArguments(const Json& json, Program* program) {
+  program->args = TextsIn(json, "args");
+  program->interpreter = TextsIn(json, "interpreter");
+}
+
 // `env` is left out if it equals the environment of --bin, unless the node is a container.
 void WriteProgram(const NodeConfig& node, const RunConfig& config, Json* json) {
   json->Set("bin", node.program->bin);
@@ -30,26 +38,6 @@ void WriteProgram(const NodeConfig& node, const RunConfig& config, Json* json) {
     json->Set("env", ShowOption({}, node.program->env));
   }
   WriteArguments(*node.program, json);
-}
-
-void WriteTest(const NodeConfig& node, const RunConfig& config, Json* json) {
-  const UserCommand workspace = node.workspace.value_or(UserCommand());
-  if (node.lifetime == NodeConfig::Lifetime::kTimeLimit) {
-    json->Set("command", Json::ObjectOf({{"directory", workspace.directory},
-                                         {"hidden", JsonList(workspace.hidden)},
-                                         {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
-                                         {"words", JsonList(config.typed.run_words)},
-                                         {"aimed", config.has_aimed_pauses}}));
-    return;
-  }
-  json->Set("test",
-            Json::ObjectOf({{"typed", config.typed.clients.empty() ? "" : config.typed.clients[0]},
-                            {"node", node.name},
-                            {"variables", JsonList(node.test.variables)},
-                            {"words", JsonList(node.test.words)},
-                            {"directory", workspace.directory},
-                            {"hidden", JsonList(workspace.hidden)},
-                            {"service", node.container.has_value() && node.lifetime == NodeConfig::Lifetime::kTest}}));
 }
 
 absl::Status ReadProgram(const char* field, const Json& json, const Environment& usual, NodeConfig* node) {
@@ -99,11 +87,116 @@ absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig*
   return ReadProgram("containers", json, {}, node);
 }
 
+Json VersionOf(const NodeConfig& node, const RunConfig& config) {
+  Json fields = node.container.has_value() ? ToJson(*node.container) : Json(Json::Object());
+  WriteProgram(node, config, &fields);
+  return fields;
+}
+
+// The programs of the nodes that are in the group, by name.
+Json WriteGroup(const RunConfig& config, bool (*is_in_group)(const NodeConfig&)) {
+  Json::Object group;
+  for (const NodeConfig* node : SortedByName(config.nodes)) {
+    if (node->program.has_value() && is_in_group(*node)) group.emplace_back(node->name, VersionOf(*node, config));
+  }
+  return group.empty() ? Json() : Json(std::move(group));
+}
+
+absl::Status ReadGroup(const char* field, const Json& group, RunConfig* config,
+                       absl::Status (*read)(const std::string&, const Json&, RunConfig*)) {
+  if (!group.is_object()) return WrongField(field, "it is not an object");
+  absl::Status status;
+  for (const auto& [name, node] : group.AsObject()) status.Update(read(name, node, config));
+  return status;
+}
+
+}  // namespace
+
+Json JsonList(const Texts& texts) { return Json::Array(texts.begin(), texts.end()); }
+
+Texts TextsIn(const Json& json, const char* name) {
+  const Json* list = json.Find(name);
+  return list == nullptr ? Texts() : TextsOf(*list);
+}
+
+Json WritePrograms(const RunConfig& config) {
+  return WriteGroup(config, [](const NodeConfig& node) { return !node.container.has_value() && !node.is_client(); });
+}
+
+Json WriteClients(const RunConfig& config) {
+  return WriteGroup(config, [](const NodeConfig& node) { return !node.container.has_value() && node.is_client(); });
+}
+
+Json WriteContainers(const RunConfig& config) {
+  return WriteGroup(config, [](const NodeConfig& node) { return node.container.has_value(); });
+}
+
+Json WriteCommand(const RunConfig& config) {
+  const NodeConfig* node = FindNode(config.nodes, NodeConfig::Role::kTest);
+  if (node == nullptr || node->lifetime != NodeConfig::Lifetime::kTimeLimit) return {};
+  const UserCommand workspace = node->workspace.value_or(UserCommand());
+  return Json::ObjectOf({{"directory", workspace.directory},
+                         {"hidden", JsonList(workspace.hidden)},
+                         {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
+                         {"words", JsonList(config.typed.run_words)},
+                         {"aimed", config.has_aimed_pauses}});
+}
+
+Json WriteTest(const RunConfig& config) {
+  const NodeConfig* node = FindNode(config.nodes, NodeConfig::Role::kTest);
+  if (node == nullptr || node->lifetime == NodeConfig::Lifetime::kTimeLimit) return {};
+  const UserCommand workspace = node->workspace.value_or(UserCommand());
+  return Json::ObjectOf({{"typed", config.typed.clients.empty() ? "" : config.typed.clients[0]},
+                         {"node", node->name},
+                         {"variables", JsonList(node->test.variables)},
+                         {"words", JsonList(node->test.words)},
+                         {"directory", workspace.directory},
+                         {"hidden", JsonList(workspace.hidden)},
+                         {"service", node->container.has_value() && node->lifetime == NodeConfig::Lifetime::kTest}});
+}
+
+Json WriteOldNodes(const RunConfig& config) {
+  Json::Object nodes;
+  for (const NodeConfig& node : config.old_nodes) nodes.emplace_back(node.name, VersionOf(node, config));
+  return nodes.empty() ? Json() : Json::ObjectOf({{"typed", config.typed.upgrade_from}, {"nodes", std::move(nodes)}});
+}
+
+Json WriteWorkloadProgram(const RunConfig& config) {
+  const NodeConfig* workload = WorkloadNodeOf(config);
+  if (workload == nullptr) return {};
+  return Json::ObjectOf({{"version", kWorkloadProtocolVersion},
+                         {"typed", config.typed.workload},
+                         {"node", workload->name},
+                         {"nodes", JsonList(config.asked)},
+                         {"directory", workload->workspace->directory},
+                         {"hidden", JsonList(workload->workspace->hidden)}});
+}
+
+Json WriteClientPlace(const RunConfig& config) {
+  // Clients of earlier releases have no workspace.
+  const NodeConfig* client = FindNode(config.nodes, NodeConfig::Role::kClient);
+  if (client == nullptr || !client->workspace.has_value()) return {};
+  return Json::ObjectOf({{"typed", JsonList(config.typed.clients)},
+                         {"directory", client->workspace->directory},
+                         {"hidden", JsonList(client->workspace->hidden)}});
+}
+
+absl::Status ReadPrograms(const Json& json, RunConfig* config) {
+  return ReadGroup("programs", json, config, ReadOwnProgram);
+}
+
+absl::Status ReadClients(const Json& json, RunConfig* config) { return ReadGroup("clients", json, config, ReadClient); }
+
+absl::Status ReadContainers(const Json& json, RunConfig* config) {
+  return ReadGroup("containers", json, config, ReadContainer);
+}
+
 absl::Status ReadClientPlace(const Json& json, RunConfig* config) {
   if (StringIn(json, "directory").empty()) return WrongField("client-place", "it needs a directory");
   config->typed.clients = TextsIn(json, "typed");
   for (NodeConfig& node : config->nodes) {
-    if (node.is_client()) node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
+    if (node.role != NodeConfig::Role::kClient) continue;
+    node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
   }
   return absl::OkStatus();
 }
@@ -151,12 +244,6 @@ absl::Status ReadTest(const Json& json, RunConfig* config) {
   return absl::OkStatus();
 }
 
-Json VersionOf(const NodeConfig& node, const RunConfig& config) {
-  Json fields = node.container.has_value() ? ToJson(*node.container) : Json(Json::Object());
-  WriteProgram(node, config, &fields);
-  return fields;
-}
-
 absl::Status ReadOldNodes(const Json& json, RunConfig* config) {
   constexpr char kField[] = "upgrade-from";
   const Json* nodes = json.Find("nodes");
@@ -175,78 +262,6 @@ absl::Status ReadOldNodes(const Json& json, RunConfig* config) {
     old.container = *std::move(container);
   }
   return absl::OkStatus();
-}
-
-}  // namespace
-
-Texts TextsIn(const Json& json, const char* name) {
-  const Json* list = json.Find(name);
-  return list == nullptr ? Texts() : TextsOf(*list);
-}
-
-void WriteArguments(const Program& program, Json* json) {
-  json->Set("args", JsonList(program.args));
-  if (!program.interpreter.empty()) json->Set("interpreter", JsonList(program.interpreter));
-}
-
-void ReadArguments(const Json& json, Program* program) {
-  program->args = TextsIn(json, "args");
-  program->interpreter = TextsIn(json, "interpreter");
-}
-
-void WriteNodes(const RunConfig& config, Json* json) {
-  Json::Object programs;
-  Json::Object clients;
-  Json::Object containers;
-  for (const NodeConfig* node : SortedByName(config.nodes)) {
-    if (!node->program.has_value()) continue;
-    Json::Object& group = node->container.has_value() ? containers : node->is_client() ? clients : programs;
-    group.emplace_back(node->name, VersionOf(*node, config));
-  }
-  if (!programs.empty()) json->Set("programs", std::move(programs));
-  if (!clients.empty()) json->Set("clients", std::move(clients));
-  if (!containers.empty()) json->Set("containers", std::move(containers));
-  if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) WriteTest(*test, config, json);
-  Json::Object old_nodes;
-  for (const NodeConfig& node : config.old_nodes) old_nodes.emplace_back(node.name, VersionOf(node, config));
-  if (!old_nodes.empty()) {
-    json->Set("upgrade-from", Json::ObjectOf({{"typed", config.typed.upgrade_from}, {"nodes", std::move(old_nodes)}}));
-  }
-  if (config.serves) json->Set("serve", true);
-  if (const NodeConfig* workload = WorkloadNodeOf(config)) {
-    json->Set("workload-program", Json::ObjectOf({{"version", kWorkloadProtocolVersion},
-                                                  {"typed", config.typed.workload},
-                                                  {"node", workload->name},
-                                                  {"nodes", JsonList(config.asked)},
-                                                  {"directory", workload->workspace->directory},
-                                                  {"hidden", JsonList(workload->workspace->hidden)}}));
-  }
-  // Clients of earlier releases have no workspace.
-  const NodeConfig* client = FindNode(config.nodes, NodeConfig::Role::kClient);
-  if (client == nullptr || !client->workspace.has_value()) return;
-  json->Set("client-place", Json::ObjectOf({{"typed", JsonList(config.typed.clients)},
-                                            {"directory", client->workspace->directory},
-                                            {"hidden", JsonList(client->workspace->hidden)}}));
-}
-
-absl::Status ReadNodes(const Json& json, RunConfig* config) {
-  const auto groups = {std::pair("programs", &ReadOwnProgram), std::pair("containers", &ReadContainer),
-                       std::pair("clients", &ReadClient)};
-  config->serves = IsTrueIn(json, "serve");
-  absl::Status status;
-  for (const auto& [field, read] : groups) {
-    const Json* group = json.Find(field);
-    if (group == nullptr) continue;
-    if (!group->is_object()) return WrongField(field, "it is not an object");
-    for (const auto& [name, node] : group->AsObject()) status.Update(read(name, node, config));
-  }
-  const auto fields = {std::pair("client-place", &ReadClientPlace), std::pair("command", &ReadCommand),
-                       std::pair("test", &ReadTest), std::pair("workload-program", &ReadWorkloadProgram),
-                       std::pair("upgrade-from", &ReadOldNodes)};
-  for (const auto& [field, read] : fields) {
-    if (const Json* value = json.Find(field)) status.Update(read(*value, config));
-  }
-  return status;
 }
 
 }  // namespace gyre

@@ -7,15 +7,25 @@
 
 namespace gyre {
 
-// Sets the program's `args` and `interpreter`.
-void WriteArguments(const Program& program, Json* json);
-void ReadArguments(const Json& json, Program* program);
+// The columns `write` and `read` of these fields in config_fields.cc.
+Json WritePrograms(const RunConfig& config);
+absl::Status ReadPrograms(const Json& json, RunConfig* config);
+Json WriteClients(const RunConfig& config);
+absl::Status ReadClients(const Json& json, RunConfig* config);
+Json WriteContainers(const RunConfig& config);
+absl::Status ReadContainers(const Json& json, RunConfig* config);
+Json WriteCommand(const RunConfig& config);
+absl::Status ReadCommand(const Json& json, RunConfig* config);
+Json WriteTest(const RunConfig& config);
+absl::Status ReadTest(const Json& json, RunConfig* config);
+Json WriteOldNodes(const RunConfig& config);
+absl::Status ReadOldNodes(const Json& json, RunConfig* config);
+Json WriteWorkloadProgram(const RunConfig& config);
+absl::Status ReadWorkloadProgram(const Json& json, RunConfig* config);
+Json WriteClientPlace(const RunConfig& config);
+absl::Status ReadClientPlace(const Json& json, RunConfig* config);
 
-void WriteNodes(const RunConfig& config, Json* json);
-// REQUIRES: `config` has the options of `json`, so its nodes are plain servers. An error is a clause: "has an invalid
-// ...".
-absl::Status ReadNodes(const Json& json, RunConfig* config);
-
+Json JsonList(const Texts& texts);
 // The strings of a field that is a list or a single value. Empty if the field is missing.
 Texts TextsIn(const Json& json, const char* name);
 

@@ -30,9 +30,9 @@ constexpr std::string_view kSwitchValues[] = {"false", "none", "true", "trust"};
 constexpr size_t kMinSecretBytes = 4;
 
 // The nested fields of run.json's config that gyre reads without the secrets: names, paths and keywords.
-constexpr std::string_view kSafeNestedFields[] = {"after", "archives", "date", "digest", "directory", "files", "hidden",
-                                                  "home", "image", "kind", "left-out", "names", "node", "nodes",
-                                                  "restart", "source", "target", "test-commands"};
+constexpr std::string_view kSafeNestedFields[] = {
+    "after", "archives", "date",  "digest", "directory", "files",   "hidden", "home",   "image",
+    "kind",  "left-out", "names", "node",   "nodes",     "restart", "source", "target", "test-commands"};
 
 template <typename Words, typename Predicate>
 bool AnyOf(const Words& words, Predicate matches) {

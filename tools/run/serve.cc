@@ -1,17 +1,11 @@
 #include "tools/run/serve.h"
 
-#include <algorithm>
-#include <filesystem>
 #include <map>
-#include <system_error>
 #include <vector>
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
-#include "tools/run/node_command.h"
-#include "tools/run/run.h"
-#include "tools/run/worker_pool.h"
 
 namespace gyre {
 namespace {
@@ -40,63 +34,7 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
   return filled;
 }
 
-// Starts only the servers. Runs in a child process, because a run pins its process to one CPU.
-bool DoServersStart(RunConfig config) {
-  std::erase_if(config.nodes, [&](const NodeConfig& node) { return !IsServed(config, node); });
-  config.seed = config.seeds_per_start = 1;
-  config.workload = "echo";
-  config.asked = {};
-  config.time_limit = Duration();
-  config.faults = {};
-  config.nemesis.faults = {};
-  config.awaits_episodes = config.repeats_client = false;
-  WorkerPool pool(1, [&](uint64_t, int core) -> std::string {
-    RunSurroundings surroundings;
-    surroundings.core = core;
-    const absl::StatusOr<RunResult> result = Run(config, surroundings);
-    return result.ok() && result->simulation.reason == EndReason::kSetupFailed ? "failed" : "started";
-  });
-  WorkerPool::Ended ended;
-  return !pool.Start(0).ok() || !pool.WaitOne(&ended) || ended.line != "failed";
-}
-
 }  // namespace
-
-void ChooseServingUser(RunConfig* config) {
-  RunConfig as_user = *config;
-  as_user.serve_as = "user";
-  if (!DoServersStart(*config) && DoServersStart(as_user)) config->serve_as = as_user.serve_as;
-}
-
-absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
-  RunConfig& run = options->config;
-  if (!run.program.bin.empty() || !options->compose.empty() || words.has_program_arguments) {
-    return absl::InvalidArgumentError(
-        "--serve takes the whole command of a server. It cannot be combined with --bin, --compose or words after --.");
-  }
-  if (std::find(words.given.begin(), words.given.end(), "workload") == words.given.end()) {
-    run.workload = kCommandsWorkload;
-  }
-  if (run.workload == kCommandsWorkload ? options->client.empty() : run.typed.workload.empty()) {
-    return absl::InvalidArgumentError(
-        "--serve needs your own clients: a workload program (-w ./workload.py) or a test (--client COMMAND). "
-        "`gyre new python workload` writes a workload program.");
-  }
-  const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--serve", Concat("=", options->serve));
-  if (!command.ok()) return command.status();
-  run.serves = true;
-  run.nodes = DefaultServedNodes();
-  run.program.bin = command->words[0];
-  run.program.args.assign(command->words.begin() + 1, command->words.end());
-  // A node starts in an empty directory, so `python3 server.py` needs the script's absolute path.
-  for (std::string& argument : run.program.args) {
-    std::error_code ignored;
-    if (!std::filesystem::is_regular_file(argument, ignored)) continue;
-    argument = std::filesystem::absolute(argument, ignored).lexically_normal();
-  }
-  options->env.insert(options->env.end(), command->variables.begin(), command->variables.end());
-  return absl::OkStatus();
-}
 
 bool IsServed(const RunConfig& config, const NodeConfig& node) {
   return config.serves && node.role == NodeConfig::Role::kServer;
@@ -118,10 +56,6 @@ Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
   for (auto& [name, value] : program.env) value = WithPlaceholdersFilled(value, lists);
   for (std::string& argument : program.args) argument = WithPlaceholdersFilled(argument, lists);
   return program;
-}
-
-std::string ServeCommandOf(const RunConfig& config) {
-  return ShowNodeCommand({}, config.program, config.program.env).substr(1);
 }
 
 }  // namespace gyre

@@ -1,31 +1,18 @@
-// `--serve COMMAND`: an ordinary server as each node. Pure functions, except ReadServeCommand.
+// `--serve COMMAND`: an ordinary server as each node. Pure functions.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/run/run_options.h"
+#include "tools/run/config.h"
 
 namespace gyre {
-
-// Makes the command the run's program, as if it had been given with --bin, --env and `--`.
-absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options);
-
-// One node. Several copies of a server that does not form a cluster would contradict each other.
-inline std::vector<NodeConfig> DefaultServedNodes() { return {NodeConfig{"n0"}}; }
 
 // Whether the node runs such a server.
 bool IsServed(const RunConfig& config, const NodeConfig& node);
 
 // The node's program, with its placeholders replaced and with GYRE_NODE and the related environment variables.
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node);
-
-// The argument of --serve that gives this run's program.
-std::string ServeCommandOf(const RunConfig& config);
-
-// Sets `serve_as` to "user" if the server exits at its start as root, and starts as an ordinary user. PostgreSQL does
-// that. The trial runs do not depend on the seed, so all seeds of a sweep get the same user.
-void ChooseServingUser(RunConfig* config);
 
 }  // namespace gyre

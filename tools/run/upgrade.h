@@ -10,9 +10,6 @@
 
 namespace gyre {
 
-// Sets `old_nodes` from the value of --upgrade-from. Errors are one sentence. REQUIRES: the programs are resolved.
-absl::Status ResolveUpgrade(const std::string& text, RunConfig* config);
-
 // The names of `old_nodes`. A service comes after its dependencies, and the seed decides the rest.
 std::vector<std::string> UpgradeOrderOf(const RunConfig& config);
 

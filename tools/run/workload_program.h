@@ -8,22 +8,16 @@
 
 #include "absl/status/statusor.h"
 #include "checkers/verdict.h"
-#include "tools/run/run_options.h"
+#include "tools/run/config.h"
 #include "workloads/program.h"
 #include "workloads/workload.h"
 
 namespace gyre {
 
-// Whether the argument of -w is a command and not the name of a built-in workload or checker.
-bool IsWorkloadCommand(const std::string& typed);
-
-// Adds the workload's node, and names the run after the program. REQUIRES: all other nodes are resolved.
-absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words, RunOptions* options);
-
+// `limit` is the wall time for one response; 0: none.
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig& node, Duration limit);
 // REQUIRES: WorkloadNodeOf(config).
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config);
-// For `gyre check -w COMMAND`.
-absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadCommand(const std::string& typed);
 
 // The workload program's part in one run.
 class ProgramRun {

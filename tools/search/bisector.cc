@@ -125,7 +125,7 @@ absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<C
   history_ = trial_.history;
   location_ = trial_.first;
   headline_ = trial_.first.headline;
-  const bool is_stack = !config_.compose.empty() || trial_.summary.anomaly == "command-failed";
+  const bool is_stack = HasContainers(config_.nodes) || trial_.summary.anomaly == "command-failed";
   trials_->BeginPhase(is_stack ? 1 : 0.2);
   FindNeededFaults(is_stack);
   if (cause_.flip.has_value()) return absl::OkStatus();

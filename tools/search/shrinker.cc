@@ -99,11 +99,15 @@ bool HasUsersTest(const RunConfig& config) {
   return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;
 }
 
+bool IsTiedToBeginning(const Fault& fault, const RunConfig& config) {
+  return !IsBeginning(fault) && (HasUsersTest(config) || !fault.id.empty());
+}
+
 // The faults that can be removed one by one: all, or only the beginnings if each must keep its end.
 std::vector<size_t> RemovableFaults(const RunConfig& config) {
   std::vector<size_t> removable;
   for (size_t i = 0; i < config.faults.size(); ++i) {
-    if (!HasUsersTest(config) || !config.faults[i].kind.empty()) removable.push_back(i);
+    if (!IsTiedToBeginning(config.faults[i], config)) removable.push_back(i);
   }
   return removable;
 }
@@ -114,15 +118,15 @@ std::vector<Fault> FaultsAt(const RunConfig& config, const std::vector<size_t>& 
     bool is_kept = false;
     const Fault* last_end = nullptr;
   };
-  std::map<const Nemesis*, Episode> episodes;
+  std::map<std::pair<const Nemesis*, std::string>, Episode> episodes;  // by nemesis and id
   std::vector<Fault> faults;
   for (size_t i = 0; i < config.faults.size(); ++i) {
     const Fault& fault = config.faults[i];
     bool is_kept = std::binary_search(kept.begin(), kept.end(), i);
-    Episode& episode = episodes[&NemesisOf(*FindNemesisAct(fault.f))];
+    Episode& episode = episodes[{&NemesisOf(fault), fault.id}];
     if (!fault.kind.empty()) {
       episode = {is_kept || (episode.is_kept && episode.last_end == nullptr), nullptr};
-    } else if (HasUsersTest(config)) {
+    } else if (IsTiedToBeginning(fault, config)) {
       is_kept = episode.is_kept && (episode.last_end == nullptr || episode.last_end->details != fault.details);
       episode.last_end = &fault;
     }
@@ -452,7 +456,7 @@ void Shrinker::MinimizeItems(const Kind& kind, const std::vector<Decision>& item
 
 void Shrinker::ShrinkNodes() {
   // The services of a stack have different jobs, and so do nodes that a workload program tells apart by name.
-  const bool has_roles = WorkloadNodeOf(best_) != nullptr && (!best_.compose.empty() || !best_.asked.empty());
+  const bool has_roles = WorkloadNodeOf(best_) != nullptr && (HasContainers(best_.nodes) || !best_.asked.empty());
   if (HasUsersTest(best_) || has_roles) return;
   const size_t before = size_.nodes;
   while (ServerNames(best_.nodes).size() > 1) {

@@ -7,8 +7,8 @@
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
 #include "tools/base/interrupt.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/cores.h"
-#include "tools/run/run_options.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/workload_program.h"
 #include "tools/search/sweep/line_coverage.h"
@@ -155,7 +155,8 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report, Line
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
   trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
-  trial.summary.failed_tests = {TextsOf(*json->Find("failed_tests")), json->Find("failed_tests_are_complete")->AsBool()};
+  trial.summary.failed_tests = {TextsOf(*json->Find("failed_tests")),
+                                json->Find("failed_tests_are_complete")->AsBool()};
   if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);
   for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(DecisionFromJson(each));
   if (const std::string& text = json->Find("history")->AsString(); !text.empty()) {

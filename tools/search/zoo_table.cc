@@ -7,7 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 
 namespace gyre {
 namespace {

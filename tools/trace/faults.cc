@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
+#include "sim/faults/fault_names.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/faults/some_nodes.h"
 
@@ -20,13 +22,19 @@ void EndPauseByDeaths(const Trace& trace, FaultSpan* span) {
   }
 }
 
-// The heal at the end of the main phase, and one that a test requests, are only in the history.
-void EndByHeal(const History& history, FaultSpan* span) {
-  const std::string_view end = NemesisOf(*FindNemesisAct(span->fault.f)).end.f;
+// The id of a request that has none. As an end, it ends all faults of its nemesis.
+constexpr char kRequestId[] = "\n";
+
+// The heal at the end of the main phase is only in the history. `known` has the times of the other ends.
+void EndByHeal(const History& history, const std::multiset<Instant>& known, FaultSpan* span) {
+  constexpr size_t kEntriesPerAct = 2;
+  const std::string_view end = NemesisOf(span->fault).end.f;
   const std::vector<Op>& ops = history.ops();
+  std::map<Instant, size_t> entries;
   auto op = std::partition_point(ops.begin(), ops.end(), [&](const Op& each) { return each.time <= span->from; });
   for (; op != ops.end() && op->time < span->to; ++op) {
-    if (op->process == kNemesis && op->f.text() == end) span->to = op->time;
+    if (op->process != kNemesis || op->f.text() != end) continue;
+    if (++entries[op->time] > kEntriesPerAct * known.count(op->time)) span->to = op->time;
   }
 }
 
@@ -42,6 +50,7 @@ std::vector<Fault> RequestedFaults(const History& history, const Trace& trace) {
     absl::StatusOr<Fault> fault = FaultFromJson(json, nodes);
     if (!fault.ok()) continue;
     fault->at = op.time - trace.main_start;
+    if (fault->id.empty()) fault->id = kRequestId;
     faults.push_back(*std::move(fault));
   }
   return faults;
@@ -68,14 +77,20 @@ std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const Histor
   const Instant main_start = trace == nullptr ? Instant() : trace->main_start;
   const Instant end = trace == nullptr ? Instant::Max() : Instant(trace->end);
   std::vector<FaultSpan> spans;
-  std::map<std::string, std::vector<size_t>> open;  // by the name of the nemesis
+  std::map<std::string, std::vector<size_t>> open;     // by the name of the nemesis
+  std::map<std::string, std::multiset<Instant>> ends;  // likewise
   for (const Fault& fault : trace == nullptr ? plan : Merged(plan, RequestedFaults(history, *trace))) {
     const NemesisAct* act = FindNemesisAct(fault.f);
     const Instant time = main_start + fault.at;
     if (act == nullptr || time > end) continue;
     const Nemesis& nemesis = NemesisOf(*act);
     if (act != &nemesis.begin) {
-      for (const size_t span : std::exchange(open[nemesis.name], {})) spans[span].to = time;
+      ends[nemesis.name].insert(time);
+      std::erase_if(open[nemesis.name], [&](size_t span) {
+        if (fault.id != kRequestId && fault.id != spans[span].fault.id) return false;
+        spans[span].to = time;
+        return true;
+      });
       continue;
     }
     Fault applied = AsApplied(fault, time, history);
@@ -85,8 +100,9 @@ std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const Histor
     spans.push_back({time, end, nemesis.name, std::move(applied)});
   }
   for (FaultSpan& span : spans) {
-    if (trace != nullptr) EndByHeal(history, &span);
-    if (trace != nullptr && span.fault.f == "pause") EndPauseByDeaths(*trace, &span);
+    if (span.fault.id == kRequestId) span.fault.id.clear();
+    if (trace != nullptr) EndByHeal(history, ends[span.name], &span);
+    if (trace != nullptr && span.fault.f == act_name::kPause) EndPauseByDeaths(*trace, &span);
   }
   return spans;
 }

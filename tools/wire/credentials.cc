@@ -111,7 +111,8 @@ SecretRange ValueOfField(std::string_view before, std::string_view name, std::st
   const std::string_view line = before.substr(before.rfind('\n') + 1);
   const std::string_view tag = line.substr(std::min(line.rfind('<'), line.size()));
   if (!tag.empty() && tag.find_first_of(" />") == kNowhere) return ContentOfElement(name, rest);
-  if (line.ends_with("name=\"") && absl::StartsWithIgnoreCase(ToAbsl(line), "content-disposition:")) return ContentOfPart(rest);
+  if (line.ends_with("name=\"") && absl::StartsWithIgnoreCase(ToAbsl(line), "content-disposition:"))
+    return ContentOfPart(rest);
   const bool is_key = Skip(line, " -", 0) == line.size() && rest.starts_with(':') && Skip(rest, kBlanks, 1) > 1;
   if (is_key) return ValueOfYaml(rest, line.size());
   const size_t quote = QuoteAt(rest, 0).size();
@@ -132,7 +133,8 @@ SecretRange SecretAfter(std::string_view before, std::string_view name, std::str
   if (absl::EqualsIgnoreCase(ToAbsl(name), "by") && rest.starts_with(" '")) return ValueAt(rest, 1, "");
   if (!IsCredentialName(name)) return {};
   const SecretRange range = ValueOfField(before, name, rest);
-  const bool is_secret = range.end > range.begin && IsCredential(name, rest.substr(range.begin, range.end - range.begin));
+  const bool is_secret =
+      range.end > range.begin && IsCredential(name, rest.substr(range.begin, range.end - range.begin));
   return is_secret ? range : SecretRange{};
 }
 
@@ -153,9 +155,9 @@ std::vector<std::string> WordsOfName(std::string_view name) {
 bool IsCredentialName(std::string_view name) {
   constexpr size_t kMaxNameBytes = 200;
   constexpr std::string_view kParts[] = {"passphrase", "passwd", "password"};
-  constexpr std::string_view kEndings[] = {"accesskey", "apikey", "auth",        "authorization", "cookie",    "credential",
-                                           "credentials", "jwt",  "privatekey",  "pwd",           "requirepass", "secret",
-                                           "secretkey", "signature", "token"};
+  constexpr std::string_view kEndings[] = {"accesskey",   "apikey",      "auth",      "authorization", "cookie",
+                                           "credential",  "credentials", "jwt",       "privatekey",    "pwd",
+                                           "requirepass", "secret",      "secretkey", "signature",     "token"};
   const std::vector<std::string> words = WordsOfName(name.substr(0, kMaxNameBytes));
   const std::string letters = absl::StrJoin(words, "");
   return std::ranges::any_of(kParts, [&](std::string_view part) { return letters.find(part) != kNowhere; }) ||

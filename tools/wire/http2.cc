@@ -122,8 +122,8 @@ class Http2Reader {
 
 // Protobuf fields have no names on the wire, so only the method shows that they hold a password.
 bool IsLoginMethod(const std::string& path) {
-  constexpr std::string_view kWords[] = {"auth",  "authenticate", "authentication", "authorization", "authorize",
-                                         "login", "oauth",        "password"};
+  constexpr std::string_view kWords[] = {"auth",      "authenticate", "authentication", "authorization",
+                                         "authorize", "login",        "oauth",          "password"};
   const std::vector<std::string> words = WordsOfName(path);
   return std::ranges::find_first_of(words, kWords) != words.end();
 }

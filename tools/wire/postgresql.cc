@@ -96,7 +96,8 @@ WireMessages ReadPgResponses(WireReader reader) {
   WireMessages responses;
   WireMessage response{reader.offset()};
   std::optional<PgNames> columns;  // of the current result
-  // A prepared statement is described only once. Its rows get the credential columns of all descriptions of their width.
+  // A prepared statement is described only once. Its rows get the credential columns of all descriptions of their
+  // width.
   std::map<size_t, PgNames> by_width;
   while (reader.has_more() && !responses.is_full()) {
     const auto type = static_cast<char>(reader.Byte());

@@ -27,8 +27,8 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
+#include "sim/base/mapped_file.h"
 #include "sim/host/tracee/elf_image.h"
-#include "sim/host/tracee/mapped_file.h"
 
 namespace gyre {
 namespace {

@@ -22,7 +22,8 @@ std::map<uint64_t, uint64_t> RelocationsIn(Elf* elf, const GElf_Shdr& section) {
   Elf_Data* relocations = elf_getdata(SectionOf(elf, ".rela.dyn", &header), nullptr);
   GElf_Rela relocation{};
   for (int i = 0; gelf_getrela(relocations, i, &relocation) != nullptr; ++i) {
-    if (relocation.r_offset - section.sh_addr < section.sh_size) values[relocation.r_offset] = static_cast<uint64_t>(relocation.r_addend);
+    if (relocation.r_offset - section.sh_addr < section.sh_size)
+      values[relocation.r_offset] = static_cast<uint64_t>(relocation.r_addend);
   }
   return values;
 }
@@ -81,7 +82,8 @@ DecompressedSections::DecompressedSections(Elf* elf) {
     if (data == nullptr || data->d_size < sizeof compression || compression.ch_size > kMaxSectionBytes) continue;
     std::string& content = contents_.emplace_back(compression.ch_size, '\0');
     const char* const frames = static_cast<const char*>(data->d_buf) + sizeof compression;
-    if (ZSTD_decompress(content.data(), content.size(), frames, data->d_size - sizeof compression) != content.size()) continue;
+    if (ZSTD_decompress(content.data(), content.size(), frames, data->d_size - sizeof compression) != content.size())
+      continue;
     header.sh_flags &= ~uint64_t{SHF_COMPRESSED};
     gelf_update_shdr(section, &header);
     data->d_buf = content.data();

@@ -55,7 +55,7 @@ class GoLines {
   uint64_t files_ = 0;
   uint64_t steps_ = 0;
   uint64_t functions_ = 0;
-  std::string root_;  // path prefix of the standard library; empty with -trimpath
+  std::string root_;    // path prefix of the standard library; empty with -trimpath
   std::string module_;  // the main module's path with a final slash; empty if the program does not record it
 };
 

@@ -13,13 +13,13 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
+#include "sim/base/mapped_file.h"
 #include "sim/base/rng.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/source/elf_sections.h"
 #include "sim/host/source/sync_sites.h"
 #include "sim/host/source/v8_frames.h"
 #include "sim/host/tracee/elf_image.h"
-#include "sim/host/tracee/mapped_file.h"
 
 namespace gyre {
 namespace {

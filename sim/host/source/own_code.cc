@@ -8,10 +8,10 @@ namespace {
 
 // Runs of whole path components. A "*" at the end stands for a version or a hash, or for nothing.
 constexpr std::string_view kLibraryPaths[] = {
-    ".cargo",     ".rustup",      "dist-packages", "include/c++", "lib/gcc",    "lib/python3*",
-    "node_modules", "pkg/mod",    "pkg/tool",    "rust/deps",     "site-packages", "sysdeps",  "usr/bin",
-    "usr/include", "usr/lib",     "usr/lib64",   "usr/libexec",   "usr/sbin",    "usr/share",  "vendor",
-    "bin/pytest*", "src/rustc*",
+    ".cargo",       ".rustup",     "dist-packages", "include/c++", "lib/gcc",       "lib/python3*",
+    "node_modules", "pkg/mod",     "pkg/tool",      "rust/deps",   "site-packages", "sysdeps",
+    "usr/bin",      "usr/include", "usr/lib",       "usr/lib64",   "usr/libexec",   "usr/sbin",
+    "usr/share",    "vendor",      "bin/pytest*",   "src/rustc*",
 };
 // File names without their versions and endings.
 constexpr std::string_view kRuntimeNames[] = {"beam",      "go",      "java",      "ld",      "libc",
@@ -29,7 +29,8 @@ bool HasComponents(std::string_view path, std::string_view pattern) {
   if (takes_version) pattern.remove_suffix(1);
   for (size_t at = path.find(pattern); at != std::string_view::npos; at = path.find(pattern, at + 1)) {
     const std::string_view rest = path.substr(at + pattern.size());
-    const bool has_version = takes_version && rest.size() > 1 && (rest[0] == '.' || rest[0] == '-') && rest[1] >= '0' && rest[1] <= '9';
+    const bool has_version =
+        takes_version && rest.size() > 1 && (rest[0] == '.' || rest[0] == '-') && rest[1] >= '0' && rest[1] <= '9';
     if (at > 0 && path[at - 1] == '/' && (rest.empty() || rest[0] == '/' || has_version)) return true;
   }
   return false;
@@ -37,12 +38,14 @@ bool HasComponents(std::string_view path, std::string_view pattern) {
 
 // Rust's standard library is built in /rustc/HASH, and Debian's in /build/rustc-ID/rustc-VERSION.
 bool IsOfRustc(std::string_view path) {
-  return path.starts_with("/rustc/") || path.starts_with("/build/rustc-") || path.starts_with("/build/reproducible-path/rustc-");
+  return path.starts_with("/rustc/") || path.starts_with("/build/rustc-") ||
+         path.starts_with("/build/reproducible-path/rustc-");
 }
 
 // With -trimpath, Go names a dependency "example.com/kv@v1.2.0/kv.go".
 bool IsLibraryPath(std::string_view path) {
-  if (path.starts_with("/lib/") || path.starts_with("/bin/") || path.starts_with("node:") || IsOfRustc(path)) return true;
+  if (path.starts_with("/lib/") || path.starts_with("/bin/") || path.starts_with("node:") || IsOfRustc(path))
+    return true;
   if (!path.starts_with('/') && path.find("@v") != std::string_view::npos) return true;
   return std::ranges::any_of(kLibraryPaths, [&](std::string_view pattern) { return HasComponents(path, pattern); });
 }

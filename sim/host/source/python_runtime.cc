@@ -7,8 +7,8 @@
 #include <iterator>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/mapped_file.h"
 #include "sim/host/tracee/elf_image.h"
-#include "sim/host/tracee/mapped_file.h"
 
 namespace gyre {
 namespace {

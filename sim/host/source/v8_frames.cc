@@ -10,9 +10,9 @@
 #include <cstring>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/mapped_file.h"
 #include "sim/base/utf8.h"
 #include "sim/host/arch/breakpoint.h"
-#include "sim/host/tracee/mapped_file.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {

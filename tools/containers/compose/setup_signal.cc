@@ -13,8 +13,8 @@
 
 #include "absl/types/span.h"
 #include "sim/base/concat.h"
+#include "sim/base/mapped_file.h"
 #include "sim/base/scoped_fd.h"
-#include "sim/host/tracee/mapped_file.h"
 #include "tools/containers/compose/container_files.h"
 
 namespace gyre::compose {

@@ -154,9 +154,7 @@ std::string WhatOf(const EventSummary& seen) {
 std::string FaultOf(const EventSummary& seen) {
   const Json* f = seen.details.Find("f");
   const NemesisAct* act = f != nullptr && f->is_string() ? FindNemesisAct(f->AsString()) : nullptr;
-  if (act == nullptr) return "fault";
-  const std::string name = NemesisOf(*act).name;
-  return name == "power" ? "power failure" : name == "clock" || name == "disk" ? Concat(name, " fault") : name;
+  return act == nullptr ? "fault" : NemesisOf(*act).noun;
 }
 
 // "n0, n1 and n2"

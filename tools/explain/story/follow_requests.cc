@@ -101,7 +101,7 @@ class RequestSelector {
       const uint32_t from = graph_.calls[i].from;
       return from < config.nodes.size() && config.nodes[from].role != NodeConfig::Role::kServer;
     };
-    const bool is_of_stack = IsOfTest() && (!story_.operations.empty() || !config.compose.empty());
+    const bool is_of_stack = IsOfTest() && (!story_.operations.empty() || HasContainers(config.nodes));
     if (!is_of_stack && std::none_of(own.begin(), own.end(), is_of_client)) return false;
     std::map<std::string, std::pair<uint64_t, size_t>> latest;  // by main request: its content and its candidate
     for (RequestTrace& request : RequestTracesOf(evidence_, story_.moments.back().time)) {

@@ -12,7 +12,7 @@
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/words/layout.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/trace/traffic.h"
 
 namespace gyre {

@@ -7,7 +7,7 @@
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/request_story.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 
 namespace gyre {
 

@@ -6,6 +6,7 @@
 
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/trace/tokens.h"
 
@@ -44,7 +45,7 @@ class CallFaults {
         if (is_during && HasNodes(i) && Targets(i, event.node)) deaths_.push_back({event.time.ns(), event.node, i});
       }
     }
-    if (deaths_.empty() || evidence.config().compose.empty()) return;
+    if (deaths_.empty() || !HasContainers(evidence.config().nodes)) return;
     for (uint32_t i = 0; i < graph_.calls.size(); ++i) {
       for (const uint32_t child : graph_.links[i].children) callees_.emplace(RouteOf(i), graph_.calls[child].to);
     }
@@ -64,7 +65,7 @@ class CallFaults {
     for (size_t i = faults_.size(); i-- > 0;) {
       if (faults_[i].from.ns() > call.ended || faults_[i].to.ns() < start) continue;
       const bool may_be_cut = !call.dropped.empty() && Targets(i, call.from) && Targets(i, call.to);
-      if (faults_[i].name == "partition" && !may_be_cut) continue;
+      if (faults_[i].name == nemesis_name::kPartition && !may_be_cut) continue;
       if (Targets(i, call.from) || Targets(i, call.to)) return i;
     }
     // A pooled connection fails at its first use after the server's death, however much later that is.

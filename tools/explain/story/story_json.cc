@@ -14,7 +14,7 @@
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/words/findings.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/trace/log_line.h"
 #include "tools/trace/traffic.h"
 #include "tools/wire/exchange.h"

@@ -1,4 +1,5 @@
 store_lib = static_library('store',
   'call_file.cc', 'recorded.cc', 'requests_file.cc', 'run_record.cc', 'seed_file.cc', 'seed_paths.cc', 'store.cc',
-  include_directories: root, dependencies: [run])
-store = declare_dependency(link_with: store_lib, dependencies: [run])
+  override_options: cold_code,
+  include_directories: root, dependencies: [resolve])
+store = declare_dependency(link_with: store_lib, dependencies: [resolve])

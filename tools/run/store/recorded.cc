@@ -5,7 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/run/stack.h"
+#include "tools/resolve/stack.h"
 
 namespace gyre {
 

@@ -8,8 +8,8 @@
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
-#include "tools/run/run_options.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/version.h"
 

@@ -8,7 +8,7 @@
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
 #include "tools/base/console.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/store/seed_paths.h"
 #include "tools/run/version.h"
 

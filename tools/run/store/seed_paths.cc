@@ -11,8 +11,9 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/run/environment.h"
-#include "tools/run/interpreter.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
+#include "tools/run/config_fields.h"
 
 namespace gyre {
 namespace {
@@ -61,13 +62,10 @@ std::string Absolute(const std::string& path, const fs::path& directory) {
 // Every path in a record, other than those of programs.
 std::vector<std::string*> PathsOf(RunRecord* record) {
   RunConfig& config = record->config;
-  std::vector<std::string*> paths;
+  std::vector<std::string*> paths = PathsOfFields(config);
   const auto add = [&](std::vector<std::string>& list) {
     for (std::string& path : list) paths.push_back(&path);
   };
-  for (std::vector<std::string>* list : {&config.files, &config.compose, &config.stack.archives, &config.stack.files}) {
-    add(*list);
-  }
   for (Secret& secret : config.secrets) paths.push_back(&secret.file);
   const auto add_node = [&](NodeConfig& node) {
     if (node.workspace.has_value()) {

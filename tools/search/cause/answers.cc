@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "sim/faults/fault_names.h"
 #include "tools/search/cause/facts.h"
 
 namespace gyre {
@@ -26,7 +27,7 @@ void BreakSilence(const Fact& fact, Remedies* remedies) {
   remedies->Hurried(fact.third);
   if (remedies->all().size() > before) return;
   EventId absence = kNoEvent;  // the last fault that stopped the receiver
-  for (const char* f : {"kill", "power-off", "pause"}) {
+  for (const char* f : {act_name::kKill, act_name::kPowerOff, act_name::kPause}) {
     const EventId fault = LastFault(trace, fact.event, f, request.peer);
     if (fault != kNoEvent && (absence == kNoEvent || fault > absence)) absence = fault;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sim/faults/fault_names.h"
 #include "tools/search/cause/facts.h"
 #include "tools/trace/log_line.h"
 
@@ -47,7 +48,7 @@ void CheckDeath(const Fact& fact, CrossCheck* check) {
 
 void MendDisk(const Fact& fact, Remedies* remedies) {
   const uint32_t node = remedies->trace()[fact.event].node;
-  Spare(LastFault(remedies->trace(), fact.event, "start-disk-fault", node), node, remedies);
+  Spare(LastFault(remedies->trace(), fact.event, act_name::kStartDiskFault, node), node, remedies);
 }
 
 void KeepWrites(const Fact& fact, Remedies* remedies) {
@@ -264,14 +265,16 @@ class FaultFinder {
   void Strike(EventId id) {
     const Json fault = DetailsOf(trace_[id]);
     const std::string& f = fault.Find("f")->AsString();
-    if (f == "start-partition") partition_ = id;
+    if (f == act_name::kStartPartition) partition_ = id;
     for (uint32_t node = 0; node < lives_.size(); ++node) {
       Life& life = lives_[node];
-      if (f == "start-partition" || f == "stop-partition") life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
-      if (f == "skew-clock") Skew(id, fault.Find("clocks")->Find(trace_.endpoints[node].name), node);
-      if (f == "reset-clock" && life.ahead != 0) Jump(id, -life.ahead, node);
-      if (f == "resume" && life.pause != kNoEvent) life.resumed = std::min(life.resumed, trace_[id].time);
-      if (f != "pause" || !Lists(fault.Find("nodes"), trace_.endpoints[node].name)) continue;
+      if (f == act_name::kStartPartition || f == act_name::kStopPartition) {
+        life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
+      }
+      if (f == act_name::kSkewClock) Skew(id, fault.Find("clocks")->Find(trace_.endpoints[node].name), node);
+      if (f == act_name::kResetClock && life.ahead != 0) Jump(id, -life.ahead, node);
+      if (f == act_name::kResume && life.pause != kNoEvent) life.resumed = std::min(life.resumed, trace_[id].time);
+      if (f != act_name::kPause || !Lists(fault.Find("nodes"), trace_.endpoints[node].name)) continue;
       life.pause = id;
       life.resumed = Instant::Max();
     }

@@ -9,6 +9,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "sim/base/rng.h"
+#include "sim/faults/fault_names.h"
 #include "tools/search/cause/facts.h"
 
 namespace gyre {
@@ -31,7 +32,7 @@ void Prevent(const Fact& fact, Remedies* remedies) {
   remedies->Lost(read);
   remedies->Lost(event.end);
   if (death != kNoEvent && death > fact.earlier) remedies->Without(FaultOfDeath(trace, death));
-  remedies->Without(LastFault(trace, fact.event, "start-partition"));
+  remedies->Without(LastFault(trace, fact.event, act_name::kStartPartition));
 }
 
 // In all of them, event: an output; earlier: the one that it conflicts with.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/faults/fault_names.h"
 #include "sim/faults/fault_plan.h"
 
 namespace gyre {
@@ -85,21 +86,21 @@ void Remedies::InTime(EventId end) {
   if (event.text == "loss") {
     return Delay("arrives", end, send, config_.network.latency + config_.network.jitter / 2 + kJustBefore);
   }
-  const std::optional<size_t> place = PlaceInPlan(LastFault(trace_, end, "start-partition"));
+  const std::optional<size_t> place = PlaceInPlan(LastFault(trace_, end, act_name::kStartPartition));
   if (event.text != "partition" || !place.has_value()) return;
   // Partitions are checked on arrival, so healing one for a nanosecond lets this message through.
   const Duration at = event.time - trace_.main_start;
   Fault again = config_.faults[*place];
   again.at = at + Nanoseconds(1);
-  all_.push_back({"arrives", end, {}, Merged(config_.faults, {{at, "stop-partition", ""}, again})});
+  all_.push_back({"arrives", end, {}, Merged(config_.faults, {EndOf(NemesisOf(again), at, again.id), again})});
 }
 
 void Remedies::Hurried(EventId end) {
   const size_t before = all_.size();
   InTime(end);
   if (end == kNoEvent || all_.size() > before) return;
-  const EventId lag = LastFault(trace_, trace_[end].send, "start-lag");
-  const EventId over = LastFault(trace_, trace_[end].send, "stop-lag");
+  const EventId lag = LastFault(trace_, trace_[end].send, act_name::kStartLag);
+  const EventId over = LastFault(trace_, trace_[end].send, act_name::kStopLag);
   if (over == kNoEvent || over < lag) Without(lag);
 }
 
@@ -112,7 +113,7 @@ void Remedies::JustInTime(EventId end, EventId again) {
 
 void Remedies::Healed(EventId end) {
   if (end == kNoEvent) return;
-  const Fault heal{trace_[end].time - trace_.main_start, "stop-partition", ""};
+  const Fault heal{trace_[end].time - trace_.main_start, act_name::kStopPartition, ""};
   all_.push_back({"healed", end, {}, Merged(config_.faults, {heal})});
 }
 
@@ -209,7 +210,7 @@ std::vector<Fault> Remedies::WithoutDeaths(EventId from, std::optional<uint32_t>
   std::vector<Fault> faults;
   for (const Fault& fault : config_.faults) {
     const bool is_later = trace_.main_start + fault.at >= trace_[from].time;
-    const bool ends = is_later && (fault.f == "kill" || fault.f == "power-off");
+    const bool ends = is_later && (fault.f == act_name::kKill || fault.f == act_name::kPowerOff);
     if (!ends) faults.push_back(fault);
     if (!ends || !node.has_value()) continue;
     if (const std::optional<Fault> rest = WithoutNode(trace_.endpoints[*node].name, fault)) faults.push_back(*rest);
@@ -228,8 +229,8 @@ std::vector<Fault> Remedies::WithPauses(EventId from, std::optional<uint32_t> no
     });
     if (start == trace_.events.end()) continue;
     const Json nodes = Json::ObjectOf({{"nodes", Json::Array{trace_.endpoints[death.node].name}}});
-    faults = Merged(std::move(faults), {{death.time - trace_.main_start, "pause", "one", nodes},
-                                        {start->time - trace_.main_start, "resume", ""}});
+    faults = Merged(std::move(faults), {{death.time - trace_.main_start, act_name::kPause, "one", nodes},
+                                        {start->time - trace_.main_start, act_name::kResume, ""}});
   }
   return faults;
 }
@@ -278,8 +279,8 @@ EventId LastFault(const Trace& trace, EventId event, std::string_view f, std::op
 
 EventId FaultOfDeath(const Trace& trace, EventId death) {
   if (death == kNoEvent) return kNoEvent;
-  const EventId kill = LastFault(trace, death, "kill", trace[death].node);
-  const EventId power = LastFault(trace, death, "power-off", trace[death].node);
+  const EventId kill = LastFault(trace, death, act_name::kKill, trace[death].node);
+  const EventId power = LastFault(trace, death, act_name::kPowerOff, trace[death].node);
   return kill == kNoEvent ? power : power == kNoEvent ? kill : std::max(kill, power);
 }
 

@@ -5,7 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 
 namespace gyre {
 namespace {

@@ -26,11 +26,8 @@ std::string StampOf(const std::string& path) {
 absl::StatusOr<ProgramFiles> ProgramFiles::Of(const RunConfig& config) {
   ProgramFiles program;
   std::string digests;
-  std::vector<std::string> paths;
-  if (!config.compose.empty()) {
-    paths = config.compose;
-    program.name_ = paths[0].substr(paths[0].rfind('/') + 1);
-  }
+  std::vector<std::string> paths = config.compose;
+  if (!paths.empty()) program.name_ = paths[0].substr(paths[0].rfind('/') + 1);
   for (const NodeConfig* node : SortedByName(config.nodes)) digests += node->container ? node->container->digest : "";
   for (const Program* each : ProgramsOf(config)) {
     paths.push_back(each->bin);

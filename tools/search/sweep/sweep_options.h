@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/run/seed_range.h"
 #include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"

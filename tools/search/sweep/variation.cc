@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/rng.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
@@ -34,7 +35,7 @@ constexpr UsualChoice kUsual[] = {
     {"latency-dist", "exponential", ""},
     {"nemesis-interval", "- - 2 5", "any"},
     {"nemesis-schedule", "episodes episodes episodes timetable", "any"},
-    {"p-loss", "0 0 0.01 0.05", "partition"},  // only nodes that stand partitions need to stand losses
+    {"p-loss", "0 0 0.01 0.05", nemesis_name::kPartition},  // only nodes that stand partitions need to stand losses
     {"rate", "10 30 100", ""},
 };
 
@@ -56,7 +57,7 @@ std::string Decimal(int64_t value, int64_t scale) {
 bool MayVary(std::string_view name, const RunConfig& config, const std::vector<std::string>& given,
              const std::vector<OptionRange>& ranges) {
   const std::vector<std::string>& targets = config.nemesis.targets;
-  const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || !config.compose.empty() ||
+  const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
   const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };

@@ -9,7 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/command_line.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 #include "tools/search/sweep/variation.h"
 
 namespace gyre {

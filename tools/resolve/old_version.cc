@@ -1,4 +1,4 @@
-#include "tools/run/old_version.h"
+#include "tools/resolve/old_version.h"
 
 #include <filesystem>
 #include <system_error>
@@ -9,10 +9,10 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
-#include "tools/run/interpreter.h"
-#include "tools/run/node_command.h"
-#include "tools/run/run_options.h"
-#include "tools/run/stack.h"
+#include "tools/resolve/interpreter.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/run_options.h"
+#include "tools/resolve/stack.h"
 
 namespace gyre {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/run/stack.h"
+#include "tools/resolve/stack.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -12,7 +12,7 @@
 #include "tools/base/console.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/containers/images/reference.h"
-#include "tools/run/compose_options.h"
+#include "tools/resolve/compose_options.h"
 #include "tools/run/containers.h"
 
 namespace gyre {

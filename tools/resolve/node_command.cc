@@ -1,4 +1,4 @@
-#include "tools/run/node_command.h"
+#include "tools/resolve/node_command.h"
 
 #include <algorithm>
 

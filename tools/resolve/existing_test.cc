@@ -1,4 +1,4 @@
-#include "tools/run/existing_test.h"
+#include "tools/resolve/existing_test.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,9 +10,9 @@
 #include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
 #include "tools/run/containers.h"
-#include "tools/run/environment.h"
-#include "tools/run/interpreter.h"
 
 namespace gyre {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 
 #include <unistd.h>
 
@@ -20,23 +20,24 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/text_file.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 #include "sim/net/partition.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
 #include "tools/base/program_name.h"
-#include "tools/run/compose_options.h"
+#include "tools/resolve/compose_options.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/existing_test.h"
+#include "tools/resolve/interpreter.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/serve_options.h"
+#include "tools/resolve/upgrade_options.h"
+#include "tools/resolve/user_command.h"
+#include "tools/resolve/workload_options.h"
 #include "tools/run/containers.h"
-#include "tools/run/environment.h"
-#include "tools/run/existing_test.h"
 #include "tools/run/fault_file.h"
-#include "tools/run/interpreter.h"
-#include "tools/run/node_command.h"
 #include "tools/run/run.h"
-#include "tools/run/serve.h"
-#include "tools/run/upgrade.h"
-#include "tools/run/user_command.h"
-#include "tools/run/workload_program.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -223,7 +224,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   const auto asked_for = [&](const char* name) {
     return std::find(nemesis.faults.begin(), nemesis.faults.end(), name) != nemesis.faults.end();
   };
-  if (!nemesis.partition_kinds.empty() && !asked_for("partition")) {
+  if (!nemesis.partition_kinds.empty() && !asked_for(nemesis_name::kPartition)) {
     words->notes.push_back("--partition-kinds has no effect: it needs --nemesis partition.");
   }
   for (const std::string& name : nemesis.faults) {
@@ -231,9 +232,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
     words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service contains tests or is excluded by a "
                                   "label; choose a service with --fault-targets."));
   }
-  const std::vector<std::string> parted = StruckBy("partition", run);
+  const std::vector<std::string> parted = StruckBy(nemesis_name::kPartition, run);
   const size_t count = parted.size();
-  if (asked_for("partition") && count == 1) {
+  if (asked_for(nemesis_name::kPartition) && count == 1) {
     words->notes.push_back(
         ServerNames(run.nodes).size() == 1 ? "--nemesis partition has no effect: a single node cannot be partitioned."
                               : Concat("--nemesis partition has no effect: faults target only ", parted[0],
@@ -241,28 +242,29 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   }
   for (const std::string& name : nemesis.partition_kinds) {
     const PartitionKind& kind = *FindPartitionKind(name);
-    if (!asked_for("partition") || count <= 1 || count >= kind.fewest_nodes) continue;
+    if (!asked_for(nemesis_name::kPartition) || count <= 1 || count >= kind.fewest_nodes) continue;
     words->notes.push_back(Concat("--partition-kinds ", name, " has no effect: it needs at least ", kind.fewest_nodes,
                                   " nodes, and there are ", count, "."));
   }
-  const auto aims = [](const std::string& name) { return name != "partition"; };
+  const auto aims = [](const std::string& name) { return name != nemesis_name::kPartition; };
   if (run.nemesis_schedule != kEpisodes && run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
       std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
   }
-  if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for("kill")) {
+  if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for(nemesis_name::kKill)) {
     words->notes.push_back("--restart-files has no effect: it needs --nemesis kill.");
   }
-  if (nemesis.crash_at != NemesisOptions().crash_at && !asked_for("kill") && !asked_for("power")) {
+  const bool crashes = asked_for(nemesis_name::kKill) || asked_for(nemesis_name::kPower);
+  if (nemesis.crash_at != NemesisOptions().crash_at && !crashes) {
     words->notes.push_back("--crash-at has no effect: it needs --nemesis kill or --nemesis power.");
   }
-  if (!nemesis.disk_faults.empty() && !asked_for("disk")) {
+  if (!nemesis.disk_faults.empty() && !asked_for(nemesis_name::kDisk)) {
     words->notes.push_back("--disk-faults has no effect: it needs --nemesis disk.");
   }
   if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
     words->notes.push_back("--late has no effect: it needs --thread-schedule late.");
   }
-  if (run.disk != RunConfig().disk && !asked_for("power")) {
+  if (run.disk != RunConfig().disk && !asked_for(nemesis_name::kPower)) {
     words->notes.push_back("--disk has no effect: it needs --nemesis power.");
   }
 }
@@ -273,7 +275,7 @@ bool NeedsEpisodes(const RunConfig& run) {
   const NemesisOptions& nemesis = run.nemesis;
   if (nemesis.interval.has_value() || run.parity == "maelstrom") return false;
   return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
-         std::count(nemesis.faults.begin(), nemesis.faults.end(), "upgrade") > 0 ||
+         AnyFaultHas(&Nemesis::changes_version, nemesis) ||
          nemesis.faults.size() > (run.compose.empty() ? kMostKindsInTimetable : 0);
 }
 

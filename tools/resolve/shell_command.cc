@@ -8,14 +8,15 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/run_options.h"
+#include "tools/resolve/serve_options.h"
+#include "tools/resolve/stack.h"
+#include "tools/resolve/user_command.h"
+#include "tools/run/config_fields.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_schedule.h"
-#include "tools/run/node_command.h"
 #include "tools/run/run.h"
-#include "tools/run/run_options.h"
-#include "tools/run/serve.h"
-#include "tools/run/stack.h"
-#include "tools/run/user_command.h"
 
 namespace gyre {
 namespace {
@@ -143,9 +144,10 @@ std::string ShellCommand(const RunConfig& config) {
   command += config.compose.empty() ? NodeWords(config)
                                     : AdapterWords(config, config.program.env.empty() ? usual : config.program.env);
   command += ClientWords(config);
-  if (!config.old_nodes.empty()) command += Concat(" --upgrade-from ", ShellWord(config.typed.upgrade_from));
-  if (!config.faults_file.empty()) command += Concat(" --faults ", ShellWord(config.faults_file));
-  if (!config.files.empty()) command += Concat(" --files ", ShellWord(absl::StrJoin(config.files, ",")));
+  for (const ConfigField& field : ConfigFields()) {
+    const std::string argument = field.argument == nullptr ? "" : field.argument(config);
+    if (!argument.empty()) command += Concat(" --", field.name, " ", ShellWord(argument));
+  }
   command += Concat(" --seed ", config.seed);
   const std::vector<std::string> args = has_bin ? config.program.args : std::vector<std::string>();
   if (!args.empty()) command += " --";
@@ -161,9 +163,7 @@ std::string RelativeShellCommand(RunConfig config) {
     if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
   };
   for (Program* program : ProgramsOf(config)) shorten(program->bin);
-  for (std::string& path : config.compose) shorten(path);
-  for (std::string& path : config.stack.archives) shorten(path);
-  for (std::string& path : config.files) shorten(path);
+  for (std::string* path : PathsOfFields(config)) shorten(*path);
   shorten(config.faults_file);
   if (config.serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
   if (!config.compose.empty() || config.serves || config.program.args.empty()) return ShellCommand(config);

@@ -1,4 +1,4 @@
-#include "tools/run/compose_options.h"
+#include "tools/resolve/compose_options.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -15,11 +15,11 @@
 #include "tools/containers/compose/compose.h"
 #include "tools/containers/compose/setup_signal.h"
 #include "tools/containers/images/image_store.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/stack.h"
 #include "tools/run/containers.h"
-#include "tools/run/environment.h"
-#include "tools/run/interpreter.h"
-#include "tools/run/node_command.h"
-#include "tools/run/stack.h"
 
 namespace gyre {
 namespace {

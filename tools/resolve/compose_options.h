@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/run_options.h"
 
 namespace gyre {
 

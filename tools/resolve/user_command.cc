@@ -1,4 +1,4 @@
-#include "tools/run/user_command.h"
+#include "tools/resolve/user_command.h"
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -12,8 +12,8 @@
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
-#include "tools/run/environment.h"
-#include "tools/run/interpreter.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
 
 namespace gyre {
 namespace {

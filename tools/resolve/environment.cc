@@ -1,4 +1,4 @@
-#include "tools/run/environment.h"
+#include "tools/resolve/environment.h"
 
 #include <unistd.h>
 

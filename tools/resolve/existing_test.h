@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "tools/run/node_command.h"
-#include "tools/run/run_options.h"
+#include "tools/resolve/node_command.h"
+#include "tools/resolve/run_options.h"
 
 namespace gyre {
 

@@ -1,0 +1,30 @@
+// The names of the faults that code outside this directory treats individually, such as the explanation of a lost
+// message. Prefer a trait in Nemesis (nemesis.h), which also covers future faults.
+#pragma once
+
+namespace gyre {
+
+// Nemesis::name
+namespace nemesis_name {
+inline constexpr char kDisk[] = "disk";
+inline constexpr char kKill[] = "kill";
+inline constexpr char kPartition[] = "partition";
+inline constexpr char kPower[] = "power";
+}  // namespace nemesis_name
+
+// NemesisAct::f
+namespace act_name {
+inline constexpr char kKill[] = "kill";
+inline constexpr char kPause[] = "pause";
+inline constexpr char kPowerOff[] = "power-off";
+inline constexpr char kResetClock[] = "reset-clock";
+inline constexpr char kResume[] = "resume";
+inline constexpr char kSkewClock[] = "skew-clock";
+inline constexpr char kStartDiskFault[] = "start-disk-fault";
+inline constexpr char kStartLag[] = "start-lag";
+inline constexpr char kStartPartition[] = "start-partition";
+inline constexpr char kStopLag[] = "stop-lag";
+inline constexpr char kStopPartition[] = "stop-partition";
+}  // namespace act_name
+
+}  // namespace gyre

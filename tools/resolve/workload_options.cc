@@ -1,0 +1,89 @@
+#include "tools/resolve/workload_options.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/resolve/existing_test.h"
+#include "tools/resolve/node_command.h"
+#include "tools/run/containers.h"
+#include "tools/run/workload_program.h"
+#include "workloads/judges.h"
+
+namespace gyre {
+namespace {
+
+// The stem of the workload's source or binary: "seats" for `node ./seats.js --fast`.
+std::string NameOfWorkload(const Program& program) {
+  std::string path = program.bin;
+  const auto script = std::find_if(program.args.begin(), program.args.end(), [](const std::string& argument) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(argument, ignored);
+  });
+  if (script != program.args.end()) path = *script;
+  constexpr size_t kMaxLength = 48;
+  std::string name = std::filesystem::path(path).stem().string().substr(0, kMaxLength);
+  for (char& c : name) {
+    if (!absl::ascii_isalnum(static_cast<unsigned char>(c)) && (c != '-' || &c == name.data())) c = '_';
+  }
+  // The name is a directory of the store, which also has the built-in workloads and two entries of its own.
+  const bool is_taken = FindJudge(name) != nullptr || name == "latest" || name == "sweeps";
+  return is_taken ? name + "-program" : name;
+}
+
+absl::StatusOr<NodeConfig> WorkloadNode(const std::string& typed, const std::string& store,
+                                        const std::vector<std::string>& variables, OtherWords* words) {
+  const absl::StatusOr<NodeCommand> command = ParseNodeCommand("-w", Concat("=", typed));
+  if (!command.ok()) return command.status();
+  const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
+  if (!place.ok()) return place.status();
+  const absl::StatusOr<Program> program = ProgramOfClient(*command, variables, place->directory, words, "-w");
+  if (!program.ok()) return program.status();
+  return NodeConfig{.name = "workload", .role = NodeConfig::Role::kWorkload, .program = *program, .workspace = *place};
+}
+
+}  // namespace
+
+bool IsWorkloadCommand(const std::string& typed) {
+  if (FindJudge(typed) != nullptr) return false;
+  return typed.find_first_of("/. ") != std::string::npos || (Exists(typed) && !IsDirectory(typed));
+}
+
+absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words, RunOptions* options) {
+  RunConfig& run = options->config;
+  absl::StatusOr<NodeConfig> node = WorkloadNode(run.typed.workload, store, options->env, words);
+  if (!node.ok()) return node.status();
+  while (FindNode(run.nodes, node->name) != nullptr) node->name.insert(0, "own-");
+  run.workload = NameOfWorkload(*node->program);
+  DisableTestCommands(&run);
+  AddNode(*std::move(node), &run.nodes);
+
+  const absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(run);
+  if (!program.ok()) return program.status();
+  const WorkloadDescription& description = (*program)->description();
+  run.asked = description.nodes;
+  for (const std::string& name : run.asked) {
+    absl::Status status = CheckIsNode("The workload's nodes", name, ServerNames(run.nodes));
+    if (!status.ok()) return status;
+  }
+  if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty()) {
+    words->notes.emplace_back(
+        "The workload has no model, check or checker. Only a crash or an assertion can fail a run.");
+  } else if (!description.final_ops.empty() && !description.checks_final && !description.checks) {
+    words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadCommand(const std::string& typed) {
+  OtherWords ignored;
+  const absl::StatusOr<NodeConfig> node = WorkloadNode(typed, "store", {}, &ignored);
+  if (!node.ok()) return node.status();
+  return StartProgramOf(*node, Duration());
+}
+
+}  // namespace gyre

@@ -1,0 +1,160 @@
+#include "tools/run/config_fields.h"
+
+#include <utility>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "tools/run/node_json.h"
+
+namespace gyre {
+namespace {
+
+Json ListOrNull(const Texts& texts) { return texts.empty() ? Json() : JsonList(texts); }
+
+template <typename Value>
+absl::Status Assign(Value* field, Value value) {
+  *field = std::move(value);
+  return absl::OkStatus();
+}
+
+PathList PathsIn(std::initializer_list<Texts*> lists) {
+  PathList paths;
+  for (Texts* list : lists) {
+    for (std::string& path : *list) paths.push_back(&path);
+  }
+  return paths;
+}
+
+Json WriteFaults(const RunConfig& config) {
+  Json::Array faults;
+  for (const Fault& fault : config.faults) faults.push_back(ToJson(fault));
+  return faults;
+}
+
+absl::Status ReadFaults(const Json& json, RunConfig* config) {
+  if (!json.is_array()) return absl::InvalidArgumentError("the faults are not a list");
+  const Texts nodes = NodeNames(config->nodes);
+  for (const Json& each : json.AsArray()) {
+    absl::StatusOr<Fault> fault = FaultFromJson(each, nodes);
+    if (!fault.ok()) return fault.status();
+    if (!config->faults.empty() && fault->at < config->faults.back().at) {
+      return absl::InvalidArgumentError("the faults are not sorted by time");
+    }
+    config->faults.push_back(*std::move(fault));
+  }
+  return absl::OkStatus();
+}
+
+// Lines as in decisions.jsonl.
+Json WriteOverrides(const RunConfig& config) {
+  Json::Array overrides;
+  for (const Decision& decision : config.overrides) overrides.emplace_back(ToJsonLine(decision));
+  return overrides;
+}
+
+absl::Status ReadOverrides(const Json& json, RunConfig* config) {
+  for (const std::string& text : TextsOf(json)) {
+    absl::StatusOr<Decision> decision = ParseDecision(text);
+    if (!decision.ok()) {
+      return absl::InvalidArgumentError(Concat("has an invalid override: ", decision.status().message()));
+    }
+    config->overrides.push_back(*std::move(decision));
+  }
+  return absl::OkStatus();
+}
+
+Json WriteStackInputs(const RunConfig& config) {
+  const StackInputs& stack = config.stack;
+  if (stack.files.empty() && stack.left_out.empty()) return {};
+  Json inputs = Json::ObjectOf({{"archives", JsonList(stack.archives)},
+                                {"files", JsonList(stack.files)},
+                                {"variables", JsonList(stack.variables)}});
+  if (!stack.left_out.empty()) inputs.Set("left-out", JsonList(stack.left_out));
+  return inputs;
+}
+
+absl::Status ReadStackInputs(const Json& json, RunConfig* config) {
+  return Assign(&config->stack, {TextsIn(json, "archives"), TextsIn(json, "files"), TextsIn(json, "variables"),
+                                 TextsIn(json, "left-out")});
+}
+
+constexpr ConfigField kConfigFields[] = {
+    {.name = "args",
+     .write = [](const RunConfig& config) { return JsonList(config.program.args); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->program.args, TextsOf(json)); },
+     .argument = nullptr},
+    {.name = "interpreter",
+     .write = [](const RunConfig& config) { return ListOrNull(config.program.interpreter); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->program.interpreter, TextsOf(json)); },
+     .argument = nullptr,
+     .is_safe = true},
+    {.name = "programs", .write = WritePrograms, .read = ReadPrograms, .argument = nullptr},
+    {.name = "clients", .write = WriteClients, .read = ReadClients, .argument = nullptr},
+    {.name = "containers", .write = WriteContainers, .read = ReadContainers, .argument = nullptr},
+    {.name = "command", .write = WriteCommand, .read = ReadCommand, .argument = nullptr},
+    {.name = "test", .write = WriteTest, .read = ReadTest, .argument = nullptr},
+    {.name = "upgrade-from",
+     .write = WriteOldNodes,
+     .read = ReadOldNodes,
+     .argument = [](const RunConfig& config) { return config.old_nodes.empty() ? "" : config.typed.upgrade_from; }},
+    {.name = "serve",
+     .write = [](const RunConfig& config) { return config.serves ? Json(true) : Json(); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->serves, json == Json(true)); },
+     .argument = nullptr},
+    {.name = "workload-program", .write = WriteWorkloadProgram, .read = ReadWorkloadProgram, .argument = nullptr},
+    {.name = "client-place", .write = WriteClientPlace, .read = ReadClientPlace, .argument = nullptr},
+    {.name = "compose",
+     .write = [](const RunConfig& config) { return ListOrNull(config.compose); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->compose, TextsOf(json)); },
+     .argument = nullptr,
+     .paths = [](RunConfig& config) { return PathsIn({&config.compose}); },
+     .is_safe = true,
+     .is_read_first = true},
+    {.name = "files",
+     .write = [](const RunConfig& config) { return ListOrNull(config.files); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->files, TextsOf(json)); },
+     .argument = [](const RunConfig& config) { return absl::StrJoin(config.files, ","); },
+     .paths = [](RunConfig& config) { return PathsIn({&config.files}); },
+     .is_safe = true},
+    {.name = "overrides", .write = WriteOverrides, .read = ReadOverrides, .argument = nullptr, .is_safe = true},
+    {.name = "faults",
+     .write = WriteFaults,
+     .read = ReadFaults,
+     .argument = [](const RunConfig& config) { return config.faults_file; },
+     .is_safe = true},
+    {.name = "varied",
+     .write = [](const RunConfig& config) { return config.is_varied ? Json(true) : Json(); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->is_varied, json == Json(true)); },
+     .argument = nullptr},
+    {.name = "episodes",
+     .write = [](const RunConfig& config) { return config.episodes_digest.empty() ? Json() : config.episodes_digest; },
+     .read =
+         [](const Json& json, RunConfig* config) {
+           return Assign(&config->episodes_digest, json.is_string() ? json.AsString() : std::string());
+         },
+     .argument = nullptr,
+     .is_safe = true},
+    {.name = "stack",
+     .write = WriteStackInputs,
+     .read = ReadStackInputs,
+     .argument = nullptr,
+     .paths =
+         [](RunConfig& config) {
+           return PathsIn({&config.stack.archives, &config.stack.files});
+         },
+     .is_read_first = true},
+};
+
+}  // namespace
+
+absl::Span<const ConfigField> ConfigFields() { return kConfigFields; }
+
+PathList PathsOfFields(RunConfig& config) {
+  PathList paths;
+  for (const ConfigField& field : kConfigFields) {
+    for (std::string* path : field.paths(config)) paths.push_back(path);
+  }
+  return paths;
+}
+
+}  // namespace gyre

@@ -40,9 +40,8 @@ class OwnTests(StackTestCase):
         self.sh(f"gyre test {ECHO} --client 'sleep 1000' --seed 1 --rpc-timeout 1000")
 
     def test_client_that_uses_tcp_is_not_cut_off(self):
-        self.write("client.sh", "#!/bin/sh\nbusybox nc n0 80; sleep 30; exit 1\n", 0o755)
-        self.gyre("test", "-w", "echo", "--bin", runs.built("echo"), "--node-count", 1, "--time-limit", 1, "--client", "./client.sh",
-                  status=1)
+        self.script("check.sh", "busybox nc n0 80; sleep 30; exit 1")
+        self.sh(f"gyre test {ECHO} --client ./check.sh --seed 1", status=1)
 
     def test_client_that_sends_messages_may_run_forever(self):
         self.script("ask.sh", """echo '{"src":"A","dest":"n0","body":{"type":"echo","msg_id":1}}'; exec cat >&2""")

@@ -73,7 +73,8 @@ TEST_CASE("what becomes of a line") {
        "@always-wrong-asserts-false"},
   };
   for (const auto& [text, expected] : kRows) {
-    CAPTURE(text);
+    const auto& shown = text;  // Clang 14 cannot capture a structured binding
+    CAPTURE(shown);
     CHECK(Told({text}) == Golden(expected));
   }
 }

@@ -451,7 +451,8 @@ TEST_CASE("a config that lacks an option has its default, but for what no run ca
   const Json whole = ConfigToJson(run);
   const Json defaults = ConfigToJson(RunConfig());
   for (const auto& [name, value] : whole.AsObject()) {
-    CAPTURE(name);
+    const auto& shown = name;  // Clang 14 cannot capture a structured binding
+    CAPTURE(shown);
     Json part{Json::Object{}};
     for (const auto& [other, kept] : whole.AsObject()) {
       if (other != name) part.Set(other, kept);

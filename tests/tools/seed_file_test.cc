@@ -95,7 +95,8 @@ TEST_CASE("what is no seed file, in full text") {
       {with("\"result\"", "\"other\""), "@member-missing-2"},
   };
   for (const auto& [text, why] : rows) {
-    CAPTURE(why);
+    const auto& shown = why;  // Clang 14 cannot capture a structured binding
+    CAPTURE(shown);
     REQUIRE(WriteFileAtomically(path, text).ok());
     CHECK(std::string(ReadSeedFile(path).status().message()) == Golden(why, {{"path", path}}));
   }

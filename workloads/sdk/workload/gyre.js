@@ -12,7 +12,6 @@
 // docs/reference/workload-programs.md describes all methods.
 'use strict';
 
-/* global createRequire */
 const load = typeof module === 'object' ? require : createRequire('/');
 const fs = load('node:fs');
 const path = load('node:path');
@@ -268,7 +267,6 @@ if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Viola
 // CommonJS rejects those statements, so the next line hides them. In CommonJS, `await` is a name: a division and a
 // comment follow it. In an ES module, it is an operator: a regular expression and the statements follow it.
 // The spread makes Node.js's scanner for CommonJS exports see a comment too.
-// eslint-disable-next-line no-undef
 if (!gyre) void [...await /1/* 0];
 import { createRequire } from 'node:module';
 export { ANY, Fail, Unavailable, Violation, Workload, main, gyre as default };

@@ -185,9 +185,9 @@ bool EnvelopeReader::State::ReadType(ondemand::value value) {
 // Visits the body once: checks it, finds its end, and gathers its content without the two ids.
 bool EnvelopeReader::State::ReadBody(ondemand::value value) {
   has_body = true;
-  ondemand::json_type type;
-  if (value.type().get(type) != simdjson::SUCCESS) return false;
-  body_is_object = type == ondemand::json_type::object;
+  ondemand::json_type kind;
+  if (value.type().get(kind) != simdjson::SUCCESS) return false;
+  body_is_object = kind == ondemand::json_type::object;
   if (!body_is_object) return Visit(value, 1);
   const char* begin;
   if (value.current_location().get(begin) != simdjson::SUCCESS) return false;

@@ -36,6 +36,14 @@ struct Door {
   }
 };
 
+TEST_CASE("a body without a type does not get that of the previous message") {
+  Door door;
+  door.Read(R"({"dest":"n2","body":{"type":"t"}})");
+  CHECK(door.message.type == "t");
+  door.Read(R"({"dest":"n2","body":{"n":1}})");
+  CHECK(door.message.type.empty());
+}
+
 TEST_CASE("lines that real programs write") {
   const std::pair<std::string, std::string> rows[] = {
       {R"({"src":"n1","dest":"n2","body":{"type":"t"}})", R"(n1 -> n2 {"type":"t"})"},

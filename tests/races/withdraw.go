@@ -4,9 +4,11 @@ package main
 import (
 	"os"
 	"sync"
+	"sync/atomic"
 )
 
 var balance = 1
+var paid int32
 var mu sync.Mutex
 
 func withdraw(locks bool) {
@@ -15,6 +17,7 @@ func withdraw(locks bool) {
 		defer mu.Unlock()
 	}
 	if balance > 0 {
+		atomic.AddInt32(&paid, 1)
 		balance -= 1
 	}
 }
@@ -26,7 +29,7 @@ func main() {
 		go func() { defer done.Done(); withdraw(len(os.Args) == 1) }()
 	}
 	done.Wait()
-	if balance != 0 {
+	if paid != 1 {
 		panic("the account is overdrawn")
 	}
 }

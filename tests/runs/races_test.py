@@ -175,7 +175,7 @@ class Races(RacesTestCase):
                 if kind == "race":
                     self.assertIn("DATA RACE", self.run_command("./withdraw", "race").out)
                 else:
-                    self.assert_found("withdraw.go:1[78]", "./withdraw", "race")
+                    self.assert_found("withdraw.go:(19|2[01])", "./withdraw", "race")
 
     @runs.long
     def test_go(self) -> None:

@@ -166,16 +166,19 @@ class Races(RacesTestCase):
     @runs.long
     def test_each_kind_of_go_build(self) -> None:
         """GYRE_TEST_GO selects another Go toolchain."""
+        go = os.environ.get("GYRE_TEST_GO", "go")
+        if not shutil.which(go):
+            self.skipTest(f"{go} is not installed")
         self.write("go.mod", "module shop\ngo 1.19\n")
         self.write("c.go", CALLS_C)
         for kind, flags in GO_BUILDS.items():
             with self.subTest(kind):
-                self.build("withdraw.go", f"{os.environ.get('GYRE_TEST_GO', 'go')} build {flags} -o withdraw .")
+                self.build("withdraw.go", f"env CGO_ENABLED=1 {go} build {flags} -o withdraw .")
                 self.run_command("--seeds", "1-50", "./withdraw", status=0)
                 if kind == "race":
                     self.assertIn("DATA RACE", self.run_command("./withdraw", "race").out)
                 else:
-                    self.assert_found("withdraw.go:(19|2[01])", "./withdraw", "race")
+                    self.assert_found("(shop/)?withdraw.go:(19|2[01])", "./withdraw", "race")
 
     @runs.long
     def test_go(self) -> None:

@@ -68,7 +68,7 @@ class KafkaClient : public Client {
       case kSend: {
         const Json::Array& mop = op.value.AsArray()[0].AsArray();
         Json::Array sent{mop[0], mop[1], Json::Array{*reply.Find("offset"), mop[2]}};
-        Json value = Json::Array{std::move(sent)};
+        Json value = Json::Array{Json(std::move(sent))};
         return Completion{OpType::kOk, std::move(value), Json(), Json(), FindRounding(shape, request, reply)};
       }
       case kPoll: return Polled(shape, request, reply);
@@ -115,7 +115,7 @@ class KafkaClient : public Client {
 
   ClientAction Polled(const RpcShape& shape, const Json& request, const Json& reply) {
     const Json& messages = *reply.Find("msgs");
-    polled_ = Json::Array{Json::Array{"poll", messages}};
+    polled_ = Json::Array{Json(Json::Array{"poll", messages})};
     rounding_ = FindRounding(shape, request, reply);
     reached_.clear();
     Json::Object commits;

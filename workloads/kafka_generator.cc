@@ -71,9 +71,9 @@ class OperationsGenerator : public Generator {
       emit.value = KeysWith(NameOf(next_->key), draw.Chance(kWidened));
     } else if (next_->writes) {
       emit.f = kSend;
-      emit.value = Json::Array{Json::Array{"send", NameOf(next_->key), next_->value}};
+      emit.value = Json::Array{Json(Json::Array{"send", NameOf(next_->key), next_->value})};
     } else {
-      emit.value = Json::Array{Json::Array{"poll"}};
+      emit.value = Json::Array{Json(Json::Array{"poll"})};
     }
     return emit;
   }
@@ -160,7 +160,7 @@ class FinalPollsGenerator : public Generator {
       emit.value = std::move(keys);
     } else if (crashed_) {
       emit.f = kPoll;
-      emit.value = Json::Array{Json::Array{"poll"}};
+      emit.value = Json::Array{Json(Json::Array{"poll"})};
       emit.time = std::max(emit.time, next_poll_);
     }
     return emit;

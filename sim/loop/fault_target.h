@@ -21,7 +21,7 @@ struct LaterAct {
   std::function<absl::Status(Cluster&)> act;
 };
 
-// What outlives an act. All pointers are borrowed.
+// The state that outlives an act. All pointers are borrowed.
 struct FaultedSystem {
   const std::vector<std::string>* nodes;  // that faults may affect
   Transit* transit;

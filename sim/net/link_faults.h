@@ -39,7 +39,7 @@ class LinkFaults {
   void Partition(const Grudge& grudge, const Roster& roster, std::string name, const std::string& id = "");
   void Slow(const Lag& lag, const Roster& roster, std::string name, const std::string& id = "");
   void Heal(const std::string& id = "") { partitions_.erase(id); }
-  // What the lag releases arrives by `release`, plus the delay of the other lags. Returns null if it releases nothing.
+  // Released traffic arrives by `release`, plus the delay of the other lags. Returns null if the lag releases nothing.
   // The result is valid until the next change.
   LatestArrival EndLag(const std::string& id = "", Instant release = Instant());
 

@@ -21,7 +21,7 @@ struct Crash {
   uint64_t changes = 0;
 };
 
-// What may be wrong with a node's disk (sim/faults/disk_faults.h).
+// The faults of a node's disk (sim/faults/disk_faults.h).
 enum class DiskFault : uint8_t { kNone, kFlippedBit, kFsyncError, kFull, kReadError, kSlow };
 
 struct FileDamage {
@@ -30,7 +30,7 @@ struct FileDamage {
   uint64_t bit = 0;        // modulo the size of the file
 };
 
-// What the faults of a run do with the disks of its nodes. What they do not do costs nothing.
+// The disk accesses that a run's faults affect. The host tracks only these.
 struct DiskUse {
   bool changes = false;  // they strike at changes and syncs of files, or take them back
   bool reads = false;    // they strike at reads of files
@@ -47,7 +47,7 @@ struct NodeFinding {
   bool invalidates = false;
 };
 
-// What a node finds in its private directories when it starts.
+// The contents of a node's private directories when it starts.
 enum class Files : uint8_t {
   kEmpty,
   kKept,  // what its last incarnation left there

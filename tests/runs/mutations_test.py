@@ -55,7 +55,7 @@ MUTATIONS = {
     "forgets all seats in a restart": ("holders = json.load(saved)", "pass"),
 }
 
-# What a user's own test would do: retry until the server is back, and check each status.
+# A typical user's test: it retries until the server is back, and checks each status.
 CLIENT = """#!/usr/bin/python3 -BS
 import http.client, os, subprocess, time
 def expect(path, status):

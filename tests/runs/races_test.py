@@ -51,7 +51,7 @@ const start = Date.now();
 for (let i = 0; i < 20; i++) fs.statSync(".");
 if (Date.now() - start > 50) throw new Error("slow");
 """
-# What --ignore must be given for the failed tests in a file of tests/sim/test_outputs.
+# The arguments of --ignore for the failed tests in a file of tests/sim/test_outputs.
 FAILED_TESTS = {
     "go": ["TestStock/after_restart"],
     "pytest": ["test_shop.py::test_orders_are_kept", "test_shop.py::TestSeats::test_sold_once"],

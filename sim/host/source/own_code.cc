@@ -6,7 +6,7 @@
 namespace gyre {
 namespace {
 
-// Runs of whole path components. A "*" at the end stands for a version or a hash, or for nothing.
+// Sequences of whole path components. A "*" at the end matches an optional version suffix.
 constexpr std::string_view kLibraryPaths[] = {
     ".cargo",       ".rustup",     "dist-packages", "include/c++", "lib/gcc",       "lib/python3*",
     "node_modules", "pkg/mod",     "pkg/tool",      "rust/deps",   "site-packages", "sysdeps",

@@ -78,11 +78,11 @@ class Threads(runs.RunsTestCase):
                        check=True)
         sweep = ("sweep", "-w", "echo", "--bin", "./wakes", "--node-count", "4", "--time-limit", "0.5", "--fixed",
                  *runs.FIRST_FAILURE)
-        self.gyre(*sweep, "--seeds", "1-5", "--", runs.built("echo"), status=0)
+        self.gyre(*sweep, "--seeds", "1-5", "--", runs.built("cpp-echo"), status=0)
         for order in ("random", "pct"):
             with self.subTest(order):
-                done = self.gyre(*sweep, "--seeds", "1-400", "--thread-schedule", order, "--", runs.built("echo"), status=1)
-                self.assertIn("exit 7", done.out)
+                done = self.gyre(*sweep, "--seeds", "1-400", "--thread-schedule", order, "--", runs.built("cpp-echo"), status=1)
+                self.assertIn("exited with status 7", done.out)
 
     def test_a_busy_start_is_not_stepped_for_long(self):
         node = self.write("node.py", YIELDING_NODE)

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Measures the CPU time that an untuned sweep needs to find each known bug (docs/results.md).
 
-Install the systems first: workloads/adapters/install clusters etcd leveldb nats pysyncobj redis zookeeper
+Install the systems first: workloads/adapters/install clusters etcd leveldb nats patroni prometheus pysyncobj redis zookeeper
+The row `consul` also needs that program in PATH.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 QUORUM = "--node-count 3 --nemesis partition,kill,pause,lag,slow,clock"
 STACK = "--compose docker-compose.yaml --nemesis kill,partition"
 WEB = f"{STACK} --date now --client 'TRAFFIC_SECONDS=60 pytest -qx tests'"
+LEASES = "--node-count 3 --env BUG --nemesis kill,partition,pause,clock"
 
 
 class Bug(NamedTuple):
@@ -29,6 +31,7 @@ class Bug(NamedTuple):
     is_held_out: bool = False  # not to be run while the search is being tuned
     cluster: str = ""  # in tests/clusters
     planted: str = ""  # the value of BUG
+    sources: str = ""  # a directory in tests/bench, for a system without images
 
 
 def adapter(workload: str, file: str) -> str:
@@ -47,6 +50,16 @@ BUGS = [
     Bug("leveldb", f"{adapter('g-set', 'leveldb.py')} --node-count 1 --nemesis kill,disk --disk-faults full", True),
     Bug("zookeeper-snapshot", f"{adapter('lin-kv', 'zookeeper.py')} --node-count 3 --nemesis power", True),
     *(Bug(f"web/{bug}", WEB, True, "web", bug) for bug in ("late-key", "stale-cache")),
+    # These systems have their default timeouts. Each but Consul has a fault file that shows its bug.
+    Bug("slow/patroni", f"{STACK} -w ./rows.py", cluster="patroni", planted="async"),
+    Bug("slow/prometheus", "--compose docker-compose.yaml -w ./samples.py --nemesis kill,clock", cluster="prometheus"),
+    Bug("slow/consul", "-w ./registers.py --serve ./start-consul.sh --node-count 3 --env BUG --init-timeout 60 "
+        "--nemesis kill,partition,pause", planted="default-reads", sources="consul"),
+    Bug("slow/redis-cluster", "--compose docker-compose.yaml -w ./counters.py --nemesis kill,replace", True, "redis-cluster"),
+    *(Bug(f"slow/{bug}", f"-w lin-kv --bin ./lease.py {LEASES}", bug == "rollback", planted=bug, sources="leases")
+      for bug in ("no-expiry", "stale-backup", "rollback")),
+    *(Bug(f"slow/{bug}", f"-w ./ledger.py --bin ./sessions.py {LEASES}", bug == "twice", planted=bug, sources="leases")
+      for bug in ("no-reopen", "wall-clock", "twice")),
 ]
 
 
@@ -66,7 +79,9 @@ def cpu_seconds() -> float:
 
 def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
     """Returns the directory to run in. The images of a cluster are built once."""
-    project = scratch / (bug.cluster or "nodes")
+    project = scratch / (bug.cluster or bug.sources or "nodes")
+    if not project.exists() and bug.sources:
+        shutil.copytree(ROOT / "tests/bench" / bug.sources, project)
     if not project.exists() and bug.cluster:
         shutil.copytree(ROOT / "tests/clusters" / bug.cluster, project)
         archive = scratch / "images.tar"
@@ -76,6 +91,8 @@ def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
         if bug.cluster == "web":
             subprocess.run(["./make-certificate.sh"], cwd=project, check=True, capture_output=True)
     project.mkdir(exist_ok=True)
+    if bug.name.startswith("slow/"):
+        shutil.copy(ROOT / "workloads/sdk/workload/gyre.py", project)
     return project
 
 
@@ -103,7 +120,7 @@ def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("gyre")
-    parser.add_argument("bugs", nargs="*", help="names, or the groups web and rare (default: all)")
+    parser.add_argument("bugs", nargs="*", help="names, or the groups web, slow and rare (default: all)")
     parser.add_argument("--budget", type=float, default=120, help="CPU seconds for each bug (default: 120)")
     parser.add_argument("--held-out", action="store_true", help="run the held-out bugs instead of the others")
     parser.add_argument("--options", default="", help="more options for each sweep")

@@ -15,7 +15,7 @@ from typing import Callable, Mapping, Optional, Sequence
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [HERE, os.path.join(os.path.dirname(HERE), "images")]
 from make_image import File, Image, Layer, busybox, folder, save  # pylint: disable=wrong-import-position
-from packages import debian  # pylint: disable=wrong-import-position
+from packages import bytecode, debian  # pylint: disable=wrong-import-position
 
 PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 TESTS = "/opt/antithesis/test/v1/main/"
@@ -82,6 +82,14 @@ def node() -> Sequence[Image]:
             redis()[0], client("shop-client:1", [*layers, own("node/client")])]
 
 
+def patroni() -> Sequence[Image]:
+    packages = debian("patroni", "python3-etcd", "postgresql-15", "gosu", *SHELL,
+                      without=("libllvm14", "locales", "perl", "ssl-cert"))
+    path = "PATH=/usr/local/bin:/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin"
+    return [Image("patroni:3", [packages, bytecode(packages), users("postgres"), own("patroni/server")],
+                  {"Cmd": ["start-patroni.sh"], "Volumes": {"/data": {}}, "Env": [path, "LANG=C.UTF-8"]}), etcd()[0]]
+
+
 def postgresql() -> Sequence[Image]:
     layers = [debian("postgresql-15", "gosu", *SHELL, without=("libllvm14", "locales", "perl", "ssl-cert")), users("postgres")]
     path = "PATH=/usr/local/bin:/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin"
@@ -90,6 +98,10 @@ def postgresql() -> Sequence[Image]:
                   {"Entrypoint": ["docker-entrypoint.sh"], "Cmd": ["postgres"], "Volumes": {data: {}},
                    "Env": [path, "LANG=C.UTF-8", "PGDATA=" + data]}),
             client("postgres-client:15", [*layers, own("postgresql/client")], path)]
+
+
+def prometheus() -> Sequence[Image]:
+    return [Image("prometheus:2", [debian("prometheus"), users()], {"Entrypoint": ["prometheus"], "Env": [PATH]})]
 
 
 def rabbitmq() -> Sequence[Image]:
@@ -141,9 +153,12 @@ CLUSTERS: Mapping[str, Callable[[], Sequence[Image]]] = {
     "etcd": etcd,
     "nats": nats,
     "node": node,
+    "patroni": patroni,
     "postgresql": postgresql,
+    "prometheus": prometheus,
     "rabbitmq": rabbitmq,
     "redis": redis,
+    "redis-cluster": lambda: redis()[:1],
     "static": static,
     "web": web,
     "zookeeper": zookeeper,

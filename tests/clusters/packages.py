@@ -1,5 +1,6 @@
 """Layers of container images from Debian packages that are installed on this machine."""
 
+import glob
 import os
 import re
 import subprocess
@@ -60,4 +61,19 @@ def debian(*wanted: str, without: Iterable[str] = ()) -> Layer:
         elif os.path.isfile(path) and (mode := os.stat(path).st_mode & 0o7777) & 0o004:
             with open(path, "rb") as file:
                 files[target] = File(file.read(), mode)
+    return Layer(files)
+
+
+def bytecode(layer: Layer) -> Layer:
+    """This machine's compiled copies of the layer's Python modules. Without them, each container compiles its imports."""
+    unchecked_hash = (1).to_bytes(4, "little")  # Flags of PEP 552. The image does not keep the timestamps of the sources.
+    files = {}
+    for source in layer.files:
+        directory, name = os.path.split(source)
+        if not name.endswith(".py"):
+            continue
+        for path in sorted(glob.glob(f"{directory}/__pycache__/{name[:-3]}.cpython-*[0-9].pyc")):
+            with open(path, "rb") as file:
+                content = file.read()
+            files[path] = File(content[:4] + unchecked_hash + content[8:])
     return Layer(files)

@@ -85,6 +85,7 @@ struct Progress {
   uint64_t open = 0;         // commands that were started and have not exited on their own
   uint64_t random_key = 0;   // seeds the random numbers of the next command
   Instant drivers_until;     // drivers that are still running at this time are killed
+  Duration slow_time;        // postpones that time
   bool is_given_up = false;  // a command that must finish has timed out, so no other command may start
 };
 
@@ -146,10 +147,11 @@ class DriverGenerator : public Generator {
   Generated Next(const GeneratorContext& context) override {
     if (!until_.has_value()) Begin(context);
     const bool is_over = singleton_.has_value() && singleton_taken_ && running_.empty();
-    if (context.now >= *until_ || is_over || progress_->is_given_up) return Exhausted{};
+    const Instant until = context.Extended(*until_);
+    if (context.now >= until || is_over || progress_->is_given_up) return Exhausted{};
     std::vector<TestCommand> commands = CommandsOf(templates_, context.seed, kinds_);
     if (singleton_.has_value() && !singleton_taken_) commands = {*singleton_};
-    if (commands.empty() || context.free_threads.empty()) return Pending{*until_};
+    if (commands.empty() || context.free_threads.empty()) return Pending{until};
     const uint64_t chosen = Draw(context.seed, "operation", Key(path_).Add(index_).hash()).Below(commands.size());
     const TestCommand& next = commands[chosen];
     const auto runs = [&](Kind kind) {
@@ -157,12 +159,13 @@ class DriverGenerator : public Generator {
     };
     const bool must_wait = (next.kind == Kind::kSerial && (runs(Kind::kParallel) || runs(Kind::kSerial))) ||
                            (next.kind == Kind::kParallel && runs(Kind::kSerial));
-    if (must_wait) return Pending{*until_};
+    if (must_wait) return Pending{until};
     return Emit{context.now, context.free_threads.front(), "run", next.Value(), false, path_, index_};
   }
 
-  void Taken(const GeneratorContext&, const Emit& emit) override {
+  void Taken(const GeneratorContext& context, const Emit& emit) override {
     progress_->random_key = RandomKeyOf(emit);
+    progress_->slow_time = context.slow_time;
     ++index_;
     singleton_taken_ = true;
   }
@@ -230,7 +233,8 @@ class CommandClient : public Client {
       if (command.Value() != op.value) continue;
       Json request = Json::ObjectOf({{"type", "run"}, {"command", command.place}, {"random", progress_->random_key}});
       must_end_ = !IsRepeated(command.kind);
-      if (!must_end_) request.Set("limit_ms", (progress_->drivers_until - op.time).ns() / 1'000'000);
+      const Duration limit = progress_->drivers_until + progress_->slow_time - op.time;
+      if (!must_end_) request.Set("limit_ms", limit.ns() / 1'000'000);
       return Rpc{std::move(request), command.node};
     }
     CHECK_THAT(false, op.value.Dump());
@@ -285,7 +289,7 @@ Workload MakeCommands(const WorkloadOptions& options) {
   workload.client.make = [shared, progress](const ClientContext&) {
     return std::make_unique<CommandClient>(shared, progress);
   };
-  workload.client.rpc_timeout = options.time_limit + kLongestCommand;
+  workload.client.rpc_timeout = options.time_limit + options.longest_extension + kLongestCommand;
   workload.client.is_served = HasPassed;
   workload.probes_per_node = 0;  // drivers tolerate errors, so only an eventually_ command can check recovery
   if (!options.command.empty()) {

@@ -8,6 +8,7 @@
 #include "workloads/key_groups.h"
 #include "workloads/registry.h"
 #include "workloads/rpc_client.h"
+#include "workloads/unique_writes.h"
 
 namespace gyre::lin_kv {
 namespace {
@@ -15,6 +16,8 @@ namespace {
 enum : size_t { kRead, kWrite, kCas };  // places in the protocol
 
 constexpr uint64_t kValues = 5;
+constexpr OwnOption kLoadOption{"kv-load", "NAME", "contended keys, or unique values on many keys", "contended",
+                                [] { return std::vector<std::string>{"contended", "unique"}; }};
 
 Json Small(Draw& draw) { return Json(draw.Below(kValues)); }
 
@@ -104,7 +107,9 @@ Workload MakeLinKv(const WorkloadOptions& options) {
     workload.final_generator = FinalReads("final", groups.used);
     workload.converges = false;
   }
-  workload.generator = KeyGroups("lin-kv", std::move(groups));
+  const std::shared_ptr<UsedKeys> used = groups.used == nullptr ? std::make_shared<UsedKeys>() : groups.used;
+  workload.generator =
+      options.ValueOf(kLoadOption) == "unique" ? UniqueWrites("lin-kv", used) : KeyGroups("lin-kv", std::move(groups));
   workload.census = table->census;
   return workload;
 }
@@ -125,6 +130,8 @@ const RegisteredWorkload kRegistered({.protocol = &LinKvProtocol(),
                                       .phrases = "read: reads {1} from key {0}\n"
                                                  "write: writes {1} to key {0}\n"
                                                  "cas: changes key {0} from {1.0} to {1.1}",
+                                      .options = kLoadOption.name,
+                                      .own_options = {&kLoadOption, 1},
                                       .judge_options = "failed-cas init nil-read",
                                       .compared = "failures",
                                       .judge = JudgeLinKv});

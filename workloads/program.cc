@@ -176,6 +176,7 @@ absl::Status WorkloadProgram::Describe() {
   description_ = {.generates = has("generate"),
                   .invokes = has("invoke"),
                   .has_model = has("step"),
+                  .has_model_lines = has("model_lines"),
                   .checks = has("check"),
                   .checks_final = has("check_final"),
                   .initial = field("initial", {}),

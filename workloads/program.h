@@ -27,6 +27,7 @@ struct WorkloadDescription {
   bool generates = false;
   bool invokes = false;
   bool has_model = false;
+  bool has_model_lines = false;  // the program can report which lines of its model ran
   bool checks = false;
   bool checks_final = false;
   Json initial;

@@ -175,7 +175,9 @@ class FinalOperations : public Generator {
   void Update(const GeneratorContext& context, const Op& op, int32_t) override {
     if (op.type == OpType::kInvoke || op.type == OpType::kOk) return;
     index_ = retry_;
-    not_before_ = context.now + kFinalRetryDelay;
+    // After a long outage, a system may itself be waiting in a backoff of a minute.
+    const uint64_t failed = index_ % kFinalAttempts;
+    not_before_ = context.now + kFinalRetryDelay * (failed == 0 ? 1 : int64_t{1} << (2 * (failed - 1)));
   }
 
   GeneratorPtr Clone(std::string) const override { return std::make_unique<FinalOperations>(ops_); }
@@ -199,15 +201,21 @@ bool SaysUnavailable(const Json& error) {
 // Sends each operation to the driver. If the program has no `invoke`, the operation is itself a request to the node.
 class ProgramClient : public Client {
  public:
-  ProgramClient(ProgramLoad load, std::string node)
-      : load_(std::move(load)), description_(load_.program->description()), node_(std::move(node)) {}
+  ProgramClient(ProgramLoad load, const ClientContext& context)
+      : load_(std::move(load)),
+        description_(load_.program->description()),
+        node_(context.node),
+        replaces_(context.replaces) {}
 
   ClientAction Invoke(const Op& op) override {
     if (!load_.mistake->ok()) return Completion{OpType::kFail, op.value, Json(), Json()};
     Json call = description_.checker.empty() ? UserOpOf(op.f.text(), op.value)
                                              : Json::ObjectOf({{"f", op.f.text()}, {"value", op.value}});
     if (description_.invokes) {
-      return Rpc{Json::ObjectOf({{"type", "invoke"}, {"node", node_}, {"op", std::move(call)}}), load_.driver};
+      Json body = Json::ObjectOf({{"type", "invoke"}, {"node", node_}, {"op", std::move(call)}});
+      // The program cannot see gyre's timeout, and would keep the old client's connection until the end of the run.
+      if (!replaces_.empty()) body.Set("replaces", std::exchange(replaces_, {}));
+      return Rpc{std::move(body), load_.driver};
     }
     Json body = WithoutEnvelope(op.value);
     body.AsObject().insert(body.AsObject().begin(), {"type", op.f.text()});
@@ -253,6 +261,7 @@ class ProgramClient : public Client {
   const ProgramLoad load_;
   const WorkloadDescription& description_;
   const std::string node_;
+  std::string replaces_;
 };
 
 }  // namespace
@@ -290,7 +299,7 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
   for (const Json& op : description.final_ops) final_ops.push_back(InvocationOf(op, description));
   if (!final_ops.empty()) workload.final_generator = std::make_unique<FinalOperations>(std::move(final_ops));
   workload.client.make = [load](const ClientContext& context) {
-    return std::make_unique<ProgramClient>(load, context.node);
+    return std::make_unique<ProgramClient>(load, context);
   };
   return workload;
 }

@@ -29,6 +29,7 @@ struct WorkloadOptions {
   std::vector<std::string> nodes;
   uint32_t concurrency = 1;
   Duration time_limit = Seconds(60);
+  Duration longest_extension;  // that slow periods may add to the time limit
   // Mean operations per second over all threads, as a Ratio of an exact decimal; 0: the generator only sleeps.
   Ratio rate{5, 1};
   std::map<std::string, std::string> own;  // values of OwnOptions, by name

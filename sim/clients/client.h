@@ -47,6 +47,7 @@ struct ClientContext {
   std::vector<std::string> nodes;  // all server nodes
   ProcessId process;
   uint32_t thread = 0;
+  std::string replaces;  // the name of the thread's previous client, if any
 };
 
 class Client {

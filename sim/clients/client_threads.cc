@@ -13,6 +13,8 @@ namespace {
 
 // The kind of decision whether an operation is invoked, and its key.
 constexpr char kOperation[] = "operation";
+// In a slow period, this many operations make the gaps e times as long. An hour takes about 250 operations.
+constexpr int64_t kOperationsPerSlowdown = 32;
 uint64_t KeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash(); }
 
 }  // namespace
@@ -44,6 +46,9 @@ ClientThreads::ClientThreads(const std::vector<std::string>* nodes, uint32_t con
 void ClientThreads::StartPhase(GeneratorPtr generator, Instant at) {
   generator_ = std::move(generator);
   is_draining_ = false;
+  slow_since_.reset();
+  slow_time_ = Duration();
+  not_before_ = Instant();
   queue_->SetAlarm(step_, at);
 }
 
@@ -53,10 +58,19 @@ void ClientThreads::StartProbes(GeneratorPtr generator, Instant at) {
   StartPhase(std::move(generator), at);
 }
 
+void ClientThreads::ChangePace(Instant now) {
+  if (slow_since_.has_value()) slow_time_ = slow_time_ + (now - *slow_since_);
+  slow_since_ = slow_since_.has_value() ? std::nullopt : std::optional(now);
+  not_before_ = Instant();
+  queue_->SetAlarm(step_, now);
+}
+
 GeneratorContext& ClientThreads::Refresh(Instant now) {
   // Of the run, before any reseed: what clients do is not left to chance (docs/reference/file-formats.md).
   context_.seed = decisions_->seed();
   context_.now = now;
+  context_.is_slow = slow_since_.has_value();
+  context_.slow_time = slow_time_ + (now - slow_since_.value_or(now));
   context_.free_threads.clear();
   for (size_t i = 0; i < threads_.size(); ++i) {
     const Thread& thread = threads_[(cursor_ + i) % threads_.size()];
@@ -72,7 +86,7 @@ bool ClientThreads::Step(Instant now) {
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
     const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));
-    const Instant at = std::max(emit->time, forced);
+    const Instant at = std::max(emit->time, forced > Instant(1) ? forced : std::max(forced, not_before_));
     if (at > now) {
       queue_->SetAlarm(step_, at);
       return false;
@@ -102,6 +116,7 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   const bool invoked =
       is_probing_ || decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
   if (!invoked) return;
+  if (slow_since_.has_value()) not_before_ = now + (now - *slow_since_) / kOperationsPerSlowdown;
   if (emit.deferred) std::tie(emit.f, emit.value) = emit.deferred();
 
   OpenClient(thread, now);
@@ -115,6 +130,7 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   thread.op.value = std::move(emit.value);
   thread.op.index = OpIndex(static_cast<uint32_t>(ops_.size()));
   thread.op.time = now;
+  watch_.OnInvoke(emit.f.text());
   if (!is_probing_) {
     ops_.push_back(thread.op);
     ++operations_;
@@ -132,9 +148,10 @@ void ClientThreads::OpenClient(Thread& thread, Instant now) {
   for (const NodeId node : servers_) context.nodes.push_back((*nodes_)[node.value()]);
   context.process = thread.process;
   context.thread = thread.index;
+  const uint32_t number = static_cast<uint32_t>(thread.process.value()) + 1;
+  if (number > threads_.size()) context.replaces = ClientName(number - static_cast<uint32_t>(threads_.size()));
   thread.client = spec_.make(context);
   CHECK(thread.client != nullptr);
-  const uint32_t number = static_cast<uint32_t>(thread.process.value()) + 1;
   const uint32_t sender_index = static_cast<uint32_t>(nodes_->size()) + number;
   thread.endpoint = transit_->AddEndpoint(ClientName(number), NodeRole::kClient, sender_index, now);
   thread.next_msg_id = 1;
@@ -237,6 +254,7 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
   op.value = std::move(completion.value);
   op.error = std::move(completion.error);
   op.exception = std::move(completion.exception);
+  watch_.OnCompletion(op.f.text(), IsAnswered(op));
   if (thread.requests > 0) {
     const bool is_declined = is_probing_ && completion.is_rejection && !watch_.IsDriverIgnoredSince(op.time);
     const bool is_served = is_declined || (spec_.is_served ? spec_.is_served(op) : IsAnswered(op));

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,10 @@ class ClientThreads {
   void StartPhase(GeneratorPtr generator, Instant at);
   // Invokes no more operations in this phase.
   void Drain() { is_draining_ = true; }
+  // Must be called before the main phase if the run may have slow periods.
+  void AllowSlowPeriods() { context_.may_slow_down = true; }
+  // Begins or ends a slow period, in which the gaps between operations grow with the time since its beginning.
+  void ChangePace(Instant now);
   // Takes a StepClients event. True: the phase is over, its generator exhausted and every operation completed.
   bool Step(Instant now);
 
@@ -97,6 +102,9 @@ class ClientThreads {
   ServiceWatch watch_;
   bool is_probing_ = false;
   bool is_draining_ = false;
+  std::optional<Instant> slow_since_;
+  Duration slow_time_;   // of finished slow periods
+  Instant not_before_;  // for the next operation of a slow period
 };
 
 }  // namespace gyre

@@ -257,11 +257,12 @@ class TimeLimitGenerator : public Generator {
     Generated next = inner_->Next(context);
     const Emit* emit = std::get_if<Emit>(&next);
     // Without a cutoff this is the first operation, and within any limit but an empty one.
-    if (emit != nullptr && emit->time >= cutoff_.value_or(emit->time + limit_)) {
-      over_ = true;
-      return Exhausted{};
-    }
-    return next;
+    if (emit == nullptr) return next;
+    const Instant cutoff = context.Extended(cutoff_.value_or(emit->time + limit_));
+    if (emit->time < cutoff) return next;
+    if (context.may_slow_down && context.now < cutoff) return Pending{cutoff};
+    over_ = true;
+    return Exhausted{};
   }
 
   void Taken(const GeneratorContext& context, const Emit& emit) override {
@@ -323,8 +324,8 @@ class SleepGenerator : public Generator {
 
   Generated Next(const GeneratorContext& context) override {
     if (!until_.has_value()) until_ = context.now + duration_;
-    if (context.now >= *until_) return Exhausted{};
-    return Pending{*until_};
+    if (context.now >= context.Extended(*until_)) return Exhausted{};
+    return Pending{context.Extended(*until_)};
   }
 
   void Taken(const GeneratorContext&, const Emit&) override { CHECK(false); }

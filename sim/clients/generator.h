@@ -27,6 +27,12 @@ struct GeneratorContext {
   std::vector<int32_t> free_threads;  // in the order in which they should be tried (round robin)
   std::vector<int32_t> all_threads;   // the threads this generator may use, ascending
   std::vector<ProcessId> process_of;  // by client thread
+  // Slow periods (SimulationConfig::pace_changes) do not count against time limits.
+  bool may_slow_down = false;
+  bool is_slow = false;
+  Duration slow_time = {};  // until now
+
+  Instant Extended(Instant deadline) const { return is_slow ? Instant::Max() : deadline + slow_time; }
 };
 
 // An operation to invoke at `time` (>= now; the simulation waits until then) on `thread`, a free one.
@@ -78,7 +84,7 @@ GeneratorPtr Mix(std::string path, std::vector<GeneratorPtr> parts);
 GeneratorPtr EachThread(std::string path, GeneratorPtr inner);
 // The soonest of several; ties by keyed randomness, all alike.
 GeneratorPtr Any(std::string path, std::vector<GeneratorPtr> parts);
-// Ends `inner` at its first operation's time + limit.
+// Ends `inner` at its first operation's time + limit, plus the slow periods.
 GeneratorPtr TimeLimit(Duration limit, GeneratorPtr inner);
 // One after the other, each only when all threads are idle.
 GeneratorPtr Phases(std::vector<GeneratorPtr> parts);

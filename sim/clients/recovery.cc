@@ -13,6 +13,8 @@ constexpr Duration kGapBetweenProbes = Milliseconds(10);
 constexpr Duration kShortestPauseBetweenRounds = Milliseconds(250);
 // One or two failures may be bad luck, such as message loss or a transaction conflict.
 constexpr uint64_t kFewestFailedProbes = 5;
+// Faults may have kept a rare kind of operation from ever getting an answer. One round may not include that kind.
+constexpr uint64_t kMaxRoundsForAnswer = 6;
 
 class ProbeGenerator : public Generator {
  public:
@@ -23,7 +25,8 @@ class ProbeGenerator : public Generator {
     if (!start_.has_value()) start_ = context.now;
     if (left_ == 0) {
       if (context.free_threads.size() < context.all_threads.size()) return Pending{};
-      if (watch_->Outages().empty() || context.now >= deadline_) return Exhausted{};
+      const bool lacks_answer = ++rounds_ < kMaxRoundsForAnswer && watch_->HasUnansweredKind();
+      if ((watch_->Outages().empty() && !lacks_answer) || context.now >= deadline_) return Exhausted{};
       left_ = round_;
       next_ = std::min(context.now + std::max(kShortestPauseBetweenRounds, (context.now - *start_) / 2), deadline_);
     }
@@ -53,6 +56,7 @@ class ProbeGenerator : public Generator {
   const ServiceWatch* const watch_;
   const uint64_t round_;
   uint64_t left_;  // in this round
+  uint64_t rounds_ = 0;
   const Instant deadline_;
   std::optional<Instant> start_;
   Instant next_;

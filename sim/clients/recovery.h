@@ -18,7 +18,7 @@ namespace gyre {
 inline constexpr char kNoRecovery[] = "no-recovery";  // the kind of the finding
 
 // Emits operations of `workload` in rounds of `round` operations, with growing pauses. It ends after a round without an
-// outage, or at `deadline`. `watch` is borrowed.
+// outage, or at `deadline`. A kind of operation that was never answered gets a few more rounds. `watch` is borrowed.
 GeneratorPtr Probes(std::shared_ptr<Generator> workload, const ServiceWatch* watch, uint64_t round, Instant deadline);
 
 // The circumstances of a recovery check.

@@ -22,15 +22,44 @@ void ServiceWatch::Update(const Attempt& attempt, const Key& key, std::map<Key, 
   record.error = attempt.error;
 }
 
+void ServiceWatch::OnInvoke(std::string_view f) {
+  Activity& activity = activity_[std::string(f)];
+  ++activity.in_flight;
+  activity.last_invocation = ++invocations_;
+}
+
+void ServiceWatch::OnCompletion(std::string_view f, bool is_answered) {
+  Activity& activity = activity_[std::string(f)];
+  --activity.in_flight;
+  activity.was_answered = activity.was_answered || is_answered;
+}
+
+std::set<std::string> ServiceWatch::AnsweredKinds() const {
+  std::set<std::string> kinds;
+  for (const auto& [f, activity] : activity_) {
+    if (activity.was_answered) kinds.insert(f);
+  }
+  return kinds;
+}
+
 void ServiceWatch::Add(const Attempt& attempt) {
+  activity_[attempt.f].is_failing = !attempt.is_served;
+  if (listener_ && !is_probing_) listener_(attempt);
   Update(attempt, attempt.f, &anywhere_);
   Update(attempt, std::pair(attempt.node, attempt.f), &at_node_);
 }
 
 std::optional<Instant> ServiceWatch::ServedSince() const {
+  constexpr uint64_t kInvocationsUntilUnused = 16;
+  if (anywhere_.empty()) return std::nullopt;
   std::vector<Instant> times;
-  for (const auto& [f, record] : anywhere_) times.push_back(record.last_served);
-  if (times.empty()) return std::nullopt;
+  for (const auto& [f, record] : anywhere_) {
+    const Activity& activity = activity_.find(f)->second;
+    const bool is_unused = activity.in_flight == 0 && !activity.is_failing &&
+                           invocations_ - activity.last_invocation >= kInvocationsUntilUnused;
+    if (!is_unused) times.push_back(record.last_served);
+  }
+  if (times.empty()) return Instant();
   std::sort(times.begin(), times.end(), std::greater<>());
   return times[std::min<size_t>(1, times.size() - 1)];
 }

@@ -3,9 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -36,10 +39,15 @@ class ServiceWatch {
  public:
   explicit ServiceWatch(size_t nodes) : nodes_(nodes) {}
 
+  void OnInvoke(std::string_view f);
+  // `is_answered` as in IsAnswered. Add follows if the operation made a request.
+  void OnCompletion(std::string_view f, bool is_answered);
   void Add(const Attempt& attempt);
+  void Listen(std::function<void(const Attempt&)> listener) { listener_ = std::move(listener); }
 
   // The system has served operations that were invoked at this time or later. A read alone does not count, because a
-  // cluster without a leader may still serve reads: it takes two kinds of operation, if the workload has two.
+  // cluster without a leader may still serve reads: it takes two kinds of operation, if the workload has two. A kind
+  // that the workload no longer invokes, such as a single `create`, does not count as the second.
   std::optional<Instant> ServedSince() const;
 
   // A packet from the driver of a workload program has reached a server, or data has reached the driver.
@@ -54,6 +62,10 @@ class ServiceWatch {
   // Later attempts belong to the recovery check.
   void BeginProbes() { is_probing_ = true; }
   bool has_served() const { return !anywhere_.empty(); }
+  bool has_written() const { return anywhere_.size() > anywhere_.count("read"); }
+  // The kinds of operation that the system has answered at least once, the recovery check included.
+  std::set<std::string> AnsweredKinds() const;
+  bool HasUnansweredKind() const { return AnsweredKinds().size() < activity_.size(); }
   // Failures at every node come first.
   std::vector<Outage> Outages() const;
 
@@ -64,10 +76,19 @@ class ServiceWatch {
     uint64_t failed_probes = 0;
     Json error;
   };
+  struct Activity {
+    uint64_t in_flight = 0;
+    uint64_t last_invocation = 0;  // its number among all invocations
+    bool is_failing = false;       // the last attempt was not served
+    bool was_answered = false;
+  };
   template <typename Key>
   void Update(const Attempt& attempt, const Key& key, std::map<Key, Record>* records) const;
 
   const size_t nodes_;
+  std::function<void(const Attempt&)> listener_;
+  uint64_t invocations_ = 0;
+  std::map<std::string, Activity, std::less<>> activity_;
   // These have only operations that were served before the recovery check.
   std::map<std::string, Record> anywhere_;
   std::map<std::pair<uint32_t, std::string>, Record> at_node_;

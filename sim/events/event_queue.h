@@ -22,7 +22,8 @@ namespace gyre {
 // The events, plain data. Their order here is the order of their classes at one instant: a reply that arrives
 // exactly at the deadline counts, a node gets all deliveries of an instant in one step, and a fault meets all of them.
 struct ApplyFault {
-  bool is_later = false;  // what the last fault left to be done, and not the next of the fault plan
+  enum class Source : uint8_t { kPlan, kLaterAct, kPaceChange };
+  Source source = Source::kPlan;
 };
 struct Deliver {
   uint32_t slot = 0;     // of Transit: the message

@@ -19,7 +19,8 @@ constexpr char kEvery[] = "every";
 
 // What is drawn.
 constexpr Duration kLeastJump = Milliseconds(4);
-constexpr Duration kMostJump = Seconds(120);
+constexpr Duration kLargestSmallJump = Seconds(120);
+constexpr Duration kLargestJump = kYear * 10;
 constexpr int64_t kLeastDrift = 100;
 constexpr int64_t kMostDrift = 10'000;
 constexpr Duration kShortestTurn = Milliseconds(10);  // of a strobe
@@ -30,15 +31,26 @@ constexpr int64_t kFastest = 100'000;
 
 int64_t DrawSign(Draw& draw) { return draw.Below(2) == 0 ? -1 : 1; }
 
-Json DrawClock(Draw& draw) {
-  const auto jump = [&] { return DrawSign(draw) * DrawMagnitude(kLeastJump.ns(), kMostJump.ns(), draw); };
-  switch (draw.Below(3)) {
+// Half of the jumps are errors that NTP leaves or makes. The others are wrong time zones, dates and years.
+int64_t DrawJump(Duration largest, Draw& draw) {
+  const int64_t sign = DrawSign(draw);
+  if (largest <= kLeastJump) return sign * largest.ns();
+  const bool is_large = largest > kLargestSmallJump && draw.Below(2) == 0;
+  if (is_large) return sign * DrawMagnitude(kLargestSmallJump.ns(), largest.ns(), draw);
+  return sign * DrawMagnitude(kLeastJump.ns(), std::min(largest, kLargestSmallJump).ns(), draw);
+}
+
+Json DrawClock(const NemesisOptions& options, Draw& draw) {
+  const Duration largest = options.largest_jump.value_or(kLargestJump);
+  switch (draw.Below(5)) {
     case 0:
-      return Json::ObjectOf({{kJump, jump()}});
     case 1:
+    case 2:
+      return Json::ObjectOf({{kJump, DrawJump(largest, draw)}});
+    case 3:
       return Json::ObjectOf({{kDrift, DrawSign(draw) * DrawMagnitude(kLeastDrift, kMostDrift, draw)}});
     default: {
-      const int64_t by = jump();
+      const int64_t by = DrawJump(std::min(largest, kLargestSmallJump), draw);
       return Json::ObjectOf({{kStrobe, by}, {kEvery, DrawMagnitude(kShortestTurn.ns(), kLongestTurn.ns(), draw)}});
     }
   }
@@ -47,7 +59,7 @@ Json DrawClock(Draw& draw) {
 void DrawClocks(const std::vector<std::string>& nodes, const NemesisOptions& options, Draw& draw, Fault* fault) {
   DrawNodes(nodes, options, draw, fault);
   Json::Object clocks;
-  for (const std::string& name : NamesIn(*fault)) clocks.emplace_back(name, DrawClock(draw));
+  for (const std::string& name : NamesIn(*fault)) clocks.emplace_back(name, DrawClock(options, draw));
   fault->details = Json::ObjectOf({{kClocks, std::move(clocks)}});
 }
 
@@ -62,7 +74,7 @@ bool IsClock(const Json& clock) {
     return IsWithin(clock.Find(kStrobe), -kYear.ns(), kYear.ns()) &&
            IsWithin(clock.Find(kEvery), Milliseconds(1).ns(), kYear.ns());
   }
-  return members == 1 && (IsWithin(clock.Find(kJump), -kYear.ns(), kYear.ns()) ||
+  return members == 1 && (IsWithin(clock.Find(kJump), -kLargestJump.ns(), kLargestJump.ns()) ||
                           IsWithin(clock.Find(kDrift), -kFastest, kFastest));
 }
 
@@ -74,7 +86,8 @@ std::string ProblemWithClocks(const Fault& fault, const std::vector<std::string>
       return "has \"clocks\" for nodes that are not in the run";
     }
     if (!IsClock(clock)) {
-      return "needs, for each clock, \"jump\" (ns), \"drift-ppm\" (up to 100000), or \"strobe\" with \"every\" (ns)";
+      return "needs, for each clock, \"jump\" (ns, up to 10 years), \"drift-ppm\" (up to 100000), or \"strobe\" with "
+             "\"every\" (ns)";
     }
   }
   return "";

@@ -103,7 +103,7 @@ absl::StatusOr<NemesisRecord> RepairDisks(const Fault&, Cluster& cluster) {
   for (uint32_t node = 0; node < cluster.nodes().size(); ++node) {
     if (!cluster.Concerns(node)) continue;
     cluster.Alter(node, [](Machine& machine) { return machine.SetDiskFault(DiskFault::kNone, 0); });
-    if (!cluster.IsEndedByDisk(node)) continue;
+    if (!cluster.HasExcusedExit(node)) continue;
     const absl::StatusOr<bool> starts = cluster.Start(node, Files::kKept);
     if (!starts.ok()) return starts.status();
     if (*starts) started.emplace_back(cluster.nodes()[node], "started");

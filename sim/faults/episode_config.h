@@ -1,4 +1,4 @@
-// The settings of the episode scheduler (episodes.h): plain values, fixed before the run starts.
+// The settings of a fault scheduler (fault_scheduler.h): plain values, fixed before the run starts.
 #pragma once
 
 #include <map>
@@ -13,6 +13,8 @@ namespace gyre {
 
 using NodeNameList = std::vector<std::string>;
 
+inline constexpr int64_t kMaxLongOutages = 3;  // in one run
+
 struct EpisodeConfig {
   NemesisOptions options;
   // The candidates for faults. Replicas of one service are one group, and an episode targets one group.
@@ -22,7 +24,9 @@ struct EpisodeConfig {
   std::map<std::string, NodeNameList> allowed;
   std::vector<std::pair<std::string, std::string>> links;  // pairs of services of which one depends on the other
   NodeNameList upgrade_order;                              // the nodes of a rolling upgrade, dependencies first
-  Duration time_limit;
+  Duration time_limit;                                     // without slow periods
+  Duration longest_outage;                                 // 0: outages must fit into the time limit
+  bool has_bursts = false;                                 // selects bursts.h instead of episodes.h
   bool expects_operations = true;  // false if no operation may complete for a long time, as with one long test
 };
 

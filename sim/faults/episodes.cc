@@ -1,11 +1,9 @@
 #include "sim/faults/episodes.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
-#include "sim/base/concat.h"
 #include "sim/faults/aimed_faults.h"
 #include "sim/faults/some_nodes.h"
 
@@ -16,20 +14,10 @@ constexpr char kEpisodeStream[] = "episode";
 constexpr std::string_view kStartUpgrade = "start-upgrade";
 constexpr Duration kLookEvery = Milliseconds(10);
 constexpr size_t kMostKinds = 3;
-constexpr uint32_t kRareLineCount = 3;  // a line is rare until the cluster has written it this often
-constexpr size_t kMostLineShapes = 100'000;
+constexpr uint64_t kSeedsPerLongOutage = 3;
 
 bool Lists(const NodeNameList& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-// Covers only plain words. Numbers, ids and paths differ between lines of one kind, and between checkouts.
-uint64_t HashOfWords(absl::string_view line) {
-  Key key("line");
-  for (const absl::string_view word : absl::StrSplit(line, absl::ByAnyChar(" \t\",:"), absl::SkipEmpty())) {
-    if (std::all_of(word.begin(), word.end(), [](char c) { return absl::ascii_isalpha(c); })) key.Add(ToStd(word));
-  }
-  return key.hash();
 }
 
 }  // namespace
@@ -38,29 +26,30 @@ Episodes::Episodes(uint64_t seed, EpisodeConfig config)
     : seed_(seed),
       config_(std::move(config)),
       unit_(std::clamp(config_.time_limit / 12, Milliseconds(250), Seconds(5))),
-      spares_majority_(Lists(config_.options.targets, kMinority)),
+      spares_majority_(HasTarget(config_, kMinority)),
       draw_(seed, kEpisodeStream, 0),
-      until_(config_.time_limit / 3) {
-  for (const Nemesis& nemesis : Nemeses()) {
-    const auto has_candidates = [&](const NodeNameList& group) {
-      return !CandidatesIn(group, nemesis, config_).empty();
-    };
-    if (!Lists(config_.options.faults, nemesis.name) || nemesis.begin.f == kStartUpgrade) continue;
-    if (std::any_of(config_.groups.begin(), config_.groups.end(), has_candidates)) kinds_.push_back(&nemesis);
+      kinds_(UsableKinds(config_)),
+      until_(config_.time_limit / 3),
+      may_outlast_(LongestOutageOf(config_) > kLongestOrdinaryHold),
+      time_limit_(config_.time_limit) {
+  if (Draw draw(seed, "long outage", 0); may_outlast_ && draw.Below(kSeedsPerLongOutage) == 0) {
+    outlasts_from_ = std::min(config_.time_limit, Seconds(60)) * draw.Between(1, 4) / 12;
   }
   Shuffle(kinds_, draw_);
   kinds_.resize(std::min<size_t>(kinds_.size(), 1 + draw_.Below(kMostKinds)));
   if (kinds_.empty() && config_.upgrade_order.empty()) next_look_.reset();
 }
 
-std::vector<Fault> Episodes::Look(const SystemView& view, Duration earliest) {
+FaultOrders Episodes::Look(const SystemView& view, Duration earliest) {
   earliest_ = earliest;
   const auto leads = [](const auto& node) { return node.second.leads; };
   has_reported_leader_ = has_reported_leader_ || std::any_of(view.nodes.begin(), view.nodes.end(), leads);
   const bool is_due = view.now >= until_;
   const Duration changed = changed_;
-  next_look_ = std::min(view.now + kLookEvery, config_.time_limit);
-  if (earliest >= config_.time_limit) {
+  next_look_ = std::min(view.now + kLookEvery, time_limit_);
+  if (long_outage_.has_value()) {
+    ContinueLongOutage(view);
+  } else if (earliest >= time_limit_) {
     Heal();
     next_look_.reset();
   } else if (view.now < changed_) {
@@ -96,6 +85,7 @@ void Episodes::AwaitService(const SystemView& view) {
   const bool works = serves && std::all_of(view.nodes.begin(), view.nodes.end(), is_up);
   // Another fault could restart a service that is stuck, and hide it from the recovery check.
   const bool may_be_stuck = config_.groups.size() > 1 && view.served_since.has_value();
+  if (!works) longest_wait_ = std::max(longest_wait_, view.now - changed_);
   if (!works && (view.now < until_ || spares_majority_ || may_be_stuck)) return;
   draw_ = Draw(seed_, kEpisodeStream, ++episodes_);
   // Without operations to watch, only time shows that the system has recovered.
@@ -112,7 +102,7 @@ void Episodes::BeginEpisode(const SystemView& view, const std::optional<std::str
     const Nemesis* kind = ChooseKind(group);
     if (kind == nullptr) continue;
     Target target = ChooseTarget(view, CandidatesIn(group, *kind, config_));
-    const bool may_be_any = !Lists(config_.options.targets, kLeaders);
+    const bool may_be_any = !HasTarget(config_, kLeaders);
     if (logger.has_value() && may_be_any && Lists(target.group, *logger)) target.node = logger;
     wants_second_ = !spares_majority_ && target.group.size() > 1 && target.node.has_value() && OneIn(3);
     return Inject(*kind, target, view);
@@ -126,23 +116,24 @@ bool Episodes::WantsUpgrade(const SystemView& view) const {
   const auto count = static_cast<int64_t>(config_.upgrade_order.size());
   const auto next = static_cast<int64_t>(upgraded_) + 1;
   const auto is_up = [](const auto& node) { return node.second.is_up; };
-  return next <= count && view.now >= config_.time_limit * 2 / 3 * next / (count + 1) &&
+  const Duration load_time = view.now - (time_limit_ - config_.time_limit);
+  return next <= count && load_time >= config_.time_limit * 2 / 3 * next / (count + 1) &&
          std::all_of(view.nodes.begin(), view.nodes.end(), is_up);
 }
 
 void Episodes::UpgradeNext() {
   const Json::Array nodes = {Json(config_.upgrade_order[upgraded_++])};
-  changed_ = earliest_;
+  opened_ = changed_ = earliest_;
   wants_second_ = false;
   open_ = {{changed_, std::string(kStartUpgrade), "one", Json::ObjectOf({{kNodes, nodes}})}};
-  planned_.push_back(open_.front());
+  planned_.faults.push_back(open_.front());
   Enter(State::kLingering, changed_ + Magnitude(kLookEvery, unit_ / 4));
 }
 
 Episodes::Target Episodes::ChooseTarget(const SystemView& view, const NodeNameList& group) {
-  const uint64_t choice = Lists(config_.options.targets, kLeaders) ? 0 : draw_.Below(4);
+  const uint64_t choice = HasTarget(config_, kLeaders) ? 0 : draw_.Below(4);
   if (choice == 3 && !spares_majority_ && group.size() > 1) return {group, std::nullopt};
-  const std::optional<std::string> leader = choice < 2 ? LeaderOf(group, view) : std::nullopt;
+  const std::optional<std::string> leader = choice < 2 ? LeaderOf(group, view, sent_at_change_) : std::nullopt;
   return {group, leader.has_value() ? *leader : group[draw_.Below(group.size())]};
 }
 
@@ -151,24 +142,34 @@ void Episodes::Inject(const Nemesis& nemesis, const Target& target, const System
   fault.at = changed_ = earliest_;
   target_ = target;
   elected_.reset();
-  hit_leader_ = target.node.has_value() && target.group.size() > 1 && target.node == LeaderOf(target.group, view);
-  if (target.node.has_value()) last_hit_[*target.node] = changed_;
-  const Duration needed = nemesis.begin.lasts(fault);
   // No other node can take over from a single service or from a majority, so there is no reaction to wait for.
   const bool can_react = target.node.has_value() && target.group.size() > 1;
-  if (OneIn(6)) {
+  hit_leader_ = can_react && target.node == LeaderOf(target.group, view, sent_at_change_);
+  if (target.node.has_value()) last_hit_[*target.node] = changed_;
+  const Duration needed = nemesis.begin.lasts(fault);
+  if (open_.empty()) opened_ = changed_;
+  // Outages come first, but a clock or a disk can also be wrong for long.
+  const bool is_best_kind = nemesis.is_outage || std::ranges::none_of(kinds_, &Nemesis::is_outage);
+  // Client libraries give up only after their timeouts and retries. Periodic work meets a wrong clock only at its turn.
+  const bool acts_late = config_.groups.size() > 1 || !nemesis.is_outage;
+  if (may_outlast_ && is_best_kind && outlasts_from_.value_or(time_limit_) <= view.now) {
+    wants_second_ = can_react && !spares_majority_ && open_.empty() && OneIn(2);
+    BeginLongOutage(LongOutage::Goal::kDrawnTime, view);
+  } else if (OneIn(6)) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(kLookEvery, unit_ / 4)));
-  } else if (!can_react && config_.groups.size() > 1 && Draw(seed_, "outage", episodes_).Below(3) == 0) {
-    // Client libraries give up or change their strategy only after their timeouts and retries.
+  } else if (!can_react && acts_late && Draw(seed_, "outage", episodes_).Below(3) == 0) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(unit_ * 2, unit_ * 4)));
   } else if (!can_react) {
     Enter(State::kLingering, changed_ + std::max(needed, Magnitude(unit_ / 8, unit_ * 2)));
   } else {
     shortest_hold_ = std::max(needed, hit_leader_ ? Duration() : Magnitude(unit_ / 16, unit_));
-    Enter(State::kHolding, changed_ + std::max(needed, std::min(config_.time_limit / 3, Seconds(30))));
+    // A system that has needed one long outage will need another, so the load is saved for the time after it.
+    const bool is_slow = may_outlast_ && long_outages_ > 0;
+    const Duration hold = is_slow ? unit_ : std::min(config_.time_limit / 3, kLongestOrdinaryHold);
+    Enter(State::kHolding, changed_ + std::max(needed, hold));
   }
   open_.push_back(fault);
-  planned_.push_back(std::move(fault));
+  planned_.faults.push_back(std::move(fault));
 }
 
 void Episodes::AwaitReaction(const SystemView& view) {
@@ -185,7 +186,42 @@ void Episodes::AwaitReaction(const SystemView& view) {
   const Duration since = elected_.value_or(changed_ + std::max(unit_ / 16, held / 2));
   const bool serves = view.served_since.has_value() ? *view.served_since >= since : held >= unit_;
   if (view.now < until_ && (held < shortest_hold_ || awaits_election || !serves)) return;
+  if (!serves && may_outlast_ && open_.size() == 1) {
+    // Otherwise a system that always needs a long outage would never get one that lasts beyond its failover.
+    const bool is_drawn = outlasts_from_.has_value();
+    return BeginLongOutage(is_drawn ? LongOutage::Goal::kDrawnTime : LongOutage::Goal::kTakeover, view);
+  }
   Enter(State::kLingering, view.now + Magnitude(unit_ / 64, unit_ / 2));
+}
+
+void Episodes::BeginLongOutage(LongOutage::Goal goal, const SystemView& view) {
+  may_outlast_ = false;
+  outlasts_from_.reset();
+  ++long_outages_;
+  long_outage_.emplace(goal, config_, view, opened_, earliest_, draw_, &planned_.pace_changes);
+  state_ = State::kOutlasting;
+}
+
+void Episodes::ContinueLongOutage(const SystemView& view) {
+  using Status = LongOutage::Status;
+  const bool is_suspended = state_ != State::kOutlasting;
+  const bool is_out_of_time = config_.longest_outage == Duration() && earliest_ >= time_limit_;
+  Status status = Status::kOver;
+  if (is_suspended || is_out_of_time) {
+    long_outage_->End(earliest_, &planned_.pace_changes);
+  } else {
+    status = long_outage_->Look(view, earliest_, draw_, &planned_.pace_changes);
+  }
+  next_look_ = status == Status::kHolding ? long_outage_->next_look(view.now) : view.now + kLookEvery;
+  if (status == Status::kHolding) return;
+  time_limit_ = time_limit_ + long_outage_->extension();
+  long_outage_.reset();
+  if (is_suspended) return;
+  const bool strikes_reaction = status == Status::kReacted && wants_second_;
+  // The node that has been away for long is stale. A later takeover may have to rely on that node.
+  may_outlast_ = (wants_second_ || status == Status::kReacted) && long_outages_ < kMaxLongOutages;
+  Enter(State::kLingering,
+        view.now + (strikes_reaction ? Magnitude(Milliseconds(1), unit_ / 4) : Magnitude(unit_, unit_ * 3)));
 }
 
 // Hits the new leader, or the node that faults have spared the longest. That node may be the only one with all writes.
@@ -197,8 +233,8 @@ void Episodes::InjectSecond(const SystemView& view) {
   NodeNameList others = group;
   std::erase(others, *target_.node);
   if (others.empty()) return;
-  const bool wants_leader = Lists(config_.options.targets, kLeaders) || !OneIn(3);
-  const std::optional<std::string> leader = wants_leader ? LeaderOf(others, view) : std::nullopt;
+  const bool wants_leader = HasTarget(config_, kLeaders) || !OneIn(3);
+  const std::optional<std::string> leader = wants_leader ? LeaderOf(others, view, sent_at_change_) : std::nullopt;
   const auto hit_earlier = [&](const std::string& a, const std::string& b) { return last_hit_[a] < last_hit_[b]; };
   const std::string node = leader.has_value() ? *leader : *std::min_element(others.begin(), others.end(), hit_earlier);
   // The end of a fault ends all faults of its kind, so two of one kind cannot overlap.
@@ -217,10 +253,10 @@ void Episodes::Heal() {
   for (const Fault& begun : std::exchange(open_, {})) {
     for (Fault& end : DrawEndOf(begun, earliest_, config_, draw_)) {
       changed_ = std::max(changed_, end.at);
-      planned_.push_back(std::move(end));
+      planned_.faults.push_back(std::move(end));
     }
   }
-  Enter(State::kRecovering, changed_ + std::min(config_.time_limit / 3, Seconds(30)));
+  Enter(State::kRecovering, changed_ + std::min(config_.time_limit / 3, kLongestOrdinaryHold));
 }
 
 void Episodes::Suspend(Duration until) {
@@ -231,38 +267,21 @@ void Episodes::Suspend(Duration until) {
 
 void Episodes::Enter(State state, Duration until) {
   state_ = state;
-  until_ = until;
+  const bool is_bounded =
+      config_.longest_outage > Duration() && (state == State::kHolding || state == State::kLingering);
+  until_ = is_bounded ? std::min(until, opened_ + config_.longest_outage) : until;
 }
 
-void Episodes::OnLog(const std::string& node, std::string_view text, Duration now) {
-  for (const absl::string_view line : absl::StrSplit(ToAbsl(text), '\n', absl::SkipEmpty())) {
-    if (lines_seen_.size() >= kMostLineShapes) return;
-    const bool is_rare = ++lines_seen_[HashOfWords(line)] <= kRareLineCount;
-    if (!is_rare || state_ != State::kAwaitingLogLine || !next_look_.has_value()) continue;
-    logger_ = node;
-    next_look_ = now;
-  }
+void Episodes::OnRareLine(const std::string& node, Duration now) {
+  if (!next_look_.has_value() || (state_ != State::kAwaitingLogLine && state_ != State::kOutlasting)) return;
+  logger_ = node;
+  next_look_ = now;
 }
 
 const Nemesis* Episodes::ChooseKind(const NodeNameList& group) {
   std::vector<const Nemesis*> kinds = kinds_;
   std::erase_if(kinds, [&](const Nemesis* kind) { return CandidatesIn(group, *kind, config_).empty(); });
   return kinds.empty() ? nullptr : kinds[draw_.Below(kinds.size())];
-}
-
-std::optional<std::string> Episodes::LeaderOf(const NodeNameList& nodes, const SystemView& view) const {
-  std::optional<std::string> leader;
-  std::pair<bool, uint64_t> best = {false, 0};
-  for (const std::string& name : nodes) {
-    const SystemView::NodeView& node = view.nodes.at(name);
-    const auto before = sent_at_change_.find(name);
-    const std::pair<bool, uint64_t> rank = {node.leads,
-                                            node.sent - (before == sent_at_change_.end() ? 0 : before->second)};
-    if (rank <= best) continue;
-    best = rank;
-    leader = name;
-  }
-  return leader;
 }
 
 Duration Episodes::Magnitude(Duration least, Duration most) {

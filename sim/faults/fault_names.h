@@ -6,9 +6,12 @@ namespace gyre {
 
 // Nemesis::name
 namespace nemesis_name {
+inline constexpr char kClock[] = "clock";
 inline constexpr char kDisk[] = "disk";
 inline constexpr char kKill[] = "kill";
+inline constexpr char kLag[] = "lag";
 inline constexpr char kPartition[] = "partition";
+inline constexpr char kPause[] = "pause";
 inline constexpr char kPower[] = "power";
 }  // namespace nemesis_name
 

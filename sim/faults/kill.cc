@@ -130,6 +130,8 @@ extern constinit const Nemesis kKillNemesis{
             .problem = ProblemWithStart,
             .words = StartInWords},
     .strikes_again = true,
+    .is_outage = true,
+    .restarts_nodes = true,
     .needs_operator = [](const Fault& fault) {
       return std::string(!IsBeginning(fault) && AreWiped(fault) ? "a restart without files" : "");
     },

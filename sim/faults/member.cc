@@ -52,6 +52,7 @@ extern constinit const Nemesis kMemberNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "join", .example = R"({"at": 0, "f": "join"})", .apply = Join},
+    .is_outage = true,
     .needs_operator = [](const Fault& fault) { return std::string(IsBeginning(fault) ? "a membership change" : ""); },
 };
 

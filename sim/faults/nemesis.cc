@@ -8,13 +8,14 @@ namespace gyre {
 
 // Each in its file.
 extern const Nemesis kClockNemesis, kDiskNemesis, kKillNemesis, kLagNemesis, kMemberNemesis, kPartitionNemesis,
-    kPauseNemesis, kPowerNemesis, kReplaceNemesis, kResetNemesis, kRestartNemesis, kSlowNemesis, kUpgradeNemesis;
+    kPauseNemesis, kPowerNemesis, kProcessNemesis, kReassignNemesis, kReplaceNemesis, kResetNemesis, kRestartNemesis,
+    kSlowNemesis, kUpgradeNemesis;
 
 absl::Span<const Nemesis> Nemeses() {
-  static const Nemesis kNemeses[] = {kClockNemesis,  kDiskNemesis,      kKillNemesis,  kLagNemesis,
-                                     kMemberNemesis, kPartitionNemesis, kPauseNemesis, kPowerNemesis,
-                                     kReplaceNemesis, kResetNemesis,    kRestartNemesis, kSlowNemesis,
-                                     kUpgradeNemesis};
+  static const Nemesis kNemeses[] = {kProcessNemesis, kClockNemesis,    kDiskNemesis,      kKillNemesis,
+                                     kLagNemesis,     kMemberNemesis,   kPartitionNemesis, kPauseNemesis,
+                                     kPowerNemesis,   kReassignNemesis, kReplaceNemesis,   kResetNemesis,
+                                     kRestartNemesis, kSlowNemesis,      kUpgradeNemesis};
   return kNemeses;
 }
 

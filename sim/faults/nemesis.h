@@ -30,6 +30,7 @@ struct NemesisOptions {
   std::vector<std::string> disk_faults = {};     // names of DiskFaultKinds; empty: all
   // The nodes to befall, by name; "any": all. With "leaders" only those that lead when the fault begins.
   std::vector<std::string> targets = {"any"};
+  std::optional<Duration> largest_jump = {};  // default: ten years
 };
 
 inline constexpr char kFaultId[] = "fault-id";  // Fault::id in JSON
@@ -75,8 +76,12 @@ class Cluster {
   virtual absl::StatusOr<bool> Join(uint32_t node) = 0;
   // Acts on the node's machine, and reports the findings. An action that the loop need not know about needs only this.
   virtual void Alter(uint32_t node, absl::FunctionRef<std::vector<NodeFinding>(Machine&)> action) = 0;
-  // Whether the program has ended by itself after a disk fault, and not been started since.
-  virtual bool IsEndedByDisk(uint32_t node) = 0;
+  // Whether the program has exited after a fault of its disk or of a child process, and has not restarted since.
+  virtual bool HasExcusedExit(uint32_t node) = 0;
+  // An exit of the node is excused from then on, until EndProcessFault or a restart.
+  virtual bool SignalProcess(uint32_t node, const ProcessFault& fault) = 0;
+  virtual bool HasProcessFault(uint32_t node) = 0;
+  virtual void EndProcessFault(uint32_t node) = 0;
   // Begins a graceful stop. The node counts as killed once it has exited, and as stopped until it starts again.
   virtual bool Stop(uint32_t node, Successor successor) = 0;
   virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
@@ -141,6 +146,8 @@ struct Nemesis {
   NemesisAct end;
   // Whether a beginning sometimes follows an end so soon that nodes are still busy with it.
   bool strikes_again = false;
+  bool is_outage = false;        // other nodes or clients cannot reach its nodes
+  bool restarts_nodes = false;
   bool is_of_network = false;    // it affects only links and connections, so it may name the test's own node
   bool changes_address = false;  // the node restarts at another address
   bool changes_version = false;  // the node restarts with NodeSpec::upgrade

@@ -85,6 +85,8 @@ extern constinit const Nemesis kPowerNemesis{
               return fault.details.Find(kNodes) == nullptr ? std::string() : NodesInWords(fault);
             },
             .one_by_one = OneByOne},
+    .is_outage = true,
+    .restarts_nodes = true,
     .disk_use = {.changes = true},
 };
 

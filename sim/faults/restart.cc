@@ -1,5 +1,6 @@
 // Graceful restarts: some nodes get SIGTERM, then SIGKILL after a grace period, and start again later with their files.
-// A replacement also changes their addresses, and an upgrade their version.
+// A replacement also gives them new addresses, a reassignment the old addresses of other nodes, and an upgrade a new
+// version.
 #include "sim/base/concat.h"
 #include "sim/faults/some_nodes.h"
 
@@ -36,6 +37,30 @@ absl::StatusOr<NemesisRecord> StartStopped(const Fault&, Cluster& cluster) {
 
 }  // namespace
 
+extern constinit const Nemesis kReassignNemesis{
+    .name = "reassign",
+    .noun = "address reassignment",
+    .excluded_by = "stop",
+    .coverage =
+        [](const NemesisOptions& options, size_t count) {
+          return count > 1 ? CoverageOfChoices("reassign", options) : std::vector<std::string>();
+        },
+    .begin = {.f = "release-address",
+              .example = R"({"at": 0, "f": "release-address", "kind": "one", "nodes": ["n1"]})",
+              .members = "nodes",
+              .apply = StopNodes<Successor::kUsedAddress>,
+              .draw = DrawNodes,
+              .problem = ProblemWithNodes,
+              .words = NodesInWords},
+    .end = {.f = "reassign-address",
+            .example = R"({"at": 0, "f": "reassign-address"})",
+            .apply = StartStopped<Successor::kUsedAddress>},
+    .is_outage = true,
+    .restarts_nodes = true,
+    .changes_address = true,
+    .verb = "reassign",
+};
+
 extern constinit const Nemesis kReplaceNemesis{
     .name = "replace",
     .noun = "replace",
@@ -49,6 +74,8 @@ extern constinit const Nemesis kReplaceNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "recreate", .example = R"({"at": 0, "f": "recreate"})", .apply = StartStopped<Successor::kNewAddress>},
+    .is_outage = true,
+    .restarts_nodes = true,
     .changes_address = true,
     .verb = "replace",
 };
@@ -66,6 +93,8 @@ extern constinit const Nemesis kRestartNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "restart", .example = R"({"at": 0, "f": "restart"})", .apply = StartStopped<Successor::kSame>},
+    .is_outage = true,
+    .restarts_nodes = true,
     .verb = "stop",
 };
 
@@ -84,6 +113,8 @@ extern constinit const Nemesis kUpgradeNemesis{
     .end = {.f = "finish-upgrade",
             .example = R"({"at": 0, "f": "finish-upgrade"})",
             .apply = StartStopped<Successor::kNewVersion>},
+    .is_outage = true,
+    .restarts_nodes = true,
     .changes_version = true,
     .verb = "upgrade",
 };

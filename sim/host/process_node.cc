@@ -154,6 +154,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   busy_until_ = now.ns();
   progress_ = NodeProgress();
   must_terminate_ = false;
+  process_faults_.clear();
   if (!node.in.Open() || !node.out.Open(spec_.limits.output_bytes + 1) ||
       !node.err.Open(spec_.limits.output_bytes)) {
     return absl::ResourceExhaustedError(absl::StrCat("cannot create the pipes of node ", spec_.name, ": ",
@@ -296,6 +297,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (!inbox.empty()) node.clock.EndEmptyPolls();
   node.in.Append(inbox);
   if (std::exchange(must_terminate_, false)) SendStopSignal();
+  for (const ProcessFault& fault : std::exchange(process_faults_, {})) ApplyProcessFault(fault);
   node.probe_needed = true;
   node.awaits_lock = false;
   AllocateIfShort(node, 0);

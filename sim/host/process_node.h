@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/host/disk/disk.h"
@@ -53,6 +54,7 @@ class ProcessNode : public Node, public Machine {
   std::vector<NodeFinding> SetDiskFault(DiskFault fault, uint64_t chance) override;
   std::optional<Json> DamageFile(const FileDamage& damage) override;
   Duration Terminate() override;
+  void SignalProcess(ProcessFault fault) override { process_faults_.push_back(std::move(fault)); }
   bool Replace(Successor successor) override;
   void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
@@ -71,6 +73,7 @@ class ProcessNode : public Node, public Machine {
   void TakeFindings(StepResult* result);
   void LimitOutput();
   void SendStopSignal();
+  void ApplyProcessFault(const ProcessFault& fault);
   void StartFileClock();
   void PrepareCommand();
   bool HasOwnDate() const { return spec_.command.has_value() && spec_.command->date.has_value(); }
@@ -105,6 +108,7 @@ class ProcessNode : public Node, public Machine {
   bool has_new_image_ = false;   // the next start keeps only the container's volumes
   bool is_power_cut_ = false;    // until the next Kill
   bool must_terminate_ = false;  // in its next step
+  std::vector<ProcessFault> process_faults_;  // likewise
   NodeProgress progress_;  // since its start, with what steps know
   int64_t busy_until_ = 0;  // L: when the last step's output left
   int64_t started_at_ = 0;  // L at the end of a start-up without input that ran ahead by more than a step may

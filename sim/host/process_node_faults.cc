@@ -2,8 +2,11 @@
 #include <csignal>
 #include <filesystem>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/host/calls/process.h"
 #include "sim/host/calls/signal.h"
 #include "sim/host/disk/file_damage.h"
 #include "sim/host/files/mount_plan.h"
@@ -94,10 +97,12 @@ Duration ProcessNode::Terminate() {
 }
 
 bool ProcessNode::Replace(Successor successor) {
-  if (successor == Successor::kNewAddress) {
+  if (successor == Successor::kNewAddress || successor == Successor::kUsedAddress) {
     SetNameScope(index_, NameScope::kNone);
     const bool is_fixed = spec_.container.has_value() && spec_.container->address != 0;
-    return !is_fixed && MoveNode(index_, static_cast<uint32_t>(config_.nodes.size()));
+    if (is_fixed) return false;
+    if (successor == Successor::kUsedAddress && MoveNodeToUsedAddress(index_)) return true;
+    return MoveNode(index_, static_cast<uint32_t>(config_.nodes.size()));
   }
   if (successor != Successor::kNewVersion || spec_.upgrade == nullptr) return false;
   spec_ = NodeSpec(*spec_.upgrade);
@@ -118,6 +123,34 @@ void ProcessNode::SendStopSignal() {
     kill(process->pid, SIGTERM);
     InterruptFor(node, *process, SIGTERM, nullptr);
   }
+}
+
+// In a container, the first process is gyre's init. Its oldest child is the service's main program, and its other
+// children are health checks and test commands.
+void ProcessNode::ApplyProcessFault(const ProcessFault& fault) {
+  NodeState& node = *state_;
+  const Process* supervisor = spec_.container.has_value() ? nullptr : node.main;
+  std::vector<std::pair<Process*, std::string>> candidates;
+  for (const auto& process : node.processes) {
+    if (!process->alive || process.get() == node.main) continue;
+    if (fault.action == ProcessFault::Action::kResume) {
+      if (std::exchange(process->is_paused_by_fault, false)) ContinueProcess(node, *process);
+    } else if (supervisor == nullptr) {
+      supervisor = process.get();
+    } else if (supervisor == node.main || process->branch == supervisor->branch) {
+      std::string name = ReadFile(Concat("/proc/", process->pid, "/comm")).value_or("");
+      absl::StripTrailingAsciiWhitespace(&name);
+      if (fault.command.empty() || name == fault.command) candidates.emplace_back(process.get(), std::move(name));
+    }
+  }
+  if (fault.action == ProcessFault::Action::kResume) return;
+  if (candidates.empty()) return node.Find("process", "no-process");
+  const auto& [process, name] = candidates[fault.chance % candidates.size()];
+  const bool kills = fault.action == ProcessFault::Action::kKill;
+  node.Find("process", kills ? "process-killed" : "process-paused", {{"command", name}, {"pid", process->ns_pid}});
+  if (kills) return KillOutright(node, *process);
+  process->is_paused_by_fault = !process->stopped;
+  StopProcess(node, *process, SIGSTOP);
 }
 
 void ProcessNode::AnswerFaultRequest(std::string error) {

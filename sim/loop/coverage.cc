@@ -1,7 +1,9 @@
 #include "sim/loop/coverage.h"
 
 #include <algorithm>
+#include <cmath>
 
+#include "absl/types/span.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
@@ -20,7 +22,106 @@ bool ReadCommands(const Json* rows, std::vector<CommandSeen>* commands) {
   return true;
 }
 
+constexpr std::string_view kReactions[] = {"none", "traffic", "log-line", "recovery", "failover"};
+
+double InSeconds(Duration time) { return static_cast<double>(time.ns() / 1'000'000) / 1000; }
+
+// The readers below take a missing or malformed field as zero, because these fields only feed summaries.
+const Json& FieldIn(const Json& json, std::string_view name) {
+  static const Json* const none = new Json();
+  return json.Find(name) == nullptr ? *none : *json.Find(name);
+}
+std::string TextIn(const Json& json, std::string_view name) {
+  return FieldIn(json, name).is_string() ? FieldIn(json, name).AsString() : "";
+}
+uint64_t CountIn(const Json& json, std::string_view name) {
+  return FieldIn(json, name).is_int() ? static_cast<uint64_t>(std::max<int64_t>(FieldIn(json, name).AsInt(), 0)) : 0;
+}
+Duration TimeIn(const Json& json, std::string_view name) {
+  const Json& seconds = FieldIn(json, name);
+  if (!seconds.is_number() || seconds.kind() == Json::Kind::kBigInteger) return {};
+  return Milliseconds(std::llround(std::clamp(seconds.AsDouble(), 0.0, 1e9) * 1000));
+}
+absl::Span<const Json> ListIn(const Json& json, std::string_view name) {
+  return FieldIn(json, name).is_array() ? absl::MakeConstSpan(FieldIn(json, name).AsArray()) : absl::Span<const Json>();
+}
+
+ServiceSeen ServiceFromJson(const Json& json) {
+  ServiceSeen service;
+  service.name = TextIn(json, "name");
+  service.replicas = CountIn(json, "replicas");
+  for (const Json& fault : ListIn(json, "faults")) {
+    if (fault.is_string()) service.faults.insert(fault.AsString());
+  }
+  service.longest_outage = TimeIn(json, "longest_outage_s");
+  service.has_leader = FieldIn(json, "has_leader") == Json(true);
+  const auto* const reaction = std::ranges::find(kReactions, TextIn(json, "reaction"));
+  if (reaction != std::end(kReactions)) service.reaction = static_cast<Reaction>(reaction - kReactions);
+  service.reacted_after = TimeIn(json, "reacted_after_s");
+  service.evidence = TextIn(json, "evidence");
+  return service;
+}
+
+void WriteExercise(const Coverage& coverage, Json* json) {
+  Json::Array outcomes;
+  for (const OutcomesSeen& seen : coverage.outcomes) {
+    outcomes.push_back(
+        Json::ObjectOf({{"name", seen.name}, {"ok", seen.ok}, {"failed", seen.failed}, {"unknown", seen.unknown}}));
+    if (seen.is_excused) outcomes.back().Set("excused", true);
+  }
+  if (!outcomes.empty()) json->Set("outcomes", std::move(outcomes));
+  Json::Array services;
+  for (const ServiceSeen& service : coverage.services) services.push_back(ToJson(service));
+  if (!services.empty()) json->Set("services", std::move(services));
+  const std::map<std::string, bool>& lines = coverage.model_lines;
+  if (!lines.empty()) json->Set("model_lines", Json::Object(lines.begin(), lines.end()));
+  if (coverage.longest_wait > Duration()) json->Set("longest_wait_s", InSeconds(coverage.longest_wait));
+}
+
+void ReadExercise(const Json& json, Coverage* coverage) {
+  for (const Json& row : ListIn(json, "outcomes")) {
+    coverage->outcomes.push_back({TextIn(row, "name"), CountIn(row, "ok"), CountIn(row, "failed"),
+                                  CountIn(row, "unknown"), FieldIn(row, "excused") == Json(true)});
+  }
+  for (const Json& row : ListIn(json, "services")) coverage->services.push_back(ServiceFromJson(row));
+  coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));
+  coverage->longest_wait = TimeIn(json, "longest_wait_s");
+}
+
 }  // namespace
+
+std::map<std::string, bool> ModelLinesFromJson(const Json& json) {
+  std::map<std::string, bool> lines;
+  if (!json.is_object()) return lines;
+  for (const auto& [place, ran] : json.AsObject()) lines[place] = ran == Json(true);
+  return lines;
+}
+
+std::string_view ToString(Reaction reaction) { return kReactions[static_cast<size_t>(reaction)]; }
+
+void ServiceSeen::Merge(const ServiceSeen& other) {
+  replicas = std::max(replicas, other.replicas);
+  faults.insert(other.faults.begin(), other.faults.end());
+  longest_outage = std::max(longest_outage, other.longest_outage);
+  has_leader = has_leader || other.has_leader;
+  if (other.reaction <= reaction) return;
+  reaction = other.reaction;
+  reacted_after = other.reacted_after;
+  evidence = other.evidence;
+}
+
+Json ToJson(const ServiceSeen& service) {
+  Json json = Json::ObjectOf({{"name", service.name},
+                              {"replicas", service.replicas},
+                              {"faults", Json::Array(service.faults.begin(), service.faults.end())},
+                              {"longest_outage_s", InSeconds(service.longest_outage)},
+                              {"has_leader", service.has_leader},
+                              {"reaction", ToString(service.reaction)}});
+  if (service.reaction == Reaction::kNone) return json;
+  json.Set("reacted_after_s", InSeconds(service.reacted_after));
+  json.Set("evidence", service.evidence);
+  return json;
+}
 
 bool MustBeMet(const AssertionSeen& assertion) {
   return assertion.kind == "always" || assertion.kind == "sometimes" || assertion.kind == "reachable";
@@ -56,6 +157,7 @@ Json ToJson(const Coverage& coverage) {
     for (const CommandSeen& seen : *list) rows.emplace_back(Json::Array{seen.name, seen.ran, seen.succeeded});
     if (!rows.empty()) json.Set(name, std::move(rows));
   }
+  WriteExercise(coverage, &json);
   return json;
 }
 
@@ -83,6 +185,7 @@ absl::StatusOr<Coverage> CoverageFromJson(const Json& json) {
   }
   if (!ReadCommands(json.Find("commands"), &coverage.commands)) return wrong;
   if (!ReadCommands(json.Find("operations"), &coverage.operations)) return wrong;
+  ReadExercise(json, &coverage);
   const Json* assertions = json.Find("assertions");
   if (assertions == nullptr) return coverage;
   if (!assertions->is_array()) return wrong;

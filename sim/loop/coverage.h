@@ -13,6 +13,8 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,6 +23,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/status/statusor.h"
 #include "sim/base/json.h"
+#include "sim/base/time.h"
 
 namespace gyre {
 
@@ -49,6 +52,38 @@ struct CommandSeen {
   auto operator<=>(const CommandSeen& other) const = default;
 };
 
+// The outcomes of one kind of operation, or of one test command.
+struct OutcomesSeen {
+  std::string name;
+  uint64_t ok = 0;
+  uint64_t failed = 0;
+  uint64_t unknown = 0;
+  bool is_excused = false;  // it never succeeded, and only the faults kept that from making the verdict unknown
+
+  auto operator<=>(const OutcomesSeen& other) const = default;
+};
+
+// How the system responded to an outage, from the weakest evidence to the strongest.
+enum class Reaction : uint8_t { kNone, kTraffic, kLogLine, kRecovery, kFailover };
+std::string_view ToString(Reaction reaction);
+
+// The faults of one node, or of all replicas of a service.
+struct ServiceSeen {
+  std::string name;
+  uint64_t replicas = 1;
+  std::set<std::string> faults;  // names of nemeses
+  Duration longest_outage;
+  bool has_leader = false;  // a node has reported or logged that it leads
+  Reaction reaction = Reaction::kNone;
+  Duration reacted_after;  // since the outage began
+  std::string evidence;    // "n2 reported that it leads"
+
+  // Keeps the longest outage, and the strongest reaction that came first.
+  void Merge(const ServiceSeen& other);
+  bool operator==(const ServiceSeen& other) const = default;
+};
+Json ToJson(const ServiceSeen& service);
+
 struct Coverage {
   // The type of a message, and that of the next; sorted, each once.
   std::vector<std::pair<std::string, std::string>> pairs;
@@ -59,6 +94,10 @@ struct Coverage {
   std::vector<AssertionSeen> assertions = {};
   std::vector<CommandSeen> commands = {};  // sorted
   std::vector<CommandSeen> operations = {};  // of a workload program, by f; sorted
+  std::vector<OutcomesSeen> outcomes = {};   // sorted
+  std::vector<ServiceSeen> services = {};
+  std::map<std::string, bool> model_lines = {};  // of a workload program, by "seats.py:27": whether the line ran
+  Duration longest_wait = {};  // as in FaultScheduler
 
   bool operator==(const Coverage& other) const = default;
 };
@@ -66,7 +105,10 @@ struct Coverage {
 // {"types": ["init", "read"], "next": [[1], [1]], "faults": ["loss"], "assertions": [["sometimes", "a leader is
 // deposed", "raft.py:88", true]], "commands": [["client/first_fill.sh", true, true]]}: for each type the places of
 // those behind it; "assertions", "commands" and the similar "operations" only if there are any.
+// docs/reference/file-formats.md describes the other fields.
 Json ToJson(const Coverage& coverage);
+// Reads an object such as {"seats.py:27": true}. Any other value has no lines.
+std::map<std::string, bool> ModelLinesFromJson(const Json& json);
 // Errors are clauses.
 absl::StatusOr<Coverage> CoverageFromJson(const Json& json);
 

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/faults/bursts.h"
+#include "sim/faults/episodes.h"
 #include "sim/faults/fault_plan.h"
 
 namespace gyre {
@@ -16,48 +18,90 @@ FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<s
       system_{nodes, transit, packets, servers, harness},
       clients_(clients),
       alarm_(queue->MakeAlarm("nemesis", ApplyFault{})),
-      later_alarm_(queue->MakeAlarm("nemesis, later", ApplyFault{true})),
-      plan_(config->faults) {}
+      later_alarm_(queue->MakeAlarm("nemesis, later", ApplyFault{ApplyFault::Source::kLaterAct})),
+      pace_alarm_(queue->MakeAlarm("nemesis, pace", ApplyFault{ApplyFault::Source::kPaceChange})),
+      plan_(config->faults),
+      pace_changes_(config->pace_changes),
+      outages_(nodes) {
+  if (config->may_slow_down) clients->AllowSlowPeriods();
+  if (plan_.empty() && !config->episodes.has_value()) return;
+  servers->OnLog([this](uint32_t node, std::string_view text, Instant now) { OnLog(node, text, now); });
+  servers->OnLeader([this](uint32_t node, Instant now) { outages_.OnLeader(node, now); });
+  transit->OnNewLink(
+      [this](NodeId src, NodeId dest, Instant now) { outages_.OnNewLink(src.value(), dest.value(), now); });
+  clients->watch().Listen([this](const Attempt& attempt) { outages_.OnAttempt(attempt); });
+}
 
 void FaultInjector::Start(Instant now) {
   start_ = now;
   for (Fault& early : requested_) early.at = Duration();
+  outages_.BeginMainPhase();
   Arm(now);
   if (!config_->episodes.has_value()) return;
-  episodes_.emplace(config_->seed, *config_->episodes);
-  system_.servers->OnLog([this](uint32_t node, std::string_view bytes, Instant time) {
-    if (node < system_.nodes->size()) episodes_->OnLog((*system_.nodes)[node], bytes, time - start_);
-  });
+  if (config_->episodes->has_bursts) {
+    scheduler_ = std::make_unique<Bursts>(config_->seed, *config_->episodes);
+  } else {
+    scheduler_ = std::make_unique<Episodes>(config_->seed, *config_->episodes);
+  }
 }
 
-void FaultInjector::OnFault(Instant now) {
-  clients_->watch().OnFault();
-  Apply(plan_[next_++], now);
+void FaultInjector::OnLog(uint32_t node, std::string_view text, Instant now) {
+  if (node >= system_.nodes->size()) return;
+  const bool has_rare_line = outages_.OnLog(node, text, now);
+  if (has_rare_line && scheduler_ != nullptr) scheduler_->OnRareLine((*system_.nodes)[node], now - start_);
+}
+
+void FaultInjector::OnEvent(const ApplyFault& event, Instant now) {
+  if (event.source == ApplyFault::Source::kLaterAct) return OnLaterActs(now);
+  if (event.source == ApplyFault::Source::kPaceChange) {
+    ++next_pace_change_;
+    clients_->ChangePace(now);
+  } else {
+    clients_->watch().OnFault();
+    Apply(plan_[next_++], now);
+  }
   Arm(now);
 }
 
 void FaultInjector::Arm(Instant now) {
+  if (next_pace_change_ < pace_changes_.size() && !healed_at_.has_value()) {
+    queue_->SetAlarm(pace_alarm_, std::max(now, start_ + pace_changes_[next_pace_change_]));
+  }
   if (next_ == plan_.size()) return queue_->ClearAlarm(alarm_);
   queue_->SetAlarm(alarm_, std::max(now, start_ + plan_[next_].at));
 }
 
 // The scheduler has no alarm of its own, and adds faults only beyond the reach of all past steps. So the event queue
 // gives the same order and the same cutoffs as in a replay, which has all faults from the start.
-void FaultInjector::RunEpisodes(Instant last) {
-  if (!episodes_.has_value()) return;
-  for (std::optional<Duration> look = episodes_->next_look(); look.has_value() && start_ + *look < queue_->NextTime();
-       look = episodes_->next_look()) {
+void FaultInjector::RunScheduler(Instant last) {
+  if (scheduler_ == nullptr) return;
+  ++events_;
+  for (std::optional<Duration> look = scheduler_->next_look(); look.has_value() && start_ + *look < queue_->NextTime();
+       look = scheduler_->next_look()) {
     const Instant now = std::max(last, start_ + *look);
     const Instant earliest = std::max(now, system_.servers->horizon()) + Microseconds(1);
-    const std::vector<Fault> planned = episodes_->Look(ViewAt(now), earliest - start_);
-    if (planned.empty()) continue;
-    plan_ = Merged(std::move(plan_), planned);
+    const FaultOrders planned = scheduler_->Look(ViewAt(now), earliest - start_);
+    if (planned.faults.empty() && planned.pace_changes.empty()) continue;
+    plan_ = Merged(std::move(plan_), planned.faults);
+    for (const Duration change : planned.pace_changes) {
+      pace_changes_.push_back(pace_changes_.empty() ? change : std::max(change, pace_changes_.back()));
+    }
     Arm(now);
   }
 }
 
+void FaultInjector::AddOutages(Instant end, Coverage* coverage) {
+  coverage->services = outages_.Finish(end);
+  if (scheduler_ != nullptr) coverage->longest_wait = scheduler_->longest_wait();
+}
+
 SystemView FaultInjector::ViewAt(Instant now) const {
   SystemView view = {now - start_, std::nullopt, {}};
+  view.setup_time = start_ - Instant();
+  view.has_written = clients_->watch().has_written();
+  view.events = events_;
+  view.takeovers = outages_.takeovers();
+  view.other_signs = outages_.other_signs();
   if (const std::optional<Instant> since = clients_->watch().ServedSince()) {
     view.served_since = std::max(*since, start_) - start_;
   }
@@ -109,7 +153,7 @@ void FaultInjector::Suspend(Duration time, Instant now) {
   const Duration since_start = now - start_;
   for (const Fault& heal : Healing(Past(), since_start)) Apply(heal, now, Origin::kHealing);
   while (next_ < plan_.size() && plan_[next_].at < since_start + time) ++next_;
-  if (episodes_.has_value()) episodes_->Suspend(since_start + time);
+  if (scheduler_ != nullptr) scheduler_->Suspend(since_start + time);
   Arm(now);
 }
 
@@ -117,6 +161,7 @@ void FaultInjector::HealAll(Instant now) {
   if (!std::exchange(has_request_to_heal_, false) && healed_at_.has_value()) return;
   healed_at_ = now;
   queue_->ClearAlarm(alarm_);
+  queue_->ClearAlarm(pace_alarm_);
   for (const Fault& heal : Healing(Past(), now - start_)) Apply(heal, now, Origin::kHealing);
 }
 
@@ -146,6 +191,7 @@ void FaultInjector::Apply(const Fault& given, Instant now, Origin origin) {
   ArmLaterActs();
   status_ = done.status();
   if (!done.ok()) return;
+  if (IsBeginning(fault)) outages_.Begin(fault, done->done, now);
   // run.json does not list a requested fault, so reports read the whole fault from the history.
   Json asked = origin == Origin::kRequest ? std::move(applied) : std::move(done->asked);
   clients_->RecordNemesis(Atom(fault.f), std::move(asked), std::move(done->done), now);
@@ -179,6 +225,7 @@ absl::StatusOr<NemesisRecord> FaultInjector::Begin(const Fault& fault, Instant n
 absl::StatusOr<NemesisRecord> FaultInjector::End(const Fault& end, bool ends_all, Instant now) {
   const Nemesis& nemesis = NemesisOf(end);
   const std::vector<Fault> ended = ends_all ? active_.EndAll(nemesis) : active_.End(end);
+  for (const Fault& fault : ended) outages_.End(fault, now);
   std::vector<Fault> staying = active_.Of(nemesis);
   // A fault that occurs once, such as a read error, does not prolong a level.
   if (std::ranges::any_of(ended, nemesis.sets_level)) std::erase_if(staying, std::not_fn(nemesis.sets_level));

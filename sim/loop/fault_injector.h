@@ -2,16 +2,19 @@
 // One thread.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/clients/client_threads.h"
 #include "sim/faults/active_faults.h"
-#include "sim/faults/episodes.h"
+#include "sim/faults/fault_scheduler.h"
 #include "sim/loop/fault_target.h"
 #include "sim/loop/harness.h"
+#include "sim/loop/outage_watch.h"
 
 namespace gyre {
 
@@ -24,13 +27,12 @@ class FaultInjector {
 
   // The main phase begins.
   void Start(Instant now);
-  // These take the two kinds of ApplyFault events.
-  void OnFault(Instant now);
-  void OnLaterActs(Instant now);
+  void OnEvent(const ApplyFault& event, Instant now);
   // Must be called after anything else that may have added a later act.
   void ArmLaterActs();
-  // Lets the episode scheduler act between the event at `last` and the next one.
-  void RunEpisodes(Instant last);
+  // Lets the scheduler act between the event at `last` and the next one. Must be called once per event of the main
+  // phase.
+  void RunScheduler(Instant last);
 
   // Applies a fault that a test has requested, or ends all faults if there is none. The fault stays out of the plan,
   // because the test requests it again in a replay. Requests add up, and an end without an id ends all of its nemesis.
@@ -41,8 +43,10 @@ class FaultInjector {
   void HealAll(Instant now);
   std::optional<Instant> healed_at() const { return healed_at_; }
 
-  // Includes the faults that episodes have added.
+  // Both include the additions of the scheduler.
   const std::vector<Fault>& plan() const { return plan_; }
+  const std::vector<Duration>& pace_changes() const { return pace_changes_; }
+  void AddOutages(Instant end, Coverage* coverage);
   // The part of the plan whose time has come, and the requested faults.
   std::vector<Fault> Past() const;
   // When the last fault ended, after the start of the main phase. nullopt: a fault was active until HealAll.
@@ -54,6 +58,8 @@ class FaultInjector {
 
  private:
   enum class Origin : uint8_t { kPlan, kRequest, kHealing };
+  void OnLaterActs(Instant now);
+  void OnLog(uint32_t node, std::string_view text, Instant now);
   void Apply(const Fault& given, Instant now, Origin origin = Origin::kPlan);
   // Without the planned time, which counts from the main phase: the record has its own.
   Json Record(const Fault& fault, Instant now);
@@ -70,12 +76,17 @@ class FaultInjector {
   ClientThreads* clients_;
   const AlarmId alarm_;
   const AlarmId later_alarm_;
+  const AlarmId pace_alarm_;
   std::vector<Fault> plan_;
   size_t next_ = 0;
+  std::vector<Duration> pace_changes_;
+  size_t next_pace_change_ = 0;
   std::vector<Fault> requested_;
   bool has_request_to_heal_ = false;
   Instant start_;
-  std::optional<Episodes> episodes_;
+  std::unique_ptr<FaultScheduler> scheduler_;
+  uint64_t events_ = 0;  // of the main phase
+  OutageWatch outages_;
   std::optional<Instant> healed_at_;
   ActiveFaults active_;
   absl::Status status_;

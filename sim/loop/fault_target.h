@@ -54,7 +54,12 @@ class FaultTarget : public Cluster {
   void Alter(uint32_t node, absl::FunctionRef<std::vector<NodeFinding>(Machine&)> action) override {
     servers_.Alter(node, action, now_);
   }
-  bool IsEndedByDisk(uint32_t node) override { return servers_.IsEndedByDisk(node); }
+  bool HasExcusedExit(uint32_t node) override { return servers_.HasExcusedExit(node); }
+  bool SignalProcess(uint32_t node, const ProcessFault& fault) override {
+    return servers_.SignalProcess(node, fault, now_);
+  }
+  bool HasProcessFault(uint32_t node) override { return servers_.HasProcessFault(node); }
+  void EndProcessFault(uint32_t node) override { servers_.EndProcessFault(node); }
   bool Stop(uint32_t node, Successor successor) override { return servers_.Stop(node, successor, now_); }
   bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_.successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_.ResetConnections(node, now_); }

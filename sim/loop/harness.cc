@@ -217,8 +217,8 @@ void Harness::OnNews(NodeId src, const Json& body, Instant now) {
   const Json* type = body.Find("type");
   if (type == nullptr || src.value() >= config_->nodes.size()) return;
   // What a dead node said last is no longer so.
-  if (*type == Json("leads")) servers_->SetLeads(src.value(), servers_->death(src.value()).empty());
-  if (*type == Json("follows")) servers_->SetLeads(src.value(), false);
+  if (*type == Json("leads")) servers_->SetLeads(src.value(), servers_->death(src.value()).empty(), now);
+  if (*type == Json("follows")) servers_->SetLeads(src.value(), false, now);
   if (*type == Json("program_ended")) final_checks_.erase(src.value());
   const Json* seconds = body.Find("seconds");
   if (*type != Json("stop_faults") || seconds == nullptr || !seconds->is_int() || !stop_faults_) return;

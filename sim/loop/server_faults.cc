@@ -96,6 +96,18 @@ bool Servers::Stop(uint32_t node, Successor successor, Instant now) {
   return true;
 }
 
+bool Servers::SignalProcess(uint32_t node, const ProcessFault& fault, Instant now) {
+  Server& server = servers_[node];
+  const bool is_dying = server.written.has_value() && server.written->death.has_value();
+  if (!server.death.empty() || is_dying) return false;
+  ++server.faults;
+  server.has_process_fault = true;
+  MachineOf(node).SignalProcess(fault);
+  server.has_received = true;  // makes the node step
+  Arm(server, now);
+  return true;
+}
+
 absl::StatusOr<bool> Servers::Restart(uint32_t node, Files files, Instant now) {
   FinishCrash(node, now);
   Server& server = servers_[node];
@@ -104,7 +116,7 @@ absl::StatusOr<bool> Servers::Restart(uint32_t node, Files files, Instant now) {
   ++server.faults;
   ++server.incarnation;
   server.first_ordinal = transit_->sent();
-  server.killed = server.ended_by_disk = server.has_received = false;
+  server.killed = server.has_excused_exit = server.has_process_fault = server.has_received = false;
   server.successor.reset();
   server.initialised = server.role != NodeRole::kServer;
   server.init.reset();

@@ -352,11 +352,15 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     return Down(node, false, now);
   }
   Close(node, Describe(death), now);
-  server.killed = server.ended_by_disk = death.disk_failed;
+  const bool is_excused = death.disk_failed || (server.has_process_fault && !death.by_request);
+  server.killed = server.has_excused_exit = is_excused;
   const bool is_client = server.role == NodeRole::kClient;
   if (is_client && !death.by_signal && death.code == 0) return;
   if (death.by_request) return;
-  const char* const what = death.disk_failed ? "ended-by-disk" : is_client ? "client-ended" : "ended";
+  const char* const what = death.disk_failed ? "ended-by-disk"
+                           : is_excused      ? "ended-with-child"
+                           : is_client       ? "client-ended"
+                                             : "ended";
   Json facts = Json::ObjectOf({{"what", what}, {"how", server.death}});
   Json::Array last_lines;
   for (const std::string& line : server.last_lines) {
@@ -365,19 +369,19 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
   if (!last_lines.empty()) facts.Set("stdout", std::move(last_lines));
   const std::string& log = server.log_tail;
   if (!log.empty()) facts.Set("stderr", log.substr(log.size() - std::min(log.size(), kLogTailBytes)));
-  if (Json failure = is_client && !death.disk_failed ? ToJson(FindTestFailure(log)) : Json(); !failure.is_null()) {
+  if (Json failure = is_client && !is_excused ? ToJson(FindTestFailure(log)) : Json(); !failure.is_null()) {
     facts.Set("what", "client-failed");
     facts.Set("headline", *failure.Find("headline"));
     facts.Set("failure", std::move(failure));
   }
-  AddFinding(node, {death.by_signal ? "signal" : "exit", std::move(facts), !death.disk_failed}, now);
+  AddFinding(node, {death.by_signal ? "signal" : "exit", std::move(facts), !is_excused}, now);
 }
 
 // A fault has ended the node.
 void Servers::Down(uint32_t node, bool loses_power, Instant now) {
   Server& server = servers_[node];
   const bool is_replaced = !server.killed && IsStopped(node) && MachineOf(node).Replace(*server.successor);
-  if (is_replaced && server.successor == Successor::kNewAddress) packet_transit_->RetireAddress(node);
+  if (is_replaced && server.successor != Successor::kNewVersion) packet_transit_->RetireAddress(node);
   server.killed = true;
   server.crash.reset();
   server.paused_at.reset();

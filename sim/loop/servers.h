@@ -75,10 +75,18 @@ class Servers {
   bool Pause(uint32_t node, Instant now);
   bool Resume(uint32_t node, Instant now);
   bool IsKilled(uint32_t node) const { return servers_[node].killed && !servers_[node].removed; }
-  bool IsEndedByDisk(uint32_t node) const { return servers_[node].ended_by_disk; }
+  // These are as in Cluster.
+  bool HasExcusedExit(uint32_t node) const { return servers_[node].has_excused_exit; }
+  bool SignalProcess(uint32_t node, const ProcessFault& fault, Instant now);
+  bool HasProcessFault(uint32_t node) const { return servers_[node].has_process_fault; }
+  void EndProcessFault(uint32_t node) { servers_[node].has_process_fault = false; }
   // Whether it says that it leads, which its end takes back.
   bool leads(uint32_t node) const { return servers_[node].leads; }
-  void SetLeads(uint32_t node, bool leads) { servers_[node].leads = leads; }
+  void SetLeads(uint32_t node, bool leads, Instant now) {
+    servers_[node].leads = leads;
+    if (leads && leader_listener_) leader_listener_(node, now);
+  }
+  void OnLeader(std::function<void(uint32_t node, Instant now)> listener) { leader_listener_ = std::move(listener); }
   // What is wrong with the machine stays so when the node starts again.
   bool SetClock(uint32_t node, const ClockError& error, Instant now);
   bool SlowDown(uint32_t node, int64_t times);
@@ -129,7 +137,8 @@ class Servers {
     std::vector<Packet> late_packets;   // arrived during its last step: its kernel answers them when it has ended
     std::string death;
     bool killed = false;                // by a fault: it may start again
-    bool ended_by_disk = false;         // by itself, as a fault of its disk had struck it; then it counts as killed
+    bool has_excused_exit = false;      // then it counts as killed
+    bool has_process_fault = false;
     std::optional<Successor> successor;  // from a graceful stop until its next start
     Instant kill_at = Instant::Max();   // the end of its grace period
     bool removed = false;               // by a fault, from the cluster
@@ -196,6 +205,7 @@ class Servers {
   Instant horizon_;
   std::vector<std::pair<Machine*, std::string>> fault_requests_;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
+  std::function<void(uint32_t, Instant)> leader_listener_;
 };
 
 }  // namespace gyre

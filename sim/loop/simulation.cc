@@ -176,7 +176,7 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
   }
   harness_.SendInit(Instant());
   while (phase_ != Phase::kEnd) {
-    if (phase_ == Phase::kMain) faults_.RunEpisodes(instant_);
+    if (phase_ == Phase::kMain) faults_.RunScheduler(instant_);
     // Clients have time-outs and phases have ends, so something always lies ahead.
     CHECK_THAT(!queue_.empty(), "the run waits for nothing");
     if (queue_.NextTime() > hooks_.until) {
@@ -204,10 +204,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   struct Visitor {
     Simulation* simulation;
     Instant now;
-    void operator()(const ApplyFault& fault) {
-      if (fault.is_later) return simulation->faults_.OnLaterActs(now);
-      simulation->faults_.OnFault(now);
-    }
+    void operator()(const ApplyFault& fault) { simulation->faults_.OnEvent(fault, now); }
     void operator()(const Deliver& deliver) {
       if (deliver.is_flow) return simulation->ArriveInFlow(now, deliver.slot);
       simulation->Arrive(now, deliver.slot);
@@ -523,12 +520,15 @@ SimulationResult Simulation::Result() {
   result.end_facts = std::move(end_facts_);
   result.findings = findings_.Take(end_);
   result.faults = faults_.plan();
+  result.pace_changes = faults_.pace_changes();
+  result.answered_kinds = clients_.watch().AnsweredKinds();
   result.net = net_before_probes_.value_or(transit_.stats());
   result.packets = packet_transit_.sent();
   std::set<std::string> took_place = faults_.took_place();
   took_place.merge(transit_.network().acted());
   result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
                      servers_.assertions().Seen()};
+  faults_.AddOutages(end_, &result.coverage);
   result.events = events_;
   result.roster = transit_.roster();
   DigestStream digest;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,8 @@ struct SimulationResult {
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted
   std::vector<RunFinding> findings;
   std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added
+  std::vector<Duration> pace_changes;  // likewise; the last slow period may lack its end
+  std::set<std::string> answered_kinds;  // as in ServiceWatch
   NetStats net;
   uint64_t packets = 0;       // sent by the sockets of nodes
   Coverage coverage;

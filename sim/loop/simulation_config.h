@@ -46,6 +46,10 @@ struct SimulationConfig {
   Duration recovery = Seconds(10);         // virtual pause before the final phase
   // Sorted by time, and applied during the main phase. All faults are healed before the final phase.
   std::vector<Fault> faults;
+  // The beginnings and ends of slow periods, alternating, in the main phase. Clients slow down during a long outage,
+  // and the main phase is longer by that time.
+  std::vector<Duration> pace_changes;
+  bool may_slow_down = false;               // must be equal in a run with episodes and in its replay
   std::optional<EpisodeConfig> episodes;    // adds faults during the run
   bool fails_fast = false;                  // the main phase ends soon after the first certain failure
   bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out

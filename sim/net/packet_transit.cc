@@ -64,6 +64,7 @@ void PacketTransit::Send(Packet packet, Instant now) {
   const NodeId src(packet.src);
   UnderWay next;
   next.id = transit_->MakeId(src);
+  transit_->NoteLink(src, NodeId(packet.dest), now);
   next.fate = transit_->network().FateKey(src, NodeId(packet.dest), ContentHash(packet, summary), transit_->roster());
   next.first_sent = next.sent = now;
   next.packet = std::move(packet);

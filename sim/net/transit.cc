@@ -68,11 +68,19 @@ MessageId Transit::MakeId(NodeId sender) {
   return MessageId((index << 32) + sent_by_[sender.value()]++);
 }
 
+void Transit::NoteLink(NodeId src, NodeId dest, Instant now) {
+  if (!link_listener_ || src.value() >= used_links_.size() || dest.value() >= used_links_.size()) return;
+  if (used_links_[src.value()].test(dest.value())) return;
+  used_links_[src.value()].set(dest.value());
+  link_listener_(src, dest, now);
+}
+
 MessageId Transit::Send(uint32_t slot, NodeId sender, Instant now) {
   slots_[slot].id = MakeId(sender);
   slots_[slot].ordinal = sent();
   const Message& message = slots_[slot];
   const MessageId id = message.id;
+  NoteLink(sender, message.dest, now);
   for (NetCounts* counts : {&stats_.all, &ClassOf(message)}) {
     ++counts->send;
     ++counts->messages;

@@ -3,8 +3,12 @@
 // so that a run in steady state allocates nothing here. Owned by the simulation. One thread.
 #pragma once
 
+#include <array>
+#include <bitset>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/events/event_queue.h"
@@ -48,6 +52,12 @@ class Transit {
   MessageId MakeId(NodeId sender);
   Network& network() { return network_; }
 
+  // Calls `listener` for the first message or packet between two of the first 64 endpoints, in each direction.
+  void OnNewLink(std::function<void(NodeId src, NodeId dest, Instant now)> listener) {
+    link_listener_ = std::move(listener);
+  }
+  void NoteLink(NodeId src, NodeId dest, Instant now);
+
   // Messages sent so far.
   uint64_t sent() const { return stats_.all.send; }
   uint64_t sent_by(NodeId sender) const { return sent_by_[sender.value()]; }
@@ -63,6 +73,8 @@ class Transit {
   Roster roster_;
   std::vector<uint32_t> sender_indices_;  // by NodeId
   std::vector<uint32_t> sent_by_;         // by NodeId
+  std::array<std::bitset<64>, 64> used_links_;
+  std::function<void(NodeId, NodeId, Instant)> link_listener_;
   std::vector<Message> slots_;
   std::vector<uint32_t> free_;
   NetStats stats_;

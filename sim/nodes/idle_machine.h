@@ -19,6 +19,7 @@ class IdleMachine final : public Machine {
   std::vector<NodeFinding> SetDiskFault(DiskFault, uint64_t) override { return {}; }
   std::optional<Json> DamageFile(const FileDamage&) override { return std::nullopt; }
   Duration Terminate() override { return Duration(); }
+  void SignalProcess(ProcessFault) override {}
   bool Replace(Successor) override { return false; }
   void AnswerFaultRequest(std::string) override {}
   std::vector<Packet> ResetsOfPeers() const override { return {}; }

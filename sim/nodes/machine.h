@@ -56,8 +56,17 @@ enum class Files : uint8_t {
 // How the incarnation that follows a graceful stop differs from the stopped one.
 enum class Successor : uint8_t {
   kSame,
-  kNewAddress,  // its name does not resolve until it starts, and nothing responds at the old address
-  kNewVersion,  // NodeSpec::upgrade
+  kNewAddress,   // its name does not resolve until it starts, and nothing responds at the old address
+  kUsedAddress,  // the same, but it takes an address that another node has left, if there is one
+  kNewVersion,   // NodeSpec::upgrade
+};
+
+// A fault of one process of a node, other than the node's main program.
+struct ProcessFault {
+  enum class Action : uint8_t { kKill, kPause, kResume };  // kResume continues all that a fault has paused
+  Action action = Action::kResume;
+  std::string command = {};  // only processes with this name, as in /proc/PID/comm; empty: any
+  uint64_t chance = 0;       // selects among the candidates; 0 is the oldest
 };
 
 class Machine {
@@ -79,6 +88,8 @@ class Machine {
   virtual std::optional<Json> DamageFile(const FileDamage& damage) = 0;
   // Asks the node to shut down in its next Step. Returns the grace period. REQUIRES: started, alive.
   virtual Duration Terminate() = 0;
+  // Takes effect in the next Step, whose findings name the process. REQUIRES: started, alive.
+  virtual void SignalProcess(ProcessFault fault) = 0;
   // Prepares the next incarnation. Returns false if that incarnation cannot differ in this way. REQUIRES: ended.
   virtual bool Replace(Successor successor) = 0;
   // Responds to the oldest unanswered fault request. An empty text means success.

@@ -158,7 +158,8 @@ class Page:
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace",
                               timeout=600, check=False)
         output = done.stdout.replace(str(self.scratch), "/home/me")
-        output = re.sub(r"(?m)^gyre: Starting the cluster took [^.]*\.[^.]*\.\n", "", output)  # depends on the machine's load
+        # These lines depend on the machine's load.
+        output = re.sub(r"(?m)^(gyre: Starting the cluster took [^.]*\.[^.]*\.|progress: .*)\n", "", output)
         for name, real in self.stored_runs().items():
             output = output.replace(real, name)
         return done.returncode, [line.rstrip() for line in output.rstrip().splitlines()]

@@ -2,10 +2,10 @@
 # user, as most people do, but for the few that need root for something else.
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 # They take 25 s or more, so they are in the part `long`.
-slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
+slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'outages', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
 foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'overlap', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
-    'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
+    'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'outages', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
     suite: name in slow_tests ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach

@@ -96,7 +96,7 @@ class Nodes(runs.RunsTestCase):
             with self.subTest(f"{workload} {program}"):
                 done, _ = self.sweep(workload, find(program), seeds, status=0)
                 Message("seed-valid-run-twice-2").assert_in(done.out)
-                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
+                self.assertRegex(done.out, runs.ONLY_SUMMARY)
 
     def wrong(self, rows, find, seeds, *words):
         for workload, program, bug, anomaly, *options in rows:
@@ -127,7 +127,7 @@ class Nodes(runs.RunsTestCase):
             with self.subTest(f"kafka {program}"):
                 done, _ = self.sweep("kafka", find(program), seeds, *options, status=0)
                 Message("seed-valid-run-twice-2").assert_in(done.out)
-                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
+                self.assertRegex(done.out, runs.ONLY_SUMMARY)
 
     def kafka_wrong(self, find, *words):
         rows = [("kafka", program, bug, anomaly, *options) for program, options, bug, anomaly in KAFKA_WRONG]

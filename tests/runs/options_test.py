@@ -123,7 +123,7 @@ class Sweep(runs.RunsTestCase):
     def test_good_nodes_store_nothing(self):
         done = self.sweep("cpp-broadcast", "--seeds", "1-4", "--doublecheck", status=0)
         Message("seeds-valid-run-twice").assert_in(done.out)
-        self.assertRegex(done.out, runs.ONE_PARAGRAPH)
+        self.assertRegex(done.out, runs.ONLY_SUMMARY)
         self.assertEqual(os.listdir(self.path("store/broadcast")), [])
 
     def test_leak_is_not_reproduced(self):

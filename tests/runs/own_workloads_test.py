@@ -95,6 +95,12 @@ class OwnWorkloadTestCase(runs.RunsTestCase):
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout
 
+    def assert_replaced_clients_were_released(self):
+        """The operations of the last three clients may still be running when the run ends."""
+        replaced = len({op["process"] for op in self.invocations()}) - 1
+        self.assertGreater(replaced, 3)
+        self.assertIn(self.read("store/latest/node-logs/workload.log").count("released"), range(replaced - 2, replaced + 1))
+
     def needs(self, program):
         if not shutil.which(program):
             self.skipTest(f"{program} is not installed")
@@ -106,6 +112,20 @@ class Checks(OwnWorkloadTestCase):
         self.assertEqual((done.json()["grade"], done.json()["doublecheck"]), ("exact", "equal"))
         self.assertEqual({op["process"] for op in self.history()}, {0, 1, 2, 3})
         self.assertIn("ok", {op["type"] for op in self.history()})
+
+    def test_a_sweep_lists_unreached_lines_of_the_model(self):
+        workload = self.workload("""
+            initial = 0
+            def step(self, state, op):
+                if op["n"] > 9:
+                    return state, "too large"
+                if op["n"] < 0:
+                    raise ValueError("not generated")
+                return state + op["n"], state + op["n"]
+            """)
+        done = self.gyre("sweep", *workload, *SERVE[:-2], "--seeds", "1-2", status=0)
+        line = self.read("own.py").splitlines().index('            return state, "too large"') + 1
+        Message("unreached-model-lines", places=f"own.py:{line}").assert_in(done.out)
 
     def test_report_and_shrinking_of_arguments_and_clients(self):
         done = self.run_own("""
@@ -202,6 +222,17 @@ class Checks(OwnWorkloadTestCase):
                 return super().invoke(node, op)
             """), status=0)
         self.assertEqual({op["type"] for op in self.history()}, {"invoke", "ok"})
+
+    def test_a_client_that_timed_out_is_released(self):
+        self.run_own("""
+            def invoke(self, node, op):
+                __import__("time").sleep(0.25 if op["n"] > 5 else 0)
+            def close_client(self):
+                self.log = "released\\n"
+            def __del__(self):
+                os.write(2, getattr(self, "log", "").encode())
+            """, "--rpc-timeout", 0.1, "--concurrency", 1, status=0)
+        self.assert_replaced_clients_were_released()
 
     def test_async_methods(self):
         self.run_own(MODEL + textwrap.dedent("""
@@ -453,6 +484,18 @@ class Libraries(OwnWorkloadTestCase):
                 self.write("own.go", GO_WORKLOAD % (result, expected))
                 self.shell("go build -o own own.go gyre.go", status=0)
                 self.gyre("test", "-w", "./own", *SERVE, status=status)
+
+    @runs.long
+    def test_javascript_releases_a_client_that_timed_out(self):
+        self.needs("node")
+        self.write("own.js", """const { Workload, main } = require('./gyre.js');
+            main(class extends Workload {
+              generate(draw) { return { f: 'wait', ms: draw.choice([0, 250]) }; }
+              invoke(node, op) { return new Promise((resolve) => setTimeout(resolve, op.ms)); }
+              closeClient() { console.error('released'); }
+            });""")
+        self.gyre("test", "-w", "node own.js", *SERVE, "--rpc-timeout", 0.1, "--concurrency", 1, status=0)
+        self.assert_replaced_clients_were_released()
 
     @runs.long
     def test_javascript_modules(self):

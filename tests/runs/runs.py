@@ -44,7 +44,8 @@ OWN_NAMESPACES = ("unshare", "--map-root-user", "--mount", "--net", "--")
 READS_FILE = os.path.join(HERE, "reads_file.py")
 
 # The report of a sweep without failures.
-ONE_PARAGRAPH = r"\A\n(?:.+\n)+\Z"
+ONLY_SUMMARY = r"\A\n\d+ seeds?: (?:(?!.*\bseed s\d).*\n)+\Z"
+PROGRESS = re.compile(r"(?m)^progress: .*\n")  # Its presence depends on the machine's load.
 DIGEST = re.compile(r"determinism \w+, digest ([0-9a-f]{32})")
 
 
@@ -101,7 +102,7 @@ class RunsTestCase(unittest.TestCase):
         run = subprocess.run(words, cwd=self.scratch, capture_output=True, text=True, errors="replace", env=env,
                              timeout=timeout, check=False)
         done = Done(words, run.returncode, run.stdout.replace(self.scratch, "SCRATCH"),
-                    run.stderr.replace(self.scratch, "SCRATCH"))
+                    PROGRESS.sub("", run.stderr).replace(self.scratch, "SCRATCH"))
         if status is not None:
             self.assertEqual(done.status, status, str(done))
         return done

@@ -22,7 +22,7 @@ class StackTestCase(runs.RunsTestCase):
         done = subprocess.run(["bash", "-c", line], cwd=self.scratch, env=self.env, text=True, errors="replace", check=False,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=800)
         self.assertEqual(done.returncode, status, f"{line}\n{done.stdout}")
-        return done.stdout
+        return runs.PROGRESS.sub("", done.stdout)
 
     def image(self, archive, name="busybox", start="exec sleep infinity"):
         layer = Layer({"/start": f"#!/bin/sh\n{start}\n".encode()})

@@ -72,7 +72,7 @@ class TxnNodes(runs.RunsTestCase):
             with self.subTest(f"{program} {workload} {model}"):
                 done = self.sweep(find(program), workload, options, model, seeds, None, status=0)
                 Message("seed-valid-run-twice-2").assert_in(done.out)
-                self.assertRegex(done.out, runs.ONE_PARAGRAPH)
+                self.assertRegex(done.out, runs.ONLY_SUMMARY)
 
     def wrong(self, find, seeds, *words):
         for program, bug, workload, options, strong, anomaly, weak in WRONG:

@@ -59,6 +59,7 @@ const std::map<std::string, std::vector<std::string>> kTyped = {
     {"fault-targets", {"any", "leaders"}},
     {"key-count", {"1", "12", "1000000"}},
     {"latency-dist", {"constant", "exponential", "uniform"}},
+    {"longest-outage", {"0", "45.5", "700ms", "2592000"}},
     {"nemesis", {"kill", "pause,kill", "partition", "kill,partition,pause"}},
     {"nodes", {"n1", "a,b", "n0,n1,n2", "n1,n2,n3,n4,n5", "x.y, z_-1"}},
     {"nemesis-interval", {"50ms", "2.5", "10"}},

@@ -142,7 +142,7 @@ TEST_CASE("coverage of few seeds, and of none") {
   CHECK(coverage.Text() == "");
   coverage.Add(2, {{{"a", "b"}}, {}});
   CHECK(coverage.Text() == "");  // The number of pairs alone says nothing.
-  coverage.Expect({});
+  coverage.Expect(std::vector<std::string>());
   CHECK(coverage.Text() == "");
   coverage.Expect({"loss"});
   CHECK(coverage.Text() == Golden("@no-fault-took-effect"));

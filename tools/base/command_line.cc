@@ -21,9 +21,9 @@ struct PageNames {
 constexpr PageNames kOtherPages[] = {
     {HelpPage::kFaults, "Faults (`gyre help faults`):"},
     {HelpPage::kLimits, "Limits (`gyre help limits`):"},
-    {HelpPage::kReports, "Extra output and files (`gyre help reports`):"},
+    {HelpPage::kReports, "Output (`gyre help reports`):"},
     {HelpPage::kSweeps, "Large sweeps (`gyre help sweeps`):"},
-    {HelpPage::kWorkloads, "Workload options (put --help after -w broadcast, -w txn-list-append and so on):"},
+    {HelpPage::kWorkloads, "Workload options (`-w NAME --help`):"},
 };
 
 bool IsShown(const OptionEntry& entry) { return entry.spec.typed && entry.kind == OptionEntry::kValue; }

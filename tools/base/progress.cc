@@ -18,6 +18,16 @@ void StatusLine::Show(std::string_view text) {
   std::fflush(console_.err);
 }
 
+void StatusLine::ShowOrLog(std::string_view text) {
+  if (console_.terminal) return Show(text);
+  const auto now = std::chrono::steady_clock::now();
+  if (now - logged_ < kLogEvery) return;
+  logged_ = now;
+  const std::string line = Concat("progress: ", text, "\n");
+  std::fwrite(line.data(), 1, line.size(), console_.err);
+  std::fflush(console_.err);
+}
+
 void StatusLine::Clear() {
   if (!visible_) return;
   visible_ = false;

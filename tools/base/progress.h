@@ -21,13 +21,18 @@ class StatusLine {
   StatusLine(const StatusLine&) = delete;
   StatusLine& operator=(const StatusLine&) = delete;
 
+  static constexpr std::chrono::seconds kLogEvery{30};
+
   void Show(std::string_view text);
+  // Without a terminal, it prints the text as a plain line, at most once per kLogEvery.
+  void ShowOrLog(std::string_view text);
   // Wipes the line, for other text or at the end.
   void Clear();
 
  private:
   const Console& console_;
   bool visible_ = false;
+  std::chrono::steady_clock::time_point logged_ = std::chrono::steady_clock::now();
 };
 
 class ProgressLine {

@@ -17,6 +17,7 @@
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
 #include "tools/search/shrinker.h"
+#include "tools/search/sweep/exercise.h"
 
 namespace gyre {
 namespace {
@@ -57,6 +58,37 @@ std::string StageRow(const ShrinkStage& stage) {
 Json RunSizeToJson(const RunSize& size) {
   return Json::ObjectOf(
       {{"operations", size.operations}, {"faults", size.faults}, {"nodes", size.nodes}, {"time", size.time.ns()}});
+}
+
+std::string ThresholdLines(const std::vector<Threshold>& thresholds) {
+  std::string lines;
+  for (const Threshold& threshold : thresholds) {
+    const auto amount = [](Duration time) {
+      const std::string seconds = Concat(FormatDuration(Milliseconds(time.ns() / 100'000'000 * 100), Seconds(1)), " s");
+      return time < Seconds(1) ? RoughTime(time) : seconds;
+    };
+    const FaultSize& failing = threshold.failing;
+    const std::string rough = failing.size < Seconds(600) ? "" : Concat(" (", RoughTime(failing.size), ")");
+    const std::string subject = failing.kind == FaultSize::Kind::kLength
+                                    ? Concat("the ", threshold.noun, " lasts ")
+                                    : Concat("the clock of ", EscapeForTerminal(failing.node), " jumps ",
+                                             threshold.is_backwards ? "back" : "forwards", " by ");
+    lines += Concat("Threshold: the run fails if ", subject, amount(failing.size), rough, ", but not with ",
+                    amount(threshold.passing), ".\n");
+  }
+  return lines.empty() ? lines : lines + "\n";
+}
+
+Json ThresholdsToJson(const std::vector<Threshold>& thresholds) {
+  Json::Array all;
+  for (const Threshold& threshold : thresholds) {
+    const FaultSize& failing = threshold.failing;
+    all.push_back(Json::ObjectOf({{"of", failing.kind == FaultSize::Kind::kLength ? "length" : "jump"},
+                                  {"fault", threshold.noun},
+                                  {"fails_ns", failing.size.ns()},
+                                  {"passes_ns", threshold.passing.ns()}}));
+  }
+  return all;
 }
 
 class ShrinkRun {
@@ -119,9 +151,12 @@ class ShrinkRun {
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
   }
 
-  void PrintJson(const std::string& run, const Json& before, const Json& after) const {
+  void PrintJson(const std::string& run, const Json& before, const Json& after,
+                 const std::vector<Threshold>& thresholds = {}) const {
     if (!line_.options.json) return;
-    console_.PrintLines(Concat(Json::ObjectOf({{"store", run}, {"before", before}, {"after", after}}).Dump(), "\n"));
+    Json json = Json::ObjectOf({{"store", run}, {"before", before}, {"after", after}});
+    if (!thresholds.empty()) json.Set("thresholds", ThresholdsToJson(thresholds));
+    console_.PrintLines(Concat(json.Dump(), "\n"));
   }
 
   void PrintRow(std::string_view row) {
@@ -170,10 +205,11 @@ class ShrinkRun {
     if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
-    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n", "Stored in ",
+    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n",
+                          ThresholdLines(shrinker.thresholds()), "Stored in ",
                           ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
                           "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
-    PrintJson(*path, RunSizeToJson(shrinker.original_size()), RunSizeToJson(shrinker.size()));
+    PrintJson(*path, RunSizeToJson(shrinker.original_size()), RunSizeToJson(shrinker.size()), shrinker.thresholds());
     return ExitStatus::kInvalid;
   }
 

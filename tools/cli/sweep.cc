@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <cstdlib>
 #include <memory>
@@ -15,9 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
-#include "sim/base/digest.h"
 #include "sim/base/file.h"
-#include "sim/rules.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
@@ -27,6 +26,7 @@
 #include "tools/cli/stored_run.h"
 #include "tools/cli/sweep_engine.h"
 #include "tools/cli/sweep_queries.h"
+#include "tools/cli/sweep_subject.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
@@ -43,6 +43,7 @@
 #include "tools/search/sweep/program_files.h"
 #include "tools/search/sweep/read_files.h"
 #include "tools/search/sweep/record.h"
+#include "tools/search/sweep/seed_limit.h"
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
@@ -70,7 +71,7 @@ class Sweep {
         report_(!options.report.junit.empty()),
         pool_(options.pool.count(),
               [this](uint64_t seed, int core) { return RunInChild(seed, core); }) {
-    report_.coverage().Expect(PossibleFaults(options.run.config));
+    report_.coverage().Expect(options.run.config);
   }
 
   ExitStatus RunAll() {
@@ -94,7 +95,10 @@ class Sweep {
       lacks_time_ = more && TimeIsOver();
       if (pool_.idle()) break;  // no time for more, and none still runs
       WorkerPool::Ended ended;
-      if (!pool_.WaitOne(&ended)) continue;
+      if (!pool_.WaitOne(&ended, StatusLine::kLogEvery)) {
+        ShowProgress();
+        continue;
+      }
       ended_[ended.job] = std::move(ended);
       failure = FinishInOrder(kMostHeldBack * options_.run.config.seeds_per_start);
     }
@@ -222,8 +226,17 @@ class Sweep {
     const bool is_counted = storing_ && seed - options_.seeds->first < kCountedRuns;
     TraceRecorder recorder(kMaxCountedEvents);
     if (is_counted) RecordWith(&recorder, &options.surroundings);
-    const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+    volatile int is_too_slow = 0;
+    options.surroundings.interrupted = &is_too_slow;
+    options.surroundings.progress = [&, start = Clock::now()](const Progress&) {
+      if (seed_limit_.IsExceeded(std::chrono::duration<double>(Clock::now() - start).count())) is_too_slow = 1;
+    };
+    absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Json::ObjectOf({{"failure", std::string(run.status().message())}}).Dump();
+    if (is_too_slow != 0) {
+      if (run->record.result.valid != Validity::kInvalid) SeedLimit::MarkStopped(&run->record.result);
+      run->status = run->record.result.valid == Validity::kInvalid ? ExitStatus::kInvalid : ExitStatus::kUnknown;
+    }
     const absl::StatusOr<Json> against = RunOld(run->record.config, core);
     if (!against.ok()) return Json::ObjectOf({{"failure", Concat("--against: ", against.status().message())}}).Dump();
     std::vector<Census> counted;
@@ -312,7 +325,9 @@ class Sweep {
     Json read = *json->Find("read");
     std::erase_if(read.AsObject(), [&](const auto& file) { return program_.Has(file.first); });
     outcome->files = read_files_.Add(read);
-    if (hint_.empty()) hint_ = json->Find("hint")->AsString();
+    has_valid_seed_ = has_valid_seed_ || outcome->status == ExitStatus::kValid;
+    std::string& hint = outcome->status == ExitStatus::kUnknown ? hint_of_unknown_ : hint_;
+    if (hint.empty()) hint = json->Find("hint")->AsString();
     const std::string& difference = json->Find("difference")->AsString();
     outcome->text = outcome->status == ExitStatus::kNotReproduced ? FirstLines(difference) : outcome->summary.text;
     const std::string& files = json->Find("files")->AsString();
@@ -349,43 +364,27 @@ class Sweep {
     console_.Complain(Concat(why.message(), " The sweep continues without storing runs."));
   }
 
-  SweepSubject Subject() const {
-    RunConfig other = options_.run.config;  // all but the program
-    other.seed = 0;
-    other.program.bin.clear();
-    other.program.args.clear();
-    other.program.interpreter.clear();
-    for (NodeConfig& node : other.nodes) {
-      if (node.container.has_value()) node.container->digest.clear();
-    }
-    const auto& [vary, fixed, swarm] = options_.variation;
-    const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
-    std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
-    for (const std::string& word : words_) command += Concat(" ", ShellWord(word));
-    return {.workload = other.workload,
-            .program = program_.name(),
-            .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
-            .command = command,
-            .seeds = *options_.seeds,
-            .varies = runs_.varies() ? SettingsDigest(options_.run.config) : ""};
-  }
-
   // Records the outcome for `gyre serve`. Parts of a sweep on other machines are recorded by the whole.
   void Record(const SweepOutcome& outcome) {
     const bool part = options_.batch.has_value() && options_.engine == "local";
     if (!storing_ || part) return;
     absl::Status status;
     if (record_ == nullptr) {
-      absl::StatusOr<std::unique_ptr<SweepRecord>> record = SweepRecord::Create(options_.place.store, Subject());
+      const SweepSubject subject = SubjectOf(options_, words_, program_.name(), runs_.varies());
+      absl::StatusOr<std::unique_ptr<SweepRecord>> record = SweepRecord::Create(options_.place.store, subject);
       status = record.status();
       if (record.ok()) record_ = *std::move(record);
     }
-    if (status.ok()) status = record_->Add(outcome);
+    // The page shows the latest summary. Doubling the distance keeps the record small.
+    const bool is_last = outcome.seed == options_.seeds->last || EnoughFailures() || TimeIsOver();
+    const bool has_summary = is_last || std::has_single_bit(report_.count());
+    if (status.ok()) status = record_->Add(outcome, has_summary ? report_.coverage().ToJson() : Json());
     if (!status.ok()) StopStoring(status);
   }
 
   void Report(const SweepOutcome& outcome) {
     report_.Add(outcome);
+    seed_limit_.Add(outcome.summary.wall_seconds);
     progress_.Clear();
     if (!outcome.killed) Record(outcome);
     if (db_ != nullptr && !outcome.killed) {
@@ -398,7 +397,11 @@ class Sweep {
     }
     if (IsNewFailure(outcome)) console_.Print(FormatFailure(outcome));
     WriteOut(outcome);
-    progress_.Show(absl::StrFormat("%d of %d seeds, %.0f per hour, %s", report_.count(),
+    ShowProgress();
+  }
+
+  void ShowProgress() {
+    progress_.ShowOrLog(absl::StrFormat("%d of %d seeds, %.0f per hour, %s", report_.count(),
                                    options_.seeds->last - options_.seeds->first + 1, SeedsAnHour(),
                                    report_.Progress()));
   }
@@ -433,6 +436,17 @@ class Sweep {
     for (const std::string& run : stored_) WriteFileAtomically(Concat(run, "/", kCensusFile), text).IgnoreError();
   }
 
+  absl::Status WriteReports() {
+    absl::Status status;
+    if (!options_.report.junit.empty()) {
+      status = WriteFileAtomically(options_.report.junit, report_.JUnit(options_.run.config.workload));
+    }
+    if (!options_.exercised.empty()) {
+      status.Update(WriteFileAtomically(options_.exercised, report_.coverage().ToJson().Dump() + "\n"));
+    }
+    return status;
+  }
+
   ExitStatus End(const absl::Status& failure) {
     pool_.KillAll();
     ShareCounts();
@@ -452,7 +466,8 @@ class Sweep {
       status = Worst(status, Refuse(written, console_));
     }
     PointToFirstFailure();
-    console_.Print(hint_);
+    // The hint of an unknown seed suspects the setup, which a valid seed has shown to work.
+    console_.Print(hint_.empty() && !has_valid_seed_ ? hint_of_unknown_ : hint_);
     if (!known_.empty() && options_.engine == "local") {
       console_.Print(Concat("\n", known_.size(), " of these were already done.\n"));
     }
@@ -463,14 +478,7 @@ class Sweep {
     if (lacks_time_) console_.Print("\nThe time budget ran out.\n");
     if (!options_.report.ci.empty()) console_.PrintRaw(report_.GithubAnnotations(options_.run.config.workload));
     if (out_ != nullptr) std::fclose(out_);
-    if (!options_.report.junit.empty()) {
-      const std::string text = report_.JUnit(options_.run.config.workload);
-      const absl::Status written = WriteFileAtomically(options_.report.junit, text);
-      if (!written.ok()) {
-        console_.Complain(written);
-        status = Worst(status, ExitStatus::kUsage);
-      }
-    }
+    if (const absl::Status written = WriteReports(); !written.ok()) status = Worst(status, Refuse(written, console_));
     return status;
   }
 
@@ -499,8 +507,11 @@ class Sweep {
   std::map<uint64_t, Place> places_;  // of the runs under way, by seed
   std::map<uint64_t, WorkerPool::Ended> ended_;  // by seed, as long as an earlier one still runs
   std::string hint_;  // of the first failure that has one
+  std::string hint_of_unknown_;
+  bool has_valid_seed_ = false;
   SavedStart saved_start_;  // only in the child that runs a block, and in its children
   StartAdvice start_advice_;
+  SeedLimit seed_limit_;
   bool storing_ = true;
   FILE* out_ = nullptr;
   WorkerPool pool_;
@@ -566,7 +577,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
 
 std::string OtherHelp(const CommandLine<SweepOptions>& line) {
   if (!line.positional.empty() && IsQuery(line.positional[0])) return QueryHelp();
-  return WorkloadHelp("sweep", line.options.run.config.workload);
+  return std::ranges::count(line.given, "workload") > 0 ? WorkloadHelp("sweep", line.options.run.config.workload) : "";
 }
 
 const Subcommand<SweepOptions> kSweepCommand(

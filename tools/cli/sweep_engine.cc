@@ -102,7 +102,7 @@ class Elsewhere {
   void Show(const SweepReport& report, size_t open_jobs) {
     if (!ended_before_.has_value()) ended_before_ = report.count();
     const double seconds = std::chrono::duration<double>(Clock::now() - start_).count();
-    progress_.Show(absl::StrFormat(
+    progress_.ShowOrLog(absl::StrFormat(
         "%d of %d seeds, %.0f per hour, %d jobs left, %s", report.count(), seeds_.last - seeds_.first + 1,
         3600 * static_cast<double>(report.count() - *ended_before_) / seconds, open_jobs, report.Progress()));
   }

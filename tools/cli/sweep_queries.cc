@@ -22,8 +22,8 @@ constexpr char kDbUsage[] =
     "is running. `status` and `failures` exit with the status of the worst seed.\n\n"
     "Example: gyre sweep status seeds.db\n";
 
-// The faults that the sweep of the file may have had; nothing if the file does not say what was swept.
-std::optional<std::vector<std::string>> FaultsAskedFor(SweepDb& db) {
+// Returns nullopt if the file does not say what was swept.
+std::optional<RunConfig> ConfigOf(SweepDb& db) {
   const absl::StatusOr<std::string> text = db.config();
   if (!text.ok() || text->empty()) return std::nullopt;
   const absl::StatusOr<Json> about = ParseJson(*text);
@@ -31,13 +31,13 @@ std::optional<std::vector<std::string>> FaultsAskedFor(SweepDb& db) {
   if (member == nullptr) return std::nullopt;
   const absl::StatusOr<RunConfig> config = ConfigFromJson(*member);
   if (!config.ok()) return std::nullopt;
-  return PossibleFaults(*config);
+  return *config;
 }
 
 // The report of all seeds in the file.
 absl::StatusOr<SweepReport> ReportOf(SweepDb& db) {
   SweepReport report(false);
-  if (std::optional<std::vector<std::string>> faults = FaultsAskedFor(db)) report.coverage().Expect(*std::move(faults));
+  if (const std::optional<RunConfig> config = ConfigOf(db)) report.coverage().Expect(*config);
   const absl::Status read = db.ForEach([&](const SweepOutcome& outcome) { report.Add(outcome); });
   if (!read.ok()) return read;
   return report;

@@ -267,7 +267,10 @@ const Subcommand<TestOptions> kTestCommand(
               "(`gyre help gyre.toml`).",
      .example = "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
      .checks_words = false},
-    Test, [](const CommandLine<TestOptions>& line) { return WorkloadHelp("test", line.options.run.config.workload); });
+    Test, [](const CommandLine<TestOptions>& line) {
+      const bool has_workload = std::ranges::count(line.given, "workload") > 0;
+      return has_workload ? WorkloadHelp("test", line.options.run.config.workload) : "";
+    });
 
 }  // namespace
 }  // namespace gyre

@@ -12,7 +12,9 @@
 #include "tools/explain/command_hints.h"
 #include "tools/explain/words/missed.h"
 #include "tools/run/containers.h"
+#include "tools/run/run_coverage.h"
 #include "tools/run/run_files.h"
+#include "tools/search/sweep/exercise.h"
 
 namespace gyre {
 namespace {
@@ -85,6 +87,19 @@ std::string HintOfCalmRun(const RunConfig& config, const SimulationResult& simul
                 ", faults start immediately and change during the test.\n");
 }
 
+// A passing run shows little if its faults stopped, or if they kept an operation from ever succeeding.
+std::string HintOfLittleTested(const RunConfig& config, const SimulationResult& simulation) {
+  if (const Duration wait = simulation.coverage.longest_wait; IsLongWait(wait)) {
+    return Concat("Hint: gyre injected no fault for ", RoughTime(wait),
+                  ", because it waited for the system to work again. --nemesis-schedule timetable does not wait.\n");
+  }
+  for (const OutcomesSeen& seen : CoverageOf(config, simulation).outcomes) {
+    if (!seen.is_excused) continue;
+    return Concat("Hint: no ", EscapeForTerminal(seen.name), " succeeded under these faults. Run more seeds.\n");
+  }
+  return "";
+}
+
 // Commands that started before setup was complete may have failed for that reason alone.
 std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& simulation) {
   const std::vector<Op>& ops = simulation.history.ops();
@@ -130,7 +145,8 @@ std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
 std::string HintFor(const RunConfig& config, const RunResult& result, const std::string& directory) {
   if (std::string hint = HintOfLateSetup(config, result.simulation); !hint.empty()) return hint;
   if (result.valid == Validity::kValid) {
-    return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history);
+    return HintOfCalmRun(config, result.simulation) + HintOfSkippedEnding(config, result.simulation.history) +
+           HintOfLittleTested(config, result.simulation);
   }
   if (std::string hint = HintOfLogs(config, directory); !hint.empty()) return hint;
   const std::string refusal = RefusalIn(result);

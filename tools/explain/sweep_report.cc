@@ -86,6 +86,11 @@ uint64_t SweepReport::GroupSize(const SweepOutcome& outcome) const {
   return found == groups_.end() ? 0 : found->second.count;
 }
 
+ExitStatus SweepReport::status() const {
+  const bool is_untested = changes_.SayNothing() || !coverage_.exercise().UntestedOperations().empty();
+  return is_untested ? Worst(status_, ExitStatus::kUnknown) : status_;
+}
+
 std::string SweepReport::Progress() const {
   const std::string covered = coverage_.Text();
   return Concat(failures_, " failures in ", groups_.size(), " groups", covered.empty() ? "" : "; ", covered);
@@ -112,6 +117,10 @@ std::string SweepReport::Summary() const {
   }
   if (const std::string useless = coverage_.UselessOperations(); !useless.empty()) {
     out += Concat("operations that never succeeded: ", useless, "\n");
+  }
+  out += coverage_.exercise().Text();
+  if (const std::string warning = coverage_.exercise().Warning(); !warning.empty() && definite_failures() == 0) {
+    out += Concat("\nWarning: ", warning, "\n");
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {

@@ -34,7 +34,7 @@ class SweepReport {
   // New failures so far of the group that `outcome` is of.
   uint64_t GroupSize(const SweepOutcome& outcome) const;
   // The worst of the new failures; kValid at first.
-  ExitStatus status() const { return changes_.SayNothing() ? Worst(status_, ExitStatus::kUnknown) : status_; }
+  ExitStatus status() const;
 
   // "3 failures in 2 groups; 41 orders of messages (2 new in the last 100 seeds), faults: loss"
   std::string Progress() const;

@@ -37,6 +37,7 @@
 #include "tools/resolve/workload_options.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_file.h"
+#include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
 #include "workloads/registry.h"
 
@@ -247,7 +248,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
                                   " nodes, and there are ", count, "."));
   }
   const auto aims = [](const std::string& name) { return name != nemesis_name::kPartition; };
-  if (run.nemesis_schedule != kEpisodes && run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
+  if (run.nemesis_schedule == kTimetable && run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
       std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
   }
@@ -260,6 +261,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   }
   if (!nemesis.disk_faults.empty() && !asked_for(nemesis_name::kDisk)) {
     words->notes.push_back("--disk-faults has no effect: it needs --nemesis disk.");
+  }
+  if (nemesis.largest_jump.has_value() && !asked_for(nemesis_name::kClock)) {
+    words->notes.push_back("--largest-jump has no effect: it needs --nemesis clock.");
   }
   if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
     words->notes.push_back("--late has no effect: it needs --thread-schedule late.");
@@ -284,13 +288,16 @@ bool NeedsEpisodes(const RunConfig& run) {
 void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& given, RunConfig* run) {
   const auto is_given = [&](const char* name) { return std::find(given.begin(), given.end(), name) != given.end(); };
   if (!is_given("nemesis-schedule") && NeedsEpisodes(asked)) run->nemesis_schedule = kEpisodes;
+  const bool has_time_limit = is_given("time-limit") || asked.time_limit != RunConfig().time_limit;
+  const bool may_extend = !has_time_limit && !asked.nemesis.faults.empty() && asked.parity.empty();
+  if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = Seconds(3600);
   // A single server needs several clients too, or no operations would overlap.
   constexpr uint32_t kMinProgramClients = 4;
   if (WorkloadNodeOf(asked) != nullptr && !is_given("concurrency")) {
     run->concurrency = std::max(run->concurrency, kMinProgramClients);
   }
   if (asked.parity == "maelstrom") {
-    if (!is_given("nemesis-interval") && asked.nemesis_schedule != kEpisodes) run->nemesis.interval = Seconds(10);
+    if (!is_given("nemesis-interval") && asked.nemesis_schedule == kTimetable) run->nemesis.interval = Seconds(10);
     if (!is_given("recover-within")) run->recover_within = Duration();
   } else if (!asked.nemesis.faults.empty() || !asked.faults_file.empty()) {
     if (!is_given("latency")) run->network.latency = Milliseconds(10);

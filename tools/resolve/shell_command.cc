@@ -113,7 +113,8 @@ std::string ShellCommand(const RunConfig& config) {
   if (!config.typed.run_words.empty()) return ShellLineOfCommand(config);
   Described<RunConfig> given, otherwise;
   given.value = config;
-  otherwise.value = DefaultsOf(config);
+  given.value.time_limit = LoadTimeOf(config);
+  otherwise.value = DefaultsOf(given.value);
   std::string command = Concat(VariableWords(config), ProgramName(), " test");
   for (const std::string& file : config.compose) command += Concat(" --compose ", ShellWord(file));
   if (!config.stack.archives.empty()) {

@@ -40,17 +40,22 @@ std::set<std::string_view> OperationsWithoutExcuse(const History& history) {
   return names;
 }
 
-// Under faults, a user's operation may be rare, or may usually fail. So only many attempts without a success raise a
-// doubt. A sweep reports the operations that no seed got to succeed.
-Verdict StatsOf(const RunConfig& config, const History& history, const CheckOptions& options, bool has_failed) {
+// Under faults, a kind of operation may never succeed in a correct system. That raises no doubt if the system answered
+// such an operation, at the latest in the recovery check. A user's operation may also be rare, or may usually fail, so
+// it takes many attempts to raise a doubt. A sweep reports the operations that no seed got to succeed.
+Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, const CheckOptions& options,
+                bool has_failed) {
   constexpr int64_t kManyAttempts = 50;
+  const History& history = simulation.history;
   Verdict stats = CheckStats(history, options);
-  if (WorkloadNodeOf(config) == nullptr || options.availability_asked) return stats;
-  if (*stats.details.Find("ok-count") == Json(0)) return stats;
+  if (stats.valid != Validity::kUnknown || *stats.details.Find("ok-count") == Json(0)) return stats;
+  const bool has_program = WorkloadNodeOf(config) != nullptr;
   const std::set<std::string_view> strict =
       has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
-    return each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(each.witness.Find("f")->AsString());
+    const std::string& f = each.witness.Find("f")->AsString();
+    if (has_program && each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(f)) return true;
+    return IsExcusedByFaults(simulation, f);
   });
   stats.valid = stats.anomalies.empty() ? Validity::kValid : Validity::kUnknown;
   stats.details.Set("valid?", ToJson(stats.valid));
@@ -79,7 +84,7 @@ Verdict JudgeRun(const RunConfig& config, const SimulationResult& simulation, Ve
   std::optional<Anomaly> doubt = workload.doubt;
   std::vector<Anomaly> anomalies = workload.anomalies;
   workload.anomalies.clear();
-  Verdict stats = StatsOf(config, history, options, workload.valid == Validity::kInvalid);
+  Verdict stats = StatsOf(config, simulation, options, workload.valid == Validity::kInvalid);
   Verdict all = Compose({{"stats", std::move(stats)},
                          {"availability", CheckAvailability(history, goal, options.parity)},
                          {"exceptions", CheckExceptions(history)},
@@ -124,6 +129,15 @@ Json AssertionsOf(const SimulationResult& simulation) {
 }
 
 }  // namespace
+
+bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f) {
+  const std::vector<Op>& ops = simulation.history.ops();
+  const auto is_final = [&](const Op& op) { return op.final && op.f.text() == f; };
+  // Reads of a system that never changed test nothing.
+  const auto is_change = [](const Op& op) { return op.type == OpType::kOk && !op.final && op.f.text() != "read"; };
+  return simulation.answered_kinds.contains(f) && std::ranges::count(ops, kNemesis, &Op::process) > 0 &&
+         std::ranges::none_of(ops, is_final) && std::ranges::any_of(ops, is_change);
+}
 
 CheckOptions CheckOptionsOf(const RunConfig& config) {
   CheckOptions options;

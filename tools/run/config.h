@@ -30,6 +30,7 @@ inline constexpr uint64_t kMostNodes = 100'000;
 inline constexpr uint64_t kBillion = 1'000'000'000;  // the limit of options that could be any number
 inline constexpr char kLateSchedule[] = "late";      // the thread schedule of pauses
 inline constexpr char kEpisodes[] = "episodes";      // the values of --nemesis-schedule
+inline constexpr char kBursts[] = "bursts";
 inline constexpr char kTimetable[] = "timetable";
 inline constexpr Duration kUsualLate = Milliseconds(250);
 
@@ -115,6 +116,10 @@ struct FaultOptions : NemesisOptions {
                                   .help = "Kinds of disk faults to inject (all)",
                                   .page = HelpPage::kFaults,
                                   .choices = DiskFaultChoices});
+    DescribeOption(&largest_jump, {.name = "largest-jump",
+                                   .takes = "SECONDS",
+                                   .help = "Limit for random clock jumps (ten years)",
+                                   .page = HelpPage::kFaults});
   }
 };
 
@@ -337,9 +342,15 @@ struct RunConfig {
   std::string nemesis_schedule = Option(&nemesis_schedule, kTimetable,
                                         {.name = "nemesis-schedule",
                                          .takes = "NAME",
-                                         .help = "episodes, which react to the system, or timetable",
+                                         .help = "bursts, episodes or timetable",
                                          .page = HelpPage::kFaults,
-                                         .choices = "episodes timetable"});
+                                         .choices = "bursts episodes timetable"});
+  Duration longest_outage =
+      Option(&longest_outage, Duration(),
+             {.name = "longest-outage",
+              .takes = "SECONDS",
+              .help = "Extend a run for an outage this long (default: 3600, or 0 with --time-limit)",
+              .page = HelpPage::kFaults});
   Duration converge_within = Option(&converge_within, Seconds(10), {.name = "converge-within",
                                                                     .takes = "SECONDS",
                                                                     .help = "Wait before the final reads",
@@ -367,7 +378,10 @@ struct RunConfig {
                                             .page = HelpPage::kFaults,
                                             .choices = "ext4 ordered posix"});
   std::vector<Fault> faults;  // what the nemesis does: those of ScheduleFaults, or fewer
-  // The run has not happened yet, and episodes will add to `faults`. A stored run never has this (fault_schedule.h).
+  // As in SimulationConfig, in pairs. In a finished run, time_limit includes these slow periods.
+  std::vector<Duration> pace_changes;
+  // The run has not happened yet, and episodes or bursts will add to `faults`. A stored run never has this
+  // (fault_schedule.h).
   bool awaits_episodes = false;  // not stored
   std::string episodes_digest;  // of the faults that episodes chose; shows whether a search has changed them
   // Of these, those of --faults, and its file. In run.json they are among the others.

@@ -98,8 +98,15 @@ absl::Status CheckTimes(const RunConfig& run) {
 
 absl::Status CheckSchedule(const RunConfig& run) {
   const bool has_episodes = run.nemesis_schedule == kEpisodes;
-  if (has_episodes && run.nemesis.interval.has_value()) {
-    return absl::InvalidArgumentError("--nemesis-interval sets the pace of a timetable; omit it to use episodes.");
+  if (run.nemesis_schedule != kTimetable && run.nemesis.interval.has_value()) {
+    return absl::InvalidArgumentError(
+        Concat("--nemesis-interval sets the pace of a timetable; omit it to use ", run.nemesis_schedule, "."));
+  }
+  if (run.nemesis_schedule == kBursts && AnyFaultHas(&Nemesis::changes_version, run.nemesis)) {
+    return absl::InvalidArgumentError("Bursts do not include upgrades; omit --nemesis-schedule to use episodes.");
+  }
+  if (run.longest_outage > Seconds(int64_t{30} * 24 * 3600)) {
+    return absl::InvalidArgumentError("--longest-outage: the maximum is 30 days.");
   }
   const std::vector<std::string>& targets = run.nemesis.targets;
   if (!has_episodes && std::count(targets.begin(), targets.end(), kMinority) > 0 &&

@@ -45,6 +45,23 @@ absl::Status ReadFaults(const Json& json, RunConfig* config) {
   return absl::OkStatus();
 }
 
+Json WritePaceChanges(const RunConfig& config) {
+  Json::Array times;
+  for (const Duration time : config.pace_changes) times.emplace_back(time.ns());
+  return times.empty() ? Json() : Json(std::move(times));
+}
+
+absl::Status ReadPaceChanges(const Json& json, RunConfig* config) {
+  absl::Status wrong = absl::InvalidArgumentError("has 'slow-periods' that are not pairs of ascending times");
+  if (!json.is_array() || json.AsArray().size() % 2 != 0) return wrong;
+  for (const Json& time : json.AsArray()) {
+    const int64_t least = config->pace_changes.empty() ? 0 : config->pace_changes.back().ns();
+    if (!time.is_int() || time.AsInt() < least) return wrong;
+    config->pace_changes.emplace_back(time.AsInt());
+  }
+  return absl::OkStatus();
+}
+
 // Lines as in decisions.jsonl.
 Json WriteOverrides(const RunConfig& config) {
   Json::Array overrides;
@@ -122,6 +139,7 @@ constexpr ConfigField kConfigFields[] = {
      .read = ReadFaults,
      .argument = [](const RunConfig& config) { return config.faults_file; },
      .is_safe = true},
+    {.name = "slow-periods", .write = WritePaceChanges, .read = ReadPaceChanges, .argument = nullptr, .is_safe = true},
     {.name = "varied",
      .write = [](const RunConfig& config) { return config.is_varied ? Json(true) : Json(); },
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->is_varied, json == Json(true)); },

@@ -20,7 +20,7 @@ bool IsAmong(const std::vector<std::string>& names, std::string_view name) {
 }
 
 bool UsesEpisodes(const RunConfig& config) {
-  return config.nemesis_schedule == kEpisodes && !config.nemesis.faults.empty();
+  return config.nemesis_schedule != kTimetable && !config.nemesis.faults.empty();
 }
 
 std::vector<Fault> TimetableOf(const RunConfig& config) {
@@ -48,18 +48,6 @@ std::string EpisodesDigestOf(const RunConfig& config) {
   digest.Add(static_cast<uint64_t>(config.time_limit.ns()));
   digest.Add(uint64_t{config.concurrency});
   return digest.Get().Hex();
-}
-
-// Replicas have the same image. They also have the same command, or names that differ only in digits (etcd1, etcd2).
-bool AreReplicas(const NodeConfig& a, const NodeConfig& b) {
-  if (!a.container.has_value() || !b.container.has_value()) return a.container.has_value() == b.container.has_value();
-  const auto without_digits = [](std::string name) {
-    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
-    return name;
-  };
-  const bool has_same_command = a.program->bin == b.program->bin && a.program->args == b.program->args;
-  return a.container->digest == b.container->digest &&
-         (has_same_command || without_digits(a.name) == without_digits(b.name));
 }
 
 // Whether clients enter the application through this service. A fault there only shows that the application is down.
@@ -107,7 +95,51 @@ std::vector<NodeNameList> GroupsOf(const RunConfig& config, const std::map<std::
 
 }  // namespace
 
+// Replicas have the same image. They also have the same command, or names that differ only in digits (etcd1, etcd2).
+bool AreReplicas(const NodeConfig& a, const NodeConfig& b) {
+  if (!a.container.has_value() || !b.container.has_value()) return a.container.has_value() == b.container.has_value();
+  const auto without_digits = [](std::string name) {
+    std::erase_if(name, [](char c) { return c >= '0' && c <= '9'; });
+    return name;
+  };
+  const bool has_same_command = a.program->bin == b.program->bin && a.program->args == b.program->args;
+  return a.container->digest == b.container->digest &&
+         (has_same_command || without_digits(a.name) == without_digits(b.name));
+}
+
+std::vector<Duration> PaceChangesOf(const RunConfig& config) {
+  std::vector<Duration> changes;
+  for (size_t i = 0; i + 1 < config.pace_changes.size() && config.pace_changes[i] < config.time_limit; i += 2) {
+    changes.insert(changes.end(), {config.pace_changes[i], std::min(config.pace_changes[i + 1], config.time_limit)});
+  }
+  return changes;
+}
+
+Duration LoadTimeOf(const RunConfig& config) {
+  const std::vector<Duration> changes = PaceChangesOf(config);
+  Duration time = config.time_limit;
+  for (size_t i = 0; i < changes.size(); i += 2) time = time - (changes[i + 1] - changes[i]);
+  return time;
+}
+
+Duration LongestExtensionOf(const RunConfig& config) {
+  const bool has_long_outages = UsesEpisodes(config) && config.nemesis_schedule == kEpisodes;
+  return has_long_outages ? config.longest_outage * kMaxLongOutages : Duration();
+}
+
+bool PacesAllClients(const RunConfig& config) {
+  const auto is_singleton = [](const std::string& path) {
+    return path.find("/singleton_driver_") != std::string::npos;
+  };
+  return std::ranges::none_of(config.nodes, [&](const NodeConfig& node) {
+    return node.role == NodeConfig::Role::kClient || (node.role == NodeConfig::Role::kTest && !config.repeats_client) ||
+           (node.container.has_value() && std::ranges::any_of(node.container->test_commands, is_singleton));
+  });
+}
+
 void ScheduleFaults(RunConfig* config) {
+  config->time_limit = LoadTimeOf(*config);
+  config->pace_changes.clear();
   config->faults = FaultsKnownInAdvance(*config);
   config->awaits_episodes = UsesEpisodes(*config);
 }
@@ -115,6 +147,13 @@ void ScheduleFaults(RunConfig* config) {
 RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation) {
   if (!std::exchange(config.awaits_episodes, false)) return config;
   config.faults = simulation.faults;
+  config.pace_changes = simulation.pace_changes;
+  // No step reaches this far beyond the end of the run, so the replay is equal.
+  const Duration after_end = simulation.end - simulation.main_start + Seconds(10);
+  if (config.pace_changes.size() % 2 == 1) config.pace_changes.push_back(after_end);
+  for (size_t i = 0; i < config.pace_changes.size(); i += 2) {
+    config.time_limit = config.time_limit + (config.pace_changes[i + 1] - config.pace_changes[i]);
+  }
   config.episodes_digest = EpisodesDigestOf(config);
   return config;
 }
@@ -153,6 +192,8 @@ std::optional<EpisodeConfig> EpisodeConfigOf(const RunConfig& config) {
   }
   if (AnyFaultHas(&Nemesis::changes_version, config.nemesis)) episodes.upgrade_order = UpgradeOrderOf(config);
   episodes.time_limit = config.time_limit;
+  episodes.longest_outage = config.longest_outage;
+  episodes.has_bursts = config.nemesis_schedule == kBursts;
   episodes.expects_operations = config.workload != kCommandsWorkload && config.rate.num > 0;
   return episodes;
 }

@@ -1,4 +1,4 @@
-// Decides which faults a run gets: a timetable from the seed, or episodes that react to the system
+// Decides which faults a run gets: a timetable from the seed, or episodes or bursts that watch the system
 // (docs/reference/faults.md). Plain functions, any thread.
 #pragma once
 
@@ -18,6 +18,18 @@ void ScheduleFaults(RunConfig* config);
 
 // The configuration that repeats a finished run: the faults of its episodes become a plain list.
 RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation);
+
+// The slow periods within the time limit, which a search may have shortened.
+std::vector<Duration> PaceChangesOf(const RunConfig& config);
+// The time limit without the slow periods: the value of --time-limit.
+Duration LoadTimeOf(const RunConfig& config);
+// The longest time by which long outages may extend the run. It is the same for a run and its replay.
+Duration LongestExtensionOf(const RunConfig& config);
+// Whether gyre paces all of the load, so that it can extend the run. A user's test may have a length of its own.
+bool PacesAllClients(const RunConfig& config);
+
+// Whether both nodes are replicas of one service.
+bool AreReplicas(const NodeConfig& a, const NodeConfig& b);
 
 // Whether the seed and the options alone give these faults. That is no longer true after shrinking.
 bool HasScheduledFaults(const RunConfig& config);

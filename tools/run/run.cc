@@ -124,7 +124,9 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.network = config.network;
   simulation.faults = config.faults;
   simulation.episodes = EpisodeConfigOf(config);
-  simulation.refuses_when_down = config.nemesis_schedule == kEpisodes;
+  simulation.refuses_when_down = config.nemesis_schedule != kTimetable;
+  simulation.pace_changes = PaceChangesOf(config);
+  simulation.may_slow_down = LongestExtensionOf(config) > Duration();
   simulation.fails_fast = config.fails_fast;
   simulation.recovery = config.converge_within;
   simulation.recover_within = config.recover_within;
@@ -157,7 +159,8 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
   WorkloadOptions options;
   options.nodes = AskedNodes(config);
   options.concurrency = config.concurrency;
-  options.time_limit = config.time_limit;
+  options.time_limit = LoadTimeOf(config);
+  options.longest_extension = LongestExtensionOf(config);
   options.rate = config.rate;
   options.own = config.of_workloads.ByName();
   options.mean_latency = config.network.latency;
@@ -339,7 +342,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   result.files = files.Close();
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
   absl::StatusOr<Verdict> verdict =
-      program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(result.simulation);
+      program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(&result.simulation);
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), &result);
   if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests);

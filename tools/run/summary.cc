@@ -1,16 +1,14 @@
 #include "tools/run/summary.h"
 
 #include <algorithm>
-#include <map>
-#include <optional>
 #include <type_traits>
 
-#include "checkers/commands.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/error_line.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
+#include "tools/run/run_coverage.h"
 
 namespace gyre {
 namespace {
@@ -83,41 +81,6 @@ bool ShownAtEnd(const RunConfig& config, const RunResult& result) {
     return at < history.size() && history[at].type == OpType::kInvoke &&
            history[at].time >= result.simulation.main_start + config.time_limit;
   });
-}
-
-// All test commands that the run could have chosen, by what became of them.
-std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& history) {
-  std::map<std::string, CommandSeen> seen;
-  if (config.workload != kCommandsWorkload) return {};
-  for (const NodeConfig& node : config.nodes) {
-    if (!node.container.has_value()) continue;
-    for (const std::string& path : node.container->test_commands) {
-      const std::string name = Concat(node.name, path.substr(path.rfind('/')));
-      seen[name].name = name;
-    }
-  }
-  for (const Op& op : history.ops()) {
-    const std::optional<CommandRun> run = ParseCommandRun(op);
-    const auto found = run.has_value() ? seen.find(Concat(run->node, "/", run->command)) : seen.end();
-    if (found == seen.end()) continue;
-    found->second.ran = true;
-    found->second.succeeded = found->second.succeeded || (op.type == OpType::kOk && run->status == 0);
-  }
-  std::vector<CommandSeen> commands;
-  for (auto& [name, command] : seen) commands.push_back(std::move(command));
-  return commands;
-}
-
-std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& history) {
-  if (WorkloadNodeOf(config) == nullptr) return {};
-  std::map<std::string_view, bool> has_succeeded;
-  for (const Op& op : history.ops()) {
-    if (op.process != kNemesis) has_succeeded[op.f.text()] |= op.type == OpType::kOk;
-  }
-  std::vector<CommandSeen> operations;
-  operations.reserve(has_succeeded.size());
-  for (const auto& [f, succeeded] : has_succeeded) operations.push_back({std::string(f), true, succeeded});
-  return operations;
 }
 
 void AddIntegers(const Json& json, std::vector<int64_t>* integers) {
@@ -204,9 +167,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   }
   summary.messages = result.simulation.net.all.messages;
   summary.packets = result.simulation.packets;
-  summary.coverage = result.simulation.coverage;
-  summary.coverage.commands = CommandsSeen(config, result.simulation.history);
-  summary.coverage.operations = OperationsSeen(config, result.simulation.history);
+  summary.coverage = CoverageOf(config, result.simulation);
   summary.text = result.text;
   summary.failed_tests = result.failed_tests;
   NameFirst(result, &summary);

@@ -153,13 +153,14 @@ absl::Status WorkerPool::Fork(uint64_t job, const std::function<void(int pipe, i
   return absl::OkStatus();
 }
 
-bool WorkerPool::WaitOne(Ended* ended) {
+bool WorkerPool::WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> timeout) {
   CHECK(!idle());
   while (!TakeFromBatch(ended)) {
     std::vector<pollfd> polled;
     for (const Child& child : running_) polled.push_back({child.pipe, POLLIN, 0});
-    if (poll(polled.data(), polled.size(), -1) < 0) {
-      CHECK_THAT(errno == EINTR, std::strerror(errno));
+    if (const int ready = poll(polled.data(), polled.size(), timeout ? static_cast<int>(timeout->count()) : -1);
+        ready <= 0) {
+      CHECK_THAT(ready == 0 || errno == EINTR, std::strerror(errno));
       return false;
     }
     for (size_t i = 0; i < polled.size(); ++i) {

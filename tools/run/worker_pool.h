@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -57,8 +58,8 @@ class WorkerPool {
     std::function<bool()> is_cancelled;  // asked before each job but the first; the remaining jobs are never reported
   };
   absl::Status StartBatch(const Batch& batch);
-  // Waits for a job to end. False when a signal or the end of a batch came first. REQUIRES: !idle().
-  bool WaitOne(Ended* ended);
+  // Waits for a job to end. False when a signal, the timeout or the end of a batch came first. REQUIRES: !idle().
+  bool WaitOne(Ended* ended, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
   // Children's process ids, for what they left behind.
   std::vector<pid_t> Running() const;
   // Kills all children and waits for them.

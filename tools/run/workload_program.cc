@@ -62,11 +62,15 @@ void ProgramRun::WatchLog(SimulationHooks* hooks) {
   };
 }
 
-absl::StatusOr<Verdict> ProgramRun::Check(const SimulationResult& simulation) {
-  mistake_.Update(CheckWorkloadNode(simulation));
+absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
+  mistake_.Update(CheckWorkloadNode(*simulation));
   if (!mistake_.ok()) return EscapedMistake(mistake_);
-  absl::StatusOr<Verdict> verdict = CheckWithProgram(*program_, simulation.history, CheckOptionsOf(config_));
+  absl::StatusOr<Verdict> verdict = CheckWithProgram(*program_, simulation->history, CheckOptionsOf(config_));
   if (!verdict.ok()) return EscapedMistake(verdict.status());
+  if (!program_->description().has_model_lines) return verdict;
+  const absl::StatusOr<Json> lines = program_->Ask(Json::ObjectOf({{"type", "model_lines"}}), "lines");
+  if (!lines.ok()) return EscapedMistake(lines.status());
+  simulation->coverage.model_lines = ModelLinesFromJson(*lines);
   return verdict;
 }
 

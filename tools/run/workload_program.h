@@ -31,7 +31,8 @@ class ProgramRun {
   Workload MakeWorkload(const WorkloadOptions& options, Decisions* decisions);
   void WatchLog(SimulationHooks* hooks);
   // The verdict of the program's checks. An error is a mistake in the workload, at any time of the run.
-  absl::StatusOr<Verdict> Check(const SimulationResult& simulation);
+  // Adds the lines of the model to the coverage.
+  absl::StatusOr<Verdict> Check(SimulationResult* simulation);
 
  private:
   // Fails if the workload's node exited, or never got ready although the servers were fine.

@@ -22,8 +22,11 @@
 // The arguments of a workload program's operations come from draws, and a lower draw gives a simpler argument. Equal
 // draws at the same position are lowered together first, since a failure usually needs equal keys.
 //
-// Left out: smaller values in built-in workloads, other times of faults, and moving what is left together in time. The
-// run would be no shorter to read, and each would cost as many runs again.
+// Long outages and clock jumps are reduced by bisection. That happens once early, because it makes all later runs
+// cheap, and again at the end, because the removal of other faults may move the threshold.
+//
+// Left out: smaller values in built-in workloads, and the times of short faults. The run would be no shorter to read,
+// and each would cost as many runs again.
 #include "tools/search/shrinker.h"
 
 #include <algorithm>
@@ -281,6 +284,8 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   ShrinkFaults(1);
   ShrinkOperations(1);
   trials_->BeginPhase(0.5);
+  ShrinkFaultSizes();
+  trials_->BeginPhase(0.5);
   if (size_.operations + size_.faults > kFew) {
     ShrinkFaults(kVariations);
     ShrinkOperations(kVariations);
@@ -304,6 +309,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
     ShrinkClients();
     ShrinkArguments();
   }
+  if (!trials_->stopped()) ShrinkFaultSizes();
   best_.max_messages = max_messages;
   return absl::OkStatus();
 }
@@ -402,6 +408,37 @@ void Shrinker::ShrinkFaults(size_t variations) {
     return config;
   });
   Report(ShrinkStage::kFaults, before.faults.size(), best_.faults.size());
+}
+
+void Shrinker::ShrinkFaultSizes() {
+  thresholds_.clear();
+  // From the last to the first, because a size that has become small drops out of the list.
+  for (size_t i = LargeSizesOf(best_).size(); i-- > 0 && !trials_->stopped();) {
+    if (const std::vector<FaultSize> sizes = LargeSizesOf(best_); i < sizes.size()) ShrinkFaultSize(sizes[i]);
+  }
+  std::ranges::reverse(thresholds_);
+}
+
+void Shrinker::ShrinkFaultSize(FaultSize fault) {
+  constexpr int64_t kPrecision = 32;  // the search ends within this fraction of the failing size
+  constexpr Duration kSmallest = Milliseconds(100);
+  const Duration whole = best_.time_limit;
+  const size_t cuts = fault.kind == FaultSize::Kind::kLength && size_.operations > 0 ? 2 : 1;
+  Duration passing;
+  while (fault.size > kSmallest && fault.size - passing > fault.size / kPrecision) {
+    // The threshold may be smaller by orders of magnitude.
+    const Duration middle = passing * 8 < fault.size ? fault.size / 4 : (passing + fault.size) / 2;
+    const Duration size = Milliseconds(middle.ns() / 1'000'000);
+    if (Take(cuts, [&](size_t i) { return WithSize(best_, fault, size, static_cast<Cut>(i), trial_.main_start); })) {
+      fault.size = size;
+    } else if (trials_->stopped()) {
+      break;
+    } else {
+      passing = size;
+    }
+  }
+  if (passing > Duration()) thresholds_.push_back(ThresholdOf(best_, fault, passing));
+  if (best_.time_limit != whole) listener_.shrank({ShrinkStage::kTime, whole.ns(), best_.time_limit.ns()});
 }
 
 // Each guess without faults and with them, over and over with other chance, as long as one of them fails.

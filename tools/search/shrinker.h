@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "tools/search/delta_debugging.h"
+#include "tools/search/fault_sizes.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
@@ -67,6 +68,8 @@ class Shrinker {
   const RunSummary& last() const { return trial_.summary; }
   const RunSize& original_size() const { return original_; }
   const RunSize& size() const { return size_; }
+  // Of the long outages and the clock jumps that the failure needs.
+  const std::vector<Threshold>& thresholds() const { return thresholds_; }
 
  private:
   // What can be taken from a run one by one: decisions of a kind, which else are `otherwise`.
@@ -82,6 +85,8 @@ class Shrinker {
   bool MinimizeThings(size_t count, size_t variations,
                       const std::function<RunConfig(const RunConfig& base, const Remaining&)>& make);
   void ShrinkFaults(size_t variations);
+  void ShrinkFaultSizes();
+  void ShrinkFaultSize(FaultSize fault);
   // `thoroughly`: until one fails, as often as that may take, and not only as there seems to be time for.
   void GuessOperations(bool thoroughly);
   void ShrinkOperations(size_t variations);
@@ -102,6 +107,7 @@ class Shrinker {
   Trial trial_;  // of best_
   RunSize original_;
   RunSize size_;
+  std::vector<Threshold> thresholds_;
   uint64_t drawn_anew_ = 0;  // numbers of reseeds that were tried
 };
 

@@ -128,15 +128,11 @@ void TakeKernelSignals(NodeState& node) {
   }
 }
 
-namespace {
-
 void KillOutright(NodeState& node, Process& process) {
   PrepareEnd(node, process);
   kill(process.pid, SIGKILL);
   node.killed.push_back(&process);
 }
-
-}  // namespace
 
 void SendTimerSignal(NodeState& node, const SignalTimer& timer, Thread* thread) {
   siginfo_t info{};

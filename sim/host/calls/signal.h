@@ -17,6 +17,8 @@ bool SettleInterrupt(Call& call);
 // process is there.
 bool IsFatal(const Thread& thread, int signal);
 void PrepareEnd(NodeState& node, Process& process);
+// Sends SIGKILL. The scheduler reaps the process.
+void KillOutright(NodeState& node, Process& process);
 // Queues the timer's signal for its process, or for `thread` alone, and lets who takes it run first.
 void SendTimerSignal(NodeState& node, const SignalTimer& timer, Thread* thread);
 

@@ -16,7 +16,9 @@ constexpr uint32_t kUsualBits = 24;
 // adds a slot.
 struct AddressBook {
   std::vector<uint32_t> addresses;      // by slot; empty: all have the usual ones
-  std::map<uint32_t, uint32_t> owners;  // the node of each added slot
+  std::map<uint32_t, uint32_t> owners;  // the last node of each slot that was added or reused
+  uint32_t added_slots = 0;
+  std::vector<uint32_t> left_slots;     // the oldest first
   std::map<uint32_t, uint32_t> slots;   // the current slot of each node that has moved
   std::map<uint32_t, NameScope> scopes;  // of the nodes whose scope has changed
   bool has_hidden_name = false;  // some scope has been kNone
@@ -47,6 +49,13 @@ uint32_t SlotAt(uint32_t address) {
   return slot < kMostAddresses ? slot : kNobody;
 }
 
+void MoveToSlot(uint32_t index, uint32_t slot) {
+  AddressBook& book = Book();
+  book.left_slots.push_back(MappedOrSame(book.slots, index));
+  book.owners[slot] = index;
+  book.slots[index] = slot;
+}
+
 uint32_t CommonBits(uint32_t a, uint32_t b) {
   uint32_t bits = kUsualBits;
   while (bits > 0 && (a ^ b) >> (32 - bits) != 0) --bits;
@@ -75,7 +84,7 @@ uint32_t NodeAt(uint32_t address) { return MappedOrSame(Book().owners, SlotAt(ad
 
 bool MoveNode(uint32_t index, uint32_t count) {
   AddressBook& book = Book();
-  const uint32_t slot = count + static_cast<uint32_t>(book.owners.size());
+  const uint32_t slot = count + book.added_slots;
   if (slot >= kMostAddresses) return false;
   if (!book.addresses.empty()) {
     uint32_t address = AddressOfNode(index);
@@ -83,8 +92,19 @@ bool MoveNode(uint32_t index, uint32_t count) {
     if (address >= SubnetOfNodes().broadcast()) return false;
     book.addresses.push_back(address);
   }
-  book.owners[slot] = index;
-  book.slots[index] = slot;
+  ++book.added_slots;
+  MoveToSlot(index, slot);
+  return true;
+}
+
+bool MoveNodeToUsedAddress(uint32_t index) {
+  std::vector<uint32_t>& left = Book().left_slots;
+  const auto found =
+      std::ranges::find_if(left, [&](uint32_t slot) { return MappedOrSame(Book().owners, slot) != index; });
+  if (found == left.end()) return false;
+  const uint32_t slot = *found;
+  left.erase(found);
+  MoveToSlot(index, slot);
   return true;
 }
 

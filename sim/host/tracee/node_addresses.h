@@ -20,6 +20,8 @@ uint32_t AddressOfNode(uint32_t index);
 uint32_t NodeAt(uint32_t address);
 // Gives a node an address that no node has had. `count` is the number of nodes. Returns false if no address is left.
 bool MoveNode(uint32_t index, uint32_t count);
+// Gives a node an address that another node has left. Returns false if there is none.
+bool MoveNodeToUsedAddress(uint32_t index);
 
 // The programs for which a node's name resolves.
 enum class NameScope : uint8_t { kAll, kOutsideContainers, kNone };

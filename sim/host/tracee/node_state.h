@@ -115,6 +115,8 @@ struct Process {
   bool shares_memory = false;   // has mappings that other processes may share: futexes by file
   bool reaped = false;          // its parent has waited for it
   bool stopped = false;         // by SIGSTOP, until SIGCONT: its threads get no turn
+  bool is_paused_by_fault = false;
+  uint64_t branch = 0;          // shared by a child of the node's first process and all descendants of that child
   int stop_news = 0;            // the signal that stopped it, not yet reported by a wait
   bool continue_news = false;   // was continued, not yet reported by a wait
   int death_signal = 0;         // which it gets when its parent's thread ends

@@ -47,6 +47,7 @@ Process& AddProcess(NodeState& node, pid_t pid, Process* parent) {
   }
   process->pidfd = ScopedFd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0)));
   process->address_space = ++node.address_spaces;
+  if (parent != nullptr) process->branch = parent->branch != 0 ? parent->branch : process->address_space;
   // The second run of a double check does without: they must make no difference.
   process->keeps_copies = !node.config->differ;
   node.processes.push_back(std::move(process));

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "sim/faults/fault_names.h"
+#include "sim/faults/nemesis.h"
 #include "tools/search/cause/facts.h"
 #include "tools/trace/log_line.h"
 
@@ -262,18 +263,21 @@ class FaultFinder {
     }
   }
 
+  static Json IdOf(const Json& fault) { return fault.Find(kFaultId) == nullptr ? Json() : *fault.Find(kFaultId); }
+
   void Strike(EventId id) {
     const Json fault = DetailsOf(trace_[id]);
     const std::string& f = fault.Find("f")->AsString();
     if (f == act_name::kStartPartition) partition_ = id;
+    // Overlapping faults end one by one. Only the latest partition, and the latest pause of each node, are followed.
+    const auto ends = [&](EventId begin) { return begin != kNoEvent && IdOf(DetailsOf(trace_[begin])) == IdOf(fault); };
+    const bool changes_links = f == act_name::kStartPartition || (f == act_name::kStopPartition && ends(partition_));
     for (uint32_t node = 0; node < lives_.size(); ++node) {
       Life& life = lives_[node];
-      if (f == act_name::kStartPartition || f == act_name::kStopPartition) {
-        life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
-      }
+      if (changes_links) life.out_of_reach = OutOfReach(fault.Find("grudge"), node);
       if (f == act_name::kSkewClock) Skew(id, fault.Find("clocks")->Find(trace_.endpoints[node].name), node);
       if (f == act_name::kResetClock && life.ahead != 0) Jump(id, -life.ahead, node);
-      if (f == act_name::kResume && life.pause != kNoEvent) life.resumed = std::min(life.resumed, trace_[id].time);
+      if (f == act_name::kResume && ends(life.pause)) life.resumed = std::min(life.resumed, trace_[id].time);
       if (f != act_name::kPause || !Lists(fault.Find("nodes"), trace_.endpoints[node].name)) continue;
       life.pause = id;
       life.resumed = Instant::Max();

@@ -113,7 +113,9 @@ void Remedies::JustInTime(EventId end, EventId again) {
 
 void Remedies::Healed(EventId end) {
   if (end == kNoEvent) return;
-  const Fault heal{trace_[end].time - trace_.main_start, act_name::kStopPartition, ""};
+  Fault heal{trace_[end].time - trace_.main_start, act_name::kStopPartition, ""};
+  const std::optional<size_t> place = PlaceInPlan(LastFault(trace_, end, act_name::kStartPartition));
+  if (place.has_value()) heal.id = config_.faults[*place].id;
   all_.push_back({"healed", end, {}, Merged(config_.faults, {heal})});
 }
 

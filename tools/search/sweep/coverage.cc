@@ -31,6 +31,21 @@ std::vector<std::string> PossibleFaults(const RunConfig& config) {
   return {faults.begin(), faults.end()};
 }
 
+void SweepCoverage::Expect(const RunConfig& config) {
+  Expect(PossibleFaults(config));
+  exercise_.Expect(config);
+}
+
+Json SweepCoverage::ToJson() const {
+  Json json = exercise_.ToJson();
+  Json::Array unmet;
+  for (const auto& [name, known] : assertions_) {
+    if (MustBeMet(known.assertion) && known.met.seeds == 0) unmet.emplace_back(NameOf(known.assertion));
+  }
+  json.Set("unmet_assertions", std::move(unmet));
+  return json;
+}
+
 void SweepCoverage::Count(uint64_t seed, Seen* seen) {
   if (seen->seeds++ == 0 || seed < seen->least_seed) seen->least_seed = seed;
 }
@@ -55,6 +70,7 @@ void SweepCoverage::Add(uint64_t seed, const Coverage& coverage) {
     Seen& succeeded = operations_[seen.name];
     if (seen.succeeded) Count(seed, &succeeded);
   }
+  exercise_.Add(seed, coverage);
 }
 
 size_t SweepCoverage::NewPairs() const {
@@ -128,10 +144,11 @@ std::string SweepCoverage::UselessCommands() const {
 }
 
 std::string SweepCoverage::UselessOperations() const {
-  std::vector<std::string> useless;
+  std::set<std::string> useless;
   for (const auto& [f, succeeded] : operations_) {
-    if (succeeded.seeds == 0) useless.push_back(EscapeForTerminal(f));
+    if (succeeded.seeds == 0) useless.insert(EscapeForTerminal(f));
   }
+  for (const std::string& f : exercise_.UntestedOperations()) useless.insert(EscapeForTerminal(f));
   return absl::StrJoin(useless, ", ");
 }
 

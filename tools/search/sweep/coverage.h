@@ -12,6 +12,7 @@
 
 #include "sim/loop/coverage.h"
 #include "tools/run/run.h"
+#include "tools/search/sweep/exercise.h"
 
 namespace gyre {
 
@@ -25,6 +26,10 @@ class SweepCoverage {
 
   // What may be seen: known of a sweep's options, not of its results alone.
   void Expect(std::vector<std::string> faults) { possible_ = std::move(faults); }
+  void Expect(const RunConfig& config);
+  const SweepExercise& exercise() const { return exercise_; }
+  // The content of --exercised.
+  Json ToJson() const;
   // Each seed once.
   void Add(uint64_t seed, const Coverage& coverage);
 
@@ -37,7 +42,7 @@ class SweepCoverage {
   std::vector<std::string> UnmetAssertions() const;
   // Test commands that never succeeded: "client/first_fill.sh, client/finally_read.sh (never ran)".
   std::string UselessCommands() const;
-  // Operations of a workload program that were invoked and never succeeded: "cancel, refund".
+  // Operations that were invoked and never succeeded: "cancel, refund".
   std::string UselessOperations() const;
   // A line for each pair, fault, assertion and command, those that the fewest seeds had first.
   std::string Table() const;
@@ -65,6 +70,7 @@ class SweepCoverage {
   std::map<std::string, SeenCommand> commands_;  // by name
   std::map<std::string, Seen> operations_;       // the seeds in which each succeeded
   std::optional<std::vector<std::string>> possible_;
+  SweepExercise exercise_;
   uint64_t seeds_ = 0;
   std::set<uint64_t> last_;  // the kLastSeeds greatest
 };

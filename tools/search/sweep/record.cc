@@ -66,7 +66,7 @@ absl::StatusOr<std::unique_ptr<SweepRecord>> SweepRecord::Create(const std::stri
   return std::unique_ptr<SweepRecord>(new SweepRecord(store, *std::move(file)));
 }
 
-absl::Status SweepRecord::Add(const SweepOutcome& outcome) {
+absl::Status SweepRecord::Add(const SweepOutcome& outcome, Json exercised) {
   Json line = Json::ObjectOf({{"seed", outcome.seed}, {"state", StateOf(outcome.status)}});
   if (IsFailure(outcome)) {
     line.Set("group", GroupOf(outcome));
@@ -76,6 +76,7 @@ absl::Status SweepRecord::Add(const SweepOutcome& outcome) {
     const std::string& run = outcome.summary.store;
     if (absl::StartsWith(run, within)) line.Set("run", run.substr(within.size()));
   }
+  if (!exercised.is_null()) line.Set("exercised", std::move(exercised));
   file_->Append(line.Dump() + "\n");
   return file_->Flush();
 }

@@ -36,7 +36,8 @@ class SweepRecord {
   // Errors say what cannot be written.
   static absl::StatusOr<std::unique_ptr<SweepRecord>> Create(const std::string& store, const SweepSubject& subject);
   // On its way to the disk when it returns.
-  absl::Status Add(const SweepOutcome& outcome);
+  // `exercised` covers all seeds so far, as in SweepCoverage::ToJson. It may be null.
+  absl::Status Add(const SweepOutcome& outcome, Json exercised = {});
 
  private:
   SweepRecord(std::string store, std::unique_ptr<AppendFile> file) : store_(std::move(store)), file_(std::move(file)) {}

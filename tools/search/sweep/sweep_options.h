@@ -42,6 +42,10 @@ struct SweepOptions {
                                                 .takes = "FILE",
                                                 .help = "Write line coverage in lcov format",
                                                 .page = HelpPage::kReports});
+  std::string exercised = Option(&exercised, "", {.name = "exercised",
+                                                  .takes = "FILE",
+                                                  .help = "Write what the sweep tested, as JSON",
+                                                  .page = HelpPage::kSweeps});
   uint64_t keep = Option(&keep, 100, {.name = "keep",
                                       .takes = "N",
                                       .help = "Runs to store per failure group",

@@ -31,10 +31,11 @@ struct UsualChoice {
 };
 constexpr UsualChoice kUsual[] = {
     {"concurrency", "1n 2n 4n", ""},
+    {"kv-load", "- unique unique", "any"},
     {"latency", "1 5 10 20 50", ""},
     {"latency-dist", "exponential", ""},
     {"nemesis-interval", "- - 2 5", "any"},
-    {"nemesis-schedule", "episodes episodes episodes timetable", "any"},
+    {"nemesis-schedule", "episodes episodes bursts timetable", "any"},
     {"p-loss", "0 0 0.01 0.05", nemesis_name::kPartition},  // only nodes that stand partitions need to stand losses
     {"rate", "10 30 100", ""},
 };
@@ -59,6 +60,7 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
   const std::vector<std::string>& targets = config.nemesis.targets;
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
+  if (name == "kv-load") return config.workload == "lin-kv";
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
   const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };
   return name != "nemesis-schedule" ||
@@ -137,9 +139,12 @@ std::vector<std::string> ChosenWords(const std::vector<OptionChoice>& choices, D
     const std::string& value = choice.values[draw.Below(choice.values.size())];
     if (value != "-") words.insert(words.end(), {Concat("--", choice.name), value});
   }
-  const auto interval = std::find(words.begin(), words.end(), "--nemesis-interval");
-  if (interval != words.end() && std::count(words.begin(), words.end(), kEpisodes) > 0)
-    words.erase(interval, interval + 2);
+  const auto has = [&](std::string_view word) { return std::ranges::count(words, word) > 0; };
+  if (const auto interval = std::ranges::find(words, "--nemesis-interval"); has(kEpisodes) || has(kBursts)) {
+    if (interval != words.end()) words.erase(interval, interval + 2);
+  }
+  // Unique values do not contend, so more clients only keep a node observed while requests time out.
+  if (has("unique") && has("--concurrency")) std::ranges::find(words, "--concurrency")[1] = "12n";
   return words;
 }
 

@@ -2,6 +2,7 @@
 // again while it grows.
 import {getLines} from "./api.js";
 import {el, replace, seedText, visible} from "./dom.js";
+import {exercisedSection} from "./exercised.js";
 import {link} from "./list.js";
 import {when} from "./news.js";
 import {readAddress} from "./address.js";
@@ -23,6 +24,7 @@ class Sweep {
     this.chosen = null;
     this.summary = el("p", {id: "sweep-summary"});
     this.groups = el("div", {id: "groups"});
+    this.exercised = el("div", {id: "exercised"});
     this.detail = el("div", {id: "seed", "aria-live": "polite"});
     this.squares = el("div", {class: "squares", id: "squares"});
     this.more = el("p", {});
@@ -32,7 +34,8 @@ class Sweep {
       [["", "all seeds"], ["invalid", "invalid"], ["unknown", "unknown"], ["broken", "broken"], ["valid", "valid"]]
         .map(([value, text]) => el("option", {value}, text)));
     replace(app, el("p", {class: "crumbs"}, el("a", {href: "/"}, "All runs")), this.title, this.summary,
-      el("p", {class: "copy"}, this.command), this.groups, el("h2", {}, "Seeds"), el("div", {class: "controls"}, states),
+      el("p", {class: "copy"}, this.command), this.groups, this.exercised,
+      el("h2", {}, "Seeds"), el("div", {class: "controls"}, states),
       this.detail, this.squares, this.more);
   }
 
@@ -54,6 +57,7 @@ class Sweep {
     replace(this.summary, `${when({name: this.name})}: ${outcomes.length} of ${head.last - head.first + 1} seeds finished: `,
       counts.map(([state, count], i) => [i ? ", " : "", el("span", {class: `verdict ${state}`}, `${count} ${state}`)]));
     replace(this.groups, this.groupCards());
+    replace(this.exercised, exercisedSection(outcomes));
     const shown = outcomes.filter((outcome) => !this.state || outcome.state === this.state);
     replace(this.squares, shown.slice(0, this.limit).map((outcome) => this.square(outcome)));
     replace(this.more, shown.length > this.limit

@@ -357,6 +357,7 @@ type driverMessage struct {
 	Src, Dest string
 	Body      struct {
 		Type, Node string
+		Replaces   string // A client that gets no more requests.
 		Op         Op
 		MsgID      int      `json:"msg_id"`
 		NodeIDs    []string `json:"node_ids"`
@@ -426,6 +427,10 @@ func (w Workload[S]) serveDriver() {
 			}
 			message.reply(Op{})
 			continue
+		}
+		if replaced := clients[message.Body.Replaces]; replaced != nil {
+			close(replaced)
+			delete(clients, message.Body.Replaces)
 		}
 		if clients[message.Src] == nil {
 			clients[message.Src] = make(chan driverMessage, 1)

@@ -8,7 +8,7 @@
 //   }
 //   gyre.main(Counter);
 //
-// Operations, results and states are JSON values. Only invoke, setup and connect may be async.
+// Operations, results and states are JSON values. Only invoke, setup, connect and closeClient may be async.
 // docs/reference/workload-programs.md describes all methods.
 'use strict';
 
@@ -95,7 +95,7 @@ class Draw {
   }
 }
 
-// Define generate, invoke, and any of step, check, checkFinal, setup and connect.
+// Define generate, invoke, and any of step, check, checkFinal, setup, connect and closeClient.
 class Workload {
   initial = null; // The model's first state, for each key.
   timed = false; // Whether step gets op.time, for elapsed.
@@ -148,7 +148,8 @@ function violationIn(workload, history) {
 
 // gyre would never call a method whose name is spelled as in another language.
 function checkNames(workload) {
-  const known = [...Object.keys(new Workload()), 'check', 'checkFinal', 'connect', 'generate', 'invoke', 'setup', 'step'];
+  const methods = ['check', 'checkFinal', 'closeClient', 'connect', 'generate', 'invoke', 'setup', 'step'];
+  const known = [...Object.keys(new Workload()), ...methods];
   const meant = new Map([['finalcheck', 'checkFinal'], ...known.map((name) => [name.toLowerCase(), name])]);
   for (let owner = workload; owner !== null; owner = Object.getPrototypeOf(owner)) {
     for (const name of Object.getOwnPropertyNames(owner)) {
@@ -223,6 +224,7 @@ async function setUp(workload) {
 // The workload inside the simulation. Each client has its own instance of the workload.
 function serveDriver(WorkloadClass) {
   const clients = new Map();
+  const running = new Map(); // The promise of each client's last operation.
   let nodes = [];
   const instance = () => Object.assign(new WorkloadClass(), { nodes });
   async function invoke(client, { node, op }) {
@@ -238,14 +240,28 @@ function serveDriver(WorkloadClass) {
       const isDefinite = (cause) => clients.get(client).definite.includes(cause.code);
       const fails = error instanceof Fail || !clients.has(client) || causesOf(error).some(isDefinite);
       const unreachable = !clients.has(client) || isUnreachable(error);
-      if (!fails) clients.delete(client);
       return { outcome: fails ? 'fail' : 'unknown', error: summaryOf(error), unreachable };
+    }
+  }
+  // Waits for the client's last operation, which may have outlasted gyre's timeout.
+  async function retire(client) {
+    await running.get(client);
+    const workload = clients.get(client);
+    running.delete(client);
+    clients.delete(client);
+    try {
+      await workload?.closeClient?.();
+    } catch (error) {
+      if (isMistake(error)) throw error; // Closing a broken connection often fails.
     }
   }
   async function answer({ src, dest, body }) {
     nodes = body.node_ids ?? nodes;
-    const fields = body.type === 'init' ? await setUp(instance()) : await invoke(src, body);
+    if (body.replaces) retire(body.replaces).catch(exitWith);
+    running.set(src, body.type === 'init' ? setUp(instance()) : invoke(src, body));
+    const fields = await running.get(src);
     console.log(encode({ src: dest, dest: src, body: { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...fields } }));
+    if (fields?.outcome === 'unknown') await retire(src);
   }
   readline.createInterface({ input: process.stdin }).on('line', (line) => answer(JSON.parse(line)).catch(exitWith));
 }

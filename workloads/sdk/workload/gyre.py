@@ -38,7 +38,7 @@ else:
 ANY = object()  # As the expected result of `step`: every result is allowed.
 _METHODS = ("generate", "invoke", "step", "check", "check_final")
 _FIELDS = ("timed", "final", "checker", "checker_options", "nodes")
-_NAMES = (*_METHODS, *_FIELDS, "connect", "definite", "initial", "setup")
+_NAMES = (*_METHODS, *_FIELDS, "close_client", "connect", "definite", "initial", "setup")
 
 
 class Fail(Exception):
@@ -85,7 +85,7 @@ class Draw:
 
 
 class Workload:
-    """Define generate, invoke, and any of step, check, check_final, setup and connect."""
+    """Define generate, invoke, and any of step, check, check_final, setup, connect and close_client."""
 
     initial: Any = None  # The model's first state, for each key.
     timed = False  # Whether `step` gets op["time"], for `elapsed`.
@@ -202,6 +202,40 @@ def _innermost(error: BaseException) -> TracebackType:
     return trace
 
 
+class _LineWatch:
+    """Records which lines of the model's `step` have run."""
+
+    def __init__(self, step: Any) -> None:
+        self.code = step.__code__
+        # Python before 3.10 has no co_lines. The first line is the definition.
+        self.lines = {line for _, _, line in getattr(self.code, "co_lines", tuple)() if line} - {self.code.co_firstlineno}
+        self.unreached = set(self.lines)
+        self.last_call: set[int] = set()
+
+    def call(self, step: Callable[..., Any], *arguments: Any) -> Any:
+        self.last_call.clear()
+        if not self.unreached or sys.gettrace():  # A debugger or coverage.py keeps its hook.
+            return step(*arguments)
+        sys.settrace(self.trace)
+        try:
+            return step(*arguments)
+        finally:
+            sys.settrace(None)
+
+    def trace(self, frame: Any, *_: Any) -> Any:
+        if frame.f_code is not self.code:
+            return None
+        self.last_call.add(frame.f_lineno)
+        return self.trace
+
+    def report(self) -> dict[str, bool]:
+        import linecache
+
+        path = self.code.co_filename
+        lines = [line for line in self.lines if not re.match(r"\s*(assert|raise)\b", linecache.getline(path, line))]
+        return {} if sys.gettrace() else {f"{os.path.basename(path)}:{line}": line not in self.unreached for line in lines}
+
+
 class _Model:
     """The workload outside the simulation."""
 
@@ -209,6 +243,8 @@ class _Model:
         self.workload = workload
         self.input = open(fd, encoding="utf-8")
         self.output = open(fd, "w", encoding="utf-8", closefd=False)
+        step = getattr(workload, "step", None)
+        self.watch = _LineWatch(step) if hasattr(step, "__code__") else None
         workload._ask = self.ask
 
     def send(self, message: dict[str, Any], what: str) -> None:
@@ -232,7 +268,7 @@ class _Model:
         if not all(isinstance(each, type) for each in _as_tuple(workload.definite)):
             raise TypeError("definite must be a tuple of exception types")
         _check_names(workload)
-        methods = [name for name in _METHODS if hasattr(workload, name)]
+        methods = [name for name in _METHODS if hasattr(workload, name)] + (["model_lines"] if self.watch else [])
         fields = {name: getattr(workload, name) for name in _FIELDS}
         return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
 
@@ -246,10 +282,17 @@ class _Model:
         return state
 
     def step(self, request: dict[str, Any]) -> dict[str, Any]:
-        pair = self.workload.step(request["state"], request["op"])
+        step, state, op = self.workload.step, request["state"], request["op"]
+        pair = self.watch.call(step, state, op) if self.watch else step(state, op)
         if not isinstance(pair, tuple) or len(pair) != 2:
             raise TypeError(f"step must return (next state, expected result), but returned {pair!r}")
+        # gyre also tries orders that did not happen. A result that differs rules out such a call.
+        if self.watch and (pair[1] is ANY or "result" not in op or op["result"] == json.loads(_encode(pair[1], "The value from step"))):
+            self.watch.unreached -= self.watch.last_call
         return {"next": {"state": self.state(pair[0]), **({} if pair[1] is ANY else {"result": pair[1]})}}
+
+    def model_lines(self, _: dict[str, Any]) -> dict[str, Any]:
+        return {"lines": self.watch.report() if self.watch else {}}
 
     def check(self, request: dict[str, Any]) -> dict[str, Any]:
         history = request["history"]
@@ -338,7 +381,7 @@ class _Driver:
         return workload
 
     def serve(self) -> None:
-        clients: dict[str, queue.SimpleQueue[dict[str, Any]]] = {}
+        clients: dict[str, queue.SimpleQueue[dict[str, Any] | None]] = {}
         for line in sys.stdin:
             message = json.loads(line)
             if message["body"]["type"] == "init":
@@ -346,6 +389,8 @@ class _Driver:
                 self.set_up()
                 self.reply(message, {"type": "init_ok"})
                 continue
+            if message["body"].get("replaces") in clients:
+                clients.pop(message["body"]["replaces"]).put(None)
             if message["src"] not in clients:
                 clients[message["src"]] = queue.SimpleQueue()
                 threading.Thread(target=self.run_client, args=(clients[message["src"]],), daemon=True).start()
@@ -373,12 +418,11 @@ class _Driver:
                         print(last, flush=True)
                     time.sleep(0.1)
 
-    def run_client(self, requests: queue.SimpleQueue[dict[str, Any]]) -> None:
-        """Ends after an unknown outcome, since gyre then replaces the client."""
+    def run_client(self, requests: queue.SimpleQueue[dict[str, Any] | None]) -> None:
+        """Ends after an unknown outcome, since gyre then replaces the client. None says that gyre did so after a timeout."""
         workload = None
         outcome = "ok"
-        while outcome != "unknown":
-            message = requests.get()
+        while outcome != "unknown" and (message := requests.get()):
             node, op = message["body"]["node"], message["body"]["op"]
             try:
                 if workload is None:
@@ -394,3 +438,9 @@ class _Driver:
                 outcome = "fail" if any(isinstance(cause, definite) for cause in _causes(error)) else "unknown"
                 body = {"error": _summary(error), "unreachable": workload is None or _is_unreachable(error)}
             self.reply(message, {"type": "invoke_ok", "outcome": outcome, **body})
+        try:
+            if workload is not None and hasattr(workload, "close_client"):
+                self.result_of(workload.close_client())
+        except Exception as error:  # Closing a broken connection often fails.
+            if _is_mistake(error):
+                _exit_with(error)

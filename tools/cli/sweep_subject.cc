@@ -1,0 +1,37 @@
+#include "tools/cli/sweep_subject.h"
+
+#include <utility>
+
+#include "absl/strings/str_join.h"
+#include "sim/base/concat.h"
+#include "sim/base/digest.h"
+#include "sim/rules.h"
+#include "tools/base/console.h"
+#include "tools/base/program_name.h"
+#include "tools/resolve/stack.h"
+
+namespace gyre {
+
+SweepSubject SubjectOf(const SweepOptions& options, const std::vector<std::string>& words, std::string program,
+                       bool varies) {
+  RunConfig other = options.run.config;  // all but the program
+  other.seed = 0;
+  other.program.bin.clear();
+  other.program.args.clear();
+  other.program.interpreter.clear();
+  for (NodeConfig& node : other.nodes) {
+    if (node.container.has_value()) node.container->digest.clear();
+  }
+  const auto& [vary, fixed, swarm] = options.variation;
+  const std::string drawn = Concat(absl::StrJoin(vary, ","), swarm ? " swarm" : "", fixed ? "" : " varied");
+  std::string command = Concat(VariableWords(other), ProgramName(), " sweep");
+  for (const std::string& word : words) command += Concat(" ", ShellWord(word));
+  return {.workload = other.workload,
+          .program = std::move(program),
+          .settings = DigestOf(Concat(ConfigToJson(other).Dump(), drawn, " ", kRules)).Hex(),
+          .command = command,
+          .seeds = *options.seeds,
+          .varies = varies ? SettingsDigest(options.run.config) : ""};
+}
+
+}  // namespace gyre

@@ -1,0 +1,118 @@
+#include "tools/run/run_coverage.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_join.h"
+#include "checkers/commands.h"
+#include "sim/base/concat.h"
+#include "tools/run/containers.h"
+#include "tools/run/fault_schedule.h"
+#include "tools/run/run.h"
+
+namespace gyre {
+namespace {
+
+// All test commands that the run could have chosen, by what became of them.
+std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& history) {
+  std::map<std::string, CommandSeen> seen;
+  if (config.workload != kCommandsWorkload) return {};
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.container.has_value()) continue;
+    for (const std::string& path : node.container->test_commands) {
+      const std::string name = Concat(node.name, path.substr(path.rfind('/')));
+      seen[name].name = name;
+    }
+  }
+  for (const Op& op : history.ops()) {
+    const std::optional<CommandRun> run = ParseCommandRun(op);
+    const auto found = run.has_value() ? seen.find(Concat(run->node, "/", run->command)) : seen.end();
+    if (found == seen.end()) continue;
+    found->second.ran = true;
+    found->second.succeeded = found->second.succeeded || (op.type == OpType::kOk && run->status == 0);
+  }
+  std::vector<CommandSeen> commands;
+  commands.reserve(seen.size());
+  for (auto& [name, command] : seen) commands.push_back(std::move(command));
+  return commands;
+}
+
+std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& history) {
+  if (WorkloadNodeOf(config) == nullptr) return {};
+  std::map<std::string_view, bool> has_succeeded;
+  for (const Op& op : history.ops()) {
+    if (op.process != kNemesis) has_succeeded[op.f.text()] |= op.type == OpType::kOk;
+  }
+  std::vector<CommandSeen> operations;
+  operations.reserve(has_succeeded.size());
+  for (const auto& [f, succeeded] : has_succeeded) operations.push_back({std::string(f), true, succeeded});
+  return operations;
+}
+
+// A test command counts under its own name, and succeeds if it exits with 0.
+std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationResult& simulation) {
+  const bool has_commands = config.workload == kCommandsWorkload;
+  std::map<std::string, OutcomesSeen> seen;
+  for (const Op& op : simulation.history.ops()) {
+    if (op.process == kNemesis || op.type == OpType::kInvoke) continue;
+    const std::optional<CommandRun> run = has_commands ? ParseCommandRun(op) : std::nullopt;
+    OutcomesSeen& outcomes = seen[std::string(run.has_value() ? run->command : op.f.text())];
+    const bool is_ok = op.type == OpType::kOk && (!run.has_value() || run->status == 0);
+    ++(is_ok ? outcomes.ok : op.type == OpType::kInfo ? outcomes.unknown : outcomes.failed);
+  }
+  std::vector<OutcomesSeen> all;
+  for (auto& [name, outcomes] : seen) {
+    outcomes.name = name;
+    outcomes.is_excused = outcomes.ok == 0 && !has_commands && IsExcusedByFaults(simulation, name);
+    all.push_back(std::move(outcomes));
+  }
+  return all;
+}
+
+// The name must not depend on the number of nodes, which a sweep may vary.
+std::string NameOfReplicas(const std::vector<const NodeConfig*>& replicas) {
+  if (!replicas[0]->container.has_value()) return "nodes";
+  std::string prefix = replicas[0]->name;
+  std::vector<std::string> names;
+  for (const NodeConfig* node : replicas) {
+    prefix.erase(std::ranges::mismatch(prefix, node->name).in1, prefix.end());
+    names.push_back(node->name);
+  }
+  return replicas.size() > 1 && prefix.size() > 1 ? prefix + "*" : absl::StrJoin(names, " ");
+}
+
+// Merges the records of replicas. A service that no fault hit gets an empty record.
+std::vector<ServiceSeen> ServicesOf(const RunConfig& config, const std::vector<ServiceSeen>& of_nodes) {
+  if (of_nodes.empty()) return {};
+  std::vector<std::vector<const NodeConfig*>> groups;
+  for (const NodeConfig& node : config.nodes) {
+    if (node.role != NodeConfig::Role::kServer || !IsTested(config, node)) continue;
+    const auto group = std::ranges::find_if(groups, [&](const auto& each) { return AreReplicas(*each[0], node); });
+    (group == groups.end() ? groups.emplace_back() : *group).push_back(&node);
+  }
+  std::vector<ServiceSeen> services;
+  for (const std::vector<const NodeConfig*>& group : groups) {
+    ServiceSeen& service = services.emplace_back();
+    service.name = NameOfReplicas(group);
+    service.replicas = group.size();
+    for (const ServiceSeen& seen : of_nodes) {
+      if (std::ranges::count(group, seen.name, &NodeConfig::name) > 0) service.Merge(seen);
+    }
+  }
+  return services;
+}
+
+}  // namespace
+
+Coverage CoverageOf(const RunConfig& config, const SimulationResult& simulation) {
+  Coverage coverage = simulation.coverage;
+  coverage.commands = CommandsSeen(config, simulation.history);
+  coverage.operations = OperationsSeen(config, simulation.history);
+  coverage.outcomes = OutcomesOf(config, simulation);
+  coverage.services = ServicesOf(config, simulation.coverage.services);
+  return coverage;
+}
+
+}  // namespace gyre

@@ -1,0 +1,88 @@
+#include "tools/search/fault_sizes.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "tools/search/changes.h"
+
+namespace gyre {
+namespace {
+
+// Shorter faults are easy to read as they are.
+constexpr Duration kLongFault = Seconds(10);
+constexpr Duration kLargeJump = Seconds(1);
+constexpr char kClocks[] = "clocks";
+constexpr char kJump[] = "jump";
+
+// A fault without an end lasts until the time limit.
+Duration EndTimeOf(const RunConfig& config, size_t begin) {
+  for (size_t i = begin + 1; i < config.faults.size(); ++i) {
+    const Fault& fault = config.faults[i];
+    if (HaveSameSlot(config.faults[begin], fault) && !IsBeginning(fault)) return std::min(fault.at, config.time_limit);
+  }
+  return config.time_limit;
+}
+
+int64_t JumpOf(const Fault& fault, const std::string& node) {
+  return fault.details.Find(kClocks)->Find(node)->Find(kJump)->AsInt();
+}
+
+RunConfig WithJump(RunConfig config, const FaultSize& jump, Duration size) {
+  Fault& fault = config.faults[jump.fault];
+  Json clocks = *fault.details.Find(kClocks);
+  clocks.Set(jump.node, Json::ObjectOf({{kJump, JumpOf(fault, jump.node) < 0 ? -size.ns() : size.ns()}}));
+  fault.details.Set(kClocks, std::move(clocks));
+  return config;
+}
+
+}  // namespace
+
+std::vector<FaultSize> LargeSizesOf(const RunConfig& config) {
+  std::vector<FaultSize> sizes;
+  for (size_t i = 0; i < config.faults.size(); ++i) {
+    const Fault& fault = config.faults[i];
+    if (!IsBeginning(fault)) continue;
+    const Duration length = EndTimeOf(config, i) - fault.at;
+    if (length >= kLongFault) sizes.push_back({FaultSize::Kind::kLength, i, "", length});
+    const Json* clocks = fault.details.Find(kClocks);
+    if (clocks == nullptr) continue;
+    for (const auto& [node, clock] : clocks->AsObject()) {
+      const Duration jump(clock.Find(kJump) == nullptr ? 0 : std::abs(JumpOf(fault, node)));
+      if (jump >= kLargeJump) sizes.push_back({FaultSize::Kind::kJump, i, node, jump});
+    }
+  }
+  return sizes;
+}
+
+RunConfig WithSize(RunConfig config, const FaultSize& fault, Duration size, Cut cut, Instant main_start) {
+  if (fault.kind == FaultSize::Kind::kJump) return WithJump(std::move(config), fault, size);
+  const Duration begin = config.faults[fault.fault].at;
+  const Duration end = begin + fault.size;
+  const auto moved = [&](Duration time) {
+    if (time <= begin) return time;
+    if (time >= end) return time - (fault.size - size);
+    if (cut == Cut::kTail) return std::min(time, begin + size);
+    return begin + Duration(static_cast<int64_t>(__int128_t{(time - begin).ns()} * size.ns() / fault.size.ns()));
+  };
+  for (Fault& each : config.faults) each.at = moved(each.at);
+  for (Duration& change : config.pace_changes) change = moved(change);
+  config.time_limit = moved(config.time_limit);
+  for (Decision& decision : config.overrides) {
+    // The value of an operation is the time of its invocation, unless it is 0 or 1.
+    if (decision.kind != kOperationKind || decision.value <= 1) continue;
+    const Duration at = Instant(decision.value) - main_start;
+    const bool is_dropped = cut == Cut::kTail && at >= begin + size && at < end;
+    decision.value = is_dropped ? 0 : (main_start + moved(at)).ns();
+    decision.at = std::min(decision.at, (main_start + moved(at)).ns());
+  }
+  return config;
+}
+
+Threshold ThresholdOf(const RunConfig& config, const FaultSize& failing, Duration passing) {
+  const Fault& fault = config.faults[failing.fault];
+  const bool is_backwards = failing.kind == FaultSize::Kind::kJump && JumpOf(fault, failing.node) < 0;
+  return {failing, passing, NemesisOf(fault).noun, is_backwards};
+}
+
+}  // namespace gyre

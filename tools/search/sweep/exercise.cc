@@ -1,0 +1,206 @@
+#include "tools/search/sweep/exercise.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
+#include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
+#include "sim/faults/long_outage.h"
+#include "tools/base/console.h"
+#include "tools/run/serve.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxServiceRows = 5;
+constexpr size_t kMaxOperationRows = 4;
+constexpr size_t kNameColumns = 32;
+constexpr size_t kModelLineColumns = 160;
+constexpr Duration kLongWait = Seconds(30);
+// A few seeds are a trial of the setup, and say nothing about the options.
+constexpr uint64_t kMinSeedsToWarn = 4;
+
+std::string Seeds(uint64_t count) { return Concat(count, count == 1 ? " seed" : " seeds"); }
+
+std::string NameCell(const std::string& name) { return Shortened(EscapeForTerminal(name), kNameColumns); }
+
+// Pads all cells but the last of each row. The first row is the header.
+std::string Aligned(std::vector<std::vector<std::string>> rows, size_t max_rows) {
+  if (rows.size() == 1) return "";
+  const size_t left_out = rows.size() > max_rows + 2 ? rows.size() - max_rows - 1 : 0;
+  rows.resize(rows.size() - left_out);
+  std::vector<size_t> widths(rows[0].size());
+  for (const std::vector<std::string>& row : rows) {
+    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+  }
+  std::string text = "\n";
+  for (const std::vector<std::string>& row : rows) {
+    for (size_t i = 0; i + 1 < row.size(); ++i) text += row[i] + std::string(widths[i] - row[i].size() + 2, ' ');
+    text += Concat(row.back(), "\n");
+  }
+  return left_out == 0 ? text : Concat(text, "and ", left_out, " more; --exercised FILE has all\n");
+}
+
+}  // namespace
+
+std::string RoughTime(Duration time) {
+  constexpr std::pair<const char*, double> kUnits[] = {
+      {"years", 365.25 * 86400}, {"days", 86400}, {"h", 3600}, {"min", 60}, {"s", 1}};
+  const double seconds = static_cast<double>(time.ns()) / 1e9;
+  for (const auto& [name, length] : kUnits) {
+    if (seconds < (length == 1 ? 1 : 2 * length)) continue;
+    const std::string number = absl::StrFormat("%.*f", seconds < 10 * length ? 1 : 0, seconds / length);
+    return Concat(ToStd(absl::StripSuffix(number, ".0")), " ", name);
+  }
+  return absl::StrFormat("%.0f ms", seconds * 1000);
+}
+
+bool IsLongWait(Duration wait) { return wait > kLongWait; }
+
+void SweepExercise::Expect(const RunConfig& config) {
+  const std::vector<std::string>& faults = config.nemesis.faults;
+  const auto is_real = [&](const NodeConfig& node) { return node.container.has_value() || IsServed(config, node); };
+  options_ = {.has_faults = !faults.empty(),
+              .has_real_servers = std::ranges::any_of(config.nodes, is_real),
+              .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
+              .missing_faults = {}};
+  if (ServerNames(config.nodes).size() < 2 || !config.parity.empty()) return;
+  for (const char* name : {nemesis_name::kLag, nemesis_name::kPause}) {
+    if (std::ranges::count(faults, name) == 0) options_->missing_faults.emplace_back(name);
+  }
+}
+
+void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
+  ++seeds_;
+  for (const ServiceSeen& seen : coverage.services) {
+    Service& service = services_[seen.name];
+    if (seen.reaction > service.seen.reaction) service.example = seed;
+    service.seen.name = seen.name;
+    service.seen.Merge(seen);
+    ++service.seeds[seen.reaction];
+  }
+  for (const OutcomesSeen& seen : coverage.outcomes) {
+    OutcomesSeen& sum = outcomes_[seen.name];
+    sum = {seen.name, sum.ok + seen.ok, sum.failed + seen.failed, sum.unknown + seen.unknown,
+           sum.is_excused || seen.is_excused};
+  }
+  for (const auto& [place, ran] : coverage.model_lines) model_lines_[place] |= ran;
+  if (IsLongWait(coverage.longest_wait)) ++waiting_seeds_;
+}
+
+std::string SweepExercise::ReactionText(const Service& service) {
+  const ServiceSeen& seen = service.seen;
+  if (seen.reaction == Reaction::kNone) return seen.longest_outage > Duration() ? "none seen" : "-";
+  const char* const noun = seen.reaction == Reaction::kFailover   ? "failover"
+                           : seen.reaction == Reaction::kRecovery ? "recovery"
+                           : seen.reaction == Reaction::kLogLine  ? "new log lines"
+                                                                  : "new traffic";
+  std::string text = Concat(noun, " in ", Seeds(service.seeds.at(seen.reaction)));
+  if (seen.reaction < Reaction::kRecovery) return text;
+  return Concat(text, "\n  seed ", service.example, ", after ", RoughTime(seen.reacted_after), ": ",
+                EscapeForTerminal(seen.evidence));
+}
+
+std::string SweepExercise::Text() const {
+  std::vector<std::vector<std::string>> services = {{"service", "faults", "longest outage", "reaction"}};
+  for (const auto& [name, service] : services_) {
+    const ServiceSeen& seen = service.seen;
+    services.push_back(
+        {NameCell(name), seen.faults.empty() ? "none" : EscapeForTerminal(absl::StrJoin(seen.faults, ",")),
+         seen.longest_outage > Duration() ? RoughTime(seen.longest_outage) : "-", ReactionText(service)});
+  }
+  // The operations that succeeded least come first, because they say the most about a pass.
+  std::vector<const OutcomesSeen*> sorted;
+  for (const auto& [name, seen] : outcomes_) sorted.push_back(&seen);
+  std::ranges::stable_sort(sorted, {}, &OutcomesSeen::ok);
+  std::vector<std::vector<std::string>> operations = {{"operation", "ok", "failed", "unknown"}};
+  for (const OutcomesSeen* seen : sorted) {
+    operations.push_back({NameCell(seen->name), Concat(seen->ok), Concat(seen->failed), Concat(seen->unknown)});
+  }
+  std::string text = Aligned(std::move(services), kMaxServiceRows) + Aligned(std::move(operations), kMaxOperationRows);
+  if (const std::vector<std::string> lines = UnreachedModelLines(); !lines.empty()) {
+    text += Concat("\nlines of the model that no seed reached: ",
+                   Shortened(EscapeForTerminal(absl::StrJoin(lines, ", ")), kModelLineColumns), "\n");
+  }
+  return text;
+}
+
+std::vector<std::string> SweepExercise::UnreachedModelLines() const {
+  std::vector<std::string> places;
+  for (const auto& [place, ran] : model_lines_) {
+    if (!ran) places.push_back(place);
+  }
+  // All places are in one file, so this puts line 9 before line 10.
+  std::ranges::stable_sort(places, {}, [](const std::string& place) { return place.size(); });
+  return places;
+}
+
+std::string SweepExercise::WarningOfOutages() const {
+  Duration longest;
+  bool expects_failover = false;
+  bool has_failover = false;
+  for (const auto& [name, service] : services_) {
+    const ServiceSeen& seen = service.seen;
+    longest = std::max(longest, seen.longest_outage);
+    has_failover = has_failover || seen.reaction >= Reaction::kRecovery;
+    expects_failover = expects_failover || (seen.replicas > 1 && (seen.has_leader || options_->has_real_servers));
+  }
+  if (longest == Duration() || has_failover) return "";
+  const char* const advice =
+      options_->allows_long_outages ? "Run more seeds." : "Allow longer outages with --longest-outage 600.";
+  if (expects_failover) {
+    return Concat("No fault caused a failover that gyre could see; the longest outage was ", RoughTime(longest), ". ",
+                  advice);
+  }
+  if (!options_->has_real_servers || longest > kLongestOrdinaryHold) return "";
+  return Concat("The longest outage was ", RoughTime(longest), ", which is shorter than many timeouts. ", advice);
+}
+
+std::string SweepExercise::Warning() const {
+  if (!options_.has_value() || !options_->has_faults || seeds_ < kMinSeedsToWarn) return "";
+  if (waiting_seeds_ * 4 > seeds_) {
+    return Concat("In ", Seeds(waiting_seeds_), ", faults stopped for over ", RoughTime(kLongWait),
+                  " because the system did not work again. Fix that, or use --nemesis-schedule timetable.");
+  }
+  if (std::string warning = WarningOfOutages(); !warning.empty()) return warning;
+  if (options_->missing_faults.empty()) return "";
+  return Concat("Many bugs need a late message or a frozen node. Add ", absl::StrJoin(options_->missing_faults, ","),
+                " to --nemesis.");
+}
+
+std::vector<std::string> SweepExercise::UntestedOperations() const {
+  std::vector<std::string> names;
+  for (const auto& [name, seen] : outcomes_) {
+    if (seen.ok == 0 && seen.is_excused) names.push_back(name);
+  }
+  return names;
+}
+
+Json SweepExercise::ToJson() const {
+  Json::Array services;
+  for (const auto& [name, service] : services_) {
+    Json json = gyre::ToJson(service.seen);
+    Json::Object seeds;
+    for (const auto& [reaction, count] : service.seeds) seeds.emplace_back(ToString(reaction), count);
+    if (service.seen.reaction != Reaction::kNone) json.Set("example_seed", service.example);
+    json.Set("seeds_by_reaction", std::move(seeds));
+    services.push_back(std::move(json));
+  }
+  Json::Array operations;
+  for (const auto& [name, seen] : outcomes_) {
+    operations.push_back(
+        Json::ObjectOf({{"name", name}, {"ok", seen.ok}, {"failed", seen.failed}, {"unknown", seen.unknown}}));
+  }
+  const std::string warning = Warning();
+  const std::vector<std::string> lines = UnreachedModelLines();
+  return Json::ObjectOf({{"seeds", seeds_},
+                         {"services", std::move(services)},
+                         {"operations", std::move(operations)},
+                         {"unreached_model_lines", Json::Array(lines.begin(), lines.end())},
+                         {"warning", warning.empty() ? Json() : Json(warning)}});
+}
+
+}  // namespace gyre

@@ -1,0 +1,61 @@
+// SweepExercise: what a sweep has tested: the faults and reactions of each service, the outcomes of each operation, and
+// whether that was too little to trust a pass. Seeds must be added in a fixed order. One thread.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/loop/coverage.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+// "35 s", "4.5 min", "2 h", "3 days": rounded, for prose.
+std::string RoughTime(Duration time);
+
+class SweepExercise {
+ public:
+  // Without the options of the sweep, there is no warning.
+  void Expect(const RunConfig& config);
+  void Add(uint64_t seed, const Coverage& coverage);
+
+  // A table of services and a table of operations, each cut to a few rows.
+  std::string Text() const;
+  // One sentence on why a pass means little, and one on what to change. Empty if the sweep was strong enough.
+  std::string Warning() const;
+  // The operations that succeeded in no seed, although faults had excused that in single seeds.
+  std::vector<std::string> UntestedOperations() const;
+  Json ToJson() const;
+
+ private:
+  struct Service {
+    ServiceSeen seen;
+    uint64_t example = 0;                // the seed of seen.evidence
+    std::map<Reaction, uint64_t> seeds;  // by their strongest reaction
+  };
+  struct Options {
+    bool has_faults = false;
+    bool has_real_servers = false;
+    bool allows_long_outages = false;
+    std::vector<std::string> missing_faults;
+  };
+
+  static std::string ReactionText(const Service& service);
+  std::string WarningOfOutages() const;
+  std::vector<std::string> UnreachedModelLines() const;
+
+  uint64_t seeds_ = 0;
+  std::map<std::string, Service> services_;
+  std::map<std::string, OutcomesSeen> outcomes_;
+  std::map<std::string, bool> model_lines_;
+  uint64_t waiting_seeds_ = 0;  // in which the scheduler waited long
+  std::optional<Options> options_;
+};
+
+// Whether the scheduler held back faults for so long that a pass means little.
+bool IsLongWait(Duration wait);
+
+}  // namespace gyre

@@ -68,7 +68,7 @@ class Shrinker {
   const RunSummary& last() const { return trial_.summary; }
   const RunSize& original_size() const { return original_; }
   const RunSize& size() const { return size_; }
-  // Of the long outages and the clock jumps that the failure needs.
+  // One threshold for each long outage or clock jump that the failure needs.
   const std::vector<Threshold>& thresholds() const { return thresholds_; }
 
  private:

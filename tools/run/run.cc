@@ -281,7 +281,6 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
     if (!report.leak.is_null()) result->grade = "leaky";
   }
   result->call_digest = calls.Get().Hex();
-  result->manifest = host.Manifest();
 }
 
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings) {
@@ -349,6 +348,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(host, config, &result);
+  if (surroundings.needs_manifest) result.manifest = host.host().Manifest();
   return result;
 }
 

@@ -27,6 +27,7 @@ struct RunSurroundings {
   // Differ on purpose, for --doublecheck (docs/internals/simulation.md): reversed wait order, shifted descriptors, ...
   bool differ = false;
   bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
+  bool needs_manifest = true;      // it hashes every file that the nodes read
   bool keep_files = false;
   size_t keep_calls = 0;  // so many of each node's system calls, in the result
   bool log_stderr = false;

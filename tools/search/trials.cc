@@ -102,6 +102,7 @@ std::string RunAndSend(const RunConfig& config, RunSurroundings surroundings, De
                        const LineReport* known_lines = nullptr) {
   LineReport lines = known_lines == nullptr ? LineReport() : *known_lines;
   surroundings.line_report = &lines;
+  surroundings.needs_manifest = false;
   surroundings.command = ShellCommand(config);
   DecisionLog log;
   if (named) log.Listen(&surroundings);

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <map>
 #include <utility>
 
 #include "absl/types/span.h"
@@ -95,17 +96,14 @@ Body BodyOfGate(uint64_t nr) {
           Jump(BPF_JMP | BPF_JEQ | BPF_K, static_cast<uint32_t>(gate >> 32), 0, 1), Decide(SECCOMP_RET_ALLOW)};
 }
 
-Body BodyOf(int nr, const FilterOptions& options) {
+Body BodyOf(int nr, const std::vector<CallRow>& rows, const FilterOptions& options) {
   const uint64_t number = static_cast<uint64_t>(nr);
   if (options.watched_writes != 0) {
     return Writes(number) ? BodyOfWrites(options.watched_writes) : Body{Decide(SECCOMP_RET_ALLOW)};
   }
   if (options.watch_memory && IsMemoryCall(number)) return {Decide(SECCOMP_RET_TRACE)};
   Body body = BodyOfGate(number);
-  bool known = false;
-  for (const CallRow& row : CallRows()) {
-    if (row.nr != nr) continue;
-    known = true;
+  for (const CallRow& row : rows) {
     const bool is_needed = IsNeeded(row, options);
     const bool traps = row.rule == CallRule::kTrap || (is_needed && row.test == ArgTest::kNone);
     if (row.rule == CallRule::kTrapArg || (is_needed && !traps)) {
@@ -116,7 +114,7 @@ Body BodyOf(int nr, const FilterOptions& options) {
     body.push_back(Decide(traps ? SECCOMP_RET_TRACE : SECCOMP_RET_ERRNO | static_cast<uint32_t>(row.error)));
     return body;
   }
-  body.push_back(Decide(known ? SECCOMP_RET_ALLOW : SECCOMP_RET_ERRNO | ENOSYS));
+  body.push_back(Decide(!rows.empty() ? SECCOMP_RET_ALLOW : SECCOMP_RET_ERRNO | ENOSYS));
   return body;
 }
 
@@ -131,9 +129,11 @@ struct NumberRange {
 };
 
 std::vector<NumberRange> RangesOf(const FilterOptions& options) {
+  std::map<int, std::vector<CallRow>> rows;  // by number
+  for (const CallRow& row : CallRows()) rows[row.nr].push_back(row);
   std::vector<NumberRange> ranges;
   for (int nr = 0; nr <= kCallLimit; ++nr) {
-    Body body = BodyOf(nr, options);
+    Body body = BodyOf(nr, rows[nr], options);
     if (ranges.empty() || !SameBody(ranges.back().body, body)) {
       ranges.push_back({static_cast<uint32_t>(nr), std::move(body)});
     }

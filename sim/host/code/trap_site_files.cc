@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <map>
@@ -29,6 +28,7 @@
 #include "sim/base/file.h"
 #include "sim/base/mapped_file.h"
 #include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/file_identity.h"
 
 namespace gyre {
 namespace {
@@ -116,9 +116,6 @@ absl::StatusOr<Sites> SearchOnce(absl::Span<const uint8_t> bytes) {
   return sites;
 }
 
-// What shows whether a file is still the one that was searched: device, inode, size, time of modification.
-using FileIdentity = std::array<uint64_t, 5>;
-
 struct SearchedFiles {
   std::mutex mutex;
   std::map<FileIdentity, std::shared_ptr<const Sites>> by_identity;
@@ -134,9 +131,7 @@ absl::StatusOr<std::shared_ptr<const Sites>> SitesOfFile(const std::string& path
   if (!S_ISREG(status.st_mode)) {
     return absl::InvalidArgumentError(absl::StrCat("cannot search ", path, ": it is not a regular file"));
   }
-  const FileIdentity identity = {status.st_dev, status.st_ino, static_cast<uint64_t>(status.st_size),
-                                 static_cast<uint64_t>(status.st_mtim.tv_sec),
-                                 static_cast<uint64_t>(status.st_mtim.tv_nsec)};
+  const FileIdentity identity = IdentityOf(status);
   SearchedFiles& searched = Searched();
   {
     std::lock_guard<std::mutex> lock(searched.mutex);

@@ -165,13 +165,14 @@ std::string OutputPipe::TakeBytes() {
 uint64_t OutputPipe::TakeDropped() { return std::exchange(dropped_, 0); }
 
 uint64_t OutputPipe::ReadOnce() {
-  static thread_local std::vector<char> buffer(kPipeBytes);
+  // Not initialized, so that a short run touches only the pages that it uses.
+  static thread_local const auto buffer = std::make_unique_for_overwrite<char[]>(kPipeBytes);
   ssize_t got;
   do {
-    got = read(read_.get(), buffer.data(), buffer.size());
+    got = read(read_.get(), buffer.get(), kPipeBytes);
   } while (got < 0 && errno == EINTR);
   if (got <= 0) return 0;
-  Append(buffer.data(), static_cast<size_t>(got));
+  Append(buffer.get(), static_cast<size_t>(got));
   return static_cast<uint64_t>(got);
 }
 

@@ -81,7 +81,7 @@ class RacesTestCase(runs.RunsTestCase):
         shutil.copy(RACES / source, self.scratch)
         subprocess.run(words, cwd=self.scratch, check=True)
 
-    def run_command(self, *words: object, status: int = 1) -> runs.Done:
+    def run_command(self, *words: object, status: int | None = 1) -> runs.Done:
         return self.gyre("run", *DATE, "--time-budget", 1800, "--json", *words, status=status, timeout=1800)
 
     def assert_found(self, place: str, *command: object) -> str:
@@ -129,6 +129,80 @@ class Races(RacesTestCase):
         for sources, files in ((), ["main.c"]), (("--sources", "vendor/"), ["lock_order.c"]), (("--sources", "none"), []):
             self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", *sources, "./main", status=0)
             self.assertEqual(re.findall(r"^SF:.*/(.*)", self.read("lcov.info"), re.M), files)
+
+    def build_counters(self) -> None:
+        """The library is stripped, and is in a directory of installed packages."""
+        os.makedirs(self.path("vendor"), exist_ok=True)
+        self.build("counter_library.c", "cc -g -O1 -shared -fPIC counter_library.c -o vendor/libcounter.so")
+        self.build("counter_library.c", "objcopy --only-keep-debug vendor/libcounter.so counter.debug")
+        self.build("counter_library.c", "objcopy --strip-all --add-gnu-debuglink=counter.debug vendor/libcounter.so")
+        self.build("counter_users.c", "cc -g -pthread counter_users.c -Lvendor -lcounter -Wl,-rpath,$ORIGIN/vendor -o users")
+
+    def search_libraries(self, *command: str) -> runs.Done:
+        """Tries the seeds that pause only in libraries. Others could get into a library by single steps."""
+        for seed in range(7, 400, 8):
+            done = self.run_command("--seeds", f"{seed}-{seed}", *command, status=None)
+            if done.status != 0:
+                break
+        self.assertEqual(done.status, 1, str(done))
+        return done
+
+    def test_a_race_in_a_stripped_library(self) -> None:
+        self.build_counters()
+        for users in "threads", "programs":
+            with self.subTest(users):
+                command = ("./users", "together", users)
+                done = self.search_libraries(*command)
+                seed = done.json()["seed"]
+                self.assertRegex(" ".join(done.out.split()),
+                                 r"is paused for \S+ \S+ in libcounter.so 0x\w+\+0x\w+, called from counter_users.c:18")
+                self.assertIn("libcounter.so 0x", self.read("store/latest/pauses.json"))
+                self.gyre("replay", "--strict", status=1)
+                again = self.run_command("--seed", seed, "--doublecheck", *command).json()
+                self.assertEqual((again["digest"], again["doublecheck"]), (done.json()["digest"], "equal"))
+                self.run_command("--seeds", f"1-{seed}", "./users", "apart", users, status=0)
+                self.run_command("--seed", seed, "--sources=-libcounter", *command, status=0)
+
+    def test_a_separate_debug_file(self) -> None:
+        self.build_counters()
+        os.rename(self.path("counter.debug"), self.path("vendor/counter.debug"))
+        out = self.search_libraries("./users", "together", "threads").out
+        self.assertRegex(" ".join(out.split()), r"in libcounter.so add\+0x\w+ \(counter_library.c:2\)")
+        self.build("lock_order.c")
+        self.build("lock_order.c", "objcopy --only-keep-debug lock_order lock_order.debug")
+        self.build("lock_order.c", "objcopy --strip-all --add-gnu-debuglink=lock_order.debug lock_order")
+        self.assert_found("lock_order.c:[56]", "./lock_order")
+
+    def test_a_node_with_a_stripped_library(self) -> None:
+        os.mkdir(self.path("vendor"))
+        self.build("ids.c", "cc -O1 -s -shared -fPIC -pthread -Dmain=serve ids.c -o vendor/libids.so")
+        self.write("main.c", "int serve(int, char **);\nint main(int argc, char **argv) { return serve(argc, argv); }\n")
+        self.build("ids.c", "cc -g main.c -Lvendor -lids -Wl,-rpath,$ORIGIN/vendor -o ids")
+        self.gyre("sweep", *IDS, "--fixed", "--seeds", "1-400", *runs.FIRST_FAILURE, "--thread-schedule", "late", status=1)
+        self.gyre("replay", "--strict", status=1)
+
+    def test_a_signal_interrupts_the_call_at_which_a_thread_was_paused(self) -> None:
+        self.build("late_signal.c")
+        self.run_command("--seeds", "1-30", "./late_signal", status=0)
+
+    def test_a_fault_at_a_breakpoint_has_the_address_of_the_program(self) -> None:
+        self.build("faults.c", "cc -O2 -s -pthread faults.c -o faults")
+        self.run_command("--seeds", "1-20", "./faults", status=0)
+        for seed in 1, 2, 3:
+            done = self.run_command("--seed", seed, "--doublecheck", "./faults", status=0)
+            self.assertEqual(done.json()["doublecheck"], "equal")
+
+    def test_a_floating_point_loop_is_not_a_spin_loop(self) -> None:
+        self.build("float_loop.c", "cc -O1 -pthread float_loop.c -o float_loop")
+        self.assertEqual(self.run_command("--seed", 1, "--late", 0, "./float_loop", status=0).json()["grade"], "exact")
+
+    def test_an_even_seed_is_the_same_alone_and_in_a_search(self) -> None:
+        self.build("unusual.c")
+        words = ("./unusual", "plain")
+        alone = self.run_command("--seed", 6, *words, status=0).json()
+        for jobs in 1, 2:
+            last = self.run_command("--seeds", "3-6", "--jobs", jobs, *words, status=0).json()
+            self.assertEqual((last["seed"], last["call_digest"]), (6, alone["call_digest"]))
 
     def test_a_node(self) -> None:
         self.build("ids.c")

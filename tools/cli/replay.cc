@@ -137,7 +137,7 @@ std::string Unmatched(const RunResult& result) {
   std::string text;
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
-    if (IsOfPause(decision.kind)) continue;
+    if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind) continue;
     text += Concat("Skipped a saved choice that this run never reached: ", ToJsonLine(decision), "\n");
   }
   return text;

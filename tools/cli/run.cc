@@ -171,7 +171,7 @@ class CommandRuns {
 
   // Reports and counts the run as unknown if only gyre's breakpoints make it fail.
   bool IsOwnFault(RunSummary run) {
-    if (run.valid != Validity::kInvalid || !FailsOnlyWithBreakpoints(Aimed(WithSeed(run.seed)))) return false;
+    if (run.valid != Validity::kInvalid || !FailsOnlyWithBreakpoints(aimer_.ConfigOf(run.seed))) return false;
     run.valid = Validity::kUnknown;
     run.anomaly = "breakpoints";
     run.text = Concat("Seed ", run.seed,
@@ -183,7 +183,7 @@ class CommandRuns {
   }
 
   absl::StatusOr<ExitStatus> RunOneSeed(uint64_t seed) {
-    const absl::StatusOr<StoredRun> run = Show(Aimed(WithSeed(seed)), true);
+    const absl::StatusOr<StoredRun> run = Show(aimer_.ConfigOf(seed), true);
     if (!run.ok()) return run.status();
     PrintEnd(*run);
     if (lines_.has_breakpoints && IsOwnFault(run->record.result)) return ExitStatus::kUnknown;
@@ -205,16 +205,26 @@ class CommandRuns {
     trials.lines = &lines_;
     std::map<uint64_t, RunSummary> runs;
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
-    const std::optional<size_t> last = trials.First(
-        count, [&](size_t i) { return Aimed(WithSeed(options_.seeds.first + i)); },
-        [&](const RunSummary& run) {
-          runs[run.seed] = run;
-          progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
-          return (!options_.keep_going && !suite_.Accepts(run)) ||
-                 Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
-        });
+    const auto ends_search = [&](const RunSummary& run) {
+      runs[run.seed] = run;
+      progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
+      return (!options_.keep_going && !suite_.Accepts(run)) ||
+             Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
+    };
+    const auto try_range = [&](uint64_t first, uint64_t size) {
+      const auto last = trials.First(
+          size, [&](size_t i) { return aimer_.ConfigOf(first + i); }, ends_search);
+      if (last.has_value()) runs.erase(runs.upper_bound(first + *last), runs.end());
+      return !last.has_value() && !trials.stopped();
+    };
+    // Many tests fail with their first seed. A single job therefore postpones the calibration.
+    const uint64_t first = options_.seeds.first;
+    const uint64_t early = !aimer_.NeedsCalibration(first) && (count == 1 || options_.search.pool.count() == 1) ? 1 : 0;
+    if (try_range(first, early) && count > early) {
+      aimer_.Calibrate();
+      try_range(first + early, count - early);
+    }
     if (!trials.failure().ok() && !Interrupted()) return trials.failure();
-    if (last.has_value()) runs.erase(runs.upper_bound(options_.seeds.first + *last), runs.end());
     return runs;
   }
 
@@ -259,7 +269,7 @@ class CommandRuns {
     test->why = EscapeForTerminal(first.text);
     if (first.valid != Validity::kInvalid || Interrupted()) return StatusOf(first);
     const WhyLateRequest request{options_.search, options_.place.store, test->failures < suite_.seeds(), test->name};
-    const absl::StatusOr<StoredCause> found = FindWhyLate(Aimed(WithSeed(first.seed)), request, console_);
+    const absl::StatusOr<StoredCause> found = FindWhyLate(aimer_.ConfigOf(first.seed), request, console_);
     const bool differs = found.ok() ? found->digest != first.digest : absl::IsFailedPrecondition(found.status());
     if (differs && first.leak.empty()) {
       test->why = "NOT REPRODUCED: a second run of this seed behaved differently.";
@@ -297,7 +307,7 @@ class CommandRuns {
           Concat(EscapeForTerminal(first.text), "\nTo see its output:  ", ShellCommand(WithSeed(first.seed)), "\n"));
       return StatusOf(first);
     }
-    const RunConfig config = Aimed(WithSeed(first.seed));
+    const RunConfig config = aimer_.ConfigOf(first.seed);
     const absl::StatusOr<StoredRun> again = Show(config, false);
     if (!again.ok()) return again.status();
     if (Interrupted()) return ExitStatus::kInterrupted;
@@ -331,6 +341,7 @@ class CommandRuns {
   const RunCommandOptions& options_;
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
+  PauseAimer aimer_{config_};
   SweepReport report_{true};
   SuiteReport suite_{options_.ignore};
   LineReport lines_{!options_.coverage.empty()};

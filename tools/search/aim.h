@@ -1,7 +1,10 @@
-// Chooses where to put the long pauses of a user's command, based on a first run. One thread.
+// Chooses where to put the long pauses of a user's command, based on a calibration run. One thread.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <utility>
 #include <vector>
 
 #include "tools/run/config.h"
@@ -12,11 +15,27 @@ namespace gyre {
 using Pause = std::vector<Decision>;
 
 // Runs the config in this process, and returns `count` long pauses that might each trigger a failure, the most likely
-// first. Returns none if the run does not pass. REQUIRES: LoneTestOf(config).
+// first. REQUIRES: LoneTestOf(config).
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count);
 
-// The run that `gyre run` uses for config.seed. An even seed picks only short pauses at random, and gets a few targeted
-// long pauses as overrides, unless it fails without them. REQUIRES: LoneTestOf(config).
-RunConfig Aimed(RunConfig config);
+class PauseTargets;
+
+// Gives each seed of `gyre run` its overrides. All seeds share one calibration run, which has no pauses.
+class PauseAimer {
+ public:
+  // REQUIRES: LoneTestOf(config).
+  explicit PauseAimer(RunConfig config) : config_(std::move(config)) {}
+
+  bool NeedsCalibration(uint64_t seed) const;
+  // Makes the calibration run in this process, once. REQUIRES: this process has no other children.
+  void Calibrate();
+  // The run for that seed. An even seed picks only short pauses at random, and gets a few targeted long pauses as
+  // overrides. Calibrates if necessary.
+  RunConfig ConfigOf(uint64_t seed);
+
+ private:
+  const RunConfig config_;
+  std::shared_ptr<const PauseTargets> targets_;
+};
 
 }  // namespace gyre

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "absl/types/span.h"
@@ -19,6 +20,15 @@ std::optional<uint64_t> BreakpointAddress(const siginfo_t& info, const Registers
 // Whether the instruction at `offset` can be replaced by a breakpoint and single-stepped with no other effect.
 bool CanBreakAt(absl::Span<const uint8_t> code, size_t offset);
 
+// A copy of one instruction that can run at another address, followed by a jump back.
+struct DisplacedCode {
+  static constexpr size_t kMaxBytes = 24;
+  std::string bytes;
+  uint64_t next = 0;  // the target of the jump back
+};
+// `code` begins with the instruction at `address`. Returns nullopt if the copy would behave differently at `slot`.
+std::optional<DisplacedCode> Displace(absl::Span<const uint8_t> code, uint64_t address, uint64_t slot);
+
 void SetInstruction(uint64_t address, Registers* regs);
 void SetStack(uint64_t address, Registers* regs);
 uint64_t FramePointer(const Registers& regs);
@@ -28,9 +38,10 @@ uint64_t GoroutineRegister(const Registers& regs);
 struct ControlFlow {
   enum class Kind : uint8_t { kNext, kAtomic, kBranch, kCall, kJump, kEnd };
   Kind kind = Kind::kNext;
-  size_t length = 0;    // bytes
-  uint64_t target = 0;  // of a direct branch, call or jump
-  uint64_t slot = 0;    // the address from which an indirect call or jump loads its target, if that is constant
+  size_t length = 0;           // bytes
+  uint64_t target = 0;         // of a direct branch, call or jump
+  uint64_t slot = 0;           // the address from which an indirect call or jump loads its target, if that is constant
+  bool accesses_data = false;  // in memory other than the stack frame
 };
 // Decodes the first instruction of `code`, which is at `address`. Returns nullopt if it is not valid.
 std::optional<ControlFlow> ControlFlowOf(absl::Span<const uint8_t> code, uint64_t address);

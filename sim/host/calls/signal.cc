@@ -46,7 +46,8 @@ bool IsIgnoredByDefault(int signal) {
 }
 
 void Interrupt(NodeState& node, Thread& thread) {
-  if (thread.state == ThreadState::kRunnable) return;  // takes it when its turn comes
+  thread.is_signaled = thread.state == ThreadState::kRunnable;
+  if (thread.is_signaled) return;  // takes it when its turn comes
   Wait& wait = *thread.wait;
   if (wait.on_signal != Wait::OnSignal::kInterrupted) return;
   if (wait.moved > 0) {
@@ -61,6 +62,10 @@ void Interrupt(NodeState& node, Thread& thread) {
 }
 
 }  // namespace
+
+void InterruptIfSignaled(NodeState& node, Thread& thread) {
+  if (thread.is_signaled) Interrupt(node, thread);
+}
 
 bool SettleInterrupt(Call& call) {
   Wait& wait = *call.waited;

@@ -8,7 +8,9 @@ namespace gyre {
 // After `signal` was queued for the process (or for `thread` alone): lets the thread that takes it run first,
 // interrupting its wait.
 void InterruptFor(NodeState& node, Process& process, int signal, Thread* thread);
-// The same for those that the kernel has sent by itself.
+// Call it when a thread is held. A signal that came while the thread was stopped before that call interrupts the call.
+void InterruptIfSignaled(NodeState& node, Thread& thread);
+// As InterruptFor, for the signals that the kernel has sent by itself.
 void TakeKernelSignals(NodeState& node);
 // The turn of a thread that a signal has interrupted has come. True if that settles its call: it is answered
 // (Thread::answer) or made. Else it goes on waiting, because another thread has taken the signal.

@@ -45,7 +45,8 @@ void Breakpoints::Add(const Mapping& mapping, const LineTable* table) {
     if (added.empty() || added.back().address != address) added.push_back({address, table, {&site, 0}});
     added.back().sites = {added.back().sites.data(), added.back().sites.size() + 1};
   }
-  sorted_.insert(From(mapping.start), added.begin(), added.end());
+  const auto middle = sorted_.insert(sorted_.end(), added.begin(), added.end());
+  std::ranges::inplace_merge(sorted_, middle, {}, &Breakpoint::address);
 }
 
 void Breakpoints::Forget(uint64_t start, uint64_t end) { sorted_.erase(From(start), From(end)); }

@@ -16,7 +16,8 @@ namespace gyre {
 
 // A breakpoint is in memory while one of its three uses needs it. No use can observe another.
 struct Breakpoint {
-  bool is_needed() const { return covers || pause_hits_left > 0 || watch_hits_left > 0; }
+  bool is_pause_point() const { return pause_hits_left > 0 && !is_parked; }
+  bool is_needed() const { return covers || is_pause_point() || watch_hits_left > 0; }
 
   uint64_t address = 0;
   const LineTable* table = nullptr;
@@ -25,6 +26,7 @@ struct Breakpoint {
   uint16_t pause_hits_left = 0;
   uint16_t watch_hits_left = 0;
   bool was_pause_point = false;
+  bool is_parked = false;  // its hits are saved until another thread could run
   bool is_set = false;
 };
 
@@ -34,7 +36,7 @@ void SetBreakpoint(pid_t tid, bool is_set, Breakpoint* breakpoint);
 class Breakpoints {
  public:
   // Adds the sites that the mapping contains, and sets none. `table` is borrowed.
-  // REQUIRES: the mapping's range has no breakpoints.
+  // REQUIRES: none of these sites has a breakpoint.
   void Add(const Mapping& mapping, const LineTable* table);
   // Forgets the breakpoints from `start` to `end`, without touching memory.
   void Forget(uint64_t start, uint64_t end);

@@ -86,6 +86,18 @@ void PlantDetour(Call& call, uint64_t address) {
 
 }  // namespace
 
+std::vector<uint64_t> TakeIslands(Thread& thread) {
+  std::vector<Detours::Island>& islands = thread.process->detours->islands;
+  islands = IslandsOf(thread.process->pid);
+  std::vector<uint64_t> mapped;
+  for (Detours::Island& island : islands) {
+    if (!MapCode(thread, island.address, PageSize())) continue;
+    island.used = PageSize();
+    mapped.push_back(island.address);
+  }
+  return mapped;
+}
+
 void CountNeedlessStop(Call& call) {
   constexpr uint32_t kTried = UINT32_MAX;
   Detours& detours = *call.thread.process->detours;

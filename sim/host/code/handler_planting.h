@@ -2,6 +2,9 @@
 // tracer.
 #pragma once
 
+#include <cstdint>
+#include <vector>
+
 #include "sim/host/tracee/call.h"
 
 namespace gyre {
@@ -10,5 +13,10 @@ namespace gyre {
 // code has a known form.
 // REQUIRES: the thread is stopped before the call.
 void CountNeedlessStop(Call& call);
+
+// Maps all islands of the process, and reserves them for the caller. Returns their addresses. An island is a page of
+// code within jump range of the program or of its libraries, which /proc does not list.
+// REQUIRES: the thread is stopped before a call, and the run plants no detours.
+std::vector<uint64_t> TakeIslands(Thread& thread);
 
 }  // namespace gyre

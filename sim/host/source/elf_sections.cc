@@ -50,6 +50,11 @@ std::optional<uint64_t> StartOfGoText(Elf* elf, uint64_t table) {
 
 }  // namespace
 
+ElfHandle OpenElf(int fd) {
+  elf_version(EV_CURRENT);
+  return {elf_begin(fd, ELF_C_READ_MMAP_PRIVATE, nullptr), elf_end};
+}
+
 Elf_Scn* SectionOf(Elf* elf, std::string_view name, GElf_Shdr* header) {
   size_t names = 0;
   if (elf == nullptr || elf_getshdrstrndx(elf, &names) != 0) return nullptr;

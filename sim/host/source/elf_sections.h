@@ -4,6 +4,7 @@
 #include <gelf.h>
 
 #include <deque>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,6 +12,10 @@
 #include "sim/host/source/go_lines.h"
 
 namespace gyre {
+
+using ElfHandle = std::unique_ptr<Elf, int (*)(Elf*)>;
+// Maps the file privately. `fd` is borrowed. nullptr if the file cannot be read.
+ElfHandle OpenElf(int fd);
 
 // nullptr if the file has no section of that name.
 Elf_Scn* SectionOf(Elf* elf, std::string_view name, GElf_Shdr* header);

@@ -128,6 +128,29 @@ void GoLines::VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::st
   }
 }
 
+void GoLines::VisitFunctions(absl::FunctionRef<bool(const std::string& path)> select,
+                             absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const {
+  std::map<uint32_t, bool> selected;  // by the offset of the file's name
+  for (uint64_t entry = functions_; entry < functions_ + count_ * kIndexEntry; entry += kIndexEntry) {
+    const uint64_t record = functions_ + Load<uint32_t>(entry + 4);
+    const std::vector<Range> files = RangesOf(Load<uint32_t>(record + kFunctionFiles));
+    if (files.empty() || files[0].value < 0) continue;
+    const uint64_t in_units = Load<uint32_t>(record + kFunctionUnit) + static_cast<uint64_t>(files[0].value);
+    const auto [known, is_new] = selected.try_emplace(Load<uint32_t>(units_ + 4 * in_units));
+    if (is_new) known->second = select(std::string(Name(files_ + known->first)));
+    const uint64_t begin = text_ + Load<uint32_t>(entry);
+    if (known->second) visit(begin, begin + files.back().end);
+  }
+}
+
+bool GoLines::IsOfRuntime(std::string_view path) const {
+  if (!path.ends_with(".go")) return true;
+  if (!path.starts_with(root_)) return false;
+  path.remove_prefix(root_.size());
+  return path.starts_with("runtime/") || path.starts_with("internal/") || path.starts_with("syscall/") ||
+         path.starts_with("sync/atomic/");
+}
+
 SourceLine GoLines::LineAt(uint64_t address) const {
   const auto begin_of = [&](uint64_t function) { return text_ + Load<uint32_t>(functions_ + function * kIndexEntry); };
   if (count_ == 0 || address < begin_of(0) || address >= begin_of(count_)) return {};

@@ -30,6 +30,11 @@ class GoLines {
   void VisitLines(absl::FunctionRef<std::optional<uint32_t>(const std::string& path)> select,
                   absl::FunctionRef<std::set<uint64_t>(uint64_t begin, uint64_t end)> branch_targets,
                   absl::FunctionRef<void(uint64_t address, uint32_t file, int64_t line)> visit) const;
+  // Visits each function that begins in a file that `select` accepts. `select` is called once for each file.
+  void VisitFunctions(absl::FunctionRef<bool(const std::string& path)> select,
+                      absl::FunctionRef<void(uint64_t begin, uint64_t end)> visit) const;
+  // Whether the file's code may run with signals blocked, or is assembly code.
+  bool IsOfRuntime(std::string_view path) const;
 
  private:
   explicit GoLines(std::string_view table) : table_(table) {}

@@ -16,8 +16,9 @@
 #include "sim/base/mapped_file.h"
 #include "sim/base/rng.h"
 #include "sim/host/arch/breakpoint.h"
+#include "sim/host/source/debug_file.h"
 #include "sim/host/source/elf_sections.h"
-#include "sim/host/source/sync_sites.h"
+#include "sim/host/source/sampled_sites.h"
 #include "sim/host/source/v8_frames.h"
 #include "sim/host/tracee/elf_image.h"
 
@@ -43,24 +44,58 @@ class LineTableReader {
 
   LineTable Read(Elf* elf) {
     table_.binary = binary_.path;
-    if (const std::optional<GoLines> go = GoLinesOf(elf)) {
+    const std::optional<GoLines> go = GoLinesOf(elf);
+    if (go.has_value()) {
       ReadGo(*go);
-    } else if (!ReadDwarf(elf) && own_.Has(binary_.path, binary_.is_own) && table_.sites.empty()) {
-      table_.has_lines = false;
-      table_.files = {binary_.path};
-      for (const uint64_t offset : FindSyncSites(elf, image_, bytes_)) table_.sites.push_back({offset});
+    } else if (binary_.is_own || own_.may_add()) {
+      const bool has_own_units = ReadDwarf(elf) || ReadDebugFile(elf);
+      table_.lacks_lines = !has_own_units && table_.sites.empty() && own_.Has(binary_.path, binary_.is_own);
+      table_.other_code.is_own = table_.lacks_lines && own_.Has(binary_.path, !binary_.is_foreign_library);
     }
     std::stable_sort(table_.sites.begin(), table_.sites.end(),
                      [](const auto& a, const auto& b) { return a.offset < b.offset; });
     if (!table_.is_go && !table_.sites.empty()) KeepInstructionStarts();
     std::erase_if(table_.sites, [&](const auto& site) { return !CanBreakAt(bytes_, site.offset); });
     NameSites();
+    if (!table_.is_misplaced) FindOtherCode(elf, go);
     return std::move(table_);
   }
 
  private:
+  void FindOtherCode(Elf* elf, const std::optional<GoLines>& go) {
+    LineTable::OtherCode& code = table_.other_code;
+    GElf_Shdr text{};
+    // The functions of an excluded source file have no sites either, and must not be sampled instead.
+    const bool is_wanted = go.has_value() || code.is_own || (own_.Has(binary_.path, true) && !has_excluded_file_);
+    if (!is_wanted || SectionOf(elf, ".text", &text) == nullptr || text.sh_offset > bytes_.size()) return;
+    code.text = {text.sh_offset, std::min<uint64_t>(text.sh_size, bytes_.size() - text.sh_offset)};
+    code.moved = text.sh_addr - text.sh_offset;
+    const auto add = [&](uint64_t begin, uint64_t end) {
+      end = std::min(end, code.text.offset + code.text.length);
+      const auto site = std::ranges::lower_bound(table_.sites, begin, {}, &LineTable::Site::offset);
+      const bool has_lines = site != table_.sites.end() && site->offset < end;
+      if (begin >= code.text.offset && begin < end && !has_lines) code.functions.push_back({begin, end - begin});
+    };
+    if (go.has_value()) {
+      go->VisitFunctions([&](const std::string& path) { return !go->IsOfRuntime(path) && own_.Has(path, true); },
+                         [&](uint64_t begin, uint64_t end) { add(begin - code.moved, end - code.moved); });
+      return;
+    }
+    code.sync_slots = SyncSlots(elf);
+    const std::vector<uint64_t> starts = image_.FunctionStarts();
+    for (size_t i = 0; i < starts.size(); ++i) add(starts[i], i + 1 < starts.size() ? starts[i + 1] : UINT64_MAX);
+  }
+
+  bool ReadDebugFile(Elf* elf) {
+    const DebugFile file = OpenDebugFile(elf, binary_.root, binary_.path);
+    const ElfHandle debug = OpenElf(file.fd.get());
+    table_.debug_file = file.path;
+    return debug != nullptr && ReadDwarf(debug.get());
+  }
+
   // Returns the file's index, or nullopt if it is not the user's.
   std::optional<uint32_t> AddFile(const std::string& path, bool is_library) {
+    has_excluded_file_ = has_excluded_file_ || own_.IsExcluded(path);
     if (!own_.Has(path, binary_.is_own && !is_library)) return std::nullopt;
     const auto [known, is_new] = indexes_.try_emplace(path, table_.files.size());
     if (is_new) table_.files.push_back(path);
@@ -181,6 +216,7 @@ class LineTableReader {
   const ElfImage& image_;
   const absl::Span<const uint8_t> bytes_;
   LineTable table_;
+  bool has_excluded_file_ = false;
   std::map<std::string, uint32_t> indexes_;  // into table_.files
 };
 
@@ -194,8 +230,7 @@ LineTable ReadLineTable(const BinaryFile& binary, const OwnCode& own) {
   const absl::StatusOr<ElfImage> image = ElfImage::Parse(file.bytes());
   // Node.js is recognized by its symbols, because users call their own programs "node" too.
   if (!image.ok() || HasV8(*image)) return {};
-  elf_version(EV_CURRENT);
-  const std::unique_ptr<Elf, int (*)(Elf*)> elf(elf_begin(binary.fd, ELF_C_READ_MMAP_PRIVATE, nullptr), elf_end);
+  const ElfHandle elf = OpenElf(binary.fd);
   return elf == nullptr ? LineTable() : LineTableReader(binary, own, *image, file.bytes()).Read(elf.get());
 }
 

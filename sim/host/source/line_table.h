@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/host/source/own_code.h"
+#include "sim/host/tracee/elf_image.h"
 
 namespace gyre {
 
@@ -18,18 +20,32 @@ struct LineTable {
     uint64_t name = 0;      // for decisions; the same in a build elsewhere
   };
 
-  std::string binary;
-  std::vector<std::string> files;
-  std::vector<Site> sites;  // by offset; optimized code can have several lines at one offset
+  // The functions that have no line of the user's (sampled_sites.h).
+  struct OtherCode {
+    std::vector<ElfImage::Range> functions = {};
+    ElfImage::Range text = {};
+    uint64_t moved = 0;  // the linked address of the text, less its offset
+    std::set<uint64_t> sync_slots = {};
+    bool is_own = false;  // the user's own code, which gets a denser sample
+  };
+
+  std::string binary = {};
+  std::vector<std::string> files = {};
+  std::vector<Site> sites = {};  // by offset; optimized code can have several lines at one offset
   bool is_go = false;
   bool is_misplaced = false;  // the binary's lines do not begin at instructions, so there are no sites
-  bool has_lines = true;  // otherwise the sites are lock calls and atomic instructions, and `files` names the binary
+  bool has_lines = true;      // false in a sample of other code, where `files` names the binary
+  bool lacks_lines = false;   // the binary may be the user's, but was built without debug information
+  OtherCode other_code = {};
+  std::string debug_file = {};  // the separate file that has the lines, if any
 };
 
 struct BinaryFile {
   int fd = -1;  // borrowed
   std::string path;
-  bool is_own = false;  // unless --sources says otherwise
+  bool is_own = false;              // unless --sources says otherwise
+  bool is_foreign_library = false;  // a shared library outside the project, as in a conda environment
+  std::string root;                 // the prefix under which the process's files are visible
 };
 
 // The statements of the user's source files. The table is empty if the file is not a valid ELF file.

@@ -2,13 +2,19 @@
 
 #include <elfutils/libdwfl.h>
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "sim/host/source/debug_file.h"
 #include "sim/host/source/dwarf_index.h"
 #include "sim/host/source/elf_sections.h"
+#include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/place.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -16,11 +22,21 @@ namespace {
 
 constexpr size_t kMaxFrames = 200;
 
-// Debug information is taken from the mapped files alone: libdw's own search may ask servers for it.
+// libdw's own search may ask servers for debug files. `name` is the binary's path.
+int FindDebugFile(Dwfl_Module* module, void** data, const char* name, Dwarf_Addr, const char*, const char*, GElf_Word,
+                  char**) {
+  const auto* unwinding = static_cast<const NativeCode::Unwinding*>(*data);
+  Dwarf_Addr moved = 0;
+  // libdw asks a second time for the file that dwz has split from the debug file, and finds that one by itself.
+  dwfl_module_info(module, nullptr, nullptr, nullptr, &moved, nullptr, nullptr, nullptr);
+  if (unwinding == nullptr || moved != static_cast<Dwarf_Addr>(-1) || !unwinding->wants_debug_file(name)) return -1;
+  const std::string root = absl::StrCat("/proc/", unwinding->pid, "/root");
+  return OpenDebugFile(dwfl_module_getelf(module, &moved), root, name).fd.Release();
+}
+
 const Dwfl_Callbacks kOnlyMappedFiles = {
     .find_elf = [](Dwfl_Module*, void**, const char*, Dwarf_Addr, char**, Elf**) { return -1; },
-    .find_debuginfo = [](Dwfl_Module*, void**, const char*, Dwarf_Addr, const char*, const char*, GElf_Word,
-                         char**) { return -1; },
+    .find_debuginfo = FindDebugFile,
     .section_address = nullptr,
     .debuginfo_path = nullptr};
 
@@ -45,9 +61,26 @@ const Dwfl_Thread_Callbacks kStoppedThread = {
     .detach = nullptr,
     .thread_detach = nullptr};
 
+// "0x9a2b0+0x1d", from the unwind table. Both `address` and the result are as linked, as in objdump's output.
+std::string UnnamedFunctionAt(Elf* elf, uint64_t address) {
+  size_t size = 0;
+  const char* bytes = elf_rawfile(elf, &size);
+  const absl::StatusOr<ElfImage> image = ElfImage::Parse({reinterpret_cast<const uint8_t*>(bytes), size});
+  uint64_t at = 0;
+  const std::vector<uint64_t> starts =
+      image.ok() && image->OffsetOf(address, at) ? image->FunctionStarts() : std::vector<uint64_t>();
+  const auto after = std::ranges::upper_bound(starts, at);
+  if (after == starts.begin()) return absl::StrFormat("0x%x", address);
+  const uint64_t offset = at - *std::prev(after);
+  return absl::StrFormat("0x%x+0x%x", address - offset, offset);
+}
+
 }  // namespace
 
-NativeCode::NativeCode(pid_t pid) : unwinding_{pid}, dwfl_(dwfl_begin(&kOnlyMappedFiles)) { AddModules(); }
+NativeCode::NativeCode(pid_t pid, std::function<bool(const std::string& path)> wants_debug_file)
+    : unwinding_{pid, std::move(wants_debug_file)}, dwfl_(dwfl_begin(&kOnlyMappedFiles)) {
+  AddModules();
+}
 
 NativeCode::~NativeCode() { dwfl_end(dwfl_); }
 
@@ -62,6 +95,9 @@ void NativeCode::AddModules() {
     Dwfl_Module* module =
         is_elf ? dwfl_report_elf(dwfl_, mapping.path.c_str(), file.c_str(), -1, mapping.start, false) : nullptr;
     if (module == nullptr) continue;
+    void** data = nullptr;
+    dwfl_module_info(module, &data, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr);
+    *data = &unwinding_;
     GElf_Addr moved = 0;
     Elf* elf = dwfl_module_getelf(module, &moved);
     if (std::optional<GoLines> lines = GoLinesOf(elf)) go_.emplace(module, *std::move(lines));
@@ -100,6 +136,31 @@ std::vector<SourceLine> NativeCode::LinesAt(uint64_t address) {
   SourceLine line = go->second.LineAt(address - moved);
   if (line.file.empty() || go->second.IsOfGo(line)) return {};
   return {std::move(line)};
+}
+
+std::string NativeCode::Describe(uint64_t address) {
+  AddModules();
+  Dwfl_Module* module = dwfl_addrmodule(dwfl_, address);
+  GElf_Addr moved = 0;
+  Elf* elf = module == nullptr ? nullptr : dwfl_module_getelf(module, &moved);
+  if (elf == nullptr) return "";
+  const auto last_part = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
+  const auto go = go_.find(module);
+  const std::vector<SourceLine> lines =
+      go == go_.end() ? LinesAt(address) : std::vector{go->second.LineAt(address - moved)};
+  GElf_Off offset = 0;
+  GElf_Sym symbol{};
+  const char* name = dwfl_module_addrinfo(module, address, &offset, &symbol, nullptr, nullptr, nullptr);
+  const std::string function = name != nullptr && offset < symbol.st_size
+                                   ? absl::StrFormat("%s+0x%x", Demangled(name), offset)
+                                   : UnnamedFunctionAt(elf, address - moved);
+  const std::string binary = dwfl_module_info(module, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr);
+  std::string text = absl::StrCat(last_part(binary), " ", function);
+  if (lines.empty() || lines[0].file.empty()) return text;
+  // The symbol already names the function, unless the instruction was inlined.
+  const bool is_inlined = lines.size() > 1 || name == nullptr;
+  return absl::StrCat(text, " (", is_inlined ? lines[0].function + ", " : "", last_part(lines[0].file), ":",
+                      lines[0].number, ")");
 }
 
 }  // namespace gyre

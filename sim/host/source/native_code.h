@@ -5,10 +5,12 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "sim/host/arch/registers.h"
@@ -24,7 +26,8 @@ class DwarfIndex;
 
 class NativeCode {
  public:
-  explicit NativeCode(pid_t pid);
+  // `wants_debug_file` gets the path of each binary that has no debug information of its own.
+  NativeCode(pid_t pid, std::function<bool(const std::string& path)> wants_debug_file);
   ~NativeCode();
   NativeCode(const NativeCode&) = delete;
   NativeCode& operator=(const NativeCode&) = delete;
@@ -34,10 +37,14 @@ class NativeCode {
   // The line of the instruction, then the call sites that it was inlined into. Empty without debug information, and
   // within Go's own library.
   std::vector<SourceLine> LinesAt(uint64_t address);
+  // The binary, function and offset of the instruction, and its line if that is known. A function without a symbol is
+  // named by its address in the binary. Empty if no file has the instruction.
+  std::string Describe(uint64_t address);
 
   // The state of libdw's callbacks.
   struct Unwinding {
     pid_t pid = 0;
+    std::function<bool(const std::string& path)> wants_debug_file;
     const Registers* registers = nullptr;
   };
 

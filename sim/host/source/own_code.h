@@ -21,6 +21,7 @@ class OwnCode {
   bool IsLibrary(std::string_view path) const;
   bool Has(std::string_view path, bool by_default) const;
   bool Has(std::string_view path) const { return Has(path, !IsLibrary(path)); }
+  bool IsExcluded(std::string_view path) const;
   // Whether Has can be true where the default is false.
   bool may_add() const { return !included_.empty(); }
   bool is_empty() const { return !has_default_ && !may_add(); }

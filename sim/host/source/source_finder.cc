@@ -39,6 +39,7 @@ struct SourceFinder::Image {
   std::optional<PythonRuntime> python;
   std::optional<V8Constants> v8;
   std::optional<NativeCode> native;
+  std::optional<NativeCode> all_code;                   // with the debug files of libraries, which are slow to read
   absl::flat_hash_map<uint64_t, SourceLine> own_lines;  // by address; looked up only
 };
 
@@ -53,7 +54,10 @@ SourceFinder::Image& SourceFinder::ImageOf(const Process& process) {
   image = std::make_unique<Image>();
   image->pid = process.pid;
   image->python = FindPython(process.pid);
-  if (!image->python.has_value()) image->native.emplace(process.pid);
+  const auto may_have_own_lines = [this](const std::string& path) {
+    return !IsRuntimeBinary(path) && (!own_.IsLibrary(path) || own_.may_add());
+  };
+  if (!image->python.has_value()) image->native.emplace(process.pid, may_have_own_lines);
   return *image;
 }
 
@@ -87,6 +91,12 @@ SourceLine SourceFinder::AnyLineOf(const Thread& thread) {
   if (!own.file.empty() || !image.python.has_value()) return own;
   const std::vector<SourceLine> frames = PythonFrames(*image.python, thread);
   return frames.empty() ? own : frames[0];
+}
+
+std::string SourceFinder::CodeAt(const Process& process, uint64_t address) {
+  Image& image = ImageOf(process);
+  if (!image.all_code.has_value()) image.all_code.emplace(process.pid, [](const std::string&) { return true; });
+  return image.all_code->Describe(address);
 }
 
 SourceLine SourceFinder::LineOfInstruction(const Thread& thread) {

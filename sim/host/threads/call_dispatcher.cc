@@ -68,6 +68,7 @@ bool CallDispatcher::EndWait(Thread& thread) {
     thread.wait->of_real_time = waited->of_real_time;
     thread.wait->armed = waited->armed;
     thread.state = ThreadState::kHeld;
+    InterruptIfSignaled(node_, thread);
     return false;
   }
   // The turn has only just begun, so the thread does not yield again.
@@ -158,6 +159,7 @@ std::optional<Turn> CallDispatcher::Apply(Thread& thread, const Outcome& outcome
       thread.state = ThreadState::kHeld;
       thread.busy_polls = 0;
       AlertMonitor(node_, thread);
+      InterruptIfSignaled(node_, thread);
       return Turn::kHeld;
     case Outcome::Kind::kPass:
     case Outcome::Kind::kYieldPass:

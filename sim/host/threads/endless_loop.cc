@@ -13,13 +13,15 @@
 // way wherever it is, and its instructions are remembered: whenever it has made no others for a while, it gives way
 // again.
 //
-// Left out: what the vector registers hold. A loop that counts there and nowhere else would be taken for an endless
-// one.
+// Left out: the upper halves of wide vector registers, and the kernel's state. A loop that counts only there would be
+// taken for an endless one. An early look therefore ignores a loop that makes system calls.
 #include "sim/host/threads/endless_loop.h"
 
+#include <elf.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/ptrace.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <xxhash.h>
@@ -74,9 +76,12 @@ class Stepper {
   }
   bool Step() {
     if (StepAtomically(tid_, status_)) return *status_ == 0 && Look();
-    siginfo_t info;
-    return ptrace(PTRACE_SINGLESTEP, tid_, nullptr, nullptr) == 0 && Await() && *status_ >> 8 == SIGTRAP &&
-           ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info) == 0 && IsSingleStep(info) && Look();
+    siginfo_t info{};
+    const bool has_stepped = ptrace(PTRACE_SINGLESTEP, tid_, nullptr, nullptr) == 0 && Await() &&
+                             *status_ >> 8 == SIGTRAP && ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info) == 0 &&
+                             IsSingleStep(info) && Look();
+    has_made_call_ = has_made_call_ || info.si_code != TRAP_TRACE;
+    return has_stepped;
   }
   bool Step(size_t count) {
     while (count > 0 && Step()) --count;
@@ -84,6 +89,7 @@ class Stepper {
   }
   void GoOn() { ptrace(PTRACE_CONT, tid_, nullptr, nullptr); }
   pid_t tid() const { return tid_; }
+  bool has_made_call() const { return has_made_call_; }
   const State& state() const { return state_; }
   const Registers& registers() const { return registers_; }
 
@@ -116,6 +122,7 @@ class Stepper {
   int* const status_;
   Registers registers_;
   State state_;
+  bool has_made_call_ = false;
 };
 
 // Of all pages that the process can write and has used.
@@ -123,7 +130,8 @@ uint64_t DigestOfMemory(pid_t pid) {
   constexpr uint64_t kUsed = uint64_t{3} << 62;  // present or swapped: proc(5), pagemap
   const ScopedFd pages(open(absl::StrCat("/proc/", pid, "/pagemap").c_str(), O_RDONLY | O_CLOEXEC));
   const uint64_t size = PageSize();
-  std::string page(size, '\0');
+  constexpr size_t kPagesPerRead = 64;
+  std::string content(kPagesPerRead * size, '\0');
   std::vector<uint64_t> entries;
   uint64_t digest = 0;
   for (const Mapping& mapping : ReadMappings(pid)) {
@@ -131,12 +139,23 @@ uint64_t DigestOfMemory(pid_t pid) {
     entries.resize((mapping.end - mapping.start) / size);
     const ssize_t got = pread(pages.get(), entries.data(), entries.size() * sizeof entries[0],
                               static_cast<off_t>(mapping.start / size * sizeof entries[0]));
-    for (size_t i = 0; i < static_cast<size_t>(std::max<ssize_t>(got, 0)) / sizeof entries[0]; ++i) {
-      if ((entries[i] & kUsed) == 0 || !ReadMemory(pid, mapping.start + i * size, page.data(), size)) continue;
-      digest = XXH3_64bits_withSeed(page.data(), size, digest);
+    const size_t count = static_cast<size_t>(std::max<ssize_t>(got, 0)) / sizeof entries[0];
+    for (size_t first = 0, end = 0; first < count; first = std::max(end, first + 1)) {
+      for (end = first; end < count && end - first < kPagesPerRead && (entries[end] & kUsed) != 0;) ++end;
+      const size_t bytes = (end - first) * size;
+      if (bytes == 0 || !ReadMemory(pid, mapping.start + first * size, content.data(), bytes)) continue;
+      digest = XXH3_64bits_withSeed(content.data(), bytes, digest);
     }
   }
   return digest;
+}
+
+// A floating-point loop may change nothing else.
+uint64_t DigestOfVectorRegisters(pid_t tid) {
+  std::array<char, 1024> registers{};
+  iovec buffer{registers.data(), registers.size()};
+  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &buffer);
+  return XXH3_64bits(registers.data(), registers.size());
 }
 
 // The first of those that come once.
@@ -251,16 +270,18 @@ class LoopWait : public Wait {
 
 }  // namespace
 
-RunTime::RunTime(const Thread& thread)
+RunTime::RunTime(const Thread& thread, bool looks_early)
     : process_(thread.process->pid),
       fewest_steps_(std::max(kFewestSteps, 2 * thread.loop_steps)),
+      was_in_loop_(thread.loop_steps > 0 || !thread.loop_code.empty()),
       begin_(ComputedBy(process_)),
-      next_(thread.loop_steps > 0 || !thread.loop_code.empty() ? 0 : kFirstLook) {}
+      next_(was_in_loop_ ? 0 : looks_early ? kFirstEarlyLook : kFirstLook) {}
 
 bool RunTime::IsToBeLookedAt() {
   const int64_t passed = ComputedBy(process_) - begin_;
   if (passed < next_) return false;
-  next_ = std::max(passed * 2, kFirstLook);
+  is_early_ = passed < kFirstLook && !was_in_loop_;
+  next_ = is_early_ ? std::min(passed * kEarlyLookGrowth, kFirstLook) : std::max(passed * 2, kFirstLook);
   look_end_ = WallNow() + passed / 20;
   return true;
 }
@@ -268,7 +289,9 @@ bool RunTime::IsToBeLookedAt() {
 bool RunTime::IsLongerThan(int64_t span) const { return ComputedBy(process_) - begin_ > span; }
 
 // By the clock, since a step takes ten times as long on some machines.
-bool RunTime::IsLookOver(size_t steps) const { return steps >= fewest_steps_ && WallNow() >= look_end_; }
+bool RunTime::IsLookOver(size_t steps) const {
+  return steps >= (is_early_ ? kStepsOfEarlyLook : fewest_steps_) && WallNow() >= look_end_;
+}
 
 Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, int* status) {
   if (ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return Found::kNothing;
@@ -283,17 +306,18 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
   } while (stepper.state() != start && !time.IsLookOver(round.size()));
   const bool has_come_again = stepper.state() == start;
   const std::optional<State> place = has_come_again ? FirstSingle(round) : std::nullopt;
-  if (place.has_value()) {
+  if (place.has_value() && !(time.is_early() && stepper.has_made_call())) {
+    const auto digest = [&] { return DigestOfVectorRegisters(thread.tid) ^ DigestOfMemory(thread.process->pid); };
     for (size_t i = 0; i < round.size() && stepper.state() != *place; ++i) {
       if (!stepper.Step()) return Found::kStop;
     }
-    const uint64_t before = DigestOfMemory(thread.process->pid);
+    const uint64_t before = digest();
     // Counted anew: the first round may have begun on the way into the loop.
     size_t steps = 0;
     do {
       if (!stepper.Step()) return Found::kStop;
     } while (++steps < round.size() && stepper.state() != *place);
-    if (steps == round.size() && stepper.state() == *place && DigestOfMemory(thread.process->pid) == before) {
+    if (steps == round.size() && stepper.state() == *place && digest() == before) {
       return Settle(thread, stepper, steps, place->second);
     }
   }

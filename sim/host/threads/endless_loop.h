@@ -18,20 +18,27 @@ namespace gyre {
 // some calls notice, and on a busy machine a call may take long.
 class RunTime {
  public:
-  // A thread that was found in a loop before is looked at soon.
-  explicit RunTime(const Thread& thread);
+  // A thread that was found in a loop before is looked at soon. `looks_early` adds a few short looks before the first
+  // full one, which find only short loops.
+  RunTime(const Thread& thread, bool looks_early);
 
   bool IsToBeLookedAt();
   // Whether it has computed for so many ns.
   bool IsLongerThan(int64_t span) const;
   // Whether the look that has begun then has taken long enough, with so many steps.
   bool IsLookOver(size_t steps) const;
+  bool is_early() const { return is_early_; }
 
  private:
   static constexpr size_t kFewestSteps = 2000;
   static constexpr int64_t kFirstLook = 200'000'000;
+  static constexpr size_t kStepsOfEarlyLook = 64;
+  static constexpr int64_t kFirstEarlyLook = 4'000'000;
+  static constexpr int64_t kEarlyLookGrowth = 4;
   const pid_t process_;
   const size_t fewest_steps_;
+  const bool was_in_loop_;
+  bool is_early_ = false;
   const int64_t begin_;
   int64_t next_;          // after `begin_`
   int64_t look_end_ = 0;

@@ -6,7 +6,7 @@
 // A pause is drawn (pause_draws.cc) at a point: the start of a turn, a system call, some reads of the clock, or a tick
 // of Python's bytecodes. It begins there or further on: by single steps, or in Python by the counter of bytecodes. It
 // begins at the next call if the steps come to one. The user's lines are points too (line_stops.cc, line_draws.cc).
-// A process that has them makes no more than a few single steps.
+// So are sampled sites in other code. A process that has either makes no more than a few single steps.
 //
 // A decision is named by its thread, its site (kind of point, system call) and the visit to that site. It keeps its
 // name when other pauses are taken out, which the search for the pauses that matter relies on. For the same reason
@@ -39,6 +39,8 @@ constexpr int64_t kTimeForEachPaused = 10;
 // Single steps towards far pauses. A runtime's own threads must leave some for those that come later.
 constexpr int64_t kStepsOfThread = 8'000;
 constexpr int64_t kStepsOfProcess = 80'000;
+// A step costs as much as a thousand instructions, so only one seed in so many makes far steps.
+constexpr uint64_t kSeedsPerFarSteps = 8;
 // Reads of the clock that are points: so many after each birth, and one more for so many other calls.
 constexpr int64_t kReadsAfterBirth = 16;
 constexpr uint64_t kCallsForRead = 8;
@@ -137,7 +139,8 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
   const auto call = static_cast<uint16_t>(thread.at_call ? thread.regs.call() : UINT16_MAX);
   const uint32_t site = static_cast<uint32_t>(kind) << 16 | call;
   const bool has_steps = thread.lateness.steps_spent < kStepsOfThread && process.pauses.steps < kStepsOfProcess &&
-                         node.lines->NeedsSteps(process);
+                         node.lines->NeedsSteps(process) &&
+                         Draw(node.config->seed, "far", 0).Below(kSeedsPerFarSteps) == 0;
   return {.thread = thread.ordinal,
           .site = site,
           .visit = ++thread.lateness.visits[site],
@@ -147,11 +150,11 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
           .longest = std::min(BudgetLeft(node, process.pauses), node.config->late.ns())};
 }
 
-void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key) {
+void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site = 0) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = counter.is_installed ? BytecodesRun(*thread.process) : 0;
   const int64_t since = count - std::exchange(counter.last_point, count);
-  node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0});
+  node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site});
 }
 
 // Decides on the pauses of this point. True if one begins here; others are planned.
@@ -260,17 +263,17 @@ bool IsLateAfterStep(NodeState& node, Thread& thread) {
 bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point) {
   ThreadLateness& lateness = thread.lateness;
   ProcessLateness& budget = thread.process->pauses;
-  if (node.config->at_point) ReportPoint(node, thread, point.key);
+  if (node.config->at_point && point.is_line) ReportPoint(node, thread, point.key, point.site);
   const int64_t left = BudgetLeft(node, budget);
   const DrawnPause pause =
       ChoosePause(node, point.key, [&](Draw& draw) { return node.lines->draws().At(point, left, draw); });
   if (pause.span == 0) return false;
   budget.paused += std::min(pause.span, node.config->late.ns());
   if (pause.distance.steps == 0 || !point.may_step || !lateness.planned.empty()) {
-    return BeginPause(node, thread, {pause.span, pause.of_process});
+    return BeginPause(node, thread, {pause.span, pause.of_process, 0, 0, !point.is_line});
   }
   lateness.steps_made = 0;
-  lateness.planned = {{pause.span, pause.of_process, 0, std::min(pause.distance.steps, kFarthestStep)}};
+  lateness.planned = {{pause.span, pause.of_process, 0, std::min(pause.distance.steps, kFarthestStep), !point.is_line}};
   if (node.watch != nullptr) node.watch->PlanPause(thread);
   return false;
 }

@@ -23,13 +23,16 @@ constexpr uint64_t kLongDoublings = 15;         // up to 262 ms
 constexpr int64_t kMaxStepsIntoLine = 6;
 // A pause takes at most this fraction of the budget. Pauses then get shorter in a long run, instead of ending.
 constexpr int64_t kBudgetShares = 4;
+// A program with lines is more likely to have a race there than in its libraries.
+constexpr uint64_t kSeedsPerSample = 8;
 
 }  // namespace
 
 LineDraws::LineDraws(uint64_t seed, uint64_t node_key, bool has_long_pauses)
-    : seed_(Key("lines").Add(seed).Add(node_key).hash()) {
+    : run_seed_(seed), seed_(Key("lines").Add(seed).Add(node_key).hash()) {
   constexpr Lengths kLengths[] = {Lengths::kBySite, Lengths::kBySite, Lengths::kByVisit, Lengths::kByVisit,
                                   Lengths::kByActor};
+  constexpr uint16_t kFirstHits[] = {8, 8, 32, 128};
   Draw draw(seed_, "style", 0);
   const uint64_t mix = draw.Below(8);
   pauses_at_calls_ = mix < 3;
@@ -39,6 +42,15 @@ LineDraws::LineDraws(uint64_t seed, uint64_t node_key, bool has_long_pauses)
   doublings_ = draw.Below(2) == 0 && has_long_pauses ? kLongDoublings : kBriefDoublings;
   steps_ = draw.Below(4) == 0;
   skips_starters_ = draw.Below(2) == 0;
+  first_hits_ = kFirstHits[draw.Below(std::size(kFirstHits))];
+}
+
+bool LineDraws::prefers_libraries() const { return run_seed_ % kSeedsPerSample == kSeedsPerSample - 1; }
+
+std::optional<uint64_t> LineDraws::SampleRound(bool process_has_lines) const {
+  if (sites_for_slow_ == 0) return std::nullopt;
+  if (!process_has_lines) return run_seed_;
+  return prefers_libraries() ? std::optional(run_seed_ / kSeedsPerSample) : std::nullopt;
 }
 
 bool LineDraws::IsSlow(uint64_t site) const {

@@ -4,14 +4,10 @@
 // A breakpoint at which no pause begins has no effect on the run. It takes no virtual time, ends no turn, and does not
 // count as a single step. Coverage and the report of a race therefore leave the digest unchanged.
 //
-// A hit costs two stops, so each pause point has a limited number of hits. Exhausted points come back one at a time:
-// when new code runs, as at the next test of a suite, and as turns pass, as in a server.
-//
 // A process loses its breakpoints once it could be harmed by them. If a trap is raised while SIGTRAP is blocked or
 // ignored, the kernel resets the signal's action. And a program that generates code may copy or patch its own.
 #include "sim/host/threads/line_stops.h"
 
-#include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
@@ -21,23 +17,17 @@
 #include <cstdlib>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/source/goroutine.h"
 #include "sim/host/threads/endless_loop.h"
 #include "sim/host/threads/late_threads.h"
 #include "sim/host/threads/pause_watch.h"
+#include "sim/host/threads/sharing.h"
 
 namespace gyre {
 namespace {
 
-// A new pause point has kFirstHits, halved for every kHitsPerHalving that its process has had.
-constexpr uint16_t kFirstHits = 128;
-constexpr uint64_t kHitsPerHalving = 4096;
-constexpr uint64_t kMaxHitHalvings = 6;
-constexpr uint16_t kRevivedHits = 4;
-constexpr uint64_t kTurnsPerRevival = 8;
 constexpr uint16_t kWatchedHits = 32;
 constexpr int64_t kJavaTick = 250'000;  // ns; about what compiled code takes between two ticks of the agent
 constexpr uint64_t kAnyActor = UINT64_MAX;
@@ -58,7 +48,8 @@ LineStops::LineStops(NodeState* node)
       report_(node->config->line_report),
       own_(node->config->sources, ProjectOf(*node->spec)),
       draws_(node->config->seed, Key("node").Add(node->index).Add(node->incarnation).hash(),
-             node->config->draws_long_pauses) {}
+             node->config->draws_long_pauses),
+      tables_(node, &own_) {}
 
 bool LineStops::HasPoints(const Process& process) const {
   const Space& space = SpaceOf(process);
@@ -67,7 +58,10 @@ bool LineStops::HasPoints(const Process& process) const {
 
 bool LineStops::HasLines(const Process& process) const { return HasPoints(process) && SpaceOf(process).has_lines; }
 
-bool LineStops::NeedsSteps(const Process& process) const { return !SpaceOf(process).is_java && !HasLines(process); }
+bool LineStops::NeedsSteps(const Process& process) const {
+  const Space& space = SpaceOf(process);
+  return !space.is_java && (space.is_given_up || !(space.has_lines || space.has_other_code));
+}
 
 bool LineStops::HandlesTraps(const Process& process) const { return SpaceOf(process).handles_traps; }
 
@@ -76,26 +70,52 @@ SourceLine LineStops::JavaLineOf(const Thread& thread) const {
   return found == java_lines_.end() ? SourceLine() : found->second;
 }
 
-// Returns nullptr if the file cannot have any of the user's lines.
-const LineTable* LineStops::TableOf(const Process& process, const Mapping& mapping) {
-  const std::string& path = mapping.path;
-  // An installed program is a tool when a test runs it, but it is the system under test when a node does.
-  const bool is_server = !node_.spec->command.has_value() && path.find(".so") == std::string::npos;
-  const bool is_own = is_server || !own_.IsLibrary(path);
-  if (!path.starts_with('/') || IsRuntimeBinary(path) || (!is_own && !own_.may_add())) return nullptr;
-  const ScopedFd file(open(absl::StrCat("/proc/", process.pid, "/root", path).c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat status {};
-  if (fstat(file.get(), &status) != 0) return nullptr;
-  const auto [known, is_new] =
-      tables_.try_emplace({path, {static_cast<int64_t>(status.st_ino), status.st_size, FromTimespec(status.st_ctim)}});
-  if (is_new) known->second = ReadLineTable({file.get(), path, is_own}, own_);
-  if (report_ != nullptr && !known->second.has_lines && !own_.IsLibrary(path)) report_->without_lines.insert(path);
-  if (report_ != nullptr && known->second.is_misplaced) report_->misplaced.insert(path);
-  return &known->second;
+void LineStops::VisitCode(const Thread& thread, uint64_t start, uint64_t end,
+                          absl::FunctionRef<void(const Mapping&, const LineTable&)> visit) {
+  for (Mapping mapping : ReadMappings(thread.tid, start, end)) {
+    if (!mapping.executable || mapping.writable || mapping.shared) continue;
+    if (covers() && mapping.path.find("python") != std::string::npos) SpaceOf(thread).may_have_python = true;
+    const LineTable* table = tables_.LinesOf(*thread.process, mapping);
+    if (table == nullptr || node_.config->omits_breakpoints) continue;
+    // The kernel may have merged the new mapping with its neighbors.
+    mapping.offset += std::max(mapping.start, start) - mapping.start;
+    mapping.start = std::max(mapping.start, start);
+    mapping.end = std::min(mapping.end, end);
+    visit(mapping, *table);
+  }
 }
 
-void LineStops::ArmForPauses(Breakpoint& breakpoint) const {
-  if (draws_.IsSlow(breakpoint.sites.back().name)) breakpoint.pause_hits_left = kFirstHits;
+uint16_t LineStops::AimedHits(uint64_t site) const {
+  const int64_t hits = node_.config->choose(kAimedSiteKind, site, Instant(node_.now()), 0, [](Draw&) { return 0; });
+  return static_cast<uint16_t>(std::clamp<int64_t>(hits, 0, UINT16_MAX));
+}
+
+// Sampled sites serve only pauses. They are added here, so that coverage cannot change which of them exist.
+void LineStops::ArmForPauses(const Thread& thread, uint64_t start, uint64_t end) {
+  Space& space = SpaceOf(thread);
+  std::vector<std::pair<Mapping, const LineTable*>> to_sample;
+  VisitCode(thread, start, end, [&](const Mapping& mapping, const LineTable& table) {
+    space.has_lines = space.has_lines || !table.sites.empty();
+    if (!table.other_code.functions.empty()) to_sample.emplace_back(mapping, &table);
+  });
+  const auto is_library = [](const auto& each) { return !each.second->other_code.is_own; };
+  const bool skips_own_code = draws_.prefers_libraries() && std::ranges::any_of(to_sample, is_library);
+  for (const auto& [mapping, table] : to_sample) {
+    space.has_other_code = true;
+    const bool is_own = table->other_code.is_own;
+    const std::optional<uint64_t> round = draws_.SampleRound(space.has_lines && !is_own);
+    if (round.has_value() && !(is_own && skips_own_code))
+      space.breakpoints.Add(mapping, tables_.SampleOf(*thread.process, *table, *round));
+  }
+  if (report_ != nullptr && !space.breakpoints.empty()) report_->has_breakpoints = true;
+  space.breakpoints.Change(thread.tid, start, end, [&](Breakpoint& breakpoint) {
+    const uint64_t site = breakpoint.sites.back().name;
+    breakpoint.pause_hits_left = breakpoint.table->has_lines ? AimedHits(site) : 0;
+    breakpoint.was_pause_point = breakpoint.pause_hits_left > 0;
+    // Any other point gets its number of hits when it is first hit.
+    const bool is_skipped = breakpoint.table->has_lines && skips_own_code;
+    if (!breakpoint.was_pause_point && !is_skipped && draws_.IsSlow(site)) breakpoint.pause_hits_left = 1;
+  });
 }
 
 void LineStops::Scan(const Thread& thread, uint64_t start, uint64_t end) {
@@ -103,28 +123,18 @@ void LineStops::Scan(const Thread& thread, uint64_t start, uint64_t end) {
   if (space.is_given_up) return;
   space.is_scanned = true;
   space.breakpoints.Forget(start, end);
-  for (Mapping mapping : ReadMappings(thread.tid, start, end)) {
-    if (!mapping.executable || mapping.writable || mapping.shared) continue;
-    if (covers() && mapping.path.find("python") != std::string::npos) space.may_have_python = true;
-    const LineTable* table = TableOf(*thread.process, mapping);
-    if (table == nullptr || table->sites.empty() || node_.config->omits_breakpoints) continue;
-    if (report_ != nullptr) report_->has_breakpoints = true;
-    // The kernel may have merged the new mapping with its neighbors.
-    mapping.offset += std::max(mapping.start, start) - mapping.start;
-    mapping.start = std::max(mapping.start, start);
-    mapping.end = std::min(mapping.end, end);
-    space.breakpoints.Add(mapping, table);
-  }
+  space.displaced.Forget();
+  VisitCode(thread, start, end,
+            [&](const Mapping& mapping, const LineTable& table) { space.breakpoints.Add(mapping, &table); });
+  if (report_ != nullptr && !space.breakpoints.empty()) report_->has_breakpoints = true;
   space.breakpoints.Change(thread.tid, start, end, [&](Breakpoint& breakpoint) {
-    if (space.pauses) ArmForPauses(breakpoint);
-    if (!breakpoint.table->has_lines) return;
-    space.has_lines = space.has_lines || space.pauses;
     if (node_.watch != nullptr) breakpoint.watch_hits_left = kWatchedHits;
     if (!covers()) return;
     for (const LineTable::Site& site : breakpoint.sites) {
       if (!report_->files[breakpoint.table->files[site.file]][site.line]) breakpoint.covers = true;
     }
   });
+  if (space.pauses) ArmForPauses(thread, start, end);
 }
 
 void LineStops::OnExec(Thread& thread) {
@@ -139,42 +149,43 @@ void LineStops::OnExec(Thread& thread) {
   if (covers() || node_.watch != nullptr) Scan(thread, 0, UINT64_MAX);
 }
 
-// Until a process shares its memory, its system calls are the only places where a pause can matter.
+// Until a process shares its memory or a file, its system calls are the only places where a pause can matter.
 void LineStops::StartPauses(const Thread& thread) {
   Space& space = SpaceOf(thread);
-  if (node_.config->late == Duration() || std::exchange(space.pauses, true)) return;
+  if (node_.config->late == Duration() || std::exchange(space.pauses, true) || space.is_given_up) return;
   if (!space.is_scanned) return Scan(thread, 0, UINT64_MAX);
   // A run that scans only now does not know the libraries that were unloaded.
   uint64_t end = 0;
   for (const Mapping& mapping : ReadMappings(thread.tid)) {
     if (mapping.executable) space.breakpoints.Forget(std::exchange(end, mapping.end), mapping.start);
   }
-  space.breakpoints.Change(thread.tid, 0, UINT64_MAX, [&](Breakpoint& breakpoint) {
-    ArmForPauses(breakpoint);
-    space.has_lines = space.has_lines || breakpoint.table->has_lines;
-  });
+  ArmForPauses(thread, 0, UINT64_MAX);
+}
+
+// If other processes have the resource too (sharing.h), starts the pauses of all of them.
+void LineStops::StartPausesIfShared(const Thread& thread, const std::string& resource) {
+  if (!resource.empty()) SpaceOf(thread).files.insert(resource);
+  for (const auto& other : node_.threads) {
+    if (other->state == ThreadState::kDead || other->process->address_space == thread.process->address_space) continue;
+    if (resource.empty() ? !other->process->shares_memory : !SpaceOf(*other).files.contains(resource)) continue;
+    StartPauses(thread);
+    StartPauses(*other);
+  }
 }
 
 void LineStops::OnBirth(const Thread& parent, const Thread& child) {
-  spaces_.try_emplace(child.process->address_space, SpaceOf(parent));
+  // Most children do not use the files that they inherit.
+  const auto [space, is_new] = spaces_.try_emplace(child.process->address_space, SpaceOf(parent));
+  if (is_new) space->second.files.clear();
   if (parent.process != child.process && !parent.process->shares_memory) return;
   if (!parent.process->linked_by_go) starters_.insert(parent.ordinal);
   StartPauses(parent);
   StartPauses(child);
 }
 
-void LineStops::Revive(const Thread& thread) {
-  Space& space = SpaceOf(thread);
-  if (space.exhausted.empty()) return;
-  Breakpoint* breakpoint = space.breakpoints.At(space.exhausted.front());
-  space.exhausted.pop_front();
-  if (breakpoint == nullptr) return;
-  space.breakpoints.Change(thread.tid, breakpoint->address, breakpoint->address + 1,
-                           [](Breakpoint& each) { each.pause_hits_left = kRevivedHits; });
-}
-
 void LineStops::BeginTurn(const Thread& thread) {
-  if (++SpaceOf(thread).turns % kTurnsPerRevival == 0) Revive(thread);
+  Space& space = SpaceOf(thread);
+  space.hits.BeginTurn(thread.tid, &space.breakpoints);
 }
 
 void LineStops::WatchAll(const Thread& thread) {
@@ -205,13 +216,17 @@ bool LineStops::RequestExitStop(const Thread& thread) {
   return pending != maps_code_.end();
 }
 
-bool LineStops::StepOver(Thread& thread, int* status) {
+bool LineStops::StepOver(Thread& thread, bool is_stepped, int* status) {
+  Space& space = SpaceOf(thread);
+  if (space.hits.has_parked() && CouldOthersRun(node_)) space.hits.Unpark(thread.tid, &space.breakpoints);
   const auto at = at_breakpoint_.extract(thread.ordinal);
   if (at.empty()) return false;
-  Space& space = SpaceOf(thread);
   Breakpoint* breakpoint = space.breakpoints.At(at.mapped());
   if (space.python.has_value() && space.python->entry().address == at.mapped()) breakpoint = &space.python->entry();
   if (breakpoint == nullptr || !breakpoint->is_set) return false;
+  is_displaced_ = !is_stepped && thread.regs.instruction() == at.mapped() && space.displaced.Begin(thread, *breakpoint);
+  if (is_displaced_) return false;
+  thread.regs.WriteChanges(thread.tid);
   SetBreakpoint(thread.tid, false, breakpoint);
   do {
     ptrace(PTRACE_SINGLESTEP, thread.tid, nullptr, nullptr);
@@ -224,6 +239,7 @@ bool LineStops::StepOver(Thread& thread, int* status) {
 }
 
 LineStops::Stop LineStops::OnStop(Thread& thread, int status) {
+  const bool was_displaced = std::exchange(is_displaced_, false);
   if (!WIFSTOPPED(status)) return Stop::kOther;
   if (const auto pending = maps_code_.extract(thread.ordinal); !pending.empty()) {
     if (Registers registers; registers.Read(thread.tid) && registers.result() > 0) {
@@ -233,8 +249,12 @@ LineStops::Stop LineStops::OnStop(Thread& thread, int status) {
     node_.plain_code.clear();  // otherwise the fast path would map this file without a stop next time
     if (pending.mapped().has_own_stop && WSTOPSIG(status) == (SIGTRAP | 0x80)) return Stop::kHandled;
   }
-  if (status >> 8 == SIGTRAP) return OnTrap(thread);
-  return status >> 16 == PTRACE_EVENT_SECCOMP && thread.regs.Read(thread.tid) ? OnCall(thread) : Stop::kOther;
+  if (status >> 16 == PTRACE_EVENT_SECCOMP) return thread.regs.Read(thread.tid) ? OnCall(thread) : Stop::kOther;
+  const Space& space = SpaceOf(thread);
+  const bool may_be_ours = status >> 8 == SIGTRAP && (!space.breakpoints.empty() || space.python.has_value());
+  if ((!was_displaced && !may_be_ours) || !thread.regs.Read(thread.tid)) return Stop::kOther;
+  if (was_displaced) SpaceOf(thread).displaced.End(thread);
+  return may_be_ours ? OnTrap(thread) : Stop::kOther;
 }
 
 LineStops::Stop LineStops::OnCall(Thread& thread) {
@@ -248,6 +268,7 @@ LineStops::Stop LineStops::OnCall(Thread& thread) {
   const uint64_t call = thread.regs.call();
   const std::array<uint64_t, 6> arguments = thread.regs.arguments();
   if (call == SYS_rt_sigaction && arguments[0] == SIGTRAP) OnTrapAction(thread);
+  if (node_.config->late > Duration()) OnCallWithPauses(thread);
   const bool maps = call == SYS_mmap || call == SYS_mprotect || call == SYS_pkey_mprotect;
   if (!maps || (arguments[2] & PROT_EXEC) == 0) return Stop::kOther;
   // On arm64, the loader enables branch protection with mprotect.
@@ -258,6 +279,15 @@ LineStops::Stop LineStops::OnCall(Thread& thread) {
     maps_code_[thread.ordinal] = {arguments[1]};
   }
   return Stop::kOther;
+}
+
+void LineStops::OnCallWithPauses(Thread& thread) {
+  if (const std::optional<std::string> resource = ResourceToShare(thread)) StartPausesIfShared(thread, *resource);
+  // The second run of a double check single-steps instead, and so tests the copies.
+  const bool may_displace = !node_.config->differ && !thread.process->has_own_filter && thread.lateness.planned.empty();
+  if (Space& space = SpaceOf(thread); may_displace && space.pauses && !space.breakpoints.empty()) {
+    space.displaced.Prepare(thread);
+  }
 }
 
 // Go handles every signal, but never runs the user's code with SIGTRAP blocked.
@@ -274,9 +304,8 @@ void LineStops::OnTrapAction(const Thread& thread) {
 
 LineStops::Stop LineStops::OnTrap(Thread& thread) {
   Space& space = SpaceOf(thread);
-  if (space.breakpoints.empty() && !space.python.has_value()) return Stop::kOther;
   siginfo_t info;
-  if (ptrace(PTRACE_GETSIGINFO, thread.tid, nullptr, &info) != 0 || !thread.regs.Read(thread.tid)) return Stop::kOther;
+  if (ptrace(PTRACE_GETSIGINFO, thread.tid, nullptr, &info) != 0) return Stop::kOther;
   const std::optional<uint64_t> address = BreakpointAddress(info, thread.regs);
   if (space.python.has_value() && PythonCoverage::IsInJumps(thread.regs.instruction())) {
     if (address.has_value()) space.python->OnJump(thread);
@@ -286,12 +315,14 @@ LineStops::Stop LineStops::OnTrap(Thread& thread) {
   const bool is_entry = space.python.has_value() && space.python->entry().address == *address;
   Breakpoint* breakpoint = is_entry ? &space.python->entry() : space.breakpoints.At(*address);
   if (breakpoint == nullptr || !breakpoint->is_set) return Stop::kOther;
-  SetInstruction(*address, &thread.regs);
-  thread.regs.WriteChanges(thread.tid);
+  if (thread.regs.instruction() != *address) SetInstruction(*address, &thread.regs);
   at_breakpoint_[thread.ordinal] = *address;
-  if (!is_entry) return OnBreakpoint(thread, *breakpoint);
-  space.python->OnEntry(thread);
-  return Stop::kHandled;
+  // Most threads continue at once, and their registers are written then.
+  if (is_entry || node_.watch != nullptr) thread.regs.WriteChanges(thread.tid);
+  if (is_entry) space.python->OnEntry(thread);
+  const Stop stop = is_entry ? Stop::kHandled : OnBreakpoint(thread, *breakpoint);
+  if (stop == Stop::kPaused) thread.regs.WriteChanges(thread.tid);
+  return stop;
 }
 
 // A decision keeps its key when other pauses are removed. A goroutine's thread and id depend on those pauses, so its
@@ -306,7 +337,6 @@ LinePoint LineStops::Visit(const Thread& thread, uint64_t site, uint64_t gorouti
 }
 
 LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) {
-  Space& space = SpaceOf(thread);
   const LineTable& table = *breakpoint.table;
   const LineTable::Site& site = breakpoint.sites.back();
   const Goroutine goroutine = table.is_go ? RunningGoroutine(thread.tid, GoroutineRegister(thread.regs)) : Goroutine();
@@ -316,17 +346,15 @@ LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) 
   if (breakpoint.watch_hits_left > 0) --breakpoint.watch_hits_left;
   if (node_.watch != nullptr && table.has_lines)
     node_.watch->AtLine(thread, {table.files[site.file], site.line}, goroutine);
-  const bool is_point = breakpoint.pause_hits_left > 0;
-  if (is_point && !std::exchange(breakpoint.was_pause_point, true)) {
-    breakpoint.pause_hits_left = kFirstHits >> std::min(space.hits / kHitsPerHalving, kMaxHitHalvings);
-    Revive(thread);
+  const bool is_point = breakpoint.is_pause_point();
+  if (Space& space = SpaceOf(thread); is_point) {
+    space.hits.Spend(thread.tid, breakpoint, draws_.first_hits(), !CouldOthersRun(node_), &space.breakpoints);
   }
-  if (is_point && --breakpoint.pause_hits_left == 0) space.exhausted.push_back(breakpoint.address);
   SetBreakpoint(thread.tid, breakpoint.is_needed(), &breakpoint);
   if (!is_point) return Stop::kHandled;
-  ++space.hits;
   LinePoint point = Visit(thread, site.name, goroutine.id);
   point.may_step = true;
+  point.is_line = table.has_lines;
   return IsLateAtLine(node_, thread, point) ? Stop::kPaused : Stop::kHandled;
 }
 
@@ -344,8 +372,8 @@ LineStops::Stop LineStops::OnAgentRequest(Thread& thread, const AgentRequest& re
   }
   java_lines_[thread.ordinal] = request.line;
   if (node_.watch != nullptr) node_.watch->AtLine(thread, request.line, {});
-  const bool pauses = draws_.IsSlow(request.name) && IsLateAtLine(node_, thread, Visit(thread, request.name, 0));
-  return pauses ? Stop::kPaused : Stop::kHandled;
+  if (!draws_.IsSlow(request.name) && AimedHits(request.name) == 0) return Stop::kHandled;
+  return IsLateAtLine(node_, thread, Visit(thread, request.name, 0)) ? Stop::kPaused : Stop::kHandled;
 }
 
 }  // namespace gyre

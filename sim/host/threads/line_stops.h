@@ -1,19 +1,21 @@
 // LineStops: stops the threads of one node at the user's source lines, to pause them, to report what they do, and to
-// record line coverage. NodeState owns it. One thread: the tracer.
+// record line coverage. Pauses also begin at sampled sites in other code. NodeState owns it. One thread: the tracer.
 #pragma once
 
-#include <array>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 
 #include "absl/container/flat_hash_map.h"
 #include "sim/host/code/breakpoints.h"
+#include "sim/host/code/displaced_steps.h"
 #include "sim/host/code/java_agent.h"
 #include "sim/host/code/python_coverage.h"
+#include "sim/host/source/site_tables.h"
 #include "sim/host/threads/line_draws.h"
+#include "sim/host/threads/pause_hits.h"
 
 namespace gyre {
 
@@ -36,8 +38,9 @@ class LineStops {
   void BeginTurn(const Thread& thread);
   // Sees each ptrace stop first. `status` is as of waitpid(2).
   Stop OnStop(Thread& thread, int status);
-  // If the thread is at a breakpoint that was already handled, single-steps it and returns true.
-  bool StepOver(Thread& thread, int* status);
+  // Call it before the thread runs. A thread at a breakpoint that was already handled must get past it. Returns true if
+  // that took a single step, which has ended with `status`. `is_stepped`: the scheduler counts the thread's steps.
+  bool StepOver(Thread& thread, bool is_stepped, int* status);
   // Call it if the thread would run freely. Returns true if it must stop at the end of its system call instead.
   bool RequestExitStop(const Thread& thread);
   // Makes every line of the thread's process report to NodeState::watch for a while.
@@ -48,9 +51,9 @@ class LineStops {
   const LineDraws& draws() const { return draws_; }
   // Whether the process has breakpoints or Java sites to pause at.
   bool HasPoints(const Process& process) const;
-  // Whether the points of the process are source lines, and not only calls of locks and atomics.
+  // Whether the points of the process are source lines, and not only sampled sites.
   bool HasLines(const Process& process) const;
-  // Whether only single steps can reach the code between two calls of locks, as without debug information.
+  // Whether only single steps can reach the code between two system calls, as with a JIT compiler.
   bool NeedsSteps(const Process& process) const;
   // Such a process must not be single-stepped.
   bool HandlesTraps(const Process& process) const;
@@ -61,16 +64,17 @@ class LineStops {
   struct Space {
     Breakpoints breakpoints;
     bool is_scanned = false;  // new mappings are scanned too
-    bool pauses = false;      // it has had a second thread
+    bool pauses = false;      // it has shared memory or a file with another thread
     bool has_lines = false;
+    bool has_other_code = false;  // which some seeds sample
     bool is_given_up = false;
     bool handles_traps = false;
     bool is_java = false;
     bool may_have_python = false;
     std::optional<PythonCoverage> python;
-    uint64_t hits = 0;  // at pause points
-    uint64_t turns = 0;
-    std::deque<uint64_t> exhausted;  // the addresses of pause points without hits left, oldest first
+    PauseHits hits;
+    std::set<std::string> files;  // names, without directories, that it has opened to read and write
+    DisplacedSteps displaced;
   };
   struct PendingMap {
     uint64_t length = 0;
@@ -80,13 +84,16 @@ class LineStops {
   Space& SpaceOf(const Thread& thread) { return spaces_[thread.process->address_space]; }
   const Space& SpaceOf(const Process& process) const { return spaces_.at(process.address_space); }
   bool covers() const { return report_ != nullptr && report_->wants_coverage; }
-  const LineTable* TableOf(const Process& process, const Mapping& mapping);
+  void VisitCode(const Thread& thread, uint64_t start, uint64_t end,
+                 absl::FunctionRef<void(const Mapping&, const LineTable&)> visit);
   void Scan(const Thread& thread, uint64_t start, uint64_t end);
   void StartPauses(const Thread& thread);
-  void ArmForPauses(Breakpoint& breakpoint) const;
-  void Revive(const Thread& thread);
+  void StartPausesIfShared(const Thread& thread, const std::string& resource);
+  void ArmForPauses(const Thread& thread, uint64_t start, uint64_t end);
+  uint16_t AimedHits(uint64_t site) const;
   void GiveUp(const Thread& thread);
   Stop OnCall(Thread& thread);
+  void OnCallWithPauses(Thread& thread);
   void OnTrapAction(const Thread& thread);
   Stop OnTrap(Thread& thread);
   Stop OnBreakpoint(Thread& thread, Breakpoint& breakpoint);
@@ -97,9 +104,10 @@ class LineStops {
   LineReport* const report_;
   const OwnCode own_;
   const LineDraws draws_;
-  std::map<std::pair<std::string, std::array<int64_t, 3>>, LineTable> tables_;  // by path and the file's identity
+  SiteTables tables_;
   std::map<uint64_t, Space> spaces_;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, uint32_t> visits_;  // by site and actor; looked up only
+  bool is_displaced_ = false;  // the running thread was resumed at a copy of an instruction
   // By thread ordinal.
   std::map<uint32_t, uint64_t> at_breakpoint_;
   std::map<uint32_t, PendingMap> maps_code_;

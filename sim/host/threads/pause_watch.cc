@@ -51,9 +51,10 @@ ThreadEvent PauseWatch::EventOf(ThreadEvent::Kind kind, const Thread& thread, So
   return {kind, node_.now(), span, thread.ordinal, name, std::move(line), call, goroutine};
 }
 
-void PauseWatch::Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span) {
+void PauseWatch::Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span, std::string code) {
   for (const ThreadEvent& event : std::exchange(recent_, {})) node_.config->watch(event);
   last_ = EventOf(kind, thread, std::move(line), span);
+  last_.code = std::move(code);
   node_.config->watch(last_);
 }
 
@@ -78,7 +79,9 @@ void PauseWatch::BeginPause(const Thread& thread, const PlannedPause& pause) {
   // Some instructions have no stack that could be walked, such as those right after a clone.
   const SourceLine before = std::exchange(planned_[thread.ordinal], {});
   const auto kind = pause.of_process ? ThreadEvent::Kind::kStalls : ThreadEvent::Kind::kLate;
-  Report(kind, thread, line.file.empty() ? before : line, pause.span);
+  const bool is_sampled = pause.is_sampled && !thread.at_call && registers.Read(thread.tid);
+  Report(kind, thread, line.file.empty() ? before : line, pause.span,
+         is_sampled ? finder_.CodeAt(*thread.process, registers.instruction()) : "");
   last_pauses_[thread.ordinal] = last_.line;
 }
 

@@ -52,7 +52,7 @@ class PauseWatch {
   ThreadEvent EventOf(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span = 0);
   void ReportBlockedGoroutines(const Process& process);
   bool is_open() const { return !turns_left_.empty() && looks_left_ > 0; }
-  void Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span = 0);
+  void Report(ThreadEvent::Kind kind, const Thread& thread, SourceLine line, int64_t span = 0, std::string code = "");
   void ReportLine(const Thread& thread, SourceLine line);
 
   const NodeState& node_;

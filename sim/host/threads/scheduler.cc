@@ -140,6 +140,7 @@ void LeaveSingleStep(Thread& thread) {
 bool Runner::Continue(Thread& thread) {
   const int signal = thread.signal;
   thread.signal = 0;
+  thread.is_signaled = false;
   if (thread.at_call && !node_.pid_namespace) {
     Call call = CallOf(node_, thread);
     TranslatePids(call);
@@ -180,7 +181,7 @@ Turn Runner::RunThread(Thread& thread) {
 
 // Lets the thread run until it stops, with `status` as of waitpid(2). If it does not, its turn has ended.
 std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
-  if (node_.lines != nullptr && node_.lines->StepOver(thread, status)) return std::nullopt;
+  if (node_.lines != nullptr && node_.lines->StepOver(thread, IsStepped(thread), status)) return std::nullopt;
   CHECK(Continue(thread));
   if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
   const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;

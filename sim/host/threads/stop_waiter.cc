@@ -48,7 +48,7 @@ bool StopWaiter::SharesMemory(const Thread& thread) const {
 // Checks at intervals whether a thread that makes no system call is spinning. Returns true if the wait is over: either
 // the thread has stopped with `status`, or it is now held.
 bool StopWaiter::CheckForSpinLoop(Thread& thread, std::optional<RunTime>* time, int* status) {
-  if (!time->has_value()) time->emplace(thread);
+  if (!time->has_value()) time->emplace(thread, node_.spec->command.has_value());
   if (!SharesMemory(thread)) return false;
   const bool must_give_way = (*time)->IsLongerThan(node_.config->step_wall_limit.ns() / 4) &&
                              limits_.IsOverWallLimit(thread.process->pid, thread.tid);

@@ -43,6 +43,8 @@ inline constexpr std::string_view kPauseAtomicsKind = "late-atomics";
 inline constexpr std::string_view kPauseBytecodesKind = "late-bytecodes";
 inline constexpr std::string_view kPauseKinds[] = {kPauseKind, kPauseProcessKind, kPauseStepsKind, kPauseAtomicsKind,
                                                    kPauseBytecodesKind};
+// A decision that makes a site a pause point in any seed. Its key is the name of the site, and its value the hits.
+inline constexpr std::string_view kAimedSiteKind = "aimed-site";
 // Bounds of where a pause begins, counted from its point.
 inline constexpr int64_t kFarthestBytecode = 16'384;
 inline constexpr int64_t kFarthestStep = 8'000;
@@ -53,6 +55,7 @@ struct PassedPoint {
   uint64_t key = 0;  // of that decision
   Instant time;
   int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
+  uint64_t site = 0;      // its name, if the point is a line
 };
 
 // What a power failure may take from a node's disk (docs/reference/faults.md).

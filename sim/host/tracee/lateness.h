@@ -14,8 +14,9 @@ namespace gyre {
 struct PlannedPause {
   int64_t span = 0;
   bool of_process = false;
-  int64_t atomics = 0;  // atomic instructions until then; `steps` counts from the last of them
-  int64_t steps = 0;    // instructions from its point
+  int64_t atomics = 0;      // atomic instructions until then; `steps` counts from the last of them
+  int64_t steps = 0;        // instructions from its point
+  bool is_sampled = false;  // its point is a site without a line (source/sampled_sites.h)
 };
 
 // A paused thread is runnable, but is in no queue until its pause ends.

@@ -162,6 +162,7 @@ struct Thread {
   Registers regs;                 // at its last stop
   bool at_call = false;           // it is in the stop before a call, with these registers
   bool call_is_new = false;       // nobody has decided on that call yet: the thread gave way to others before
+  bool is_signaled = false;       // a signal came while it was runnable, and it has not run since
   std::unique_ptr<Wait> wait;     // of a held thread, and until its call is decided on again
   std::optional<int64_t> answer;  // what the call returns without being made
   std::vector<ExitAction> at_exit;  // of the call that is being made, the last one first

@@ -14,14 +14,6 @@
 namespace gyre {
 namespace {
 
-std::string Demangled(std::string_view name) {
-  const std::string text(name);
-  int status = 0;
-  const std::unique_ptr<char, decltype(&std::free)> plain(
-      abi::__cxa_demangle(text.c_str(), nullptr, nullptr, &status), &std::free);
-  return status == 0 && plain != nullptr ? plain.get() : text;
-}
-
 // " name+0x1d" of the function that holds the place in the file; "" if none is known.
 std::string SymbolText(const std::string& path, uint64_t place) {
   const absl::StatusOr<std::string> bytes = ReadFile(path);
@@ -43,6 +35,14 @@ std::string SymbolText(const std::string& path, uint64_t place) {
 }
 
 }  // namespace
+
+std::string Demangled(std::string_view name) {
+  const std::string text(name);
+  int status = 0;
+  const std::unique_ptr<char, decltype(&std::free)> plain(
+      abi::__cxa_demangle(text.c_str(), nullptr, nullptr, &status), &std::free);
+  return status == 0 && plain != nullptr ? plain.get() : text;
+}
 
 std::string ThreadText(const Thread& thread) {
   const std::string name = StatusField(thread.process->pid, thread.tid, "Name");

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "sim/host/tracee/node_state.h"
 
@@ -14,5 +15,8 @@ std::string ThreadText(const Thread& thread);
 std::string PlaceText(const Process& process, uint64_t address);
 // "thread 2 (worker) in libc.so.6 syscall+0x1d, called from node main+0x52". The thread is stopped, its registers read.
 std::string WhereText(const Thread& thread);
+
+// Returns any other name than that of a C++ symbol unchanged.
+std::string Demangled(std::string_view name);
 
 }  // namespace gyre

@@ -37,6 +37,8 @@ struct ThreadEvent {
 
   uint64_t goroutine = 0;  // the id of the goroutine that the thread runs; 0: none, or unknown
   std::string text = {};   // of the line; the pause search reads it from the source file
+  // The binary, function and offset of a pause outside the user's lines, such as "libz.so.1 deflate+0x1d".
+  std::string code = {};
 };
 
 }  // namespace gyre

@@ -108,14 +108,22 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   int64_t sum = 0;
   for (const ThreadEvent* pause : pauses) {
     const std::string place = PlaceInWords({*pause, {pause->line.number}}, directory);
+    const char* const before_place = pause->code.empty() ? " at " : ", called from ";
     const bool stalls = pause->kind == EventKind::kStalls;
     clauses.push_back(Concat(stalls ? "the whole process that has " : "", ThreadInWords(*pause), " is paused for ",
-                             LengthInWords(Duration(pause->span)), place.empty() ? "" : " at ", place));
+                             LengthInWords(Duration(pause->span)), CodeInWords(*pause),
+                             place.empty() ? "" : before_place, place));
     sum += pause->span;
   }
   if (pauses.empty()) clauses = {"threads are paused"};
   if (pauses.size() > kMaxDetailedPauses) {
     clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
+    // A reader cannot guess a place in a library from the table, which has many.
+    const auto longest = std::ranges::max_element(pauses, {}, &ThreadEvent::span);
+    if (!(*longest)->code.empty()) {
+      clauses[0] +=
+          Concat(". The longest pause takes ", LengthInWords(Duration((*longest)->span)), CodeInWords(**longest));
+    }
   }
   if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
   const bool is_one = pauses.size() + others == 1;

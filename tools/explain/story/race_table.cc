@@ -125,11 +125,15 @@ std::string ThreadInWords(const ThreadEvent& event) {
   return Concat(ActorOf(event), event.name.empty() ? "" : Concat(" (", EscapeForTerminal(event.name), ")"));
 }
 
+std::string CodeInWords(const ThreadEvent& event) {
+  return event.code.empty() ? "" : Concat(" in ", EscapeForTerminal(event.code));
+}
+
 std::string ActionInWords(const ThreadEvent& event) {
   const std::string span = LengthInWords(Duration(event.span));
   switch (event.kind) {
     case ThreadEvent::Kind::kLate:
-      return Concat("is paused for ", span,
+      return Concat("is paused for ", span, CodeInWords(event),
                     event.call.empty() ? "" : Concat(" before ", EscapeForTerminal(event.call)));
     case ThreadEvent::Kind::kStalls:
       return Concat("is paused for ", span, " (whole process)");

@@ -10,6 +10,8 @@ namespace gyre {
 
 // All texts are safe for a terminal.
 std::string ThreadInWords(const ThreadEvent& event);
+// " in libz.so.1 deflate+0x1d" for a pause outside the user's lines, and otherwise empty.
+std::string CodeInWords(const ThreadEvent& event);
 std::string ActionInWords(const ThreadEvent& event);
 
 // An indented table with a column for each thread or goroutine. Empty if no event has source text.

@@ -44,7 +44,8 @@ Json ToJson(const PauseCause& cause) {
                                      {"function", event.line.function},
                                      {"call", event.call},
                                      {"goroutine", event.goroutine},
-                                     {"text", event.text}}));
+                                     {"text", event.text},
+                                     {"code", event.code}}));
   }
   return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
                          {"seeds", cause.seeds},
@@ -71,7 +72,8 @@ absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& direct
                             {StringIn(each, "file"), IntegerIn(each, "line"), StringIn(each, "function")},
                             StringIn(each, "call"),
                             static_cast<uint64_t>(IntegerIn(each, "goroutine")),
-                            StringIn(each, "text")});
+                            StringIn(each, "text"),
+                            StringIn(each, "code")});
   }
   return whole;
 }

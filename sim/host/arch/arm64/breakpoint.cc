@@ -55,8 +55,14 @@ std::optional<ControlFlow> ControlFlowOf(absl::Span<const uint8_t> code, uint64_
   if ((word >> 25 & 0x3f) == 0x1b) return direct(Kind::kBranch, 5, 14);                             // TBZ
   if (word >> 25 == 0x6b) return ControlFlow{(word >> 21 & 7) == 1 ? Kind::kCall : Kind::kEnd, 4};  // BLR, BR, RET
   const bool is_ordered = (word & 0x3fa00000) == 0x08800000;                                        // LDAR, STLR
-  return ControlFlow{is_ordered || IsAtomicInstruction(word) ? Kind::kAtomic : Kind::kNext, 4};
+  if (is_ordered || IsAtomicInstruction(word)) return ControlFlow{Kind::kAtomic, 4};
+  const bool loads_or_stores = (word & 0x0a000000) == 0x08000000 && (word & 0x3b000000) != 0x18000000;  // no literal
+  const uint32_t base = word >> 5 & 31;
+  return ControlFlow{.length = 4, .accesses_data = loads_or_stores && base != 29 && base != 31};  // FP, SP
 }
+
+// Not implemented: each instruction under a breakpoint is single-stepped.
+std::optional<DisplacedCode> Displace(absl::Span<const uint8_t>, uint64_t, uint64_t) { return std::nullopt; }
 
 uint64_t SlotOfPltEntry(absl::Span<const uint8_t> code, uint64_t address) {
   const size_t at = InstructionWordAt(code, 0) == 0xd503245f ? 4 : 0;  // BTI C

@@ -3,6 +3,7 @@
 #include <Zydis/Zydis.h>
 
 #include <algorithm>
+#include <cstring>
 #include <iterator>
 
 namespace gyre {
@@ -27,7 +28,55 @@ ControlFlow::Kind FlowKindOf(const ZydisDecodedInstruction& instruction) {
   return is_locked || (name == ZYDIS_MNEMONIC_XCHG && has_memory) ? Kind::kAtomic : Kind::kNext;
 }
 
+// Optimized code uses RBP as an ordinary pointer, and then seldom with a negative offset.
+bool AccessesData(const ZydisDecodedInstruction& instruction) {
+  constexpr uint8_t kRsp = 4;  // in the field r/m, it selects a SIB byte
+  constexpr uint8_t kRbp = 5;
+  const auto& raw = instruction.raw;
+  if ((instruction.attributes & ZYDIS_ATTRIB_HAS_MODRM) == 0 || raw.modrm.mod == 3) return false;
+  if (instruction.mnemonic == ZYDIS_MNEMONIC_LEA || instruction.mnemonic == ZYDIS_MNEMONIC_NOP) return false;
+  const uint8_t base = raw.modrm.rm == kRsp ? raw.sib.base : raw.modrm.rm;
+  const bool is_frame = raw.rex.B == 0 && (base == kRsp || (base == kRbp && raw.modrm.mod != 0 && raw.disp.value < 0));
+  return !is_frame && (instruction.attributes & ZYDIS_ATTRIB_HAS_SEGMENT_FS) == 0;
+}
+
+// Sets the 32-bit field at `at` so that an instruction that ends at `end` refers to `target`, if that is in range.
+bool SetRelative(uint64_t target, uint64_t end, size_t at, std::string* code) {
+  const auto distance = static_cast<int32_t>(target - end);
+  std::memcpy(&(*code)[at], &distance, sizeof distance);
+  return end + static_cast<uint64_t>(int64_t{distance}) == target;
+}
+
+bool AppendJump(std::string_view opcode, uint64_t target, uint64_t slot, std::string* code) {
+  code->append(opcode).append(sizeof(int32_t), '\0');
+  return SetRelative(target, slot + code->size(), code->size() - sizeof(int32_t), code);
+}
+
 }  // namespace
+
+// A call would push the address of the copy. A single step of a repeated instruction runs only one iteration.
+std::optional<DisplacedCode> Displace(absl::Span<const uint8_t> code, uint64_t address, uint64_t slot) {
+  constexpr std::string_view kJump = "\xe9";
+  constexpr uint64_t kRepeats = ZYDIS_ATTRIB_HAS_REP | ZYDIS_ATTRIB_HAS_REPE | ZYDIS_ATTRIB_HAS_REPNE;
+  ZydisDecodedInstruction instruction;
+  if (!DecodeFirst(code, &instruction) || instruction.address_width != 64) return std::nullopt;
+  const ControlFlow::Kind kind = FlowKindOf(instruction);
+  if (kind == ControlFlow::Kind::kCall || (instruction.attributes & kRepeats) != 0) return std::nullopt;
+  DisplacedCode copy{.bytes = "", .next = address + instruction.length};
+  const auto& raw = instruction.raw;
+  if (raw.imm[0].is_relative != 0) {
+    const bool has_condition = instruction.opcode >> 4 == (instruction.opcode_map == ZYDIS_OPCODE_MAP_0F ? 8 : 7);
+    if (kind != ControlFlow::Kind::kJump && !has_condition) return std::nullopt;
+    const std::string branch = {'\x0f', static_cast<char>(0x80 | (instruction.opcode & 15))};
+    if (!AppendJump(has_condition ? branch : kJump, copy.next + raw.imm[0].value.u, slot, &copy.bytes)) return {};
+  } else {
+    copy.bytes.assign(code.begin(), code.begin() + instruction.length);
+    const uint64_t operand = copy.next + static_cast<uint64_t>(raw.disp.value);
+    const bool is_relative = (instruction.attributes & ZYDIS_ATTRIB_IS_RELATIVE) != 0;
+    if (is_relative && !SetRelative(operand, slot + instruction.length, raw.disp.offset, &copy.bytes)) return {};
+  }
+  return AppendJump(kJump, copy.next, slot, &copy.bytes) ? std::optional(copy) : std::nullopt;
+}
 
 std::string_view BreakpointInstruction() { return "\xcc"; }
 
@@ -50,6 +99,7 @@ std::optional<ControlFlow> ControlFlowOf(absl::Span<const uint8_t> code, uint64_
   ZydisDecodedInstruction instruction;
   if (!DecodeFirst(code, &instruction)) return std::nullopt;
   ControlFlow flow{FlowKindOf(instruction), instruction.length};
+  flow.accesses_data = flow.kind == ControlFlow::Kind::kNext && AccessesData(instruction);
   const uint64_t next = address + flow.length;
   const bool leaves = flow.kind == ControlFlow::Kind::kCall || flow.kind == ControlFlow::Kind::kJump;
   if (instruction.raw.imm[0].is_relative != 0) {

@@ -1,0 +1,20 @@
+// Chooses pause sites in code without source lines: stripped programs, and libraries. Any thread.
+#pragma once
+
+#include <gelf.h>
+
+#include <cstdint>
+#include <set>
+
+#include "sim/host/source/line_table.h"
+
+namespace gyre {
+
+// The slots of the global offset table that the loader fills with thread and lock functions.
+std::set<uint64_t> SyncSlots(Elf* elf);
+
+// One sample of the sites in `lines.other_code`. Samples with consecutive values of `round` cover different functions,
+// until all have had their turn. `fd` is the open binary.
+LineTable SampleSites(int fd, const LineTable& lines, uint64_t round);
+
+}  // namespace gyre

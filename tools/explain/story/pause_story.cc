@@ -118,12 +118,6 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
   if (pauses.empty()) clauses = {"threads are paused"};
   if (pauses.size() > kMaxDetailedPauses) {
     clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
-    // A reader cannot guess a place in a library from the table, which has many.
-    const auto longest = std::ranges::max_element(pauses, {}, &ThreadEvent::span);
-    if (!(*longest)->code.empty()) {
-      clauses[0] +=
-          Concat(". The longest pause takes ", LengthInWords(Duration((*longest)->span)), CodeInWords(**longest));
-    }
   }
   if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
   const bool is_one = pauses.size() + others == 1;

@@ -28,6 +28,7 @@ struct ProcessReport {
   uint64_t stops = 0;
   uint64_t calls = 0;
   std::vector<std::string> connects;  // of a user's command: addresses, such as "127.0.0.1:5432", and paths
+  std::vector<std::string> unsupported;  // as in NodeState
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
 

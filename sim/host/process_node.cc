@@ -17,6 +17,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/disk.h"
+#include "sim/host/calls/shared_ports.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
 #include "sim/host/files/cgroup_files.h"
@@ -345,6 +346,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
 std::vector<Packet> ProcessNode::Receive(LocalInstant now, std::vector<Packet> packets) {
   CHECK(state_ != nullptr);
   if (state_->network == nullptr) return Node::Receive(now, std::move(packets));
+  RefreshPortGroups(*state_);
   state_->network->Receive(now.ns(), std::move(packets));
   return state_->network->TakePackets();
 }
@@ -517,6 +519,7 @@ void ProcessNode::Observe() {
     report.call_digest = all.Get();
   }
   report.connects.assign(state_->connects.begin(), state_->connects.end());
+  report.unsupported.assign(state_->unsupported.begin(), state_->unsupported.end());
   report.stops += state_->stops;
   report.calls += state_->call_count;
   if (report.leak.is_null()) report.leak = state_->leak;

@@ -14,6 +14,7 @@ guest_names = [
   'at_random',
   'barrier',
   'beside_program',
+  'busy_child',
   'chroot',
   'clock_cpu',
   'clock_getres',
@@ -35,6 +36,7 @@ guest_names = [
   'closed_meanwhile',
   'cond_broadcast',
   'cond_timed',
+  'cpu_time',
   'cwd_private',
   'datagram_whole',
   'death_signal',
@@ -118,7 +120,9 @@ guest_names = [
   'pipe_two_writers',
   'poll',
   'poll_busy',
+  'poll_busy_shared',
   'poll_events',
+  'poll_ignored_signal',
   'poll_nothing',
   'popen_large',
   'posix_spawn',
@@ -148,6 +152,7 @@ guest_names = [
   'refused_enosys',
   'refused_eperm',
   'refused_lease',
+  'returns_at_once',
   'rlimits',
   'rlimit_cpu',
   'rwlock_timed',
@@ -165,6 +170,7 @@ guest_names = [
   'sigio',
   'signal_defaults',
   'signal_fault',
+  'signal_group',
   'signal_main_left',
   'signal_nested',
   'signal_pending',
@@ -180,6 +186,7 @@ guest_names = [
   'socket_families',
   'socket_names',
   'socket_options',
+  'socket_readback',
   'socket_stamp',
   'socketpair',
   'socketpair_message',
@@ -273,7 +280,7 @@ guest_names = [
 ]
 
 # Those about one architecture's instructions are in its folder, as are the headers in which others ask for some.
-guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'select', 'time']}[host_arch]
+guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'select', 'spin_locks', 'time']}[host_arch]
 guest_names += guest_arch_names
 
 # What most of them include is compiled once for all, as in the top folder.

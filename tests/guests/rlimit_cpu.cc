@@ -1,5 +1,5 @@
-// RLIMIT_CPU is kept as it was set, by whatever call, and handed down to children; it is never met, as computing takes
-// no time of the node's.
+// RLIMIT_CPU is kept as it was set, by whatever call, and handed down to children. Neither a sleep nor the machine's
+// own CPU time counts against it.
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/wait.h>

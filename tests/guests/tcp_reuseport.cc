@@ -1,5 +1,8 @@
-// Sockets that share a port (SO_REUSEPORT): which of them gets a connection or a datagram repeats.
+// Sockets that share a port (SO_REUSEPORT): which of them gets a connection or a datagram repeats, also after one has
+// closed. With the argument "spread", each of them must get some.
 #include <poll.h>
+
+#include <utility>
 
 #include "loopback.h"
 
@@ -29,13 +32,17 @@ static int WhichIsReady(const int (&sockets)[kSockets]) {
   return -1;
 }
 
-int main() {
+int main(int argc, char**) {
   int listeners[kSockets], receivers[kSockets];
   for (int& fd : listeners) fd = Sharing(SOCK_STREAM);
   for (int& fd : receivers) fd = Sharing(SOCK_DGRAM);
   const sockaddr_in address = LoopbackAddress(7200);
-  char connections[17] = {}, datagrams[17] = {};
-  for (int i = 0; i < 16; ++i) {
+  char connections[33] = {}, datagrams[33] = {};
+  for (int i = 0; i < 32; ++i) {
+    if (i == 24) {
+      MUST(close(std::exchange(listeners[0], -1)));
+      MUST(close(std::exchange(receivers[0], -1)));
+    }
     const int client = ConnectTo(7200);
     const int listener = WhichIsReady(listeners);
     MUST(close(MUST(accept(listeners[listener], nullptr, nullptr))));
@@ -49,6 +56,9 @@ int main() {
     CHECK_EQ(read(receivers[receiver], &byte, 1), 1);
     MUST(close(sender));
     datagrams[i] = static_cast<char>('0' + receiver);
+  }
+  for (char socket = '0'; argc > 1 && socket < '0' + kSockets; ++socket) {
+    CHECK(std::strchr(connections, socket) != nullptr && std::strchr(datagrams, socket) != nullptr);
   }
   say("connections to %s, datagrams to %s", connections, datagrams);
 }

@@ -28,7 +28,6 @@ guest_leaks = {
   'jit_writable': 'unseen-code ' + seed_instruction,
   'proc_telling': 'revealing-file /proc/buddyinfo',
   'spin_memory_mixes': 'counting-loop',
-  'terminal': '/dev/ptmx',
 }
 foreach i : range(guest_names.length())
   leak = guest_names[i] in guest_leaks ? ['-l', guest_leaks[guest_names[i]]] : []
@@ -37,7 +36,7 @@ foreach i : range(guest_names.length())
   elif guest_names[i].startswith('handled_')
     leak = ['-s']
   endif
-  test(guest_names[i], guest_runner, args: leak + [guest_targets[i]],
+  test(guest_names[i], guest_runner, args: leak + [guest_targets[i]] + (guest_names[i] == 'tcp_reuseport' ? ['spread'] : []),
     suite: guest_names[i] == 'fallocate_long' ? ['guests', 'long'] : 'guests', timeout: 120)
 endforeach
 foreach name, command : guest_lang
@@ -68,7 +67,7 @@ endforeach
 foreach i : range(guest_names.length())
   if guest_names[i] in ['closed_meanwhile', 'datagram_whole', 'epoll_edge', 'epoll_pwait2', 'epoll_shared', 'eventfd', 'fcntl_lock',
       'fifo_open', 'flock', 'handled_calls', 'handled_files', 'handled_loops', 'inotify', 'msg_more', 'net_outside', 'pipe_broken', 'pipe_fill', 'pipe_nonblock', 'pipe_two_writers',
-      'poll', 'poll_events', 'ppoll', 'pselect6', 'select_remaining', 'sigio', 'signalfd', 'signalfd_edge', 'socket_names', 'socket_options',
+      'poll', 'poll_events', 'ppoll', 'pselect6', 'returns_at_once', 'select_remaining', 'sigio', 'signalfd', 'signalfd_edge', 'socket_names', 'socket_options',
       'socketpair_message', 'socketpair_send_timeout', 'spin_poll_peer', 'splice', 'stat_fields', 'stdin_dup',
       'stdin_epoll_edge', 'stdin_fionread', 'stdin_nonblock', 'stdin_select', 'stdin_thread', 'stdout_dup',
       'tcp_accept', 'tcp_port', 'tcp_reuseport', 'timerfd_epoll', 'timerfd_periodic', 'timerfd_shared', 'transfer_beside', 'transfer_partial',
@@ -87,7 +86,7 @@ foreach i : range(guest_names.length())
   if guest_names[i] in ['clone3', 'clone_parent', 'clone_signal', 'death_signal', 'death_signal_thread', 'exec_thread', 'fork_wait', 'futex_pi', 'ids', 'ids_owners',
       'ids_sockets', 'jit_file', 'mutex_prio_inherit', 'mutex_robust', 'orphan', 'pidfd', 'popen_large',
       'posix_spawn', 'proc_listing', 'proc_names', 'proc_paths', 'proc_self_stat', 'proc_self_status',
-      'process_group', 'sigchld', 'sigio', 'signal_main_left', 'signal_target', 'signalfd', 'sigtimedwait', 'stdin_child', 'thread_cancel',
+      'process_group', 'sigchld', 'sigio', 'signal_group', 'signal_main_left', 'signal_target', 'signalfd', 'sigtimedwait', 'stdin_child', 'thread_cancel',
       'thread_cleartid', 'timer_thread', 'vfork_exec', 'wait_order', 'wait_stopped', 'waitid']
     test('contained_' + guest_names[i], guest_runner, args: ['-c', guest_targets[i]], suite: 'guests', timeout: 120)
   endif

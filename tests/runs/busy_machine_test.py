@@ -5,6 +5,7 @@ import concurrent.futures
 import fcntl
 import json
 import os
+import platform
 import random
 import signal
 import subprocess
@@ -87,6 +88,28 @@ class BusyMachine(runs.RunsTestCase):
     @runs.wide
     def test_many_long_stalls(self) -> None:
         self.compare_stalled_runs(16, (65, 8, 3.3, 3.3, 1.2, 1.2, 0.3))
+
+    def test_stalls_during_computations_and_terminal_input(self) -> None:
+        guests = ["busy_child", "cpu_time", "returns_at_once", "signal_group", "tcp_reuseport", "terminal"]
+        guests += ["spin_locks"] if platform.machine() == "x86_64" else []
+        script = " && ".join(f'"$0/{guest}"' for guest in guests * 2)
+
+        def run(stalls: list[float]) -> tuple[str, list[str]]:
+            words = [runs.GYRE, "run", "--seed", "1", "--late", "0", "--date", "2031-01-01", "--time-limit", "10000", "--json",
+                     "--step-wall-limit", "300", "--", "sh", "-c", script, os.path.normpath(f"{runs.BUILT}/../guests")]
+            with subprocess.Popen(words, cwd=self.scratch, stdout=subprocess.PIPE, text=True) as gyre:
+                for stall in stalls:
+                    time.sleep(0.04)
+                    gyre.send_signal(signal.SIGSTOP)
+                    time.sleep(stall)
+                    gyre.send_signal(signal.SIGCONT)
+                printed, result = gyre.stdout.read().rstrip().rsplit("\n", 1)
+            self.assertEqual(gyre.returncode, 0, printed)
+            return printed, [json.loads(result)[field] for field in ("grade", "digest", "call_digest")]
+
+        expected = run([])
+        self.assertEqual(expected[1][0], "exact")
+        self.assertEqual(run([0.3 if number % 16 == 15 else 0.02 for number in range(80)]), expected)
 
     def test_paths_with_two_dots_while_another_process_renames(self) -> None:
         with subprocess.Popen([sys.executable, "-c", RENAMES], cwd=self.scratch) as other:

@@ -150,6 +150,11 @@ services:
         done = self.compose("--seed", 1, "--time-limit", 1, text='services: {moved: {image: "moved:1", user: "1000"}}')
         self.assertIn("determinism exact", done.out)
 
+    def test_any_user_may_open_a_terminal(self):
+        self.images({}, pty="exec 3<>/dev/ptmx && [ -c /dev/pts/0 ] || exit 1; exec sleep 9999")
+        done = self.compose("--seed", 1, "--time-limit", 1, text='services: {pty: {image: "pty:1", user: "1000"}}')
+        self.assertIn("determinism exact", done.out)
+
     def test_setuid_programs_work(self):
         su = Layer({"/bin/su": File(self.shell.files["/bin/busybox"], 0o4755), "/etc/passwd": File(b"root::0:0::/:/bin/sh\n")})
         save(self.path("images.tar"), Image("su:1", [self.shell, su], {"User": "1000", "Cmd": ["su", "root", "-c", "[ $(id -u) = 0 ]"]}))

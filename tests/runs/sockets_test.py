@@ -20,7 +20,6 @@ REASONS = {
     "the same without blocking": "an answer takes time between nodes",
     "tcp SO_SNDBUF": "buffers have one size, as the kernel would let them grow by its own clock",
     "tcp SO_RCVBUF": "as SO_SNDBUF",
-    "tcp TCP_LINGER2": "the kernel must not end a half-closed connection by its own clock",
 }
 
 

@@ -274,7 +274,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
-                             report.connects, report.leak});
+                             report.connects, report.leak, report.unsupported});
     calls.Add(names[i]);
     calls.Add(report.call_digest.high);
     calls.Add(report.call_digest.low);

@@ -69,6 +69,7 @@ struct NodeReport {
   std::vector<LoggedCall> call_log = {};   // with keep_calls
   std::vector<std::string> connects = {};  // as in ProcessReport
   Json leak = {};                          // the facts of its first leak, or null
+  std::vector<std::string> unsupported = {};  // as in ProcessReport
 };
 
 // The tests that the output of a failed `gyre run` names.

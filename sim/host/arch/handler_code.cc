@@ -244,6 +244,7 @@ IN_HANDLER void LookAtWait(const SavedCall& call) {
 // Only counts the waiters. gyre chooses which threads to wake at the next ptrace stop, before any of them can run.
 IN_HANDLER bool Wake(SavedCall& call) {
   if (!Desk().may_wake || Now() >= Desk().turn_end) return false;
+  if (static_cast<int>(call.args[2]) <= 0 || call.args[0] % sizeof(uint32_t) != 0) return false;
   int64_t woken = 0;
   uint32_t left = 0;
   for (uint32_t i = 0; i < Desk().waiter_count; ++i) {

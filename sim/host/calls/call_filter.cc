@@ -102,6 +102,8 @@ Body BodyOf(int nr, const std::vector<CallRow>& rows, const FilterOptions& optio
     return Writes(number) ? BodyOfWrites(options.watched_writes) : Body{Decide(SECCOMP_RET_ALLOW)};
   }
   if (options.watch_memory && IsMemoryCall(number)) return {Decide(SECCOMP_RET_TRACE)};
+  const bool is_absent = rows.empty() || rows[0].rule == CallRule::kRefuse;
+  if (options.owners && is_absent && IsReported(number)) return {Decide(SECCOMP_RET_TRACE)};
   Body body = BodyOfGate(number);
   for (const CallRow& row : rows) {
     const bool is_needed = IsNeeded(row, options);
@@ -169,6 +171,9 @@ std::vector<sock_filter> OfThisMachine() {
 }
 
 }  // namespace
+
+// The C library tries rseq in every thread.
+bool IsReported(uint64_t nr) { return nr != SYS_rseq; }
 
 bool IsWatched(uint64_t nr, const uint64_t* args, const FilterOptions& options) {
   const auto fd = static_cast<uint32_t>(args[0]);

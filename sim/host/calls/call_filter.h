@@ -15,10 +15,12 @@ struct FilterOptions {
   bool file_changes = false;    // calls that change or sync files stop too: faults strike them
   bool file_reads = false;      // the same of calls that read files
   bool closing = false;         // calls that close descriptors stop too (closing.h)
-  bool owners = false;          // calls that name users and groups stop too: the node is a user's command
+  bool owners = false;          // the node is a user's command: calls that name users and unsupported calls stop too
   bool published = false;       // calls that return a socket's addresses stop too: the node sees published ports
 };
 std::vector<sock_filter> MakeFilter(const FilterOptions& options);
+// Whether a command stops at this call if gyre does not support it, so that a report can name the call.
+bool IsReported(uint64_t nr);
 // The program under which every call stops; and whether a call would stop under the other.
 std::vector<sock_filter> MakeTracingFilter();
 bool IsWatched(uint64_t nr, const uint64_t* args, const FilterOptions& options);

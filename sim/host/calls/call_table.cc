@@ -28,9 +28,13 @@
 namespace gyre {
 namespace {
 
-Outcome OnRefuse(Call&) { return Return(-EPERM); }
+Outcome OnRefuse(Call& call) {
+  call.node.unsupported.insert("mknod of a device");
+  return Return(-EPERM);
+}
 
 Outcome OnForbidden(Call& call) {
+  call.node.unsupported.insert(FindCall(call.nr)->name);
   call.node.Find("refused-call", "refused-call", {{"call", FindCall(call.nr)->name}});
   return Return(-EPERM);
 }

@@ -19,6 +19,7 @@
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/disk.h"
 #include "sim/host/calls/lock.h"
+#include "sim/host/calls/terminal.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
@@ -110,7 +111,7 @@ const char* WhyTelling(dev_t device) {
     case 1:
       return number == 3 || number == 5 || number == 7 ? nullptr : kReveals;
     case 5:
-      return number == 2 ? "terminal" : nullptr;  // ptmx
+      return nullptr;  // tty, console and ptmx
     default:
       return major(device) >= 136 && major(device) <= 143 ? nullptr : kReveals;
   }
@@ -157,12 +158,18 @@ void NoteInManifest(Call& call, const Opening& opening, const struct stat& statu
 // An open of what is as it is for every node: a file, a FIFO, a directory.
 Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   const bool valid = opening.opened.file.valid();
-  if ((opening.flags & O_PATH) == 0 && valid && S_ISFIFO(status.st_mode)) {
+  if ((opening.flags & (O_PATH | O_DIRECTORY)) == 0 && valid && S_ISFIFO(status.st_mode)) {
     return OpenFifo(call, std::move(opening.opened.file), opening.flags);
   }
   const bool device = valid && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode));
   const char* why = device && (opening.flags & O_PATH) == 0 ? WhyTelling(status.st_rdev) : nullptr;
-  if (why != nullptr) NoteTelling(call, opening.opened.name, why);
+  if (why != nullptr) {
+    // Most devices are closed to ordinary users, and a failed open shows nothing.
+    call.AtExit([name = opening.opened.name, why](Call& call) {
+      if (call.result() >= 0) NoteTelling(call, name, why);
+    });
+  }
+  if (device && (opening.flags & O_PATH) == 0) PrepareTerminalOpen(call, status);
   if (valid) NoteInManifest(call, opening, status);
   if (valid && (opening.flags & O_ACCMODE) != O_RDONLY) ApplyOwner(call.node, opening.opened.file.get(), status);
   if (const auto fault = BeforeOpen(call, opening.directory, opening.path, opening.opened.file, opening.flags)) {

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/renumbering.h"
@@ -137,7 +138,10 @@ Outcome LockPi(Call& call, const FutexKey& key, Deadline deadline, bool try_only
     const uint32_t taken = (word & (FUTEX_OWNER_DIED | FUTEX_WAITERS)) | self;
     return Return(WriteValue(call.pid(), call.args[0], taken) ? 0 : -EFAULT);
   }
-  if (try_only) return Return(-EAGAIN);
+  if (try_only) {
+    call.node.clock.Tick();
+    return YieldAndReturn(-EAGAIN);
+  }
   if (!WriteValue(call.pid(), call.args[0], word | FUTEX_WAITERS)) return Return(-EFAULT);
   return WaitOn(call, {key}, FUTEX_BITSET_MATCH_ANY, deadline, true);
 }
@@ -188,7 +192,8 @@ std::optional<FutexKey> OnlyKeyOf(const FutexWait& wait) {
 
 int WakeFutex(NodeState& node, const FutexKey& key, int count, uint32_t bitset) {
   int woken = 0;
-  for (size_t i = 0; i < node.futex_queue.size() && woken < count;) {
+  // The kernel compares with the count only after it has woken a thread.
+  for (size_t i = 0; i < node.futex_queue.size() && woken < std::max(count, 1);) {
     FutexWait* wait = node.futex_queue[i];
     if (!wait->Matches(key, bitset)) {
       ++i;
@@ -208,6 +213,7 @@ Outcome OnFutex(Call& call) {
   const bool is_private = (call.args[1] & FUTEX_PRIVATE_FLAG) != 0;
   const int realtime = (call.args[1] & FUTEX_CLOCK_REALTIME) != 0 ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   const int value = static_cast<int>(call.args[2]);
+  if (call.args[0] % sizeof(uint32_t) != 0) return Return(-EINVAL);
   const FutexKey key = KeyOf(call.thread, call.args[0], is_private);
   const auto second_key = [&] { return KeyOf(call.thread, call.args[4], is_private); };
 
@@ -220,7 +226,7 @@ Outcome OnFutex(Call& call) {
   if (waits && call.args[3] != 0) {
     timespec time = is_seen ? seen->timeout : timespec{};
     if (!is_seen && !ReadValue(call.pid(), call.args[3], &time)) return Return(-EFAULT);
-    if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= kSecond) return Return(-EINVAL);
+    if (!IsValidSpan(time)) return Return(-EINVAL);
     // LOCK_PI is absolute on CLOCK_REALTIME whatever the flag says; WAIT is relative.
     const int clock = command == FUTEX_LOCK_PI ? CLOCK_REALTIME : realtime;
     deadline = command == FUTEX_WAIT ? Deadline(call.node.clock.DeadlineAfter(FromTimespec(time)))
@@ -239,13 +245,15 @@ Outcome OnFutex(Call& call) {
     case FUTEX_WAKE:
       return Return(WakeFutex(call.node, key, value, FUTEX_BITSET_MATCH_ANY));
     case FUTEX_WAKE_BITSET:
+      if (static_cast<uint32_t>(call.args[5]) == 0) return Return(-EINVAL);
       return Return(WakeFutex(call.node, key, value, static_cast<uint32_t>(call.args[5])));
     case FUTEX_REQUEUE:
     case FUTEX_CMP_REQUEUE: {
       int word;
       if (!ReadValue(call.pid(), call.args[0], &word)) return Return(-EFAULT);
       if (command == FUTEX_CMP_REQUEUE && word != static_cast<int>(call.args[5])) return Return(-EAGAIN);
-      const int woken = WakeFutex(call.node, key, value, FUTEX_BITSET_MATCH_ANY);
+      if (value < 0 || static_cast<int>(call.args[3]) < 0) return Return(-EINVAL);
+      const int woken = value == 0 ? 0 : WakeFutex(call.node, key, value, FUTEX_BITSET_MATCH_ANY);
       const int moved = Requeue(call.node, key, second_key(), static_cast<int>(call.args[3]));
       return Return(woken + moved);  // both, whatever futex(2) says of REQUEUE
     }
@@ -259,6 +267,7 @@ Outcome OnFutex(Call& call) {
       return UnlockPi(call, key);
     default:
       call.node.Find("call", "futex-operation", {{"operation", command}});
+      call.node.unsupported.insert(absl::StrCat("futex operation ", command));
       return Return(-ENOSYS);
   }
 }
@@ -269,7 +278,7 @@ Outcome OnFutexWaitv(Call& call) {
     uint32_t flags, reserved;
   };
   const uint64_t count = call.args[1];
-  if (count == 0 || count > 128) return Return(-EINVAL);
+  if (count == 0 || count > 128 || call.args[0] == 0) return Return(-EINVAL);
   std::vector<Waiter> waiters(count);
   if (!ReadMemory(call.pid(), call.args[0], waiters.data(), count * sizeof(Waiter))) return Return(-EFAULT);
   std::vector<FutexKey> keys;
@@ -283,7 +292,9 @@ Outcome OnFutexWaitv(Call& call) {
   if (call.args[3] != 0) {
     timespec time;
     if (!ReadValue(call.pid(), call.args[3], &time)) return Return(-EFAULT);
-    deadline = call.node.clock.DeadlineAt(static_cast<int>(call.args[4]), FromTimespec(time));
+    const int clock = static_cast<int>(call.args[4]);
+    if ((clock != CLOCK_MONOTONIC && clock != CLOCK_REALTIME) || !IsValidSpan(time)) return Return(-EINVAL);
+    deadline = call.node.clock.DeadlineAt(clock, FromTimespec(time));
   }
   return WaitOn(call, std::move(keys), FUTEX_BITSET_MATCH_ANY, deadline);
 }

@@ -24,6 +24,7 @@
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/futex.h"
+#include "sim/host/calls/shared_ports.h"
 #include "sim/host/calls/stat.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/handler_planting.h"
@@ -45,7 +46,7 @@ CallDesk* DeskOf(const Process& process) {
 // Whether each of the node's calls must be seen, or something must be done at each stop.
 bool NeedsStops(const NodeState& node, const Process& process) {
   return node.config->differ || node.trace != nullptr || node.awaits_packets || node.reaches_outside ||
-         node.kernel_signals || process.has_signalfd || process.has_own_filter;
+         node.kernel_signals || process.has_signalfd || process.has_own_filter || SharesDatagramPort(node);
 }
 
 // Whether the fast path may handle this call, judging by its arguments.

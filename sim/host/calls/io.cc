@@ -26,6 +26,7 @@
 #include "sim/host/calls/pid_translation.h"
 #include "sim/host/calls/readiness.h"
 #include "sim/host/calls/socket.h"
+#include "sim/host/calls/terminal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/calls/transfer.h"
 #include "sim/host/clock/virtual_clock.h"
@@ -61,6 +62,21 @@ Outcome ReadStdin(Call& call, int fd) {
   return HoldForDescriptor(call, fd, POLLIN, kNever);
 }
 
+// Handles a read or receive from a file descriptor that a poll does not report as readable. The call may still return
+// at once. Only cheap checks are made for pipes and sockets, because servers block on them all the time.
+Outcome ReadLater(Call& call, int fd, bool nonblocking, const DescriptorFacts& facts) {
+  if (nonblocking || call.waited != nullptr) return FailOrHold(call, fd, POLLIN, nonblocking);
+  const bool is_read = call.nr == SYS_read || call.nr == SYS_readv || call.nr == SYS_preadv2;
+  bool may_return = (facts.flags & O_ACCMODE) == O_WRONLY || call.nr == SYS_recvmmsg || TotalSize(Buffers(call)) == 0;
+  if (!may_return && !(is_read && facts.fifo)) {
+    const SeenFile file(*call.thread.process, fd);
+    char byte = 0;
+    may_return = recv(file.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && errno != EAGAIN;
+  }
+  const std::optional<Outcome> result = may_return ? TryWithoutBlocking(call, fd) : std::nullopt;
+  return result.has_value() ? *result : HoldFor(call, fd, POLLIN);
+}
+
 Outcome Read(Call& call) {
   const int fd = static_cast<int>(call.args[0]);
   Process& process = *call.thread.process;
@@ -68,6 +84,7 @@ Outcome Read(Call& call) {
   if (!process.has_signalfd && IsStoredFile(call.node, process, fd)) return BeforeRead(call, fd).value_or(Pass());
   Outcome timer;
   if (ReadTimerfd(call, &timer)) return timer;
+  if (const auto outcome = ReadTerminal(call, fd)) return *outcome;
   DescriptorFacts facts = Inspect(call.thread, fd, POLLIN, true);
   AskSignalfd(call.thread, fd, &facts);
   if (facts.open && facts.inode == call.node.in.inode()) return ReadStdin(call, fd);
@@ -79,7 +96,7 @@ Outcome Read(Call& call) {
   }
   if (facts.ready && IsInotify(call.node, process, fd)) return ReadInotify(call);
   if (!facts.open || facts.ready) return Pass();
-  return FailOrHold(call, fd, POLLIN, (facts.flags & O_NONBLOCK) != 0);
+  return ReadLater(call, fd, (facts.flags & O_NONBLOCK) != 0, facts);
 }
 
 Outcome Write(Call& call) {
@@ -89,6 +106,7 @@ Outcome Write(Call& call) {
   call.node.probe_needed = true;
   const DescriptorFacts facts = Inspect(call.thread, fd, POLLOUT, true);
   if (!facts.open || IsOutput(call.node, facts.inode)) return Pass();
+  if (const auto outcome = WriteTerminal(call, fd)) return *outcome;
   const bool durable = call.nr == SYS_pwritev2 && (call.args[5] & (RWF_DSYNC | RWF_SYNC)) != 0;
   if (const auto fault = BeforeWrite(call, fd, -1, TotalSize(buffers), durable)) return *fault;
   if (facts.regular) AllocateIfShort(call.node, TotalSize(buffers));
@@ -98,7 +116,12 @@ Outcome Write(Call& call) {
   const ScopedFd file = SeeDescriptor(process, fd);
   if (fstat(file.get(), &status) != 0) return Pass();
   if (S_ISSOCK(status.st_mode)) return Send(call, fd, facts.ready);
-  if (!facts.ready) return HoldFor(call, fd, POLLOUT);
+  if (!facts.ready) {
+    const bool is_whole = call.moved == 0 && (!S_ISFIFO(status.st_mode) || Fits(call));
+    const std::optional<Outcome> result = is_whole ? TryWithoutBlocking(call, fd) : std::nullopt;
+    if (result.has_value()) return *result;
+    if (is_whole) return HoldFor(call, fd, POLLOUT);
+  }
   if (S_ISFIFO(status.st_mode)) return Fits(call) ? Pass() : WriteInPieces(call, fd, buffers);
   NoteWritten(call.node, status);
   return Pass();
@@ -129,7 +152,7 @@ Outcome Receive(Call& call) {
   // Neither of these waits for what is not there.
   if (!facts.open || (flags & (MSG_OOB | MSG_ERRQUEUE)) != 0) return Pass();
   const bool nonblocking = (facts.flags & O_NONBLOCK) != 0 || (flags & MSG_DONTWAIT) != 0;
-  if (!facts.ready) return FailOrHold(call, fd, POLLIN, nonblocking);
+  if (!facts.ready) return ReadLater(call, fd, nonblocking, facts);
   if (nonblocking) return Pass();
   // The kernel would wait for the rest of what is asked for. Of several messages those that are there are enough.
   if (call.nr == SYS_recvmmsg) return PassWith(call, flags_slot, flags | MSG_WAITFORONE);
@@ -159,7 +182,17 @@ Outcome OnAccept(Call& call) {
   const DescriptorFacts facts = Inspect(call.thread, fd, POLLIN, false);
   call.node.probe_needed = true;
   if (facts.ready) return AcceptWithOptions(call, fd);
-  return facts.open ? FailOrHold(call, fd, POLLIN, (facts.flags & O_NONBLOCK) != 0) : Pass();
+  if (!facts.open) return Pass();
+  const bool nonblocking = (facts.flags & O_NONBLOCK) != 0;
+  if (!nonblocking && call.waited == nullptr) {
+    int listens = 0;
+    socklen_t size = sizeof listens;
+    getsockopt(BorrowDescriptor(call.thread, fd).get(), SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
+    if (listens == 0 || (call.nr == SYS_accept4 && (call.args[3] & ~uint64_t{SOCK_CLOEXEC | SOCK_NONBLOCK}) != 0)) {
+      return Pass();
+    }
+  }
+  return FailOrHold(call, fd, POLLIN, nonblocking);
 }
 
 // Who makes stdin non-blocking is going to poll it, and who is signalled reads a line for each signal.
@@ -170,7 +203,10 @@ void NoteStdinFlags(Call& call, bool unblocked, bool async) {
 }
 
 Outcome OnFcntl(Call& call) {
-  if (call.args[1] == F_SETLEASE || call.args[1] == F_NOTIFY) return Return(-EINVAL);
+  if (call.args[1] == F_SETLEASE || call.args[1] == F_NOTIFY) {
+    call.node.unsupported.insert(call.args[1] == F_NOTIFY ? "fcntl(F_NOTIFY)" : "fcntl(F_SETLEASE)");
+    return Return(-EINVAL);
+  }
   if (call.args[1] == F_SETLKW || call.args[1] == F_OFD_SETLKW) return WaitForRecordLock(call);
   if (call.args[1] == F_SETOWN || call.args[1] == F_SETOWN_EX) call.node.kernel_signals = true;
   if (call.args[1] != F_SETFL) return Pass();
@@ -209,7 +245,10 @@ bool RevealsMachine(uint64_t request) {
 }
 
 Outcome OnIoctl(Call& call) {
-  if (RevealsMachine(call.args[1])) return Return(-ENOTTY);
+  if (RevealsMachine(call.args[1])) {
+    call.node.unsupported.insert(absl::StrCat("ioctl(0x", absl::Hex(static_cast<uint32_t>(call.args[1])), ")"));
+    return Return(-ENOTTY);
+  }
   const bool async = call.args[1] == FIOASYNC;
   if (async || call.args[1] == FIOSETOWN || call.args[1] == SIOCSPGRP) call.node.kernel_signals = true;
   const int fd = static_cast<int>(call.args[0]);
@@ -223,6 +262,7 @@ Outcome OnIoctl(Call& call) {
     call.node.clock.TickForEmptyPoll();
     return YieldAndPass();
   }
+  PrepareTerminalControl(call, fd);
   // As with F_SETFL.
   return unblocks && IsOutput(call.node, InodeOfPipe(*call.thread.process, fd)) ? Return(0) : Pass();
 }

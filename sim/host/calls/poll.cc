@@ -183,14 +183,14 @@ Outcome PassOrHold(Call& call, std::unique_ptr<Wait> wait, bool ready, int64_t t
   return Hold(call, std::move(wait), deadline);
 }
 
-// A time-out given as a timespec; kNever for a null pointer. False if it cannot be read.
-bool ReadTimeout(Call& call, uint64_t address, int64_t* timeout) {
+// Reads a timeout that is given as a timespec; kNever for a null pointer. Returns 0 or an errno.
+int ReadTimeout(Call& call, uint64_t address, int64_t* timeout) {
   timespec time;
   *timeout = kNever;
-  if (address == 0) return true;
-  if (!ReadValue(call.pid(), address, &time)) return false;
+  if (address == 0) return 0;
+  if (!ReadValue(call.pid(), address, &time)) return EFAULT;
   *timeout = FromTimespec(time);
-  return true;
+  return IsValidSpan(time) ? 0 : EINVAL;
 }
 
 Outcome OnPoll(Call& call) {
@@ -198,9 +198,10 @@ Outcome OnPoll(Call& call) {
   if (call.nr == SYS_poll) {
     const int ms = static_cast<int>(call.args[2]);
     if (ms >= 0) timeout = int64_t{ms} * 1'000'000;
-  } else if (!ReadTimeout(call, call.args[2], &timeout)) {
-    return Return(-EFAULT);
+  } else if (const int error = ReadTimeout(call, call.args[2], &timeout)) {
+    return Return(-error);
   }
+  if (static_cast<uint32_t>(call.args[1]) > call.thread.process->limits.open_files.rlim_cur) return Return(-EINVAL);
   if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
   std::optional<std::vector<pollfd>> entries = PollEntries(call);
   if (!entries.has_value()) return Return(-EFAULT);
@@ -216,9 +217,10 @@ Outcome OnSelect(Call& call) {
       if (!ReadValue(call.pid(), call.args[4], &time)) return Return(-EFAULT);
       timeout = FromTimespec({time.tv_sec + time.tv_usec / 1000000, time.tv_usec % 1000000 * 1000});
     }
-  } else if (!ReadTimeout(call, call.args[4], &timeout)) {
-    return Return(-EFAULT);
+  } else if (const int error = ReadTimeout(call, call.args[4], &timeout)) {
+    return Return(-error);
   }
+  if (static_cast<int>(call.args[0]) < 0 || timeout < 0) return Return(-EINVAL);
   if (WasFoundReady(call)) return PassOrHold(call, nullptr, true, timeout);
   std::optional<std::vector<pollfd>> entries = SelectEntries(call);
   if (!entries.has_value()) return Return(-EFAULT);
@@ -229,7 +231,7 @@ Outcome OnSelect(Call& call) {
 Outcome OnEpollWait(Call& call) {
   int64_t timeout = kNever;
   if (call.nr == SYS_epoll_pwait2) {
-    if (!ReadTimeout(call, call.args[3], &timeout)) return Return(-EFAULT);
+    if (const int error = ReadTimeout(call, call.args[3], &timeout)) return Return(-error);
   } else if (static_cast<int>(call.args[3]) >= 0) {
     timeout = int64_t{static_cast<int>(call.args[3])} * 1'000'000;
   }
@@ -237,6 +239,10 @@ Outcome OnEpollWait(Call& call) {
   if (const int64_t count = TakeEdgeSignals(call); count > 0) return Return(count);
   auto wait = std::make_unique<EpollWait>();
   const bool ready = WasFoundReady(call) || wait->Ready(call);
+  const bool would_wait = !ready && timeout != 0 && call.waited == nullptr;
+  if (would_wait && !IsNamed(*call.thread.process, static_cast<int>(call.args[0]), "anon_inode:[eventpoll]")) {
+    return Return(-EINVAL);
+  }
   return PassOrHold(call, std::move(wait), ready, timeout);
 }
 

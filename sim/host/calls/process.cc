@@ -1,6 +1,7 @@
 // Birth, waiting for and death of processes and threads, as far as calls go; the events are in scheduler.cc.
 #include "sim/host/calls/process.h"
 
+#include <fcntl.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -9,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <memory>
@@ -23,7 +25,9 @@
 #include "sim/host/calls/streams.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
-#include "sim/host/tracee/virtual_pids.h"
+#include "sim/host/tracee/cpu_time.h"
+#include "sim/host/tracee/descriptors.h"
+#include "sim/host/tracee/process_table.h"
 
 namespace gyre {
 namespace {
@@ -71,14 +75,6 @@ Wanted WantedBy(const Call& call) {
   return wanted;
 }
 
-// The process group as the node names it.
-int GroupOf(const NodeState& node, const Process& process) {
-  if (!node.pid_namespace) return VirtualPid(node, getpgid(process.pid));
-  const std::string groups = StatusField(process.pid, process.pid, "NSpgid");
-  const size_t last = groups.find_last_of("\t ");
-  return std::atoi(groups.c_str() + (last == std::string::npos ? 0 : last + 1));
-}
-
 bool Matches(const NodeState& node, const Wanted& wanted, const Process& parent, const Process& child) {
   switch (wanted.type) {
     case P_PID: return child.ns_pid == wanted.id;
@@ -86,6 +82,11 @@ bool Matches(const NodeState& node, const Wanted& wanted, const Process& parent,
     case P_PIDFD: return child.pid == wanted.id;
     default: return true;
   }
+}
+
+// Whether the kernel has forgotten a dead process, as it does at once if the parent ignores SIGCHLD.
+bool IsReleased(const Process& process) {
+  return syscall(SYS_pidfd_send_signal, process.pidfd.get(), 0, nullptr, 0) != 0 && errno == ESRCH;
 }
 
 // The first child of those wanted that has news, nullptr if none has. `any`: whether there is one to wait for.
@@ -96,12 +97,19 @@ Process* ChildWithNews(const Call& call, bool* any) {
   for (const auto& process : call.node.processes) {
     if (process->parent != parent || process->reaped) continue;
     if (!IsOfKind(wanted, *process) || !Matches(call.node, wanted, *parent, *process)) continue;
+    if ((wanted.options & __WNOTHREAD) != 0 && process->parent_thread != call.thread.ordinal) continue;
+    process->reaped = !process->alive && IsReleased(*process);
+    if (process->reaped || (!process->alive && !wanted.exited)) continue;
     *any = true;
-    if (!process->alive && wanted.exited) return process.get();
-    if (process->alive && process->stop_news != 0 && wanted.stopped) return process.get();
-    if (process->alive && process->continue_news && wanted.continued) return process.get();
+    if (!process->alive || (process->stop_news != 0 && wanted.stopped)) return process.get();
+    if (process->continue_news && wanted.continued) return process.get();
   }
   return nullptr;
+}
+
+int64_t CpuWithChildren(const NodeState& node, const Process& process) {
+  constexpr int64_t kMinCpuTime = 1000;  // so that a child that never read a clock does not show 0
+  return std::max(process.cpu->At(node.now()), kMinCpuTime) + process.cpu_of_children;
 }
 
 // Answers a wait with a child that has stopped or been continued: the kernel knows nothing of it.
@@ -114,7 +122,7 @@ Outcome TellStop(Call& call, Process& child) {
     child.continue_news = false;
   }
   const uint64_t usage = call.nr == SYS_wait4 ? call.args[3] : call.args[4];
-  if (usage != 0) WriteUsage(call.thread, usage);
+  if (usage != 0) WriteUsage(call.thread, usage, CpuWithChildren(call.node, child));
   if (call.nr == SYS_wait4) {
     constexpr int kStopped = 0x7f, kContinued = 0xffff;  // as WIFSTOPPED and WIFCONTINUED read them
     const int status = stopped ? signal << 8 | kStopped : kContinued;
@@ -130,7 +138,11 @@ Outcome TellStop(Call& call, Process& child) {
   return Return(0);
 }
 
+// The process has stopped or continued.
 void TellParent(NodeState& node, const Process& process) {
+  for (const auto& thread : node.threads) {
+    if (thread->process == &process && thread.get() != node.running) UpdateComputing(node, *thread);
+  }
   node.probe_needed = true;
   if (process.parent == nullptr || !process.parent->alive || process.parent->quiet_children) return;
   kill(process.parent->pid, SIGCHLD);
@@ -229,21 +241,21 @@ namespace {
 
 // At the exit of a wait: the child that was waited for is gone.
 void MarkReaped(Call& call) {
+  if (call.result() < 0) return;
   const bool is_wait4 = call.nr == SYS_wait4;
-  const uint64_t usage = is_wait4 ? call.args[3] : call.args[4];
-  if (usage != 0 && call.result() >= 0) WriteUsage(call.thread, usage);
   int ns_pid = static_cast<int>(call.result());
-  if (!is_wait4) {
-    siginfo_t info{};
-    const bool kept = (call.args[3] & WNOWAIT) != 0;
-    if (call.result() != 0 || kept || call.args[2] == 0 || !ReadValue(call.pid(), call.args[2], &info)) return;
-    ns_pid = info.si_pid;
+  if (siginfo_t info{}; !is_wait4 && ReadValue(call.pid(), call.args[2], &info)) ns_pid = info.si_pid;
+  const bool is_unnamed = !is_wait4 && call.args[2] == 0;
+  int64_t used = 0;
+  for (const auto& child : call.node.processes) {
+    if (child->parent != call.thread.process || child->alive || child->reaped) continue;
+    if (is_unnamed ? !IsReleased(*child) : child->ns_pid != ns_pid) continue;
+    used = CpuWithChildren(call.node, *child);
+    child->reaped = is_wait4 || (call.args[3] & WNOWAIT) == 0;
+    if (child->reaped) call.thread.process->cpu_of_children += used;
   }
-  if (ns_pid <= 0) return;
-  for (const auto& process : call.node.processes) {
-    const bool is_child = process->parent == call.thread.process && process->ns_pid == ns_pid;
-    if (is_child && !process->alive) process->reaped = true;
-  }
+  const uint64_t usage = is_wait4 ? call.args[3] : call.args[4];
+  if (usage != 0) WriteUsage(call.thread, usage, used);
 }
 
 class ChildWait : public Wait {
@@ -259,12 +271,22 @@ class ChildWait : public Wait {
   }
 };
 
+bool AreValidWaitArguments(const Call& call, uint32_t options) {
+  constexpr uint32_t kOfBoth = WNOHANG | WUNTRACED | WCONTINUED | __WNOTHREAD | __WCLONE | __WALL;
+  if (call.nr == SYS_wait4) return (options & ~kOfBoth) == 0;
+  return (options & ~(kOfBoth | WEXITED | WNOWAIT)) == 0 && (options & (WEXITED | WSTOPPED | WCONTINUED)) != 0 &&
+         static_cast<uint32_t>(call.args[0]) <= P_PIDFD;
+}
+
 Outcome OnWait(Call& call) {
   const uint64_t options = call.nr == SYS_wait4 ? call.args[2] : call.args[3];
+  if (!AreValidWaitArguments(call, static_cast<uint32_t>(options))) return Pass();
   bool any = false;
   Process* child = ChildWithNews(call, &any);
   if (child != nullptr && child->alive) return TellStop(call, *child);
   if (child != nullptr || !any) return PassThen(call, MarkReaped);
+  const bool by_pidfd = call.nr == SYS_waitid && static_cast<int>(call.args[0]) == P_PIDFD && (options & WNOHANG) == 0;
+  if (by_pidfd && (FlagsOf(call.thread, static_cast<int>(call.args[1])) & O_NONBLOCK) != 0) return YieldAndPass();
   if ((options & WNOHANG) == 0) return Hold(call, std::make_unique<ChildWait>());
   // Nothing yet: others may run first, or a loop that asks again and again would never end.
   call.node.clock.Tick();
@@ -278,12 +300,16 @@ Outcome OnClone(Call& call) {
   if (call.nr == SYS_clone3 && !ReadValue(call.pid(), call.args[0], &flags)) return Return(-EFAULT);
   if ((flags & (kNewNamespaces | kUntraced)) != 0) {
     call.node.Find("call", "untraced-process");
+    call.node.unsupported.insert("clone with a new namespace");
     return Return(-EPERM);
   }
   const std::optional<Container>& container = call.node.spec->container;
   // gyre's init does not count against a container's pids_limit.
   const uint32_t pids = container.has_value() ? container->limits.pids : 0;
   if (pids != 0 && call.node.live_threads > pids) return Return(-EAGAIN);
+  // A command runs as its user, and the limit does not apply to root.
+  const bool has_user_limit = call.node.live_threads >= call.thread.process->limits.processes.rlim_cur;
+  if (has_user_limit && call.node.spec->command.has_value() && geteuid() != 0) return Return(-EAGAIN);
   if (call.node.live_threads >= call.node.spec->limits.max_threads) {
     call.node.Find("limit-threads", "limit-threads", {{"threads", uint64_t{call.node.live_threads}}});
     call.node.clock.Tick();

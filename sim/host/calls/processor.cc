@@ -1,4 +1,5 @@
-// Which processors a thread may use, and which it is on. sched_setaffinity(2), getcpu(2).
+// Which processors a thread may use, which it is on, and how much CPU time it has used. sched_setaffinity(2),
+// getcpu(2), getrusage(2).
 #include "sim/host/calls/processor.h"
 
 #include <sys/resource.h>
@@ -9,6 +10,7 @@
 #include <cerrno>
 
 #include "sim/host/calls/call_row.h"
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -52,9 +54,10 @@ Outcome OnSchedSetaffinity(Call& call) {
 
 }  // namespace
 
-bool WriteUsage(const Thread& thread, uint64_t address) {
+bool WriteUsage(const Thread& thread, uint64_t address, int64_t cpu_time) {
   struct rusage usage {};
-  usage.ru_maxrss = 40000;
+  usage.ru_utime = {cpu_time / kSecond, cpu_time % kSecond / 1000};
+  usage.ru_maxrss = cpu_time > 0 ? 40000 : 0;
   return WriteValue(thread.process->pid, address, usage);
 }
 
@@ -63,10 +66,14 @@ namespace {
 Outcome OnGetrusage(Call& call) {
   const int who = static_cast<int>(call.args[0]);
   if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) return Return(-EINVAL);
-  return Return(WriteUsage(call.thread, call.args[1]) ? 0 : -EFAULT);
+  TickForTrappedRead(call.node, call.thread);
+  const Process& process = *call.thread.process;
+  const CpuMeter& meter = who == RUSAGE_THREAD ? *call.thread.cpu : *process.cpu;
+  const int64_t used = who == RUSAGE_CHILDREN ? process.cpu_of_children : meter.At(call.node.now());
+  return Return(WriteUsage(call.thread, call.args[1], used) ? 0 : -EFAULT);
 }
 
-// The kernel would end the process by the machine's count of its time. In the node's, computing takes none.
+// The kernel must not enforce the limit, because it counts real CPU time.
 Outcome OnProcessorLimit(Call& call) {
   const bool both = call.nr == SYS_prlimit64;
   const int id = both ? static_cast<int>(call.args[0]) : 0;
@@ -80,12 +87,14 @@ Outcome OnProcessorLimit(Call& call) {
   if (wanted.rlim_cur > wanted.rlim_max) return Return(-EINVAL);
   if (wanted.rlim_max > before.rlim_max) return Return(-EPERM);
   process->processor_limit = wanted;
+  if (to_set != 0) ArmCpuLimit(call.node, *process);
+  call.node.SetClockRate();
   return Return(to_tell == 0 || WriteValue(call.pid(), to_tell, before) ? 0 : -EFAULT);
 }
 
 Outcome OnSysinfo(Call& call) {
   struct sysinfo info {};
-  info.uptime = 1000;
+  info.uptime = call.node.clock.Value(CLOCK_BOOTTIME) / kSecond;
   info.totalram = uint64_t{4} << 30;
   info.freeram = uint64_t{2} << 30;
   info.mem_unit = 1;
@@ -95,7 +104,7 @@ Outcome OnSysinfo(Call& call) {
 
 constexpr char kConstant[] = "a constant: a fixed machine";
 constexpr char kProcessors[] = "the processors that the configuration gives, not the machine's";
-constexpr char kProcessor[] = "time of the processor is free: the limit is kept, and never met";
+constexpr char kProcessor[] = "virtual CPU time";
 
 }  // namespace
 
@@ -103,7 +112,7 @@ absl::Span<const CallRow> ProcessorCalls() {
   static constexpr CallRow kRows[] = {
       UNDIGESTED(getcpu, OnGetcpu, kProcessors),
       TrapIf(SYS_getrlimit, "getrlimit", 0, ArgTest::kEqual, RLIMIT_CPU, OnProcessorLimit, kProcessor),
-      TRAP(getrusage, OnGetrusage, kConstant),
+      TRAP(getrusage, OnGetrusage, kProcessor),
       TrapIf(SYS_prlimit64, "prlimit64", 1, ArgTest::kEqual, RLIMIT_CPU, OnProcessorLimit, kProcessor),
       PIDS(prlimit64),
       TRAP(sched_getaffinity, OnSchedGetaffinity, kProcessors),

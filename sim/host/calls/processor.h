@@ -5,7 +5,7 @@
 
 namespace gyre {
 
-// Writes the constant struct rusage.
-bool WriteUsage(const Thread& thread, uint64_t address);
+// Writes a struct rusage. All CPU time is user time, and the memory size is constant.
+bool WriteUsage(const Thread& thread, uint64_t address, int64_t cpu_time);
 
 }  // namespace gyre

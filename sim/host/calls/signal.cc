@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstdlib>
 #include <memory>
 #include <utility>
@@ -94,6 +95,27 @@ bool IsFatal(const Thread& thread, int signal) {
   return !stops && !IsIgnoredByDefault(signal) && (handled & Bit(signal)) == 0;
 }
 
+namespace {
+
+// Whether no process of the group has a parent that could continue it: setpgid(2).
+bool IsInOrphanedGroup(const NodeState& node, const Process& process) {
+  const pid_t group = getpgid(process.pid), session = getsid(process.pid);
+  return std::none_of(node.processes.begin(), node.processes.end(), [&](const auto& member) {
+    const Process* parent = member->parent;
+    return member->alive && parent != nullptr && parent->alive && getpgid(member->pid) == group &&
+           getpgid(parent->pid) != group && getsid(parent->pid) == session;
+  });
+}
+
+}  // namespace
+
+bool StopForJobControl(NodeState& node, const Thread& thread, int signal) {
+  if (signal != SIGTSTP && signal != SIGTTIN && signal != SIGTTOU) return false;
+  if (((SignalSet(thread, "SigCgt") | SignalSet(thread, "SigIgn")) & Bit(signal)) != 0) return false;
+  if (!IsInOrphanedGroup(node, *thread.process)) StopProcess(node, *thread.process, signal);
+  return true;
+}
+
 void InterruptFor(NodeState& node, Process& process, int signal, Thread* thread) {
   node.probe_needed = true;  // signalfd
   for (const auto& candidate : node.threads) {
@@ -110,7 +132,7 @@ void InterruptFor(NodeState& node, Process& process, int signal, Thread* thread)
     if (thread != nullptr && candidate.get() != thread) continue;
     const bool takes_none = candidate->wait != nullptr && candidate->wait->on_signal == Wait::OnSignal::kNever;
     if (takes_none || !IsDeliverable(*candidate, signal)) continue;
-    Interrupt(node, *candidate);
+    if (!StopForJobControl(node, *candidate, signal)) Interrupt(node, *candidate);
     return;
   }
 }
@@ -153,7 +175,11 @@ void SendTimerSignal(NodeState& node, const SignalTimer& timer, Thread* thread) 
   } else {
     syscall(SYS_rt_sigqueueinfo, timer.process->pid, timer.signal, &info);
   }
-  InterruptFor(node, *timer.process, timer.signal, thread);
+  // Linux gives the signal of a CPU timer to the thread that used the time. Profilers rely on that.
+  Thread* const running = node.running;
+  const bool is_for_running = timer.meter != nullptr && thread == nullptr && running != nullptr &&
+                              running->process == timer.process && IsDeliverable(*running, timer.signal);
+  InterruptFor(node, *timer.process, timer.signal, is_for_running ? running : thread);
 }
 
 void PrepareEnd(NodeState& node, Process& process) {
@@ -198,16 +224,6 @@ Outcome SendTo(Call& call, int signal, std::vector<Process*> processes, Thread* 
   if (signal == SIGCONT) {
     for (Process* process : processes) ContinueProcess(call.node, *process);
   }
-  const bool of_terminal = signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU;
-  if (of_terminal && thread == nullptr) {
-    // Their default is to stop, but not in process groups without a terminal, as a node's are: setpgid(2). One that is
-    // blocked stays pending, for sigwait or a signalfd.
-    std::erase_if(processes, [&](const Process* process) {
-      const auto set = [&](const char* name) { return SignalSet(process->pid, process->pid, name); };
-      return ((set("SigCgt") | set("SigBlk")) & Bit(signal)) == 0;
-    });
-    if (processes.empty()) return Return(0);
-  }
   if (signal == SIGKILL) {
     // A sender that hits itself never comes to the call's exit.
     const bool hits_sender = std::find(processes.begin(), processes.end(), call.thread.process) != processes.end();
@@ -246,14 +262,16 @@ Outcome OnKill(Call& call) {
   if (target == -1 && !call.node.pid_namespace && !stops) return KillAllOthers(call, signal);
   std::vector<Process*> processes;
   if (target > 0) {
-    Process* process = FindProcess(call.node, target);
-    if (process != nullptr) processes.push_back(process);
+    // The id of any thread names its process.
+    const Thread* named = FindThread(call.node, target);
+    if (named != nullptr) processes.push_back(named->process);
   } else {
     // A process group (0: the caller's own), or all but the caller's own process.
-    const Process* leader = target < -1 ? FindProcess(call.node, -target) : call.thread.process;
+    const int group = target == 0 ? GroupOf(call.node, *call.thread.process) : target == INT_MIN ? 0 : -target;
     for (const auto& process : call.node.processes) {
-      if (!process->alive || leader == nullptr || (target == -1 && process.get() == call.thread.process)) continue;
-      if (target == -1 || getpgid(process->pid) == getpgid(leader->pid)) processes.push_back(process.get());
+      if (!process->alive) continue;
+      const bool is_hit = target == -1 ? process.get() != call.thread.process : GroupOf(call.node, *process) == group;
+      if (is_hit) processes.push_back(process.get());
     }
   }
   return SendTo(call, signal, std::move(processes), nullptr);
@@ -330,11 +348,13 @@ void SettleOverrunOfTaken(Call& call) {
 Outcome OnSigtimedwait(Call& call) {
   uint64_t set = 0;
   if (!ReadValue(call.pid(), call.args[0], &set)) return Return(-EFAULT);
+  set &= ~(Bit(SIGKILL) | Bit(SIGSTOP));
   if (HasPending(call.thread, set)) return PassThen(call, SettleOverrunOfTaken);
   int64_t deadline = kNever;
   if (call.args[2] != 0) {
     timespec time;
     if (!ReadValue(call.pid(), call.args[2], &time)) return Return(-EFAULT);
+    if (!IsValidSpan(time)) return Return(-EINVAL);
     deadline = call.node.clock.DeadlineAfter(FromTimespec(time));
   }
   if (deadline > call.node.now()) return Hold(call, std::make_unique<SignalWait>(set), deadline);

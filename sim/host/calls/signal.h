@@ -8,6 +8,9 @@ namespace gyre {
 // After `signal` was queued for the process (or for `thread` alone): lets the thread that takes it run first,
 // interrupting its wait.
 void InterruptFor(NodeState& node, Process& process, int signal, Thread* thread);
+// Applies the default action of SIGTSTP, SIGTTIN or SIGTTOU, which the kernel must not apply. Returns false for any
+// other signal, and if the process handles or ignores the signal.
+bool StopForJobControl(NodeState& node, const Thread& thread, int signal);
 // Call it when a thread is held. A signal that came while the thread was stopped before that call interrupts the call.
 void InterruptIfSignaled(NodeState& node, Thread& thread);
 // As InterruptFor, for the signals that the kernel has sent by itself.

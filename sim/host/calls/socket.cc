@@ -4,7 +4,6 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <linux/filter.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -23,6 +22,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/keepalive.h"
+#include "sim/host/calls/shared_ports.h"
 #include "sim/host/calls/transfer.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/network/lost_connection.h"
@@ -242,23 +242,6 @@ int BindToNetlinkPort(const Process& process, int socket, sockaddr_nl address) {
   }
 }
 
-// Which of the sockets that share a port (SO_REUSEPORT) gets a connection or a datagram hangs on a number that the
-// kernel drew when the network namespace was made. Here it is the first of them.
-void ChooseFirst(Call& call, int socket) {
-  sock_filter first[] = {{BPF_RET | BPF_K, 0, 0, 0}};
-  const sock_fprog program{1, first};
-  if (setsockopt(socket, SOL_SOCKET, SO_ATTACH_REUSEPORT_CBPF, &program, sizeof program) == 0) return;
-  call.node.FindLeak("network", "shared-port", {}, &call.thread);
-}
-
-bool SharesPort(int socket) {
-  int shares = 0, domain = 0;
-  socklen_t size = sizeof shares;
-  if (getsockopt(socket, SOL_SOCKET, SO_REUSEPORT, &shares, &size) != 0 || shares == 0) return false;
-  size = sizeof domain;
-  return getsockopt(socket, SOL_SOCKET, SO_DOMAIN, &domain, &size) == 0 && (domain == AF_INET || domain == AF_INET6);
-}
-
 bool IsInternet(const sockaddr_storage& address) {
   return address.ss_family == AF_INET || address.ss_family == AF_INET6;
 }
@@ -382,6 +365,7 @@ std::optional<Outcome> PrepareSend(Call& call, int fd) {
     if (const auto refused = RefuseOutside(call, "send to", to)) return refused;
     RedirectPublished(call, fd, to);
   }
+  if (SharesDatagramPort(call.node)) RefreshPortGroups(call.node);
   if (MayBeNamed(call, destinations.empty() ? NamedAddress() : destinations[0])) NameIfUnnamed(call, fd);
   return std::nullopt;
 }
@@ -393,6 +377,7 @@ Outcome OnSocket(Call& call) {
   const int family = static_cast<int>(call.args[0]);
   const int type = static_cast<int>(call.args[1]) & kTypeBits;
   const int protocol = static_cast<int>(call.args[2]);
+  if (call.nr == SYS_socketpair && IsInternet(family)) return Pass();  // fails
   bool known_family = false;
   for (const auto& row : kSockets) {
     if (row.family != family) continue;
@@ -408,6 +393,7 @@ Outcome OnSocket(Call& call) {
     LetOut(call, absl::StrCat("make a socket of type ", type, " and protocol ", protocol));
     return Pass();
   }
+  call.node.unsupported.insert(absl::StrCat("socket(", family, ", ", type, ", ", protocol, ")"));
   if (!known_family) {
     call.node.Find("network", "socket-family", {{"family", family}});
     return Return(-EAFNOSUPPORT);
@@ -448,6 +434,7 @@ Outcome OnConnect(Call& call) {
   if (const auto refused = RefuseOutside(call, "connect to", to)) return *refused;
   const int fd = static_cast<int>(call.args[0]);
   const std::optional<sockaddr_storage> redirected = RedirectPublished(call, fd, to);
+  if (reach == Reach::kNode) RefreshPortGroups(call.node);
   if (to.at != 0 && call.waited == nullptr && MayBeNamed(call, to)) NameIfUnnamed(call, fd);
   call.node.probe_needed = true;
   return reach == Reach::kPeers || redirected.has_value() ? ConnectToPeer(call, fd, redirected) : Pass();
@@ -474,25 +461,29 @@ std::optional<int> BindToOwnChoice(Call& call, int socket, sockaddr_storage addr
 
 Outcome OnBind(Call& call) {
   const size_t size = AddressIn(call, 1).size;
-  if (const auto refused = RefuseOutside(call, "bind to", AddressIn(call, 1))) return *refused;
   sockaddr_storage address{};
   if (size < sizeof(sa_family_t) || size > sizeof address || !ReadMemory(call.pid(), call.args[1], &address, size)) {
     return Pass();
   }
   const ScopedFd socket = BorrowDescriptor(call.thread, static_cast<int>(call.args[0]));
+  int domain = 0;
+  socklen_t domain_size = sizeof domain;
+  getsockopt(socket.get(), SOL_SOCKET, SO_DOMAIN, &domain, &domain_size);
+  if (domain == AF_UNIX && address.ss_family != AF_UNIX) return Pass();  // fails
+  if (const auto refused = RefuseOutside(call, "bind to", AddressIn(call, 1))) return *refused;
   if (!socket.valid()) return Pass();
   if (IsInternet(address) && IsPublished(call.node, socket.get(), ntohs(PortOf(address)))) return Return(-EADDRINUSE);
-  if (const auto error = BindToOwnChoice(call, socket.get(), address, size)) return Return(-*error);
+  std::optional<int> error = BindToOwnChoice(call, socket.get(), address, size);
   // Datagrams come from here on; connections once it listens.
   int type = 0;
   socklen_t type_size = sizeof type;
   getsockopt(socket.get(), SOL_SOCKET, SO_TYPE, &type, &type_size);
-  if (type == SOCK_DGRAM && SharesPort(socket.get()) &&
-      bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), static_cast<socklen_t>(size)) == 0) {
-    ChooseFirst(call, socket.get());
-    return Return(0);
+  if (type == SOCK_DGRAM && SharesPort(socket.get())) {
+    const auto* name = reinterpret_cast<const sockaddr*>(&address);
+    if (!error.has_value() && bind(socket.get(), name, static_cast<socklen_t>(size)) == 0) error = 0;
+    if (error == 0) JoinPortGroup(call, socket.get());
   }
-  return Pass();
+  return error.has_value() ? Return(-*error) : Pass();
 }
 
 bool IsBoundToLoopback(const sockaddr_storage& address) {
@@ -516,7 +507,7 @@ Outcome OnListen(Call& call) {
   }
   if (!SharesPort(socket.get())) return PassWith(call, 1, kMostWaiting);
   if (listen(socket.get(), kMostWaiting) != 0) return Return(-errno);
-  ChooseFirst(call, socket.get());
+  JoinPortGroup(call, socket.get());
   return Return(0);
 }
 

@@ -6,10 +6,15 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 #include <climits>
 #include <cstring>
+#include <map>
+#include <string>
+#include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/keepalive.h"
 #include "sim/host/calls/socket.h"
@@ -31,7 +36,10 @@ struct OptionCall {
 };
 
 Outcome Accept(OptionCall&) { return Return(0); }
-Outcome NoSuchOption(OptionCall&) { return Return(-ENOPROTOOPT); }
+Outcome NoSuchOption(OptionCall& option) {
+  option.call.node.unsupported.insert(absl::StrCat("socket option ", option.level(), "/", option.name()));
+  return Return(-ENOPROTOOPT);
+}
 
 Outcome Forbid(OptionCall&) { return Return(-EPERM); }
 
@@ -41,17 +49,90 @@ Outcome NoteNaming(OptionCall& option) {
   return Pass();
 }
 
+// The options that the program can read back, although the kernel has not been given them.
+std::map<std::pair<int, int>, std::string>& KeptOptions(const OptionCall& option) {
+  struct stat status {};
+  fstat(option.socket, &status);
+  return FileOf(option.call.node, status).socket_options;
+}
+
+template <typename T>
+Outcome KeepOption(const OptionCall& option, const T& value) {
+  KeptOptions(option)[{option.level(), option.name()}].assign(reinterpret_cast<const char*>(&value), sizeof value);
+  return Return(0);
+}
+
 // A close that waits until the peer has taken all: it sends it all the same, and does not wait.
 Outcome Linger(OptionCall& option) {
   linger value{};
   if (option.call.args[4] < sizeof value || !ReadValue(option.call.pid(), option.value(), &value)) return Pass();
-  return value.l_onoff != 0 && value.l_linger > 0 ? Return(0) : Pass();
+  auto& kept = KeptOptions(option);
+  const bool was_kept = kept.contains({SOL_SOCKET, SO_LINGER});
+  if (value.l_onoff == 0 && was_kept) {
+    // The kernel remembers the time.
+    std::memcpy(&value, kept[{SOL_SOCKET, SO_LINGER}].data(), sizeof value);
+    return KeepOption(option, linger{0, value.l_linger});
+  }
+  kept.erase({SOL_SOCKET, SO_LINGER});
+  if (value.l_onoff == 0 || value.l_linger == 0) return Pass();
+  const linger off{};
+  setsockopt(option.socket, SOL_SOCKET, SO_LINGER, &off, sizeof off);
+  return KeepOption(option, linger{1, value.l_linger});
+}
+
+// The kernel takes a negative timeout as "do not wait", but reports it like "wait for ever".
+Outcome SetTimeout(OptionCall& option) {
+  timeval value{};
+  if (option.call.args[4] < sizeof value || !ReadValue(option.call.pid(), option.value(), &value)) return Pass();
+  if (value.tv_sec >= 0 || value.tv_usec < 0 || value.tv_usec >= 1'000'000) return Pass();
+  const timeval shortest{0, 1};
+  return Return(setsockopt(option.socket, SOL_SOCKET, option.name(), &shortest, sizeof shortest) == 0 ? 0 : -errno);
+}
+
+Outcome MayMakeRoom(OptionCall& option) {
+  option.call.node.probe_needed = true;
+  return Pass();
 }
 
 bool IsTcp(int socket) {
   int protocol = 0;
   socklen_t size = sizeof protocol;
   return getsockopt(socket, SOL_SOCKET, SO_PROTOCOL, &protocol, &size) == 0 && protocol == IPPROTO_TCP;
+}
+
+// The value of a TCP option, as net/ipv4/tcp.c reports it after it has been set.
+int ReportedValue(int name, int value) {
+  constexpr int kDefaultFinTimeout = 60;
+  constexpr int kMaxFinTimeout = 120;
+  constexpr int kMaxDefer = 1 << 20;
+  constexpr int kMinWindow = 1152;
+  switch (name) {
+    case TCP_DEFER_ACCEPT:  // rounded up to the retransmission of a SYN-ACK
+      return static_cast<int>(std::bit_ceil(static_cast<unsigned>(std::clamp(value, 0, kMaxDefer)) + 1) - 1);
+    case TCP_LINGER2:
+      return value < 0 ? -1 : value == 0 ? kDefaultFinTimeout : std::min(value, kMaxFinTimeout);
+    case TCP_WINDOW_CLAMP:
+      return value == 0 ? 0 : std::max(value, kMinWindow);
+    default:
+      return value != 0 ? 1 : 0;
+  }
+}
+
+// A TCP option that has no effect, but can be read back.
+Outcome KeepInteger(OptionCall& option) {
+  int value = 0;
+  const bool is_whole = option.call.args[4] >= sizeof value && IsTcp(option.socket);
+  if (!is_whole || !ReadValue(option.call.pid(), option.value(), &value)) return Pass();
+  return KeepOption(option, ReportedValue(option.name(), value));
+}
+
+// The list is fixed, because the machine's depends on its kernel modules.
+Outcome KeepCongestionControl(OptionCall& option) {
+  char name[16] = {};
+  const size_t size = std::min<uint64_t>(static_cast<uint32_t>(option.call.args[4]), sizeof name - 1);
+  if (size == 0 || !IsTcp(option.socket) || !ReadMemory(option.call.pid(), option.value(), name, size)) return Pass();
+  const std::string wanted = name;
+  return wanted == "bbr" || wanted == "cubic" || wanted == "reno" ? KeepOption(option, name) : Return(-ENOENT);
 }
 
 // An option that the node's network keeps, from `least` to `most`.
@@ -101,10 +182,13 @@ constexpr char kEndsByClock[] = "the kernel would end a connection by its own cl
 
 // To set. Sorted by level and name.
 constexpr OptionRow kToSet[] = {
+    {SOL_SOCKET, SO_SNDBUF, MayMakeRoom, "a larger buffer may end a wait"},
     {SOL_SOCKET, SO_RCVBUF, ChangeHandshake, "decides the window scale"},
     {SOL_SOCKET, SO_KEEPALIVE, ChangeKeepalive, "counted in virtual time"},
     {SOL_SOCKET, SO_LINGER, Linger, "close would block"},
     {SOL_SOCKET, SO_PASSCRED, NoteNaming, "a name that the kernel draws"},
+    {SOL_SOCKET, SO_RCVTIMEO, SetTimeout, "gyre reads it back to set a deadline"},
+    {SOL_SOCKET, SO_SNDTIMEO, SetTimeout, "as SO_RCVTIMEO"},
     {SOL_SOCKET, SO_TIMESTAMP_OLD, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPNS_OLD, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, SO_TIMESTAMPING_OLD, NoSuchOption, "the kernel's clock"},
@@ -114,16 +198,16 @@ constexpr OptionRow kToSet[] = {
     {SOL_SOCKET, SO_TIMESTAMPING_NEW, NoSuchOption, "the kernel's clock"},
     {SOL_SOCKET, kPassPidfd, NoteNaming, "as SO_PASSCRED"},
     {IPPROTO_TCP, TCP_MAXSEG, ChangeHandshake, "is announced in the SYN"},
-    {IPPROTO_TCP, TCP_CORK, Accept, "the kernel sends what is corked after 200 ms of its own time"},
+    {IPPROTO_TCP, TCP_CORK, KeepInteger, "the kernel sends what is corked after 200 ms of its own time"},
     {IPPROTO_TCP, TCP_KEEPIDLE, KeepTimer<&SocketTimers::keep_idle, 1, 32767>, kEndsByClock},
     {IPPROTO_TCP, TCP_KEEPINTVL, ChangeKeepalive, "counted in virtual time"},
     {IPPROTO_TCP, TCP_KEEPCNT, ChangeKeepalive, "counted in virtual time"},
     {IPPROTO_TCP, TCP_SYNCNT, KeepTimer<&SocketTimers::syn_count, 1, 127>, kEndsByClock},
-    {IPPROTO_TCP, TCP_LINGER2, Accept, kEndsByClock},
-    {IPPROTO_TCP, TCP_DEFER_ACCEPT, Accept, "the kernel gives up the wait for data by its own clock"},
-    {IPPROTO_TCP, TCP_WINDOW_CLAMP, Accept, "a socket that connects anew would forget it: renewed_connect.h"},
-    {IPPROTO_TCP, TCP_QUICKACK, Accept, "without it the last ACK of a handshake waits for the kernel's clock"},
-    {IPPROTO_TCP, TCP_CONGESTION, Accept, "others than reno measure and pace"},
+    {IPPROTO_TCP, TCP_LINGER2, KeepInteger, kEndsByClock},
+    {IPPROTO_TCP, TCP_DEFER_ACCEPT, KeepInteger, "the kernel gives up the wait for data by its own clock"},
+    {IPPROTO_TCP, TCP_WINDOW_CLAMP, KeepInteger, "a socket that connects anew would forget it: renewed_connect.h"},
+    {IPPROTO_TCP, TCP_QUICKACK, KeepInteger, "without it the last ACK of a handshake waits for the kernel's clock"},
+    {IPPROTO_TCP, TCP_CONGESTION, KeepCongestionControl, "others than reno measure and pace"},
     {IPPROTO_TCP, TCP_USER_TIMEOUT, KeepTimer<&SocketTimers::user_timeout, 0, INT_MAX>, kEndsByClock},
     {IPPROTO_TCP, TCP_REPAIR, Forbid, "shows sequence numbers, which the kernel draws"},
     {IPPROTO_TCP, TCP_SAVE_SYN, NoSuchOption, "as TCP_REPAIR"},
@@ -137,6 +221,7 @@ Outcome Answer(OptionCall& option, const void* value, socklen_t size) {
   socklen_t room = 0;
   const pid_t pid = option.call.pid();
   if (!ReadValue(pid, option.call.args[4], &room)) return Return(-EFAULT);
+  if (static_cast<int>(room) < 0) return Return(-EINVAL);
   const socklen_t shown = std::min(room, size);
   const bool written = WriteMemory(pid, option.value(), value, shown) && WriteValue(pid, option.call.args[4], shown);
   return Return(written ? 0 : -EFAULT);
@@ -181,9 +266,14 @@ Outcome TellNetwork(OptionCall& option) {
   return Answer(option, &cookie, sizeof cookie);
 }
 
-Outcome TellQuickAck(OptionCall& option) {
-  const int is_quick = 1;
-  return IsTcp(option.socket) ? Answer(option, &is_quick, sizeof is_quick) : Pass();
+// Returns the value that the program has set, or else `kDefault`. Without a default, the kernel answers.
+template <int kDefault = -1>
+Outcome TellKept(OptionCall& option) {
+  const auto& kept = KeptOptions(option);
+  const auto found = kept.find({option.level(), option.name()});
+  if (found != kept.end()) return Answer(option, found->second.data(), static_cast<socklen_t>(found->second.size()));
+  const int value = kDefault;
+  return kDefault >= 0 && IsTcp(option.socket) ? Answer(option, &value, sizeof value) : Pass();
 }
 
 // How the connection ended, if the peer did not answer.
@@ -204,16 +294,24 @@ Outcome TellTimer(OptionCall& option) {
   return Answer(option, &value, sizeof value);
 }
 
+constexpr char kKept[] = "the kernel does not have the value that was set";
+
 // To ask for.
 constexpr OptionRow kToTell[] = {
     {SOL_SOCKET, SO_ERROR, TellError, "the kernel detects a timeout only by its own clock"},
+    {SOL_SOCKET, SO_LINGER, TellKept, kKept},
     {SOL_SOCKET, SO_INCOMING_CPU, TellProcessor, "the machine's processor"},
     {SOL_SOCKET, SO_NETNS_COOKIE, TellNetwork, "a count of the machine's"},
     {SOL_SOCKET, SO_COOKIE, TellCookie, "a count of the machine's"},
+    {IPPROTO_TCP, TCP_CORK, TellKept, kKept},
     {IPPROTO_TCP, TCP_KEEPIDLE, TellTimer<&SocketTimers::keep_idle>, kEndsByClock},
     {IPPROTO_TCP, TCP_SYNCNT, TellTimer<&SocketTimers::syn_count>, kEndsByClock},
+    {IPPROTO_TCP, TCP_LINGER2, TellKept<60>, kKept},
+    {IPPROTO_TCP, TCP_DEFER_ACCEPT, TellKept, kKept},
+    {IPPROTO_TCP, TCP_WINDOW_CLAMP, TellKept, kKept},
     {IPPROTO_TCP, TCP_INFO, TellConnection, "the kernel's clock"},
-    {IPPROTO_TCP, TCP_QUICKACK, TellQuickAck, "follows from how soon the program answered, by the kernel's clock"},
+    {IPPROTO_TCP, TCP_QUICKACK, TellKept<1>, "follows from how soon the program answered, by the kernel's clock"},
+    {IPPROTO_TCP, TCP_CONGESTION, TellKept, kKept},
     {IPPROTO_TCP, TCP_USER_TIMEOUT, TellTimer<&SocketTimers::user_timeout>, kEndsByClock},
     {IPPROTO_TCP, TCP_TIMESTAMP, NoSuchOption, "the kernel's clock"},
     {IPPROTO_TCP, TCP_CC_INFO, NoSuchOption, "the kernel's clock"},
@@ -258,6 +356,8 @@ absl::Span<const CallRow> SockoptCalls() {
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_SYNCNT, OnGetsockopt, kEndsByClock),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_TIMESTAMP, OnGetsockopt, kMeasured),
       TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, TCP_USER_TIMEOUT, OnGetsockopt, kEndsByClock),
+      Undigested(TrapIf(SYS_getsockopt, "getsockopt", 2, ArgTest::kEqual, SO_LINGER, OnGetsockopt, kKept)),
+      Undigested(TrapIf(SYS_getsockopt, "getsockopt", 1, ArgTest::kEqual, IPPROTO_TCP, OnGetsockopt, kKept)),
       TRAP(setsockopt, OnSetsockopt, "some bring in the kernel's clock or chance"),
   };
   return kRows;

@@ -15,21 +15,32 @@
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/go_runtime.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/cpu_time.h"
 
 namespace gyre {
 namespace {
 
+// Returns nullopt for an invalid clock.
+std::optional<int64_t> ValueOfClock(const Call& call, int clock) {
+  if (!IsCpuClock(clock)) return IsKnownClock(clock) ? std::optional(call.node.clock.Value(clock)) : std::nullopt;
+  const std::shared_ptr<CpuMeter> meter = MeterOfClock(call.node, call.thread, clock);
+  return meter == nullptr ? std::nullopt : std::optional(meter->At(call.node.now()));
+}
+
 Outcome OnClockGettime(Call& call) {
   const int clock = static_cast<int>(call.args[0]);
-  if (clock >= 16) return Return(-EINVAL);
-  call.node.clock.TickForRead();
-  const timespec time = ToTimespec(call.node.clock.Value(clock));
-  return Return(WriteValue(call.pid(), call.args[1], time) ? 0 : -EFAULT);
+  if (IsCpuClock(clock)) {
+    TickForTrappedRead(call.node, call.thread);
+  } else {
+    call.node.clock.TickForRead();
+  }
+  const std::optional<int64_t> value = ValueOfClock(call, clock);
+  if (!value.has_value()) return Return(-EINVAL);
+  return Return(WriteValue(call.pid(), call.args[1], ToTimespec(*value)) ? 0 : -EFAULT);
 }
 
 Outcome OnClockGetres(Call& call) {
-  const int clock = static_cast<int>(call.args[0]);
-  if (clock >= 16) return Return(-EINVAL);
+  if (!ValueOfClock(call, static_cast<int>(call.args[0])).has_value()) return Return(-EINVAL);
   if (call.args[1] == 0) return Return(0);
   return Return(WriteValue(call.pid(), call.args[1], timespec{0, 1}) ? 0 : -EFAULT);
 }
@@ -52,10 +63,9 @@ Outcome OnTime(Call& call) {
 }
 
 Outcome OnTimes(Call& call) {
-  call.node.clock.TickForRead();
-  constexpr int64_t kClockTick = kSecond / 100;
-  const int64_t user = call.node.clock.Value(CLOCK_PROCESS_CPUTIME_ID) / kClockTick;
-  const int64_t values[4] = {user, 0, 0, 0};
+  TickForTrappedRead(call.node, call.thread);
+  const Process& process = *call.thread.process;
+  const int64_t values[4] = {process.cpu->At(call.node.now()) / kClockTick, 0, process.cpu_of_children / kClockTick, 0};
   if (call.args[0] != 0 && !WriteMemory(call.pid(), call.args[0], values, sizeof values)) return Return(-EFAULT);
   return Return(call.node.clock.Value(CLOCK_MONOTONIC) / kClockTick);
 }
@@ -86,8 +96,7 @@ class SleepWait : public Wait {
     const bool relative = call.nr == SYS_nanosleep || (call.args[1] & TIMER_ABSTIME) == 0;
     const uint64_t address = call.nr == SYS_nanosleep ? call.args[1] : call.args[3];
     const int64_t left = std::max<int64_t>(deadline - call.node.now(), 0);
-    if (relative && address != 0) WriteValue(call.pid(), address, ToTimespec(left));
-    return -EINTR;
+    return !relative || address == 0 || WriteValue(call.pid(), address, ToTimespec(left)) ? -EINTR : -EFAULT;
   }
 };
 
@@ -101,12 +110,10 @@ bool ReadTimespec(Call& call, uint64_t address, timespec* time) {
   return ReadValue(call.pid(), address, time);
 }
 
-bool IsValid(const timespec& time) { return time.tv_sec >= 0 && time.tv_nsec >= 0 && time.tv_nsec < kSecond; }
-
 Outcome OnNanosleep(Call& call) {
   timespec time;
   if (!ReadTimespec(call, call.args[0], &time)) return Return(-EFAULT);
-  if (!IsValid(time)) return Return(-EINVAL);
+  if (!IsValidSpan(time)) return Return(-EINVAL);
   if (MayMonitorRest(call, FromTimespec(time))) {
     auto rest = std::make_unique<SleepWait>();
     rest->is_rest = true;
@@ -115,14 +122,44 @@ Outcome OnNanosleep(Call& call) {
   return Sleep(call, call.node.clock.DeadlineAfter(LengthOfSleep(call, time)));
 }
 
+// A sleep on a CPU clock, which ends only if other threads compute.
+class CpuSleepWait : public Wait {
+ public:
+  CpuSleepWait(std::shared_ptr<CpuMeter> meter, int64_t end) : meter_(std::move(meter)), end_(end) {}
+
+  bool Ready(Call& call) override { return meter_->At(call.node.now()) >= end_; }
+  std::optional<int64_t> Interrupted(Call& call) override {
+    const bool tells = (call.args[1] & TIMER_ABSTIME) == 0 && call.args[3] != 0;
+    if (tells) WriteValue(call.pid(), call.args[3], ToTimespec(end_ - meter_->At(call.node.now())));
+    return -EINTR;
+  }
+  int64_t end() const { return end_; }
+
+ private:
+  const std::shared_ptr<CpuMeter> meter_;
+  const int64_t end_;
+};
+
+Outcome SleepOnCpuClock(Call& call, int clock, int64_t time, bool absolute) {
+  const std::shared_ptr<CpuMeter> meter = MeterOfClock(call.node, call.thread, clock);
+  if (meter == nullptr || meter == call.thread.cpu) return Return(-EINVAL);
+  const int64_t used = meter->At(call.node.now());
+  const auto* waited = dynamic_cast<const CpuSleepWait*>(call.waited);
+  const int64_t end = waited != nullptr ? waited->end() : absolute ? time : used + std::min(time, kNever - used);
+  if (used >= end) return Return(0);
+  ProbeAtCpuTime(call.node, *call.thread.process, meter, end);
+  return Hold(call, std::make_unique<CpuSleepWait>(meter, end));
+}
+
 Outcome OnClockNanosleep(Call& call) {
   timespec time;
   const int clock = static_cast<int>(call.args[0]);
   if (clock == CLOCK_THREAD_CPUTIME_ID) return Return(-EINVAL);
   if (const int error = WhyNoTimer(clock); error != 0) return Return(-error);
   if (!ReadTimespec(call, call.args[2], &time)) return Return(-EFAULT);
-  if (!IsValid(time)) return Return(-EINVAL);
+  if (!IsValidSpan(time)) return Return(-EINVAL);
   const bool absolute = (call.args[1] & TIMER_ABSTIME) != 0;
+  if (IsCpuClock(clock)) return SleepOnCpuClock(call, clock, FromTimespec(time), absolute);
   return Sleep(call, absolute ? call.node.clock.DeadlineAt(clock, FromTimespec(time))
                               : Deadline(call.node.clock.DeadlineAfter(WithSlack(FromTimespec(time)))));
 }

@@ -22,6 +22,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/transfer.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/injected_call.h"
 #include "sim/host/tracee/pending_signals.h"
@@ -71,12 +72,18 @@ DescriptorTimer* FindTimerfd(NodeState& node, Process* process, int fd) {
   return nullptr;
 }
 
-int64_t Remaining(const NodeState& node, int64_t deadline) {
-  return deadline == kNever ? 0 : std::max<int64_t>(deadline - node.now(), 1);
+int64_t Remaining(int64_t deadline, int64_t now) {
+  return deadline == kNever ? 0 : std::max<int64_t>(deadline - now, 1);
+}
+int64_t Remaining(const NodeState& node, const DescriptorTimer& timer) { return Remaining(timer.deadline, node.now()); }
+int64_t Remaining(const NodeState& node, const SignalTimer& timer) {
+  if (timer.meter == nullptr) return Remaining(timer.deadline, node.now());
+  return Remaining(timer.cpu_deadline, timer.meter->At(node.now()));
 }
 
-itimerspec SpecOf(const NodeState& node, int64_t deadline, int64_t interval) {
-  return {ToTimespec(interval), ToTimespec(Remaining(node, deadline))};
+template <typename Timer>
+itimerspec SpecOf(const NodeState& node, const Timer& timer) {
+  return {ToTimespec(timer.interval), ToTimespec(Remaining(node, timer))};
 }
 
 // Arms the timer for a time on its clock, from now on or absolute, and then for each interval; or disarms it.
@@ -92,17 +99,25 @@ void ArmTimer(NodeState& node, const itimerspec& spec, bool absolute, Timer* tim
   timer->armed = node.clock.Arm();
 }
 
-bool IsValidTimer(const itimerspec& spec) {
-  const auto valid = [](const timespec& t) { return t.tv_sec >= 0 && t.tv_nsec >= 0 && t.tv_nsec < kSecond; };
-  return valid(spec.it_value) && valid(spec.it_interval);
+void ArmSignalTimer(NodeState& node, const itimerspec& spec, bool absolute, SignalTimer* timer) {
+  ArmTimer(node, spec, absolute, timer);
+  if (timer->meter != nullptr) {
+    const int64_t ns = FromTimespec(spec.it_value);
+    const int64_t from = absolute ? 0 : timer->meter->At(node.now());
+    timer->cpu_deadline = ns == 0 ? kNever : from + std::min(ns, kNever - from);
+    timer->deadline = timer->meter->Reaches(timer->cpu_deadline, node.now());
+  }
+  node.SetClockRate();
 }
+
+bool IsValidTimer(const itimerspec& spec) { return IsValidSpan(spec.it_value) && IsValidSpan(spec.it_interval); }
 
 bool IsValidTimer(const itimerval& value) {
   const auto valid = [](const timeval& t) { return t.tv_sec >= 0 && t.tv_usec >= 0 && t.tv_usec < 1'000'000; };
   return valid(value.it_value) && valid(value.it_interval);
 }
 
-int64_t FromTimeval(const timeval& time) { return FromTimespec({time.tv_sec, time.tv_usec * 1000}); }
+timespec FromTimeval(const timeval& time) { return {time.tv_sec, time.tv_usec * 1000}; }
 timeval ToTimeval(int64_t ns) { return {ns / kSecond, ns % kSecond / 1000}; }
 
 // The next expiry of a periodic timer after `now`, counting those that were missed.
@@ -134,8 +149,10 @@ Outcome OnTimerCreate(Call& call) {
   timer.process = call.thread.process;
   timer.id = call.node.next_timer_id++;
   timer.clock = static_cast<int>(call.args[0]);
-  timer.of_processor =
-      timer.clock < 0 || timer.clock == CLOCK_PROCESS_CPUTIME_ID || timer.clock == CLOCK_THREAD_CPUTIME_ID;
+  if (IsCpuClock(timer.clock)) {
+    timer.meter = MeterOfClock(call.node, call.thread, timer.clock);
+    if (timer.meter == nullptr) return Return(-EINVAL);
+  }
   timer.signal = SIGALRM;
   timer.value = static_cast<uint64_t>(timer.id);
   if (call.args[1] != 0) {
@@ -156,17 +173,16 @@ Outcome OnTimerSettime(Call& call) {
   if (timer == nullptr) return Return(-EINVAL);
   if (!ReadValue(call.pid(), call.args[2], &spec)) return Return(-EFAULT);
   if (!IsValidTimer(spec)) return Return(-EINVAL);
-  if (call.args[3] != 0) WriteValue(call.pid(), call.args[3], SpecOf(call.node, timer->deadline, timer->interval));
-  ArmTimer(call.node, spec, (call.args[1] & TIMER_ABSTIME) != 0, timer);
+  const bool is_told = call.args[3] == 0 || WriteValue(call.pid(), call.args[3], SpecOf(call.node, *timer));
+  ArmSignalTimer(call.node, spec, (call.args[1] & TIMER_ABSTIME) != 0, timer);
   timer->missed = timer->overrun = 0;
-  call.node.SetClockRate();
-  return Return(0);
+  return Return(is_told ? 0 : -EFAULT);
 }
 
 Outcome OnTimerGettime(Call& call) {
   const SignalTimer* timer = NamedTimer(call);
   if (timer == nullptr) return Return(-EINVAL);
-  const itimerspec spec = SpecOf(call.node, timer->deadline, timer->interval);
+  const itimerspec spec = SpecOf(call.node, *timer);
   return Return(WriteValue(call.pid(), call.args[1], spec) ? 0 : -EFAULT);
 }
 
@@ -189,14 +205,14 @@ SignalTimer& IntervalTimer(NodeState& node, Process* process, int which) {
   SignalTimer timer;
   timer.process = process;
   timer.id = -1 - which;
-  timer.of_processor = which != ITIMER_REAL;
+  if (which != ITIMER_REAL) timer.meter = process->cpu;
   timer.signal = which == ITIMER_REAL ? SIGALRM : which == ITIMER_VIRTUAL ? SIGVTALRM : SIGPROF;
   node.signal_timers.push_back(timer);
   return node.signal_timers.back();
 }
 
 itimerval ValueOf(const NodeState& node, const SignalTimer& timer) {
-  return {ToTimeval(timer.interval), ToTimeval(std::max<int64_t>(Remaining(node, timer.deadline), 0))};
+  return {ToTimeval(timer.interval), ToTimeval(Remaining(node, timer))};
 }
 
 Outcome OnSetitimer(Call& call) {
@@ -205,13 +221,9 @@ Outcome OnSetitimer(Call& call) {
   if (call.args[1] != 0 && !ReadValue(call.pid(), call.args[1], &value)) return Return(-EFAULT);
   if (!IsValidTimer(value)) return Return(-EINVAL);
   SignalTimer& timer = IntervalTimer(call.node, call.thread.process, static_cast<int>(call.args[0]));
-  if (call.args[2] != 0) WriteValue(call.pid(), call.args[2], ValueOf(call.node, timer));
-  const int64_t first = FromTimeval(value.it_value);
-  timer.interval = FromTimeval(value.it_interval);
-  timer.deadline = first == 0 ? kNever : call.node.clock.DeadlineAfter(first);
-  timer.armed = call.node.clock.Arm();
-  call.node.SetClockRate();
-  return Return(0);
+  const bool is_told = call.args[2] == 0 || WriteValue(call.pid(), call.args[2], ValueOf(call.node, timer));
+  ArmSignalTimer(call.node, {FromTimeval(value.it_interval), FromTimeval(value.it_value)}, false, &timer);
+  return Return(is_told ? 0 : -EFAULT);
 }
 
 Outcome OnGetitimer(Call& call) {
@@ -222,13 +234,10 @@ Outcome OnGetitimer(Call& call) {
 
 Outcome OnAlarm(Call& call) {
   SignalTimer& timer = IntervalTimer(call.node, call.thread.process, ITIMER_REAL);
-  const int64_t left = Remaining(call.node, timer.deadline);
-  const int64_t seconds = static_cast<int64_t>(static_cast<uint32_t>(call.args[0]));
-  timer.interval = 0;
-  timer.deadline = seconds == 0 ? kNever : call.node.clock.DeadlineAfter(seconds * kSecond);
-  timer.armed = call.node.clock.Arm();
-  call.node.SetClockRate();
-  return Return((left + kSecond - 1) / kSecond);
+  const int64_t left = Remaining(call.node, timer);
+  ArmSignalTimer(call.node, {{}, {static_cast<uint32_t>(call.args[0]), 0}}, false, &timer);
+  // The kernel rounds to the nearest second, but never to 0.
+  return Return(left == 0 ? 0 : std::max<int64_t>((left + kSecond / 2) / kSecond, 1));
 }
 
 // Arms the real timer so that it is readable, and waits until it is; or disarms it.
@@ -303,8 +312,9 @@ Outcome OnTimerfdSettime(Call& call) {
   itimerspec spec;
   if (timer == nullptr) return Pass();  // not a timer: the kernel says what is wrong
   if (!ReadValue(call.pid(), call.args[2], &spec)) return Return(-EFAULT);
-  if (!IsValidTimer(spec)) return Return(-EINVAL);
-  if (call.args[3] != 0) WriteValue(call.pid(), call.args[3], SpecOf(call.node, timer->deadline, timer->interval));
+  constexpr uint32_t kFlags = TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET;
+  if (!IsValidTimer(spec) || (static_cast<uint32_t>(call.args[1]) & ~kFlags) != 0) return Return(-EINVAL);
+  const bool is_told = call.args[3] == 0 || WriteValue(call.pid(), call.args[3], SpecOf(call.node, *timer));
   const bool absolute = (call.args[1] & TFD_TIMER_ABSTIME) != 0;
   ArmTimer(call.node, spec, absolute, timer);
   timer->expirations = 0;
@@ -313,13 +323,14 @@ Outcome OnTimerfdSettime(Call& call) {
   timer->cancels = absolute && of_real_time && (call.args[1] & TFD_TIMER_CANCEL_ON_SET) != 0;
   // It is armed all the same.
   const bool was_cancelled = std::exchange(timer->cancelled, false);
+  if (!is_told) return Return(-EFAULT);
   return Return(was_cancelled && timer->cancels && FromTimespec(spec.it_value) != 0 ? -ECANCELED : 0);
 }
 
 Outcome OnTimerfdGettime(Call& call) {
   const DescriptorTimer* timer = FindTimerfd(call.node, call.thread.process, static_cast<int>(call.args[0]));
   if (timer == nullptr) return Pass();
-  const itimerspec spec = SpecOf(call.node, timer->deadline, timer->interval);
+  const itimerspec spec = SpecOf(call.node, *timer);
   return Return(WriteValue(call.pid(), call.args[1], spec) ? 0 : -EFAULT);
 }
 
@@ -358,7 +369,17 @@ bool IsQueued(const NodeState& node, const SignalTimer& timer) {
 
 void FireSignal(NodeState& node, SignalTimer& timer) {
   int64_t missed = 0;
-  timer.deadline = timer.interval == 0 ? kNever : Advance(timer.deadline, timer.interval, node.now(), &missed);
+  if (timer.meter == nullptr) {
+    timer.deadline = timer.interval == 0 ? kNever : Advance(timer.deadline, timer.interval, node.now(), &missed);
+  } else {
+    const int64_t used = timer.meter->At(node.now());
+    timer.cpu_deadline = timer.interval == 0 ? kNever : Advance(timer.cpu_deadline, timer.interval, used, &missed);
+    timer.deadline = timer.meter->Reaches(timer.cpu_deadline, node.now());
+  }
+  if (timer.id == kCpuSleepTimer) node.probe_needed = true;
+  // Linux raises the soft limit with each SIGXCPU.
+  rlimit& limit = timer.process->processor_limit;
+  if (timer.id == kCpuLimitTimer && limit.rlim_cur < limit.rlim_max) ++limit.rlim_cur;
   if (timer.signal == 0 || !timer.process->alive) return;
   if (timer.id >= 0 && IsQueued(node, timer)) {
     timer.missed += 1 + missed;
@@ -446,7 +467,7 @@ bool SettleOverrun(NodeState& node, siginfo_t* info) {
   if (info->si_code != SI_TIMER) return false;
   for (SignalTimer& timer : node.signal_timers) {
     if (timer.id < 0 || timer.id != info->si_timerid || timer.signal != info->si_signo) continue;
-    timer.overrun = timer.missed;
+    timer.overrun = std::min<int64_t>(timer.missed, INT32_MAX);
     timer.missed = 0;
     timer.queued = false;
     info->si_overrun = static_cast<int>(timer.overrun);

@@ -23,6 +23,7 @@
 #include "sim/host/calls/disk.h"
 #include "sim/host/calls/readiness.h"
 #include "sim/host/calls/socket.h"
+#include "sim/host/calls/terminal.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/network/lost_connection.h"
 #include "sim/host/tracee/descriptors.h"
@@ -155,6 +156,13 @@ Outcome FailOrHold(Call& call, int fd, short events, bool nonblocking) {
   return YieldAndPass();
 }
 
+std::optional<Outcome> TryWithoutBlocking(Call& call, int fd) {
+  const Unblocked file(call.thread, fd);
+  if (!file.valid()) return Pass();
+  const int64_t result = InjectCall(call.thread, call.nr, {});
+  return result == -EAGAIN ? std::nullopt : std::optional(Return(result));
+}
+
 bool IsStream(Thread& thread, int fd) {
   int type = 0;
   socklen_t size = sizeof type;
@@ -181,6 +189,13 @@ Outcome WriteInPieces(Call& call, int fd, const std::vector<Buffer>& buffers) {
     syscall(SYS_tgkill, call.pid(), call.thread.tid, SIGPIPE);
   }
   return ReturnMoved(call);
+}
+
+std::optional<Outcome> WriteThrough(Call& call, absl::FunctionRef<size_t(std::string_view piece)> take) {
+  const Short stop = MoveAll(call, Buffers(call), false,
+                             [&](const std::string& piece) { return static_cast<ssize_t>(take(piece)); });
+  if (stop == Short::kEnd) return std::nullopt;
+  return stop == Short::kFault && call.moved == 0 ? Return(-EFAULT) : ReturnMoved(call);
 }
 
 bool Fits(const Call& call) { return call.moved == 0 && TotalSize(Buffers(call)) <= kPipeAtomic; }
@@ -210,35 +225,21 @@ Outcome SendInPieces(Call& call, int fd) {
 
 // A datagram where poll reports no room: it says so earlier than the kernel makes a sender wait.
 Outcome SendDatagram(Call& call, int fd) {
-  if (call.nr == SYS_sendmsg || call.nr == SYS_sendmmsg) return HoldFor(call, fd, POLLOUT);
-  std::string data;
-  for (const Buffer& buffer : Buffers(call)) {
-    std::string part(std::min<uint64_t>(buffer.size, 1 << 20), '\0');
-    if (!ReadMemory(call.pid(), buffer.address, part.data(), part.size())) return Pass();
-    data += part;
-  }
-  sockaddr_storage address{};
-  const bool named = call.nr == SYS_sendto && call.args[4] != 0;
-  const socklen_t size = named ? static_cast<socklen_t>(std::min<uint64_t>(call.args[5], sizeof address)) : 0;
-  if (named && !ReadMemory(call.pid(), call.args[4], &address, size)) return Pass();
-  const ScopedFd socket = BorrowDescriptor(call.thread, fd);
-  const ssize_t sent = sendto(socket.get(), data.data(), data.size(), MSG_DONTWAIT | MSG_NOSIGNAL,
-                              named ? reinterpret_cast<const sockaddr*>(&address) : nullptr, size);
-  if (sent < 0 && errno == EAGAIN) return HoldFor(call, fd, POLLOUT);
-  return sent < 0 ? Pass() : Return(sent);
+  const std::optional<Outcome> result = TryWithoutBlocking(call, fd);
+  return result.has_value() ? *result : HoldFor(call, fd, POLLOUT);
 }
 
 }  // namespace
 
 Outcome Send(Call& call, int fd, bool ready) {
-  // Of several messages the kernel would wait to send all: it is asked to send the first.
+  // The kernel would wait until it has sent all messages. It sends those that fit.
   const bool several = call.nr == SYS_sendmmsg && call.args[2] > 1;
   if (IsStream(call.thread, fd)) {
     if (!ready || !Fits(call)) return SendInPieces(call, fd);
   } else if (!ready) {
     return SendDatagram(call, fd);
   }
-  return several ? PassWith(call, 2, 1) : Pass();
+  return several ? PassWith(call, 3, (call.args[3] | MSG_DONTWAIT) & ~uint64_t{MSG_MORE}) : Pass();
 }
 
 Outcome ReceiveInPieces(Call& call, int fd) {
@@ -322,6 +323,11 @@ Ends EndsOf(Call& call) {
   return flags >= 0 && (flags & O_ACCMODE) == O_RDONLY ? Ends{first, -1} : Ends{-1, first};
 }
 
+bool IsFullPipe(Thread& thread, int fd) {
+  const DescriptorFacts facts = Inspect(thread, fd, POLLOUT, true);
+  return facts.fifo && !facts.ready && (facts.flags & O_ACCMODE) != O_RDONLY;
+}
+
 // What is moved to a file is written there.
 std::optional<Outcome> BeforeMove(Call& call, int to) {
   if (call.node.disk == nullptr) return std::nullopt;
@@ -337,13 +343,22 @@ Outcome OnSplice(Call& call) {
   if (call.nr == SYS_tee || call.nr == SYS_vmsplice) flags = call.args[3];
   const bool nonblocking = (flags & SPLICE_F_NONBLOCK) != 0;
   call.node.probe_needed = true;
+  // As on Linux 5.10. Programs then read and write, which terminal.h controls.
+  if (IsTerminal(call, ends.from) || IsTerminal(call, ends.to)) return Return(-EINVAL);
   if (ends.from >= 0) {
     const DescriptorFacts from = Inspect(call.thread, ends.from, POLLIN, true);
     // The kernel would move bytes that nobody counts.
     if (from.open && from.inode == call.node.in.inode()) return Return(-EINVAL);
     if (!from.open) return Pass();
     if (!from.ready && call.moved > 0) return ReturnMoved(call);
-    if (!from.ready) return FailOrHold(call, ends.from, POLLIN, nonblocking || (from.flags & O_NONBLOCK) != 0);
+    const bool fails = nonblocking || (from.flags & O_NONBLOCK) != 0;
+    if (!from.ready && fails) return FailOrHold(call, ends.from, POLLIN, true);
+    if (!from.ready) {
+      // vmsplice ignores O_NONBLOCK, and the kernel waits for room in a pipe before it looks at the source.
+      const bool may_try = call.nr != SYS_vmsplice && !IsFullPipe(call.thread, ends.to);
+      const std::optional<Outcome> result = may_try ? TryWithoutBlocking(call, ends.from) : std::nullopt;
+      return result.has_value() ? *result : HoldFor(call, ends.from, POLLIN);
+    }
   }
   if (ends.to < 0) return Pass();
   const DescriptorFacts to = Inspect(call.thread, ends.to, POLLOUT, true);
@@ -356,7 +371,11 @@ Outcome OnSplice(Call& call) {
     return waits ? SpliceToStream(call, ends.to, ends.from) : PassWith(call, 5, flags & ~uint64_t{SPLICE_F_MORE});
   }
   if (!waits || nonblocking) return Pass();
-  if (!to.ready) return HoldFor(call, ends.to, POLLOUT);
+  if (!to.ready) {
+    const bool may_try = call.nr != SYS_vmsplice && call.moved == 0 && call.waited == nullptr;
+    const std::optional<Outcome> result = may_try ? TryWithoutBlocking(call, ends.to) : std::nullopt;
+    return result.has_value() ? *result : HoldFor(call, ends.to, POLLOUT);
+  }
   const bool in_parts = call.nr == SYS_sendfile && (to.fifo || IsStream(call.thread, ends.to));
   return in_parts ? SendFile(call, ends.to, ends.from) : Pass();
 }

@@ -4,8 +4,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/host/tracee/call.h"
 
 namespace gyre {
@@ -26,6 +29,10 @@ bool WriteToBuffers(const Call& call, const std::vector<Buffer>& buffers, const 
 Outcome HoldFor(Call& call, int fd, short events);
 // A call on a descriptor that is not ready: the kernel makes it fail if it does not block, else the thread is held.
 Outcome FailOrHold(Call& call, int fd, short events, bool nonblocking);
+// Lets the kernel make the call with O_NONBLOCK set on `fd`, although a poll says that it would block.
+// An error, an empty transfer or one that fits into a pipe's last page then has the kernel's result. Returns nullopt
+// for EAGAIN. It costs two ptrace stops.
+std::optional<Outcome> TryWithoutBlocking(Call& call, int fd);
 
 // Whether the descriptor is a socket that carries a stream.
 bool IsStream(Thread& thread, int fd);
@@ -36,5 +43,7 @@ bool Fits(const Call& call);
 Outcome WriteInPieces(Call& call, int fd, const std::vector<Buffer>& buffers);  // to a pipe or a stream
 Outcome ReceiveInPieces(Call& call, int fd);                                    // from a stream, all of it
 Outcome Send(Call& call, int fd, bool ready);                                   // to a socket; `ready` as poll reports
+// Passes the bytes of a write to `take`, which returns how many it has accepted. Returns nullopt if it accepts no more.
+std::optional<Outcome> WriteThrough(Call& call, absl::FunctionRef<size_t(std::string_view piece)> take);
 
 }  // namespace gyre

@@ -45,15 +45,8 @@ int64_t VirtualClock::Value(int clock) const {
     case CLOCK_TAI:
     case CLOCK_REALTIME_ALARM:
       return page->realtime + now();
-    case CLOCK_MONOTONIC:
-    case CLOCK_MONOTONIC_RAW:
-    case CLOCK_MONOTONIC_COARSE:
-    case CLOCK_BOOTTIME:
-    case CLOCK_BOOTTIME_ALARM:
-      return page->monotonic + now();
     default:
-      // Processor time, of a process or a thread (negative ids too): computing is free, only reads and the like cost.
-      return now() - idle_time_;
+      return page->monotonic + now();
   }
 }
 
@@ -142,11 +135,6 @@ void VirtualClock::AddWork(int64_t span) {
   SetRate();
 }
 
-void VirtualClock::AddIdleTime(int64_t span) {
-  page->now += span;
-  idle_time_ += span;
-}
-
 void VirtualClock::Start(int64_t now) {
   page->now = now;
   cheap_until_ = now + kCheapSpan;
@@ -158,10 +146,12 @@ void VirtualClock::EndStart() {
   SetRate();
 }
 
+bool IsKnownClock(int clock) { return clock <= CLOCK_BOOTTIME_ALARM || clock == CLOCK_TAI; }
+
 int WhyNoTimer(int clock) {
   const bool only_read =
       clock == CLOCK_MONOTONIC_RAW || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_MONOTONIC_COARSE;
-  return clock >= 16 ? EINVAL : only_read ? EOPNOTSUPP : 0;
+  return !IsKnownClock(clock) ? EINVAL : only_read ? EOPNOTSUPP : 0;
 }
 
 }  // namespace gyre

@@ -11,6 +11,8 @@ namespace gyre {
 
 inline constexpr int64_t kNever = INT64_MAX;
 inline constexpr int64_t kSecond = 1'000'000'000;
+// The unit of times(2) and of /proc.
+inline constexpr int64_t kClockTick = kSecond / 100;
 // 2030-01-01T00:00:00Z; and 1000 s, alike on all nodes.
 inline constexpr int64_t kRealtimeStart = 1'893'456'000 * kSecond;
 inline constexpr int64_t kMonotonicStart = 1000 * kSecond;
@@ -26,6 +28,10 @@ inline constexpr int64_t kReadSpread = 255;
 // kNever when it overflows.
 int64_t FromTimespec(const timespec& time);
 timespec ToTimespec(int64_t ns);
+// Whether the kernel accepts it as a timeout.
+inline bool IsValidSpan(const timespec& time) {
+  return time.tv_sec >= 0 && time.tv_nsec >= 0 && time.tv_nsec < kSecond;
+}
 
 // Each program of the node has a page in which its patched vDSO reads and advances L; while the program runs, the
 // node's time is there. vdso_code.cc knows the offsets.
@@ -38,6 +44,7 @@ struct ClockPage {
   int64_t reads = 0;
   int64_t processor = 0;        // that the running thread is on
   int64_t spread = kReadSpread;
+  int64_t work_left = 1;        // counted operations until the running thread stops (code/work_counter.h)
 
   // The time that the next read adds to `now`.
   int64_t ReadCost() const;
@@ -61,7 +68,7 @@ struct Deadline {
 class VirtualClock {
  public:
   int64_t now() const { return page->now; }
-  // What the clock shows now, and how far it is ahead of L. Ids as in clock_gettime(2).
+  // What the clock shows now, and how far it is ahead of L. Ids as in clock_gettime(2), but not of CPU clocks.
   int64_t Value(int clock) const;
   int64_t Offset(int clock) const { return Value(clock) - now(); }
   // Deadlines on L: `duration` from now, or when the clock shows `absolute`.
@@ -93,8 +100,6 @@ class VirtualClock {
   void StopReads(int64_t count);
   // L moves by work that was counted.
   void AddWork(int64_t span);
-  // L moves while nothing runs.
-  void AddIdleTime(int64_t span);
 
   // At a start: reads are cheap for a while, until the program first asks for stdin, unless it makes many of them
   // between two other calls.
@@ -118,7 +123,6 @@ class VirtualClock {
   bool has_page = true;           // reads are served from the page
 
  private:
-  int64_t idle_time_ = 0;         // what L has moved while nothing ran
   int64_t reads_to_stop_ = 0;
   int64_t cheap_until_ = 0;
   int64_t cheap_in_row_until_ = 0;
@@ -130,6 +134,8 @@ class VirtualClock {
   int64_t monitor_sleep_ = 0;
 };
 
+// Whether clock_gettime(2) knows the id, if it is not negative.
+bool IsKnownClock(int clock);
 // The errno of a timer or a sleep on that clock; 0: it has them.
 int WhyNoTimer(int clock);
 

@@ -30,6 +30,7 @@
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/processors.h"
 
@@ -215,7 +216,7 @@ bool EmulateInstruction(NodeState& node, Thread& thread, int signal) {
   }
   if (!site) return false;
   const bool random = site->kind == TrappedKind::kRandom || site->kind == TrappedKind::kRandomSeed;
-  if (IsCounter(*site)) node.clock.TickForRead();
+  if (IsCounter(*site)) TickForTrappedRead(node, thread);
   const uint64_t value =
       random ? NextRandomWord(node, *thread.process->random)
              : static_cast<uint64_t>(node.clock.Value(CLOCK_MONOTONIC));
@@ -228,6 +229,7 @@ void PrepareImage(NodeState& node, Thread& thread) {
   process.trap_sites.clear();
   process.scanned.clear();
   process.bytecodes = {};
+  process.work = {};
   process.polled_stdin = false;
   process.shares_memory = false;
   process.code_changes_unseen = false;

@@ -69,6 +69,12 @@ std::string_view StateOf(const NodeState& node, const Subject& subject) {
   return subject.ours || thread.state == ThreadState::kHeld ? "S (sleeping)" : "R (running)";
 }
 
+int64_t CpuTimeOf(NodeState& node, const Subject& subject) {
+  if (subject.ours) return 0;
+  const bool of_thread = absl::StrContains(subject.directory, "/task/");
+  return (of_thread ? ThreadOf(node, subject).cpu : subject.process->cpu)->At(node.now());
+}
+
 // As the kernel has it, but for what varies: proc_pid_stat(5).
 std::string ProcessStat(NodeState& node, const Subject& subject) {
   constexpr size_t kFirst = 3, kLast = 52;  // fields after the name
@@ -93,6 +99,8 @@ std::string ProcessStat(NodeState& node, const Subject& subject) {
       }
       case 8: absl::StrAppend(&text, " -1"); break;
       case 9: absl::StrAppend(&text, " 4194304"); break;
+      case 14: absl::StrAppend(&text, " ", CpuTimeOf(node, subject) / kClockTick); break;
+      case 16: absl::StrAppend(&text, " ", subject.ours ? 0 : subject.process->cpu_of_children / kClockTick); break;
       case 18: absl::StrAppend(&text, " 20"); break;
       case 20: absl::StrAppend(&text, " ", told); break;  // threads
       case 22: absl::StrAppend(&text, " 100000"); break;  // as all began with the clock
@@ -178,16 +186,19 @@ uint64_t NumberOf(NodeState& node, uint64_t device, uint64_t inode, mode_t mode 
 
 // The address space with the node's own numbers of devices and files in it.
 // The handler's pages come when it pays (code/handler_planting.cc), and Python's marks only with coverage.
-bool IsOfHandler(const Detours& detours, absl::string_view line) {
+bool IsOfHandler(const Process& process, absl::string_view line) {
   const auto begins_at = [&](uint64_t address) { return absl::StartsWith(line, absl::StrFormat("%08x-", address)); };
   const auto is_island = [&](const Detours::Island& island) { return island.used != 0 && begins_at(island.address); };
-  return begins_at(kMarksAddress) || begins_at(kHandlerAddress) || std::ranges::any_of(detours.islands, is_island);
+  const auto& counted = process.work.origins;
+  if (!counted.empty() && begins_at(counted.begin()->first / PageSize() * PageSize())) return true;
+  return begins_at(kMarksAddress) || begins_at(kHandlerAddress) ||
+         std::ranges::any_of(process.detours->islands, is_island);
 }
 
 std::string ProcessMaps(NodeState& node, const Subject& subject) {
   std::string sealed;
   for (absl::string_view line : absl::StrSplit(ReadOwn(node, subject, "maps"), '\n', absl::SkipEmpty())) {
-    if (IsOfHandler(*subject.process->detours, line)) continue;
+    if (IsOfHandler(*subject.process, line)) continue;
     char range[64], flags[8], offset[24];
     unsigned int device_major = 0, device_minor = 0;
     unsigned long inode = 0;

@@ -22,8 +22,8 @@ void RebindPart(NodeIdentity& part, const Renumbering& /*numbers*/) {
 // SavedNode sets `stub`. `virtual_pids` and `real_pids` are only used without a pid namespace, which a snapshot needs.
 void RebindPart(NodeThreads& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [stub, getfd_denied, user_namespace, nests_users, pid_namespace, pids_given, virtual_pids,
-                          real_pids, main, processes, futex_queue, seen_wait, threads, by_tid, run_queue, parked,
-                          killed, thread_choices, last_picked, turns_in_row, lowest_priority, preemption_points,
+                          real_pids, main, processes, futex_queue, seen_wait, threads, by_tid, run_queue, running,
+                          parked, killed, thread_choices, last_picked, turns_in_row, lowest_priority, preemption_points,
                           address_spaces, live_threads, thread_ordinals, probe_needed, changes] = part;
   for (const auto& process : processes) {
     if (!numbers.threads.contains(process->pid)) continue;
@@ -48,22 +48,22 @@ void RebindPart(NodeTimers& part, const Renumbering& /*numbers*/) {
 
 void RebindPart(NodeSockets& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [next_port, next_socket_name, network, network_failed, awaits_packets, names_at_send,
-                          reaches_outside, listens] = part;
+                          reaches_outside, listens, port_groups] = part;
   if (network != nullptr) network->Rebind(numbers);
 }
 
 // SavedNode::OpenAll opens the pipes again.
 void RebindPart(NodeStreams& part, const Renumbering& numbers) {
   [[maybe_unused]] auto& [stdin_status, kernel_signals, stdin_signals, stdin_unblocked, in, out, err, assertions,
-                          fault_requests, fault_responses, fault_request_count] = part;
+                          terminals, fault_requests, fault_responses, fault_request_count] = part;
   assertions.Rebind(numbers);
 }
 
 // SavedNode::CheckOwnState declines a node that has `watch` or `lines`.
 void RebindPart(NodeReports& part, const Renumbering& /*numbers*/) {
-  [[maybe_unused]] auto& [trace, watch, lines, written_xml, connects, call_log, calls, digested_calls, call_count,
-                          stops, turns, vain_turns, leak, findings, reported, log_limit_reported, death, stuck,
-                          opened] = part;
+  [[maybe_unused]] auto& [trace, watch, lines, written_xml, connects, unsupported, call_log, calls, digested_calls,
+                          call_count, stops, turns, vain_turns, leak, findings, reported, log_limit_reported, death,
+                          stuck, opened] = part;
 }
 
 }  // namespace

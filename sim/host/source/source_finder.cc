@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "sim/host/arch/breakpoint.h"
 #include "sim/host/source/native_code.h"
 #include "sim/host/source/python_frames.h"
 #include "sim/host/source/v8_frames.h"
@@ -77,6 +78,11 @@ SourceLine SourceFinder::LineOf(const Thread& thread) {
   }
   Registers registers;
   if (!registers.Read(thread.tid)) return {};
+  const auto& origins = thread.process->work.origins;
+  if (const auto origin = origins.find(registers.instruction()); origin != origins.end()) {
+    SetInstruction(origin->second.address, &registers);
+    SetStack(registers.stack() + origin->second.pushed, &registers);
+  }
   if (!image.v8.has_value()) image.v8 = FindV8(image.pid);
   if (image.v8.has_value()) return FirstOwnLine(own_, JavaScriptFrames(*image.v8, image.pid, registers));
   for (const uint64_t address : image.native->Stack(registers)) {

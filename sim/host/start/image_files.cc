@@ -44,7 +44,8 @@ void MountDevices(const StubPlan& plan, int root) {
                                          {"/dev/urandom", "urandom"}, {"/dev/tty", "tty"},   {"/dev/zero", "zero"}};
   constexpr const char* kLinks[][2] = {{"/proc/self/fd", "fd"},       {"/proc/self/fd/0", "stdin"},
                                        {"/proc/self/fd/1", "stdout"}, {"/proc/self/fd/2", "stderr"},
-                                       {"gyre-init", "gyre-fault"},   {"gyre-init", "gyre-stop-faults"}};
+                                       {"gyre-init", "gyre-fault"},   {"gyre-init", "gyre-stop-faults"},
+                                       {"pts/ptmx", "ptmx"}};
   MountAt(root, "/dev", "tmpfs", MS_NOSUID | MS_NOATIME, "mode=755,size=16m", SetupStep::kPrivateFiles);
   Enter(root, "/dev");
   for (const auto& [device, name] : kDevices) {
@@ -58,6 +59,7 @@ void MountDevices(const StubPlan& plan, int root) {
   for (const auto& [target, name] : kLinks) {
     if (symlink(target, name) != 0) Refuse(SetupStep::kPrivateFiles);
   }
+  if (mkdir("pts", 0755) == 0) MountTerminals("pts");
   const int init = open("gyre-init", O_CREAT | O_WRONLY | O_CLOEXEC, 0755);
   const std::string_view program = plan.image->init;
   if (write(init, program.data(), program.size()) != static_cast<ssize_t>(program.size())) {

@@ -158,6 +158,7 @@ void MountMachineFiles(const StubPlan& plan) {
     close(original);
   }
   ShowProcessors(plan);
+  MountTerminals("/dev/pts");
   if (chdir("/") != 0) Refuse(SetupStep::kPrivateFiles);
   umount2(kHiddenDirectory, MNT_DETACH);
   if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) != 0) {

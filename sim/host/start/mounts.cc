@@ -102,6 +102,10 @@ void ShowProcessors(const StubPlan& plan) {
   if (!ShowFiles(kProcessorDirectory, "mode=755,size=1m", plan.processor_files)) Lose(SetupStep::kProcessors);
 }
 
+void MountTerminals(const char* path) {
+  mount("devpts", path, "devpts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=0666,mode=0620");
+}
+
 void ProtectMachine() {
   for (const char* path : {"/proc/sys", "/proc/sysrq-trigger"}) {
     int original = open(path, O_PATH | O_CLOEXEC);

@@ -7,11 +7,13 @@
 #include "sim/base/check.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_table.h"
+#include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/go_runtime.h"
 #include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/signal.h"
+#include "sim/host/threads/computation.h"
 #include "sim/host/threads/late_threads.h"
 
 namespace gyre {
@@ -126,14 +128,22 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
   const bool is_for_lines = call.nr == SYS_rt_sigaction && call.args[0] == SIGTRAP;
   only_closes_ = row != nullptr && (row->stops_for == StopsFor::kCopies || is_for_lines) && !SeesAll();
   if (only_closes_) return std::nullopt;
+  const bool is_absent = row == nullptr || row->rule == CallRule::kRefuse;
+  if (is_absent && IsReported(call.nr)) node_.unsupported.insert(CallName(call.nr));
   if (node_.trace != nullptr && IsOnlyTraced(thread, row)) return std::nullopt;
+  if (is_absent) {
+    thread.regs.SkipCall(row == nullptr ? -ENOSYS : -row->error);
+    only_closes_ = true;
+    return std::nullopt;
+  }
   if (node_.spec->limits.memory_bytes != 0 && IsMemoryCall(call.nr)) {
     call.AtExit(ReportRefusedMemory);
     // Only a failure matters, unless the call also maps code.
     if (!IsWatched(call.nr, call.args, Filter())) return std::nullopt;
   }
   CHECK(row != nullptr && row->handler != nullptr);
-  if (row->digested && HasMadeItsCalls()) {
+  if (IsWorkUsedUp(call)) return Apply(thread, ChargeWork(call), *row);
+  if (CountWorkIfUseful(call) || (row->digested && (ChargeCalls(call) || HasMadeItsCalls()))) {
     thread.call_is_new = true;
     node_.run_queue.push_back(&thread);
     return Turn::kYielded;
@@ -158,6 +168,7 @@ std::optional<Turn> CallDispatcher::Apply(Thread& thread, const Outcome& outcome
       if (node_.trace != nullptr) node_.trace->Hold(node_, thread);
       thread.state = ThreadState::kHeld;
       thread.busy_polls = 0;
+      if (!thread.wait->computes) thread.work = {};
       AlertMonitor(node_, thread);
       InterruptIfSignaled(node_, thread);
       return Turn::kHeld;

@@ -29,13 +29,16 @@ class CallDispatcher {
   // Completes the thread's pending system call, if any, before the thread resumes. Returns false if it is held again.
   bool PrepareCall(Thread& thread);
 
-  // Whether the last stop only served to drop the tracer's copies of file descriptors. Such a stop must not affect
+  // Whether the last stop only served gyre, such as to drop its copies of file descriptors. Such a stop must not affect
   // scheduling. Clears the flag.
   bool TakeOnlyCloses() { return std::exchange(only_closes_, false); }
 
   // The calls of a turn are counted, including those that the in-process fast path handles without a stop.
   void ResetCallCount() { calls_of_turn_ = 0; }
-  void CountFastPathCalls(uint64_t calls) { calls_of_turn_ += calls; }
+  void CountFastPathCalls(Thread& thread, uint64_t calls) {
+    calls_of_turn_ += calls;
+    thread.work.calls += static_cast<uint32_t>(calls);
+  }
   uint64_t CallsLeftInTurn() const;
 
  private:

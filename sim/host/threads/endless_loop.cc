@@ -14,14 +14,12 @@
 // again.
 //
 // Left out: the upper halves of wide vector registers, and the kernel's state. A loop that counts only there would be
-// taken for an endless one. An early look therefore ignores a loop that makes system calls.
+// taken for an endless one. An early look therefore ignores a loop that makes system calls, and so does any look at
+// a process that shares no memory.
 #include "sim/host/threads/endless_loop.h"
 
-#include <elf.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <sys/ptrace.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <xxhash.h>
@@ -37,13 +35,14 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/data_flow.h"
+#include "sim/host/arch/vdso_functions.h"
 #include "sim/host/threads/loop_counter.h"
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/call.h"
 #include "sim/host/tracee/remote.h"
+#include "sim/host/tracee/state_digest.h"
 #include "sim/host/tracee/wait.h"
 
 namespace gyre {
@@ -66,34 +65,68 @@ using State = std::pair<uint64_t, uint64_t>;
 class Stepper {
  public:
   Stepper(pid_t tid, int* status) : tid_(tid), status_(status) {}
+  ~Stepper() { RestoreMask(); }
+  Stepper(const Stepper&) = delete;
+  Stepper& operator=(const Stepper&) = delete;
 
   // Both return false if the thread has stopped for another reason: `status` is as of waitpid(2).
   bool AwaitInterruption() {
     if (!Await()) return false;
-    if (*status_ >> 8 == kInterruptStop) return Look();
+    if (*status_ >> 8 == kInterruptStop) return UnblockTraps() && Look();
     if (*status_ >> 8 == kCallStop) ComeAgain();
     return false;
   }
   bool Step() {
+    if (IsBeforeCall()) return StepOverCall();
     if (StepAtomically(tid_, status_)) return *status_ == 0 && Look();
     siginfo_t info{};
-    const bool has_stepped = ptrace(PTRACE_SINGLESTEP, tid_, nullptr, nullptr) == 0 && Await() &&
-                             *status_ >> 8 == SIGTRAP && ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info) == 0 &&
-                             IsSingleStep(info) && Look();
-    has_made_call_ = has_made_call_ || info.si_code != TRAP_TRACE;
-    return has_stepped;
+    return ptrace(PTRACE_SINGLESTEP, tid_, nullptr, nullptr) == 0 && Await() && *status_ >> 8 == SIGTRAP &&
+           ptrace(PTRACE_GETSIGINFO, tid_, nullptr, &info) == 0 && IsSingleStep(info) && Look();
   }
   bool Step(size_t count) {
     while (count > 0 && Step()) --count;
     return count == 0;
   }
-  void GoOn() { ptrace(PTRACE_CONT, tid_, nullptr, nullptr); }
+  void GoOn() {
+    RestoreMask();
+    ptrace(PTRACE_CONT, tid_, nullptr, nullptr);
+  }
   pid_t tid() const { return tid_; }
   bool has_made_call() const { return has_made_call_; }
   const State& state() const { return state_; }
   const Registers& registers() const { return registers_; }
 
  private:
+  // A step raises SIGTRAP. If the thread blocked it, the kernel would unblock it for good and reset its handler, at a
+  // moment that real time decides.
+  bool UnblockTraps() {
+    constexpr uint64_t kTrap = uint64_t{1} << (SIGTRAP - 1);
+    uint64_t mask = 0;
+    if (ptrace(PTRACE_GETSIGMASK, tid_, sizeof mask, &mask) != 0) return false;
+    if ((mask & kTrap) == 0) return true;
+    own_mask_ = std::exchange(mask, mask & ~kTrap);
+    return ptrace(PTRACE_SETSIGMASK, tid_, sizeof mask, &mask) == 0;
+  }
+  void RestoreMask() {
+    if (own_mask_.has_value()) ptrace(PTRACE_SETSIGMASK, tid_, sizeof *own_mask_, &*own_mask_);
+    own_mask_.reset();
+  }
+  bool IsBeforeCall() const {
+    const absl::Span<const uint8_t> call = SystemCallInstruction();
+    std::array<uint8_t, sizeof(uint32_t)> code{};
+    return ReadMemory(tid_, registers_.instruction(), code.data(), call.size()) &&
+           std::equal(call.begin(), call.end(), code.begin());
+  }
+  // The call may read or change the signal mask, so it runs with the thread's own mask and without a trap.
+  bool StepOverCall() {
+    has_made_call_ = true;
+    RestoreMask();
+    const auto next_stop = [&] {
+      return ptrace(PTRACE_SYSCALL, tid_, nullptr, nullptr) == 0 && Await() && *status_ >> 8 == (SIGTRAP | 0x80);
+    };
+    const bool has_entered = next_stop();
+    return has_entered && next_stop() && UnblockTraps() && Look();
+  }
   bool Await() {
     while (waitpid(tid_, status_, __WALL) < 0) {
       if (errno == EINTR) continue;
@@ -122,41 +155,9 @@ class Stepper {
   int* const status_;
   Registers registers_;
   State state_;
+  std::optional<uint64_t> own_mask_;  // while SIGTRAP is unblocked
   bool has_made_call_ = false;
 };
-
-// Of all pages that the process can write and has used.
-uint64_t DigestOfMemory(pid_t pid) {
-  constexpr uint64_t kUsed = uint64_t{3} << 62;  // present or swapped: proc(5), pagemap
-  const ScopedFd pages(open(absl::StrCat("/proc/", pid, "/pagemap").c_str(), O_RDONLY | O_CLOEXEC));
-  const uint64_t size = PageSize();
-  constexpr size_t kPagesPerRead = 64;
-  std::string content(kPagesPerRead * size, '\0');
-  std::vector<uint64_t> entries;
-  uint64_t digest = 0;
-  for (const Mapping& mapping : ReadMappings(pid)) {
-    if (!mapping.writable) continue;
-    entries.resize((mapping.end - mapping.start) / size);
-    const ssize_t got = pread(pages.get(), entries.data(), entries.size() * sizeof entries[0],
-                              static_cast<off_t>(mapping.start / size * sizeof entries[0]));
-    const size_t count = static_cast<size_t>(std::max<ssize_t>(got, 0)) / sizeof entries[0];
-    for (size_t first = 0, end = 0; first < count; first = std::max(end, first + 1)) {
-      for (end = first; end < count && end - first < kPagesPerRead && (entries[end] & kUsed) != 0;) ++end;
-      const size_t bytes = (end - first) * size;
-      if (bytes == 0 || !ReadMemory(pid, mapping.start + first * size, content.data(), bytes)) continue;
-      digest = XXH3_64bits_withSeed(content.data(), bytes, digest);
-    }
-  }
-  return digest;
-}
-
-// A floating-point loop may change nothing else.
-uint64_t DigestOfVectorRegisters(pid_t tid) {
-  std::array<char, 1024> registers{};
-  iovec buffer{registers.data(), registers.size()};
-  ptrace(PTRACE_GETREGSET, tid, NT_PRFPREG, &buffer);
-  return XXH3_64bits(registers.data(), registers.size());
-}
 
 // The first of those that come once.
 template <typename T>
@@ -256,7 +257,7 @@ Found Settle(Thread& thread, Stepper& stepper, size_t round_steps, uint64_t stat
 
 class LoopWait : public Wait {
  public:
-  explicit LoopWait(const NodeState& node) : turns_(node.turns), vain_turns_(node.vain_turns) {}
+  explicit LoopWait(const NodeState& node) : turns_(node.turns), vain_turns_(node.vain_turns) { computes = true; }
   // Only a thread whose turn will come anyway may disregard vain ones.
   bool Ready(Call& call) override {
     return call.node.turns - turns_ > (deadline == kNever ? 0 : call.node.vain_turns - vain_turns_);
@@ -268,10 +269,20 @@ class LoopWait : public Wait {
   const uint64_t vain_turns_;
 };
 
+class LoneLoopWait : public Wait {
+ public:
+  LoneLoopWait() { computes = true; }
+  int64_t Expired(Call& call) override {
+    call.thread.work.runs_on = true;
+    return 0;
+  }
+};
+
 }  // namespace
 
-RunTime::RunTime(const Thread& thread, bool looks_early)
+RunTime::RunTime(const Thread& thread, bool looks_early, bool is_lone)
     : process_(thread.process->pid),
+      is_lone_(is_lone),
       fewest_steps_(std::max(kFewestSteps, 2 * thread.loop_steps)),
       was_in_loop_(thread.loop_steps > 0 || !thread.loop_code.empty()),
       begin_(ComputedBy(process_)),
@@ -306,18 +317,17 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
   } while (stepper.state() != start && !time.IsLookOver(round.size()));
   const bool has_come_again = stepper.state() == start;
   const std::optional<State> place = has_come_again ? FirstSingle(round) : std::nullopt;
-  if (place.has_value() && !(time.is_early() && stepper.has_made_call())) {
-    const auto digest = [&] { return DigestOfVectorRegisters(thread.tid) ^ DigestOfMemory(thread.process->pid); };
+  if (place.has_value() && !(time.ignores_loops_with_calls() && stepper.has_made_call())) {
     for (size_t i = 0; i < round.size() && stepper.state() != *place; ++i) {
       if (!stepper.Step()) return Found::kStop;
     }
-    const uint64_t before = digest();
+    const uint64_t before = DigestOfState(thread);
     // Counted anew: the first round may have begun on the way into the loop.
     size_t steps = 0;
     do {
       if (!stepper.Step()) return Found::kStop;
     } while (++steps < round.size() && stepper.state() != *place);
-    if (steps == round.size() && stepper.state() == *place && digest() == before) {
+    if (steps == round.size() && stepper.state() == *place && DigestOfState(thread) == before) {
       return Settle(thread, stepper, steps, place->second);
     }
   }
@@ -354,6 +364,13 @@ void HoldInLoop(NodeState& node, Thread& thread) {
   }
   Call call = CallOf(node, thread);
   Hold(call, std::make_unique<LoopWait>(node), deadline);
+  thread.state = ThreadState::kHeld;
+}
+
+void HoldUntilSignal(NodeState& node, Thread& thread, int64_t span) {
+  thread.loop_code.clear();
+  Call call = CallOf(node, thread);
+  Hold(call, std::make_unique<LoneLoopWait>(), node.clock.DeadlineAfter(span));
   thread.state = ThreadState::kHeld;
 }
 

@@ -19,15 +19,15 @@ namespace gyre {
 class RunTime {
  public:
   // A thread that was found in a loop before is looked at soon. `looks_early` adds a few short looks before the first
-  // full one, which find only short loops.
-  RunTime(const Thread& thread, bool looks_early);
+  // full one, which find only short loops. `is_lone`: no other thread can change its memory.
+  RunTime(const Thread& thread, bool looks_early, bool is_lone);
 
   bool IsToBeLookedAt();
   // Whether it has computed for so many ns.
   bool IsLongerThan(int64_t span) const;
   // Whether the look that has begun then has taken long enough, with so many steps.
   bool IsLookOver(size_t steps) const;
-  bool is_early() const { return is_early_; }
+  bool ignores_loops_with_calls() const { return is_early_ || is_lone_; }
 
  private:
   static constexpr size_t kFewestSteps = 2000;
@@ -36,6 +36,7 @@ class RunTime {
   static constexpr int64_t kFirstEarlyLook = 4'000'000;
   static constexpr int64_t kEarlyLookGrowth = 4;
   const pid_t process_;
+  const bool is_lone_;
   const size_t fewest_steps_;
   const bool was_in_loop_;
   bool is_early_ = false;
@@ -60,5 +61,7 @@ bool IsLateInterruption(int status);
 
 // Holds a thread that was found in a loop until another one has had a turn, and may have changed what it looks at.
 void HoldInLoop(NodeState& node, Thread& thread);
+// Holds a thread whose loop only a signal can end. If none comes within `span` ns, the thread runs on.
+void HoldUntilSignal(NodeState& node, Thread& thread, int64_t span);
 
 }  // namespace gyre

@@ -205,18 +205,6 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   return next.atomics == 0 && next.steps == 0 && !is_passed && BeginPlannedPause(node, thread);
 }
 
-// Time is counted by bytecodes once the interpreter has something to give way to: a thread, or a timer.
-void CountBytecodesIfUseful(NodeState& node, Thread& thread) {
-  Process& process = *thread.process;
-  const uint64_t call = thread.regs.call();
-  const bool sets_timer = call == SYS_alarm || call == SYS_setitimer || call == SYS_timer_settime;
-  if (process.bytecodes.is_sought || (!sets_timer && !HasSiblings(node, thread))) return;
-  InstallBytecodeCounter(thread);
-  if (!process.bytecodes.is_installed) return;
-  process.bytecodes.next_tick = kBytecodesOfTick;
-  ArmBytecodes(node, process);
-}
-
 }  // namespace
 
 bool IsLateForTurn(NodeState& node, Thread& thread) {
@@ -240,7 +228,6 @@ bool IsLateForCall(NodeState& node, Thread& thread) {
   ThreadLateness& lateness = thread.lateness;
   if (std::exchange(lateness.resumes, false)) return false;
   if (node.call_count % kCallsForRead == 0) node.clock.StopReads(1);
-  CountBytecodesIfUseful(node, thread);
   if (node.watch != nullptr) node.watch->Look(thread);
   // Only the next pause begins here; the others that the steps have not reached are dropped.
   if (lateness.planned.size() > 1) lateness.planned.erase(lateness.planned.begin(), lateness.planned.end() - 1);
@@ -283,6 +270,14 @@ void SpendTime(NodeState& node, Thread& thread, int64_t span) {
   StandStillUntil(node, thread, node.clock.DeadlineAfter(span));
 }
 
+void CountBytecodes(NodeState& node, Thread& thread) {
+  Process& process = *thread.process;
+  InstallBytecodeCounter(thread);
+  if (!process.bytecodes.is_installed) return;
+  process.bytecodes.next_tick = kBytecodesOfTick;
+  ArmBytecodes(node, process);
+}
+
 bool IsLateAtBytecode(NodeState& node, Thread& thread) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = BytecodesRun(*thread.process);
@@ -297,7 +292,7 @@ bool IsLateAtBytecode(NodeState& node, Thread& thread) {
     counter.next_pause = kNever;
     thread.lateness.gives_lock = true;
     is_late = BeginPause(node, thread, {counter.pause});
-  } else if (is_tick && thread.lateness.planned.empty()) {
+  } else if (is_tick && node.config->late != Duration() && thread.lateness.planned.empty()) {
     is_late = Decide(node, thread, PointKind::kTick);
   }
   ArmBytecodes(node, *thread.process);

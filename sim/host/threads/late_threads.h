@@ -14,6 +14,9 @@ bool IsLateForTurn(NodeState& node, Thread& thread);
 bool IsLateForCall(NodeState& node, Thread& thread);
 // The thread has made a single step towards the pause that is planned: it makes them while it has any.
 bool IsLateAfterStep(NodeState& node, Thread& thread);
+// Starts to count the bytecodes of the thread's process, if it runs CPython. This works without pauses too.
+// REQUIRES: thread.at_call, and the first call for this program.
+void CountBytecodes(NodeState& node, Thread& thread);
 // The counter of bytecodes has stopped the thread. Moves L on by the time that they stand for.
 bool IsLateAtBytecode(NodeState& node, Thread& thread);
 // The thread has reached one of the user's lines (line_stops.h).

@@ -20,8 +20,8 @@
 //
 // With a chooser (--thread-schedule) the order is another one for each seed: thread_order.cc, late_threads.cc.
 //
-// Left out: preemption without a chooser. A thread that computes without calls runs until it makes one; endless_loop.cc
-// and the watchdog see to those that never do.
+// A thread that computes without calls is preempted when a count of its operations runs out (computation.h).
+// endless_loop.cc and the watchdog see to loops in which nothing is counted.
 #include "sim/host/threads/scheduler.h"
 
 #include <signal.h>
@@ -37,6 +37,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/calls/call_trace.h"
 #include "sim/host/calls/closing.h"
@@ -54,6 +55,7 @@
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/threads/call_dispatcher.h"
+#include "sim/host/threads/computation.h"
 #include "sim/host/threads/late_threads.h"
 #include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/pause_watch.h"
@@ -64,6 +66,7 @@
 #include "sim/host/threads/turn.h"
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/threads/yielders.h"
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/place.h"
 #include "sim/host/tracee/process_table.h"
@@ -87,6 +90,7 @@ class Runner {
   Turn RunUntilTurnEnds(Thread& thread);
   std::optional<Turn> RunToStop(Thread& thread, int* status);
   bool Continue(Thread& thread);
+  bool FinishesPollFirst(Thread& thread);
   // Each returns how the turn has ended; nothing if the thread goes on.
   std::optional<Turn> OnStop(Thread& thread, int status);
   std::optional<Turn> OnStep(Thread& thread);
@@ -108,6 +112,7 @@ class Runner {
   void CountStop(Thread& thread) {
     ++node_.stops;
     thread.loop_steps = 0;
+    thread.work.runs_on = false;
     if (node_.awaits_packets) AwaitPackets();
   }
   void BeginTurn() {
@@ -137,6 +142,19 @@ void LeaveSingleStep(Thread& thread) {
   if (thread.regs.Read(thread.tid)) thread.regs.ClearTrapFlag();
 }
 
+bool IsPollCall(uint64_t nr) {
+  return std::ranges::any_of(PollCalls(), [&](const CallRow& row) { return static_cast<uint64_t>(row.nr) == nr; });
+}
+
+// If no handler runs for a signal, the kernel would resume an interrupted poll or futex wait through restart_syscall,
+// which waits in real time. This makes it repeat the call instead. A traced thread gets even the signals it ignores.
+void RepeatInterruptedCall(Thread& thread) {
+  constexpr int64_t kRestartIfNoHandler = -514;  // the kernel's ERESTARTNOHAND
+  constexpr int64_t kRestartBlock = -516;        // and ERESTART_RESTARTBLOCK
+  if (!thread.regs.Read(thread.tid) || thread.regs.result() != kRestartBlock) return;
+  if (thread.regs.call() == SYS_poll || thread.regs.call() == SYS_futex) thread.regs.SetResult(kRestartIfNoHandler);
+}
+
 bool Runner::Continue(Thread& thread) {
   const int signal = thread.signal;
   thread.signal = 0;
@@ -152,7 +170,9 @@ bool Runner::Continue(Thread& thread) {
   if (request == PTRACE_CONT && node_.lines != nullptr && node_.lines->RequestExitStop(thread)) {
     request = PTRACE_SYSCALL;
   }
-  if (request == PTRACE_CONT) OpenDesk(node_, thread, calls_.CallsLeftInTurn());
+  if (request == PTRACE_CONT && !IsChargeForCallsNear(node_, thread)) {
+    OpenDesk(node_, thread, calls_.CallsLeftInTurn());
+  }
   thread.stops_at_exit = false;
   thread.at_call = false;
   thread.regs.WriteChanges(thread.tid);  // fails if it has died: its death is reported next
@@ -160,18 +180,30 @@ bool Runner::Continue(Thread& thread) {
          errno == ESRCH;
 }
 
+// A poll in a busy loop takes time although it has a result, and so can end the turn. Another thread could then consume
+// that result, and the poll would block in the kernel. Returns true if the turn ends only after the call.
+bool Runner::FinishesPollFirst(Thread& thread) {
+  const bool is_passed = thread.at_call && !thread.answer.has_value();
+  if (!is_passed || thread.busy_polls <= VirtualClock::kPollsUntilBusy || !IsPollCall(thread.regs.call())) return false;
+  if (!limits_.TimeIsUp() && NextSignal(node_) > node_.now()) return false;
+  thread.stops_at_exit = true;
+  return true;
+}
+
 Turn Runner::RunThread(Thread& thread) {
   calls_.ResetCallCount();
   thread.free_polls = FreePollsOf(node_, thread);
   ++node_.turns;
   ShowClock(node_, thread);
+  ResetWorkCounter(node_);
+  SetComputing(node_, thread, true);
   if (node_.lines != nullptr) node_.lines->BeginTurn(thread);
   if (IsLateForTurn(node_, thread)) return Turn::kLate;
   BeginTurn();
   if (thread.call_is_new) {
     thread.call_is_new = false;
     if (const std::optional<Turn> ended = calls_.OnCall(thread)) return *ended;
-    if (limits_.TimeIsUp()) return Turn::kCutOff;
+    if (!FinishesPollFirst(thread) && limits_.TimeIsUp()) return Turn::kCutOff;
   }
   if (!calls_.PrepareCall(thread)) return Turn::kHeld;
   thread.yielded = false;
@@ -186,7 +218,7 @@ std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
   if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
   const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
   const bool has_stopped = leaves_leader ? waiter_.WaitForExec(thread, status) : waiter_.WaitFor(thread.tid, status);
-  calls_.CountFastPathCalls(CloseDesk(node_, thread));
+  calls_.CountFastPathCalls(thread, CloseDesk(node_, thread));
   if (has_stopped) {
     if (thread.state == ThreadState::kHeld) return Turn::kHeld;
     return std::nullopt;
@@ -238,6 +270,7 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
       return Turn::kYielded;
     }
     if (status >> 16 != 0) steps_left_ = StepsUntilPreempted(node_, PreemptionPoint::kCall);
+    if (FinishesPollFirst(thread)) continue;
     if (limits_.TimeIsUp()) return Turn::kCutOff;
     if (limits_.IsGivenUp(thread)) return Turn::kStuck;
     if (NextSignal(node_) <= node_.now() && FireDue(node_) && !(node_.run_queue.empty() && node_.killed.empty())) {
@@ -294,7 +327,9 @@ std::optional<Turn> Runner::OnStop(Thread& thread, int status) {
       } else {
         OnSignal(thread, signal);
       }
-      return std::nullopt;
+      if (!thread.process->stopped) return std::nullopt;
+      node_.run_queue.push_back(&thread);
+      return Turn::kYielded;
     default:
       return std::nullopt;  // other events (group stops) need nothing but to go on
   }
@@ -317,6 +352,8 @@ void Runner::OnSignal(Thread& thread, int signal) {
     return;
   }
   if (node_.trace != nullptr) node_.trace->Note(node_, thread, absl::StrCat("--- ", SignalName(signal), " ---"));
+  RepeatInterruptedCall(thread);
+  if (StopForJobControl(node_, thread, signal)) return;
   const bool leaves = thread.process->code_changes_unseen || thread.process->shares_memory;
   if (leaves && IsFatal(thread, signal)) PrepareEnd(node_, *thread.process);
   node_.calls.Add(uint64_t{thread.ordinal} << 16 | 0xff00u | static_cast<uint64_t>(signal));
@@ -407,7 +444,10 @@ bool Runner::Run() {
     if (limits_.IsGivenUp(thread)) return false;
     const int64_t before = node_.now();
     const uint64_t calls_before = node_.call_count;
+    node_.running = &thread;
     const Turn turn = RunThread(thread);
+    node_.running = nullptr;
+    UpdateComputing(node_, thread);
     if (node_.watch != nullptr) node_.watch->EndTurn(thread);
     const bool only_yielded = thread.yielded && node_.now() - before <= kTick && node_.call_count - calls_before <= 1;
     if (turn != Turn::kPreempted && turn != Turn::kLate) {
@@ -421,6 +461,10 @@ bool Runner::Run() {
       return true;
     }
     ReapKilled(node_);
+    // Counted work may have used up the step. It must end here, and not between the next thread's check that a call
+    // cannot block and the call itself.
+    const bool counts_work = node_.spec->command.has_value() || node_.config->late != Duration();
+    if (counts_work && (turn == Turn::kYielded || turn == Turn::kLate) && !IsOver() && limits_.TimeIsUp()) return true;
     ForgetTheDead(node_);
     if (!node_.probe_needed) continue;
     TakeKernelSignals(node_);

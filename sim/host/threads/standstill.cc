@@ -14,7 +14,7 @@ Json WaitingThreads(const NodeState& node) {
   Json::Array threads;
   for (const auto& thread : node.threads) {
     if (thread->state == ThreadState::kDead) continue;
-    const bool waits = thread->state == ThreadState::kHeld && thread->at_call;
+    const bool waits = thread->state == ThreadState::kHeld && thread->at_call && !thread->wait->computes;
     Json facts = Json::ObjectOf({{"what", waits ? "thread-waits" : "thread-runs"},
                                  {"thread", int64_t{thread->ordinal}},
                                  {"name", StatusField(thread->process->pid, thread->tid, "Name")}});

@@ -8,21 +8,49 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "absl/strings/str_cat.h"
+#include "sim/host/source/source_finder.h"
+#include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/thread_lives.h"
+#include "sim/host/tracee/deadlines.h"
+#include "sim/host/tracee/place.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
+namespace {
+
+// A command is held in an endless loop until its time limit, which reports where the loop is.
+constexpr int64_t kLongerThanAnyRun = int64_t{365} * 24 * 3600 * kSecond;
+
+// Names the instruction, and the innermost line of the program's own code.
+void ReportCountingLoop(NodeState& node, Thread& thread, const char* what) {
+  const bool is_first = node.leak.is_null();
+  node.FindLeak("loop", what);
+  if (!is_first || !thread.regs.Read(thread.tid)) return;
+  SourceFinder finder(node.config->sources, ProjectOf(*node.spec));
+  const std::string code = finder.CodeAt(*thread.process, thread.regs.instruction());
+  std::string place = absl::StrCat(ThreadText(thread), code.empty() ? "" : " in ", code);
+  const SourceLine line = finder.AnyLineOf(thread);
+  const std::string own = absl::StrCat(line.file.substr(line.file.rfind('/') + 1), ":", line.number);
+  if (!line.file.empty() && code.find(own) == std::string::npos) {
+    absl::StrAppend(&place, ", called from ", line.function, line.function.empty() ? "" : " at ", own);
+  }
+  node.leak.Set("place", place);
+}
+
+}  // namespace
 
 // Unblocks a thread that writes to a full output pipe, which is the only wait that can happen in the kernel, and keeps
 // draining while the thread writes. No other code drains a pipe while a thread runs, because the amount of data in the
-// pipe must not depend on wall time.
-void StopWaiter::DrainFullPipes(pid_t process, pid_t tid) {
+// pipe must not depend on wall time. Returns true if a pipe was full.
+bool StopWaiter::DrainFullPipes(pid_t process, pid_t tid) {
   constexpr int kMaxDrains = 1000;  // then the caller checks the wall-time limit
   constexpr int kPolls = 100;
   constexpr useconds_t kPollMicroseconds = 20;
   int polls_left = 1;
-  for (int drains = 0; drains < kMaxDrains && polls_left > 0 && !limits_.IsOverOutputLimit(); --polls_left) {
+  int drains = 0;
+  for (; drains < kMaxDrains && polls_left > 0 && !limits_.IsOverOutputLimit(); --polls_left) {
     const bool is_full = node_.out.IsFull() || node_.err.IsFull();
     if (is_full && StatusField(process, tid, "State").starts_with('S')) {
       node_.out.DrainIfFull();
@@ -32,9 +60,10 @@ void StopWaiter::DrainFullPipes(pid_t process, pid_t tid) {
     }
     siginfo_t info{};
     waitid(P_PID, static_cast<id_t>(tid), &info, WEXITED | WSTOPPED | WNOHANG | WNOWAIT | __WALL);
-    if (info.si_pid != 0) return;
+    if (info.si_pid != 0) break;
     if (polls_left > 1) usleep(kPollMicroseconds);
   }
+  return drains > 0;
 }
 
 // Whether another thread could change the memory that this thread sees.
@@ -47,31 +76,36 @@ bool StopWaiter::SharesMemory(const Thread& thread) const {
 
 // Checks at intervals whether a thread that makes no system call is spinning. Returns true if the wait is over: either
 // the thread has stopped with `status`, or it is now held.
-bool StopWaiter::CheckForSpinLoop(Thread& thread, std::optional<RunTime>* time, int* status) {
-  if (!time->has_value()) time->emplace(thread, node_.spec->command.has_value());
-  if (!SharesMemory(thread)) return false;
-  const bool must_give_way = (*time)->IsLongerThan(node_.config->step_wall_limit.ns() / 4) &&
+bool StopWaiter::CheckForSpinLoop(Thread& thread, bool writes_output, std::optional<RunTime>* time, int* status) {
+  const bool is_command = node_.spec->command.has_value();
+  const bool is_lone = !SharesMemory(thread);
+  if (!time->has_value()) time->emplace(thread, is_command && !is_lone, is_lone);
+  const int64_t limit = node_.config->step_wall_limit.ns();
+  // Only a signal can end the loop of a lone thread. It may come from a timer, or from a process that wakes up.
+  const bool is_timed = NextDeadline(node_) - node_.now() < limit;
+  const bool may_be_signaled = is_timed || (is_command && (node_.live_threads > 1 || NextDeadline(node_) != kNever));
+  // A look would cut short a write to a full pipe.
+  if (is_lone && (!may_be_signaled || writes_output || thread.work.runs_on)) return false;
+  const bool must_give_way = (!is_lone || is_timed) && (*time)->IsLongerThan(limit / 4) &&
                              limits_.IsOverWallLimit(thread.process->pid, thread.tid);
   if (!must_give_way && !(*time)->IsToBeLookedAt()) return false;
-  switch (LookForEndlessLoop(thread, **time, node_.turns, must_give_way, status)) {
-    case Found::kNothing:
-      return false;
-    case Found::kStop:
-      return true;
-    case Found::kCountingLoop:
-      thread.regs.Read(thread.tid);
-      node_.FindLeak("loop", "counting-loop", {}, &thread);
-      limits_.RestartWallLimit();
-      [[fallthrough]];
-    case Found::kEndlessLoop:
-      HoldInLoop(node_, thread);
-      return true;
+  const Found found = LookForEndlessLoop(thread, **time, node_.turns, must_give_way, status);
+  if (found == Found::kNothing || found == Found::kStop) return found == Found::kStop;
+  if (found == Found::kCountingLoop) {
+    ReportCountingLoop(node_, thread, is_lone ? "long-computation" : "counting-loop");
+    limits_.RestartWallLimit();
   }
-  return false;
+  if (is_lone) {
+    HoldUntilSignal(node_, thread, is_command && found == Found::kEndlessLoop ? kLongerThanAnyRun : limit);
+  } else {
+    HoldInLoop(node_, thread);
+  }
+  return true;
 }
 
 bool StopWaiter::WaitFor(pid_t tid, int* status) {
   std::optional<RunTime> time;
+  bool writes_output = false;
   for (;;) {
     watchdog_.BeginWait();
     const pid_t got = waitpid(tid, status, __WALL);
@@ -84,10 +118,10 @@ bool StopWaiter::WaitFor(pid_t tid, int* status) {
     const auto running = node_.by_tid.find(tid);
     const pid_t process = running == node_.by_tid.end() ? tid : running->second->process->pid;
     if (running != node_.by_tid.end()) ReapSiblings(node_, *running->second, WNOHANG);
-    DrainFullPipes(process, tid);
+    writes_output = DrainFullPipes(process, tid) || writes_output;
     // Check this first: CheckForSpinLoop takes time, and makes a spinning thread yield if the time is up.
     const bool is_time_up = limits_.IsWallTimeUp(process, tid);
-    if (running != node_.by_tid.end() && CheckForSpinLoop(*running->second, &time, status)) return true;
+    if (running != node_.by_tid.end() && CheckForSpinLoop(*running->second, writes_output, &time, status)) return true;
     if (limits_.IsOverOutputLimit() || is_time_up) {
       node_.stuck = "";
       return false;

@@ -27,9 +27,9 @@ class StopWaiter {
   bool WaitForExec(Thread& thread, int* status);
 
  private:
-  void DrainFullPipes(pid_t process, pid_t tid);
+  bool DrainFullPipes(pid_t process, pid_t tid);
   bool SharesMemory(const Thread& thread) const;
-  bool CheckForSpinLoop(Thread& thread, std::optional<RunTime>* time, int* status);
+  bool CheckForSpinLoop(Thread& thread, bool writes_output, std::optional<RunTime>* time, int* status);
 
   NodeState& node_;
   Watchdog& watchdog_;

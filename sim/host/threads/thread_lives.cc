@@ -24,6 +24,7 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/image.h"
 #include "sim/host/threads/line_stops.h"
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -130,6 +131,8 @@ bool AddBorn(NodeState& node, Thread& thread, pid_t born, int event) {
     process->bytecodes.next_pause = kNever;
     process->clock_page = parent.clock_page;
     process->processor_limit = parent.processor_limit;
+    ArmCpuLimit(node, *process);
+    process->work = parent.work;
     // Memory that is the parent's too is searched at the parent's end.
     const bool own_memory = process->address_space != parent.address_space;
     process->code_changes_unseen = own_memory && parent.code_changes_unseen;

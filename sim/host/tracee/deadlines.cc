@@ -16,7 +16,7 @@ void ForEachDeadline(const NodeState& node, const Visit& visit) {
     visit(thread->wait->deadline, thread->wait->armed);
   }
   for (const SignalTimer& timer : node.signal_timers) {
-    if (timer.deadline != kNever && !timer.of_processor) visit(timer.deadline, timer.armed);
+    if (timer.deadline != kNever) visit(timer.deadline, timer.armed);
   }
   for (const DescriptorTimer& timer : node.descriptor_timers) {
     if (timer.deadline != kNever) visit(timer.deadline, timer.armed);
@@ -43,13 +43,7 @@ int64_t NextSignal(const NodeState& node) {
   return next;
 }
 
-void PassIdleTime(NodeState& node, int64_t instant) {
-  const int64_t span = std::max<int64_t>(instant - node.now(), 0);
-  node.clock.AddIdleTime(span);
-  for (SignalTimer& timer : node.signal_timers) {
-    if (timer.of_processor && timer.deadline != kNever) timer.deadline += span;
-  }
-}
+void PassIdleTime(NodeState& node, int64_t instant) { node.clock.page->now = std::max(instant, node.now()); }
 
 void SetRealTime(NodeState& node, int64_t at_zero) {
   const int64_t forward = at_zero - node.clock.page->realtime;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,7 @@ struct PrivateFile {
   uint64_t number = 0;
   FileTimes times;
   FileRole role = FileRole::kUnknown;
+  std::map<std::pair<int, int>, std::string> socket_options;  // that the kernel has not been given; by level and name
 };
 
 // Separates the timestamps that the kernel sets from virtual ones. All containers of a run use one FileClock, because

@@ -27,6 +27,7 @@
 #include "absl/functional/any_invocable.h"
 #include "sim/base/digest.h"
 #include "sim/host/arch/registers.h"
+#include "sim/host/clock/cpu_meter.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/assertion_file.h"
 #include "sim/host/tracee/descriptor_copies.h"
@@ -41,6 +42,7 @@
 #include "sim/host/tracee/reserved_range.h"
 #include "sim/host/tracee/resource_limits.h"
 #include "sim/host/tracee/wait.h"
+#include "sim/host/tracee/work_state.h"
 #include "sim/nodes/node.h"
 
 namespace gyre {
@@ -126,6 +128,9 @@ struct Process {
   bool quiet_children = false;  // SA_NOCLDSTOP: no SIGCHLD when a child stops or continues
   bool code_changes_unseen = false;  // has executable memory that it can write to without a call (jit_code.h)
   rlimit processor_limit{RLIM_INFINITY, RLIM_INFINITY};  // RLIMIT_CPU, as the process has set it
+  std::shared_ptr<CpuMeter> cpu = std::make_shared<CpuMeter>();
+  int64_t cpu_of_children = 0;  // that it has waited for, and of theirs
+  ProcessWork work;
   ResourceLimits limits;
   bool is_build_tool = false;   // sees the order of real modification times (files/project_files.h)
   bool linked_by_go = false;    // its program has Go's runtime
@@ -186,15 +191,22 @@ struct Thread {
   uint32_t loop_repeats = 0;      // times in a row that it was found in that state again, without a stop in between
   uint32_t loops_found = 0;       // times that it was found in any
   std::set<uint64_t> loop_code;   // the instructions of one that counts, once it had to give way in it
+  std::shared_ptr<CpuMeter> cpu = std::make_shared<CpuMeter>();
+  ThreadWork work;
   ThreadLateness lateness;
 };
 
-// A POSIX timer, interval timer or alarm.
+// Ids of the timers that gyre creates for itself.
+inline constexpr int kCpuLimitTimer = -4;
+inline constexpr int kCpuSleepTimer = -5;
+
+// A POSIX timer, interval timer or alarm, a limit of RLIMIT_CPU, or the end of a sleep on a CPU clock.
 struct SignalTimer {
   Process* process = nullptr;
   int id = 0;                   // timer_create's; -1-which for setitimer
   int clock = 1;
-  bool of_processor = false;    // it does not count while nothing runs, and nothing runs for it
+  std::shared_ptr<CpuMeter> meter;  // of a CPU timer, whose `deadline` follows from `cpu_deadline`
+  int64_t cpu_deadline = kNever;
   int signal = 0;
   int thread_id = 0;            // SIGEV_THREAD_ID: the thread as the node names it, 0: the process
   uint64_t value = 0;           // sigev_value
@@ -223,6 +235,23 @@ struct DescriptorTimer {
   uint64_t expirations = 0;     // not yet read
   bool unshown = false;         // the real one is yet to be made readable
   bool at_rest = false;         // it carries the number and is not readable
+};
+
+// A pseudoterminal (calls/terminal.h).
+struct Terminal {
+  unsigned index = 0;      // as in /dev/pts
+  bool has_slave = false;  // the slave has been opened
+  int holder = 0;          // the process that last had the master, as the node names it,
+  int fd = -1;             // and its file descriptor there
+  std::string input;       // written to the master, and not yet given to the kernel
+  std::string output;      // for the master to read, after the bytes that the kernel has
+};
+
+// Sockets that share a port through SO_REUSEPORT (calls/shared_ports.h).
+struct PortGroup {
+  int type = 0;
+  std::string address;                       // the bytes of a sockaddr
+  std::vector<std::pair<int, int>> members;  // a process, as the node names it, and a file descriptor
 };
 
 // The numbers by which the two events of a rename know each other, inotify(7): the kernel's count for the whole
@@ -316,6 +345,7 @@ struct NodeThreads {
   std::vector<std::unique_ptr<Thread>> threads;
   absl::flat_hash_map<pid_t, Thread*> by_tid;  // alive ones; looked up only
   std::deque<Thread*> run_queue;
+  Thread* running = nullptr;                   // during its turn
   std::vector<Thread*> parked;                 // runnable ones of stopped processes, in order of arrival
   std::vector<Process*> killed;                // by SIGKILL from within, not yet reaped
   uint64_t thread_choices = 0;   // taken so far, of which thread runs and for how long
@@ -347,6 +377,7 @@ struct NodeSockets {
   bool names_at_send = false;    // has sockets, besides those of IP, that the kernel may name when they first send
   bool reaches_outside = false;  // has a socket that reaches beyond it
   bool listens = false;          // as in NodeProgress
+  std::vector<PortGroup> port_groups;
 };
 
 struct NodeStreams {
@@ -358,6 +389,7 @@ struct NodeStreams {
   OutputPipe out;
   OutputPipe err;
   AssertionFiles assertions;
+  std::vector<Terminal> terminals;
   std::vector<std::string> fault_requests;   // as in StepResult
   std::vector<std::string> fault_responses;  // by the number of the request
   uint64_t fault_request_count = 0;
@@ -369,6 +401,7 @@ struct NodeReports {
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
   std::set<std::string> written_xml; // of a user's command: absolute paths of the .xml files that it opened to write
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
+  std::set<std::string> unsupported; // the system calls and options that gyre has rejected, and Linux may accept
   std::vector<LoggedCall> call_log;  // of the call digest, if the run keeps them
   DigestStream calls;
   uint64_t digested_calls = 0;   // in it: their number decides, as it is the same in each run

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <set>
 
+#include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/virtual_pids.h"
 
 namespace gyre {
@@ -58,6 +59,7 @@ void MarkDead(NodeState& node, Thread& thread) {
   if (thread.state == ThreadState::kDead) return;
   std::erase(node.run_queue, &thread);
   std::erase(node.parked, &thread);
+  SetComputing(node, thread, false);
   thread.lateness.until = kNever;
   thread.wait.reset();
   thread.at_exit.clear();
@@ -78,6 +80,13 @@ Thread* FindThread(const NodeState& node, int id) {
     if (thread->state != ThreadState::kDead && thread->ns_tid == id) return thread.get();
   }
   return nullptr;
+}
+
+int GroupOf(const NodeState& node, const Process& process) {
+  if (!node.pid_namespace) return VirtualPid(node, getpgid(process.pid));
+  const std::string groups = StatusField(process.pid, process.pid, "NSpgid");
+  const size_t last = groups.find_last_of("\t ");
+  return std::atoi(groups.c_str() + (last == std::string::npos ? 0 : last + 1));
 }
 
 void ForgetTheDead(NodeState& node) {

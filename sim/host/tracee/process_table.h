@@ -16,6 +16,8 @@ void MarkDead(NodeState& node, Thread& thread);
 // Those that live, by the ids that the node sees; nullptr if there is none.
 Process* FindProcess(const NodeState& node, int id);
 Thread* FindThread(const NodeState& node, int id);
+// The process group as the node names it.
+int GroupOf(const NodeState& node, const Process& process);
 // Drops dead threads, and dead processes that nothing speaks of any more, once there are many.
 void ForgetTheDead(NodeState& node);
 // Kills all processes of the node and reaps them.

@@ -13,7 +13,7 @@ namespace gyre {
 struct ResourceLimits {
   rlimit locked_memory{8 << 20, 8 << 20};
   rlimit open_files{65536, 65536};
-  rlimit processes{15000, 15000};  // never enforced: the kernel would count the user's processes outside the run too
+  rlimit processes{15000, 15000};  // not given to the kernel, which would count processes outside the run too
 };
 
 // The limits of a node's first process.

@@ -56,6 +56,7 @@ class Wait {
   uint64_t signals = 0;           // that the call takes even if they are blocked: bit n-1 for signal n
   std::optional<uint64_t> mask;   // the signals that are blocked during the call, if it brings a mask of its own
   bool interrupted = false;       // a signal has come, and the thread's turn has not yet
+  bool computes = false;          // the wait stands for a computation, and uses CPU time
   bool is_rest = false;           // a sleep that lasts longer than it was asked to (calls/go_runtime.h)
   uint64_t found_ready_at = 0;    // the node's count of stops when it was found to be over
 };

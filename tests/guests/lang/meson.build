@@ -36,7 +36,7 @@ go = find_program('go', required: false)
 if go.found()
   # In Go's own module mode a file needs no module; the cache is kept out of the user's home.
   previous = []
-  foreach name : ['go_collector', 'go_sockets', 'go_timers']
+  foreach name : ['go_collector', 'go_sockets', 'go_timers'] + (host_arch == 'x86_64' ? ['go_busy'] : [])
     # One after the other: the first fills the cache with the standard library for the rest.
     previous = custom_target(name,
       input: name + '.go', output: name, build_by_default: true, depends: previous,

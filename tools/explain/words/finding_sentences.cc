@@ -206,6 +206,9 @@ constexpr Sentence kSentences[] = {
     {"log-limit", Lead::kNode,
      "wrote more than {limit_mib} MiB to stderr in one step (--max-output), so gyre discarded the next {dropped} "
      "bytes"},
+    {"long-computation", Lead::kNode,
+     "computed for longer than --step-wall-limit while a timeout was pending, so real time decided that the timeout "
+     "came first"},
     {"many-unsynced-files", Lead::kNode,
      "has more unsynced files than gyre can keep open, so a power failure does not affect all of them. Raise `ulimit "
      "-n`"},
@@ -245,7 +248,9 @@ constexpr Sentence kSentences[] = {
      "{thread} was still running after {limit_ns} of wall time in one step, at virtual time {now_ns}. Is it in an "
      "infinite loop? To allow more time, raise --step-wall-limit."},
     {"surroundings", Lead::kNode, "{loss}"},
-    {"terminal", Lead::kNode, "opened {path}: the kernel delivers terminal data with nondeterministic timing"},
+    {"terminal", Lead::kNode,
+     "used the terminal {path} in a way that gyre cannot control, so the kernel delivered its data with "
+     "nondeterministic timing"},
     {"unreplaced-code", Lead::kNode,
      "generated code in {memory} with nondeterministic instructions that gyre could not patch"},
     {"unreplaced-file", Lead::kNode, "opened {path}, whose contents gyre could not virtualize"},

@@ -267,6 +267,41 @@ class BadInput(CommandTestCase):
     def test_a_command_that_always_fails(self):
         Message("fails-always-no-chance").assert_in(self.search("false").out)
 
+    def test_a_command_that_always_fails_may_differ_from_linux(self):
+        command = ("sh", "-c", "ipcmk -Q")
+        lines = ("difference between gyre and Linux.", "gyre does not support: msgget.",
+                 "Run it without gyre: cd SCRATCH && env A=1 sh -c 'ipcmk -Q'")
+        for printed in (self.search(*command, options=("--env", "A=1", "--keep-going", "--seeds", "1-2")).out,
+                        self.search(*command, options=("--env", "A=1")).out, self.gyre("explain", status=None).out):
+            for line in lines:
+                self.assertIn(line, " ".join(printed.split()))
+
+    def test_a_timeout_ends_a_busy_child(self):
+        children = [["sh", "-c", "while :; do :; done"], ["sh", "-c", "while :; do : < /dev/null; done"]]
+        if platform.machine() == "x86_64":
+            children += [["bash", "-c", "while :; do i=$((i + 1)); done"], ["python3", "-c", "for i in range(10**12): pass"]]
+        for child in children:
+            for late in (0, 250):
+                with self.subTest(child=child, late=late):
+                    out = self.once("timeout", "0.02", *child, options=("--late", late, "--doublecheck"), status=1)
+                    self.assertIn("exited with status 124", out)
+                    self.assertNotIn("leaky", out)
+
+    def test_a_child_of_vfork_leaves_its_parent_alone(self):
+        script = "import subprocess\nsubprocess.run(['true'])\nfor i in range(10**6): pass"
+        self.write("parent.py", f"import subprocess\nsubprocess.Popen(['sleep', '9'])\nimport time\ntime.sleep(1)\n{script}")
+        self.once("python3", "parent.py", options=("--late", 0, "--doublecheck"))
+
+    def test_a_computation_that_nothing_counts_is_leaky_and_named(self):
+        out = self.once("timeout", "0.2", "python3", "-c", "\nsum(range(10**12))", options=("--step-wall-limit", 1), status=1)
+        self.assertIn("exited with status 124", out)
+        self.assertRegex(" ".join(out.split()), r"leaky .* longer than --step-wall-limit .* in python.*<string>:2")
+
+    def test_an_endless_loop_of_a_child_reaches_the_time_limit(self):
+        out = self.once("sh", "-c", "(while :; do :; done); :", options=("--time-limit", 5), status=1)
+        Message("command-not-ended-after").assert_in(out)
+        self.assertIn("thread 1 (sh) is running", out)
+
     def test_a_command_that_never_ends(self):
         out = self.once("sh", "-c", "while sleep 1; do :; done", options=("--time-limit", 5), status=1)
         Message("command-not-ended-after").assert_in(out)

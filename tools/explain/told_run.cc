@@ -148,8 +148,11 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   std::stable_partition(stories.begin(), stories.end(),
                         [&](const Story& story) { return story.kind == summary.anomaly; });
-  const absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
+  absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
+  if (cause.ok() && cause->pauses.has_value()) {
+    cause->pauses->native_command = NativeCommand(told->record.config.typed.run_words, cause->pauses->directory);
+  }
   if (cause.ok()) PutCauseFirst(*cause, told.get());
   std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
   for (Story& story : stories) AddRequests(*told->evidence, &story);

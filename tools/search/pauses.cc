@@ -138,6 +138,12 @@ class PauseSearch {
                  : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
                                                                           : PauseCause::Kind::kAlways;
     cause.seeds = seeds;
+    if (cause.kind != PauseCause::Kind::kAlways) return cause;
+    cause.native_command = NativeCommand(config_.typed.run_words, cause.directory);
+    RunSurroundings surroundings;
+    surroundings.interrupted = InterruptFlag();
+    const absl::StatusOr<RunResult> result = Run(WithPauses(config_, {}), surroundings);
+    if (result.ok()) cause.unsupported = result->nodes[0].unsupported;
     return cause;
   }
 

@@ -8,6 +8,8 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/race_table.h"
@@ -128,6 +130,15 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
       cause.is_smallest ? otherwise : " The search did not finish, so fewer or shorter pauses may be enough.");
 }
 
+std::string AdviceToCompare(const PauseCause& cause) {
+  std::string text = "If it passes without gyre, the cause may be a difference between gyre and Linux.\n";
+  if (!cause.unsupported.empty()) {
+    text += Concat("It made system calls that gyre does not support: ", absl::StrJoin(cause.unsupported, ", "), ".\n");
+  }
+  if (!cause.native_command.empty()) text += Concat("Run it without gyre:  ", cause.native_command, "\n");
+  return EscapeLines(text);
+}
+
 }  // namespace
 
 std::string PauseSentence(const PauseCause& cause) {
@@ -149,6 +160,7 @@ std::string PauseSentence(const PauseCause& cause) {
 }
 
 std::string PauseTable(const PauseCause& cause) {
+  if (cause.kind == PauseCause::Kind::kAlways) return AdviceToCompare(cause);
   if (std::string race = RaceTable(cause.events); !race.empty()) return race;
   const std::string& directory = cause.directory;
   std::vector<std::array<std::string, 4>> cells;
@@ -178,6 +190,9 @@ std::string PauseTable(const PauseCause& cause) {
 void AddPauses(const PauseCause& cause, Story* story) {
   const std::string& directory = cause.directory;
   story->why = PauseSentence(cause);
+  if (cause.kind == PauseCause::Kind::kAlways) {
+    story->why += Concat(" ", absl::StrReplaceAll(absl::StripSuffix(AdviceToCompare(cause), "\n"), {{"\n", " "}}));
+  }
   std::vector<Moment> moments;
   for (const PauseRow& row : RowsOf(cause)) {
     const std::string place = PlaceInWords(row, directory);

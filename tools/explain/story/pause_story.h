@@ -15,7 +15,8 @@ namespace gyre {
 // Both texts are safe for a terminal.
 std::string PauseSentence(const PauseCause& cause);
 // The table of race_table.h. Without source text, a table of thread, source line, function and action. If that is too
-// wide for a terminal, each event takes two lines.
+// wide for a terminal, each event takes two lines. A test that always fails has no table, but advice on how to
+// compare with Linux.
 std::string PauseTable(const PauseCause& cause);
 
 // Makes the sentence the story's reason, and the table its moments.

@@ -162,9 +162,14 @@ struct PauseCause {
   bool is_smallest = false;         // no pause can be removed or shortened
   std::vector<ThreadEvent> events;  // the pauses, and what threads did around them
   std::string directory;            // of the test; reports name files from there. Not in pauses.json
+  // These two are set for kAlways.
+  std::string native_command;            // runs the test without gyre. Not in pauses.json
+  std::vector<std::string> unsupported;  // system calls that gyre rejected
 };
 
 Json ToJson(const PauseCause& cause);
+// The shell command that runs a test without gyre. `run_words` are the arguments of `gyre run`.
+std::string NativeCommand(const std::vector<std::string>& run_words, const std::string& directory);
 
 // The result of all root-cause searches for a failure. Each search sets the parts that it found.
 struct Cause {

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/concat.h"
+#include "tools/base/console.h"
 #include "tools/search/cause/cause.h"
 
 namespace gyre {
@@ -31,6 +33,19 @@ std::string StringIn(const Json& json, const char* name) {
 
 }  // namespace
 
+std::string NativeCommand(const std::vector<std::string>& run_words, const std::string& directory) {
+  std::string variables;
+  auto word = run_words.begin();
+  for (; word != run_words.end() && *word != "--"; ++word) {
+    const bool sets = word != run_words.begin() && word[-1] == "--env" && word->find('=') != std::string::npos;
+    if (sets) variables += Concat(" ", ShellWord(*word));
+  }
+  if (word == run_words.end()) return "";
+  std::string line = Concat("cd ", ShellWord(directory), " &&", variables.empty() ? "" : " env", variables);
+  while (++word != run_words.end()) line += Concat(" ", ShellWord(*word));
+  return line;
+}
+
 Json ToJson(const PauseCause& cause) {
   Json::Array events;
   for (const ThreadEvent& event : cause.events) {
@@ -50,6 +65,7 @@ Json ToJson(const PauseCause& cause) {
   return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
                          {"seeds", cause.seeds},
                          {"is_smallest", cause.is_smallest},
+                         {"unsupported", Json::Array(cause.unsupported.begin(), cause.unsupported.end())},
                          {"events", std::move(events)}});
 }
 
@@ -61,6 +77,11 @@ absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& direct
   if (events == nullptr || !events->is_array()) return absl::DataLossError("its kind or its events are missing");
   cause.seeds = static_cast<uint64_t>(IntegerIn(json, "seeds"));
   cause.is_smallest = json.Find("is_smallest") != nullptr && *json.Find("is_smallest") == Json(true);
+  if (const Json* calls = json.Find("unsupported"); calls != nullptr && calls->is_array()) {
+    for (const Json& call : calls->AsArray()) {
+      if (call.is_string()) cause.unsupported.push_back(call.AsString());
+    }
+  }
   for (const Json& each : events->AsArray()) {
     ThreadEvent::Kind kind{};
     if (!ReadKind(each, kEventNames, &kind)) return absl::DataLossError("an event has an unknown kind");

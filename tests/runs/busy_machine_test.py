@@ -90,9 +90,13 @@ class BusyMachine(runs.RunsTestCase):
         self.compare_stalled_runs(16, (65, 8, 3.3, 3.3, 1.2, 1.2, 0.3))
 
     def test_stalls_during_computations_and_terminal_input(self) -> None:
-        guests = ["busy_child", "cpu_time", "returns_at_once", "signal_group", "tcp_reuseport", "terminal"]
-        guests += ["spin_locks"] if platform.machine() == "x86_64" else []
-        script = " && ".join(f'"$0/{guest}"' for guest in guests * 2)
+        guests = ["busy_child", "cpu_time", "poll_busy_shared", "poll_ignored_signal", "returns_at_once", "signal_group",
+                  "socket_readback", "tcp_reuseport", "terminal"]
+        loops = ["sh -c 'while :; do : < /dev/null; done'"]
+        if platform.machine() == "x86_64":
+            guests += ["spin_locks"] + (["lang/go_busy"] if os.path.exists(f"{runs.BUILT}/../guests/lang/go_busy") else [])
+            loops += ["bash -c 'while :; do i=$((i + 1)); done'", "python3 -c 'for i in range(10**12): pass'"]
+        script = " && ".join([f'"$0/{guest}"' for guest in guests] + [f"{{ timeout 0.02 {loop}; [ $? = 124 ]; }}" for loop in loops])
 
         def run(stalls: list[float]) -> tuple[str, list[str]]:
             words = [runs.GYRE, "run", "--seed", "1", "--late", "0", "--date", "2031-01-01", "--time-limit", "10000", "--json",
@@ -109,7 +113,7 @@ class BusyMachine(runs.RunsTestCase):
 
         expected = run([])
         self.assertEqual(expected[1][0], "exact")
-        self.assertEqual(run([0.3 if number % 16 == 15 else 0.02 for number in range(80)]), expected)
+        self.assertEqual(run([0.3 if number % 16 == 15 else 0.02 for number in range(128)]), expected)
 
     def test_paths_with_two_dots_while_another_process_renames(self) -> None:
         with subprocess.Popen([sys.executable, "-c", RENAMES], cwd=self.scratch) as other:

@@ -80,7 +80,7 @@ Outcome Linger(OptionCall& option) {
   return KeepOption(option, linger{1, value.l_linger});
 }
 
-// The kernel takes a negative timeout as "do not wait", but reports it like "wait for ever".
+// The kernel takes a negative timeout as "do not wait", but reports it like "wait forever".
 Outcome SetTimeout(OptionCall& option) {
   timeval value{};
   if (option.call.args[4] < sizeof value || !ReadValue(option.call.pid(), option.value(), &value)) return Pass();

@@ -68,7 +68,7 @@ struct Deadline {
 class VirtualClock {
  public:
   int64_t now() const { return page->now; }
-  // What the clock shows now, and how far it is ahead of L. Ids as in clock_gettime(2), but not of CPU clocks.
+  // The clock's current value, and its offset from L. `clock` is an id as in clock_gettime(2), but not of a CPU clock.
   int64_t Value(int clock) const;
   int64_t Offset(int clock) const { return Value(clock) - now(); }
   // Deadlines on L: `duration` from now, or when the clock shows `absolute`.

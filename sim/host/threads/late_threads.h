@@ -1,5 +1,5 @@
 // Threads that are late: one stands still for a while of virtual time, as on a busy machine, while others run and
-// time-outs expire. Nothing here acts unless HostConfig::late is set.
+// time-outs expire. No thread is paused unless HostConfig::late is set.
 #pragma once
 
 #include "sim/host/threads/line_draws.h"

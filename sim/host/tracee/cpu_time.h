@@ -21,7 +21,7 @@ bool IsCpuClock(int clock);
 // Returns nullptr if the clock names no thread of the caller's process, and no process.
 std::shared_ptr<CpuMeter> MeterOfClock(const NodeState& node, const Thread& caller, int clock);
 
-// Has the held threads probed when the meter shows `value`.
+// Makes the scheduler probe the held threads when the meter reaches `value`.
 void ProbeAtCpuTime(NodeState& node, Process& sleeper, const std::shared_ptr<CpuMeter>& meter, int64_t value);
 // Sets the timers that enforce process.processor_limit.
 void ArmCpuLimit(NodeState& node, Process& process);

@@ -17,7 +17,7 @@ struct ProcessWork {
   std::map<uint64_t, CodeOrigin> origins;
 };
 
-// All of it is about the time since the thread last blocked.
+// The scheduler resets this state whenever the thread blocks.
 struct ThreadWork {
   uint32_t slices = 0;
   uint32_t idle_slices = 0;       // the last ones, if they changed nothing

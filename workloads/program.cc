@@ -118,9 +118,10 @@ absl::Status CheckUserOp(const Json& op, const WorkloadDescription& description,
 }
 
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> WorkloadProgram::Start(const Program& program,
-                                                                        const std::string& directory, Duration limit) {
+                                                                        const std::string& directory, Duration limit,
+                                                                        const std::function<void()>& before_exec) {
   std::unique_ptr<WorkloadProgram> started(new WorkloadProgram(limit));
-  absl::Status status = started->Spawn(program, directory);
+  absl::Status status = started->Spawn(program, directory, before_exec);
   if (status.ok()) status = started->Describe();
   if (!status.ok()) return status;
   return started;
@@ -133,7 +134,8 @@ WorkloadProgram::~WorkloadProgram() {
   }
 }
 
-absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory) {
+absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory,
+                                    const std::function<void()>& before_exec) {
   int ends[2] = {-1, -1};
   int pipe[2] = {-1, -1};
   const bool can_talk = pipe2(pipe, O_CLOEXEC) == 0 && fcntl(pipe[0], F_SETFL, O_NONBLOCK) == 0 &&
@@ -145,6 +147,7 @@ absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& d
   if (!can_talk || (pid_ = fork()) < 0) {
     return absl::ResourceExhaustedError(Concat("Cannot start the workload: ", std::strerror(errno), "."));
   }
+  if (pid_ == 0 && before_exec) before_exec();
   if (pid_ == 0) ExecWorkload(program, directory, other_end.get(), written_end.get());
   setpgid(pid_, pid_);  // the child may not have run yet
   return absl::OkStatus();

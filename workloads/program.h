@@ -44,8 +44,10 @@ class WorkloadProgram {
   using Answerer = absl::FunctionRef<absl::StatusOr<Json>(const Json& question)>;
 
   // Starts `program` in `directory`, and reads its description. `limit` is the real time for each response.
+  // `before_exec` is called in the child process.
   static absl::StatusOr<std::unique_ptr<WorkloadProgram>> Start(const Program& program, const std::string& directory,
-                                                                Duration limit);
+                                                                Duration limit,
+                                                                const std::function<void()>& before_exec = {});
   ~WorkloadProgram();
   WorkloadProgram(const WorkloadProgram&) = delete;
   WorkloadProgram& operator=(const WorkloadProgram&) = delete;
@@ -59,7 +61,7 @@ class WorkloadProgram {
  private:
   explicit WorkloadProgram(Duration limit) : limit_(limit) {}
 
-  absl::Status Spawn(const Program& program, const std::string& directory);
+  absl::Status Spawn(const Program& program, const std::string& directory, const std::function<void()>& before_exec);
   absl::Status Describe();
   void ReadOutput();
   // Waits for poll(2) events of the socket, and reads the program's output meanwhile. Returns false after the limit.

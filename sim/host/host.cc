@@ -16,11 +16,13 @@
 #include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "sim/host/calls/call_filter.h"
+#include "sim/host/debug/stacks.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/manifest.h"
 #include "sim/host/process_node.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/threads/thread_driver.h"
 #include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/remote.h"
@@ -74,6 +76,7 @@ class ProcessHost : public Host {
       : config_(std::move(config)),
         tracing_filters_{MakeTracingFilter(), MakeTracingFilter()} {
     PinTo(config_.core);
+    if (config_.driver != nullptr) config_.driver->running_nodes = [this] { return Running(); };
     // A node may close its stdin; that is its business.
     signal(SIGPIPE, SIG_IGN);
     // Shifted descriptors must not change anything that a node sees.
@@ -85,7 +88,7 @@ class ProcessHost : public Host {
     for (const NodeSpec* version = &spec; version != nullptr; version = version->upgrade.get()) {
       if (version->container.has_value()) {
         shared_volumes_.Add(*version->container);
-      } else if (absl::Status program = CheckProgram(version->program.bin); !program.ok()) {
+      } else if (absl::Status program = CheckProgram(config_.relocation.ToReal(version->program.bin)); !program.ok()) {
         return program;
       }
       NoteProjectsOf(*version);
@@ -97,10 +100,22 @@ class ProcessHost : public Host {
     return node;
   }
 
-  std::vector<StandingProcess> LeaveStanding() override {
-    std::vector<StandingProcess> standing;
-    for (ProcessNode* node : nodes_) node->LeaveStanding(&standing);
-    return standing;
+  std::vector<StandingProcess> Processes() const override { return ProcessesOf(Running()); }
+
+  void LeaveStanding() override {
+    for (NodeState* node : Running()) DetachStopped(*node);
+  }
+
+  std::string Stacks() override {
+    std::string text;
+    for (ProcessNode* node : nodes_) {
+      if (node->state() == nullptr) continue;
+      text += StacksOf(*node->state());
+      text += JavaStacksOf(*node->state(), [&](int64_t time) {
+        return node->state() == nullptr ? StepResult() : node->Step(LocalInstant(time), {}, LocalInstant::Max());
+      });
+    }
+    return text;
   }
 
   ProcessReport Report(uint32_t index) const override {
@@ -164,7 +179,7 @@ class ProcessHost : public Host {
 
   void NoteProjectsOf(const NodeSpec& spec) {
     projects_.insert(spec.files.begin(), spec.files.end());
-    if (spec.command.has_value()) projects_.insert(spec.command->directory);
+    if (spec.command.has_value()) projects_.insert(config_.relocation.ToReal(spec.command->directory));
     if (!spec.container.has_value()) return;
     for (const Mount& mount : spec.container->mounts) {
       if (mount.kind == Mount::Kind::kFiles) projects_.insert(mount.source);

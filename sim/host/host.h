@@ -10,6 +10,9 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/digest.h"
+#include "sim/host/arch/cpu_model.h"
+#include "sim/host/debug/standing.h"
+#include "sim/host/files/mount_plan.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/start/capabilities.h"
 #include "sim/host/start/user_namespace.h"
@@ -32,14 +35,6 @@ struct ProcessReport {
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
 
-// A process of a node that was left standing.
-struct StandingProcess {
-  std::string node;
-  int pid = 0;       // as the machine sees it
-  int node_pid = 0;  // as the node does
-  uint32_t threads = 0;
-};
-
 class Host {
  public:
   // Reads what all runs need of the machine's files. Who forks a process for each run calls it before, once for all.
@@ -54,7 +49,10 @@ class Host {
   // REQUIRES: `index` was made. Valid after the node's end too.
   virtual ProcessReport Report(uint32_t index) const = 0;
   // Lets go of the nodes that live, all stopped, so that a debugger can look at them. They can only be killed then.
-  virtual std::vector<StandingProcess> LeaveStanding() = 0;
+  virtual void LeaveStanding() = 0;
+  virtual std::vector<StandingProcess> Processes() const = 0;
+  // The stack of every thread, as text. A JVM has to run for that, so the simulation cannot continue afterward.
+  virtual std::string Stacks() = 0;
   // The files that the nodes read (manifest.h). Reads them again, to hash them.
   virtual std::vector<std::pair<std::string, std::string>> Manifest() const = 0;
 

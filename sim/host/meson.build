@@ -22,7 +22,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'calls/processor.cc', 'calls/readiness.cc', 'calls/signal.cc', 'calls/socket.cc', 'calls/sockopt.cc',
   'calls/shared_ports.cc', 'calls/stat.cc', 'calls/streams.cc', 'calls/terminal.cc', 'calls/time.cc', 'calls/timer.cc', 'calls/transfer.cc',
   'clock/virtual_clock.cc',
-  'code/bytecode_counter.cc', 'code/counter_fault.cc', 'code/handler_planting.cc', 'code/image.cc', 'code/jit_code.cc', 'code/trap_site_files.cc',
+  'code/bytecode_counter.cc', 'code/counter_fault.cc', 'code/handler_planting.cc', 'code/image.cc', 'code/jit_code.cc', 'code/jvm_model.cc', 'code/trap_site_files.cc',
   'code/vdso.cc', 'code/vdso_page.cc', 'code/work_counter.cc',
   'code/breakpoints.cc', 'code/displaced_steps.cc', 'code/java_agent.cc', 'code/python_coverage.cc', java_agent_file,
   'disk/blocks.cc', 'disk/change_log.cc', 'disk/disk.cc', 'disk/file_content.cc', 'disk/file_damage.cc', 'disk/power_failure.cc',
@@ -45,5 +45,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'tracee/place.cc', 'tracee/process_table.cc', 'tracee/processors.cc', 'tracee/remote.cc',
   'tracee/resource_limits.cc', 'tracee/state_digest.cc', 'tracee/virtual_pids.cc',
   host_snapshot_files,
+  'code/python_evaluation.cc', 'debug/stacks.cc', 'debug/standing.cc', 'start/moved_directories.cc', 'tracee/relocation.cc',
   include_directories: root, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
 host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
+subdir('debug')

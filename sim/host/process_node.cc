@@ -33,6 +33,7 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
 #include "sim/host/start/shared_volumes.h"
+#include "sim/host/threads/endless_loop.h"
 #include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/scheduler.h"
@@ -43,6 +44,7 @@
 #include "sim/host/threads/yielders.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/node_addresses.h"
+#include "sim/host/tracee/place.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 
@@ -118,6 +120,7 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
     sandbox.host_name = spec_.container->host_name;
   }
   sandbox.command = spec_.command;
+  sandbox.relocation = config_.relocation;
   sandbox.is_unprivileged = spec_.is_unprivileged;
   sandbox.has_fault_command = spec_.command.has_value() && config_.nodes.size() > 1;
   if (sandbox.has_fault_command) sandbox.program.env.emplace_back(kFaultVariable, kFaultCommandOnHost);
@@ -270,9 +273,12 @@ std::vector<std::string> ProcessNode::OwnPlaces() const {
   }
   own.emplace_back(kIndexCopies);
   for (const PrivateDirectory& directory : PrivateDirectories()) own.emplace_back(directory.path);
-  const MountPlan& mounts = PlanMounts(spec_.program, config_.allow_network, spec_.command);
+  const MountPlan& mounts = PlanMounts(spec_.program, config_.allow_network, spec_.command, config_.relocation);
   for (const MountThrough& through : mounts.through) {
-    if (through.how == MountThrough::How::kCopyOnWrite) own.push_back(through.path);
+    if (through.how != MountThrough::How::kCopyOnWrite) continue;
+    own.push_back(through.path);
+    // A recorded path may cover the real one.
+    if (std::string shown = config_.relocation.ToShown(through.path); shown != through.path) own.push_back(shown);
   }
   return own;
 }
@@ -369,6 +375,13 @@ NodeProgress ProcessNode::progress() const {
   progress.loops = std::any_of(state_->threads.begin(), state_->threads.end(), [](const auto& thread) {
     return thread->state == ThreadState::kHeld && thread->loop_steps > 0;
   });
+  for (const auto& thread : state_->threads) {
+    const auto is_its = [&](const SignalTimer& timer) {
+      return timer.process == thread->process && timer.deadline != kNever;
+    };
+    if (spec_.command.has_value() || !IsHeldUntilSignal(*thread)) continue;
+    if (std::ranges::none_of(state_->signal_timers, is_its)) progress.spinning_thread = ThreadText(*thread);
+  }
   progress.unfinished_line = state_->out.bytes().substr(0, kUnfinishedLineShown);
   return progress;
 }
@@ -474,35 +487,6 @@ StepResult ProcessNode::End(LocalInstant now, bool loses_power) {
 
 void ProcessNode::SearchJitCode() {
   for (const auto& process : state_->processes) SearchBeforeEnd(*state_, *process);
-}
-
-void ProcessNode::LeaveStanding(std::vector<StandingProcess>* standing) {
-  if (state_ == nullptr) return;
-  NodeState& node = *state_;
-  for (const auto& thread : node.threads) {
-    if (node.lines != nullptr && thread->state != ThreadState::kDead) node.lines->Remove(*thread);
-  }
-  for (const auto& process : node.processes) {
-    if (!process->alive) continue;
-    // A stop that awaits it as soon as it is let go.
-    kill(process->pid, SIGSTOP);
-    StandingProcess entry{spec_.name, process->pid, process->ns_pid, 0};
-    for (const auto& thread : node.threads) {
-      if (thread->process == process.get() && thread->state != ThreadState::kDead) ++entry.threads;
-    }
-    standing->push_back(entry);
-  }
-  for (const auto& thread : node.threads) {
-    if (thread->state != ThreadState::kDead) ptrace(PTRACE_DETACH, thread->tid, nullptr, nullptr);
-  }
-  const int64_t given_up = WallNow() + 10 * kSecond;
-  for (const auto& thread : node.threads) {
-    const auto stands = [&] {
-      const std::string state = StatusField(thread->process->pid, thread->tid, "State");
-      return state.empty() || state[0] == 'T';
-    };
-    while (thread->state != ThreadState::kDead && !stands() && WallNow() < given_up) usleep(1000);
-  }
 }
 
 void ProcessNode::Observe() {

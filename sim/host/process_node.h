@@ -58,8 +58,6 @@ class ProcessNode : public Node, public Machine {
   bool Replace(Successor successor) override;
   void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
-  // Host::LeaveStanding for this node: appends its processes. Nothing but Kill after that.
-  void LeaveStanding(std::vector<StandingProcess>* standing);
   // nullptr while the node is not running.
   NodeState* state() const { return state_.get(); }
   // Whether the node has exited and kept its files for a restart.

@@ -194,6 +194,12 @@ void Servers::Receive(uint32_t node, std::vector<Packet> packets, Instant now) {
   Arm(server, now);
 }
 
+void Servers::CheckForInput(uint32_t node, Instant now) {
+  if (!servers_[node].death.empty()) return;
+  servers_[node].has_received = true;
+  Arm(servers_[node], now);
+}
+
 bool Servers::ResetConnections(uint32_t node, Instant now) {
   Server& server = servers_[node];
   std::vector<Packet> resets = MachineOf(node).ResetsOfPeers();
@@ -438,6 +444,12 @@ void Servers::ReportHabits(uint32_t node, Instant now) {
       facts.Set("why", Json::ObjectOf({{"what", "awaits-answer"}, {"asked", asked}}));
     }
     AddFinding(node, {"unread-input", std::move(facts)}, now);
+  }
+  if (!progress.spinning_thread.empty()) {
+    RunFinding finding{now, names_[node], "loop",
+                       Json::ObjectOf({{"what", "still-spinning"}, {"thread", progress.spinning_thread}}), false};
+    finding.casts_doubt = true;
+    findings_->Add(ids_[node], std::move(finding));
   }
   if (progress.empty_polls >= kManyEmptyPolls) {
     AddFinding(node, {"busy-loop", Json::ObjectOf({{"what", "busy-loop"}, {"polls", progress.empty_polls}})}, now);

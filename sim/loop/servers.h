@@ -50,6 +50,8 @@ class Servers {
   void Receive(std::vector<Packet> packets, Instant now);
   // Takes a WakeNode event. True: the node died.
   bool Wake(uint32_t node, Instant now);
+  // Makes the node take a step, although the simulation has delivered nothing.
+  void CheckForInput(uint32_t node, Instant now);
   // Ends all nodes. What they were doing until then is a finding if it explains a bad run.
   void EndAll(Instant now);
 

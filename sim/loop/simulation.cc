@@ -106,6 +106,7 @@ class Simulation {
  private:
   enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kProbe, kHealth, kEnd };
 
+  void ServeLive();
   void Dispatch(Instant now, const Event& event);
   void Arrive(Instant now, uint32_t slot);
   void ArriveInFlow(Instant now, uint32_t flow);
@@ -181,6 +182,7 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
     CHECK_THAT(!queue_.empty(), "the run waits for nothing");
     if (queue_.NextTime() > hooks_.until) {
       if (hooks_.at_until) hooks_.at_until();
+      if (hooks_.is_live) ServeLive();
       End(EndReason::kInterrupted, Json::ObjectOf({{"what", "until"}, {"until_ns", hooks_.until.ns()}}), hooks_.until);
       break;
     }
@@ -198,6 +200,22 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
   servers_.EndAll(end_);
   if (!machine_.ok()) return machine_;
   return Result();
+}
+
+void Simulation::ServeLive() {
+  const auto node = static_cast<uint32_t>(std::ranges::find(struck_, hooks_.live_node) - struck_.begin());
+  for (Instant tick = hooks_.until; hooks_.is_live(); tick = tick + Milliseconds(1)) {
+    servers_.CheckForInput(node, tick);
+    while (!queue_.empty() && queue_.NextTime() <= tick + Milliseconds(1)) {
+      const auto [now, event] = queue_.PopNext();
+      if (const auto* wake = std::get_if<WakeNode>(&event)) servers_.Wake(wake->node, now);
+      const auto* deliver = std::get_if<Deliver>(&event);
+      if (deliver != nullptr && deliver->is_flow) ArriveInFlow(now, deliver->slot);
+      if (deliver != nullptr && !deliver->is_flow && transit_.at(deliver->slot).dest.value() < servers_.size()) {
+        Arrive(now, deliver->slot);
+      }
+    }
+  }
 }
 
 void Simulation::Dispatch(Instant now, const Event& event) {

@@ -81,6 +81,11 @@ struct SimulationHooks : TransitHooks {
   // Optional: the run ends before its first event after `until`, when `at_until` has returned.
   Instant until = Instant::Max();
   std::function<void()> at_until;
+  // Optional: after `at_until`, the nodes and the network keep running while `is_live` returns true, without the
+  // workload's clients and without new faults. It is called once in each virtual millisecond. `live_node` is then
+  // checked for input from a program outside the simulation.
+  std::string live_node;
+  std::function<bool()> is_live;
   // Optional: called between steps, before and after the workload's opening. An error ends the run, as its result.
   std::function<absl::Status()> after_setup;
   std::function<absl::Status()> before_main;

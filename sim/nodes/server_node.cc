@@ -43,6 +43,13 @@ class ServerNode : public Node {
   std::vector<Packet> Receive(LocalInstant now, std::vector<Packet> packets) override {
     return program_->Receive(now, std::move(packets));
   }
+  // The other facts are about standard input, which a server does not read.
+  NodeProgress progress() const override {
+    NodeProgress progress;
+    progress.spinning_thread = program_->progress().spinning_thread;
+    return progress;
+  }
+
   StepResult Kill(LocalInstant now) override { return WithoutProtocol(program_->Kill(now)); }
   Machine* machine() override { return program_->machine(); }
 

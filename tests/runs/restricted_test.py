@@ -23,7 +23,7 @@ MOUNT_SETATTR, MOVE_MOUNT, OPEN_TREE = 442, 429, 428
 CONTAINER = (UNSHARE, MOUNT, SETNS, CLONE, CLONE3, MOUNT_SETATTR, MOVE_MOUNT, OPEN_TREE, PIDFD_GETFD, PERSONALITY)
 GOLDEN_DOCTOR = os.path.join(os.path.dirname(runs.HERE), "golden", "doctor-container.txt")
 # What `gyre doctor` says of the processor and of settings that no container changes is not in it.
-MACHINE = ("calls without a stop", "cpuid faulting", "pipe capacity", "PR_SET_TSC", "Yama ptrace_scope")
+MACHINE = ("calls without a stop", "CPU features", "pipe capacity", "PR_SET_TSC", "Yama ptrace_scope")
 LOSSES = [Message("no-pid-namespace-process-2"),
           Message("no-mount-namespace-node"),
           Message("no-network-namespace-nodes"),

@@ -20,15 +20,15 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_o
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
 # The directories of the simulation, each of which may include those before it.
 LAYERS = [f"sim/{name}" for name in ("base", "history", "events", "net", "test_output", "nodes", "faults", "clients", "loop")]
-SIM = LAYERS + ["sim", "sim/host", "sim/services"]
+SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"]
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
 NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar"]
 # The rooms of the host, each of which may include those before it.
 HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start",
-                                        "snapshot")]
+                                        "snapshot", "debug")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "base", "containers/images", "containers/compose", "wire", "trace", "run", "resolve", "run/store", "search/cause",
+    "base", "containers/images", "containers/compose", "wire", "trace", "run", "resolve", "run/store", "pack", "debug", "search/cause",
     "search/sweep", "search", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],

@@ -2,6 +2,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <system_error>
 
 #include "absl/strings/str_split.h"
@@ -12,6 +13,11 @@ namespace gyre {
 namespace {
 
 std::string program_name = "gyre";
+
+std::map<std::string, std::string>& NamesOfRuns() {
+  static auto* const names = new std::map<std::string, std::string>;
+  return *names;
+}
 
 bool IsOnPath(const std::string& name) {
   const char* path = std::getenv("PATH");
@@ -45,5 +51,12 @@ void SetProgramName(const std::string& called) {
 }
 
 const std::string& ProgramName() { return program_name; }
+
+void SetNameOfRun(const std::string& directory, const std::string& name) { NamesOfRuns()[directory] = name; }
+
+std::string RunWord(const std::string& directory) {
+  const auto named = NamesOfRuns().find(directory);
+  return ShellWord(named == NamesOfRuns().end() ? directory : named->second);
+}
 
 }  // namespace gyre

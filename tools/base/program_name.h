@@ -11,4 +11,9 @@ void SetProgramName(const std::string& called);
 // goes up and down again is shortened.
 const std::string& ProgramName();
 
+// Printed commands name a pack, and not the directory into which its run was unpacked.
+void SetNameOfRun(const std::string& directory, const std::string& name);
+// The word of a shell by which a command names the run in `directory`.
+std::string RunWord(const std::string& directory);
+
 }  // namespace gyre

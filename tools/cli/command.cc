@@ -8,6 +8,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/spelling.h"
+#include "tools/base/program_name.h"
+#include "tools/pack/open_pack.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/store.h"
 #include "tools/run/version.h"
@@ -105,6 +107,16 @@ bool AnyCommand::Begins(OtherWords* words, const Console& console, ExitStatus* s
       return false;
     }
     words->positional.push_back(latest);
+  }
+  for (size_t i = 0; i < std::min(form_.opens_packs, words->positional.size()); ++i) {
+    if (!IsPack(words->positional[i])) continue;
+    const absl::StatusOr<std::string> pack = OpenPack(words->positional[i]);
+    if (!pack.ok()) {
+      console.Complain(pack.status());
+      return false;
+    }
+    SetNameOfRun(*pack + kRunOfPack, words->positional[i]);
+    words->positional[i] = *pack + kRunOfPack;
   }
   // A store stands for its last run.
   if (form_.takes_run && Exists(Concat(LatestIn(words->positional[0]), "/", kRunRecordFile))) {

@@ -31,6 +31,7 @@ struct CommandForm {
   std::string (*more)() = nullptr;  // between options and example
   bool takes_command = false;       // its first word that is no option begins another command, as after --
   bool checks_words = true;         // false: the command does it
+  size_t opens_packs = takes_run ? 1 : 0;  // so many of its first words may be packs, which stand for their runs
 };
 
 // Options of a command that has none.

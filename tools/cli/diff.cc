@@ -191,7 +191,8 @@ const Subcommand<NoOptions> kDiffCommand(
      .example = "gyre diff store/latest store/broadcast/20300101T120000-7-abcdef",
      .least = 2,
      .most = 2,
-     .question = "Which runs? Give two run directories: gyre diff store/latest store/echo/..."},
+     .question = "Which runs? Give two run directories: gyre diff store/latest store/echo/...",
+     .opens_packs = 2},
     Diff);
 
 }  // namespace

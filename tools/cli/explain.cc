@@ -67,7 +67,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
   console.Print(ToMarkdown(stories[line.options.failure - 1], *(*told)->evidence, directory));
   const auto has_cause = [](const Story& story) { return story.cause.has_value(); };
   if (std::none_of(stories.begin(), stories.end(), has_cause) && (*told)->record.result.valid == Validity::kInvalid) {
-    console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", ShellWord(directory), "\n"));
+    console.Print(Concat("\n## To find the cause\n\n    ", ProgramName(), " bisect ", RunWord(directory), "\n"));
   }
   if (stories.size() > 1) {
     console.Print(Concat("\n## Other failures of this run\n\n"));

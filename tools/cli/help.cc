@@ -38,8 +38,8 @@ struct CommandGroup {
 // `gyre zoo` is left out: it tests gyre itself.
 constexpr CommandGroup kGroups[] = {
     {"Find bugs", "run test sweep check"},
-    {"Understand a failure", "explain shrink bisect replay serve journal diff plot"},
-    {"Keep results", "save merge"},
+    {"Understand a failure", "explain shrink bisect replay debug serve journal diff plot"},
+    {"Keep results", "save pack merge"},
     {"Other", "new images doc doctor completion version help"},
 };
 

@@ -10,8 +10,8 @@ cli_lib = static_library('cli',
   'journal.cc', 'look_in.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc', 'sweep_subject.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
-  'coverage_file.cc',
+  'coverage_file.cc', 'debug.cc', 'pack.cc',
   text_source, override_options: cold_code,
-  include_directories: root, dependencies: [web])
+  include_directories: root, dependencies: [web, pack, debugger])
 # Whole, as each command registers itself.
-cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [web, workloads])
+cli = declare_dependency(link_whole: cli_lib, link_with: commit_lib, dependencies: [web, pack, debugger, workloads])

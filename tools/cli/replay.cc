@@ -1,8 +1,7 @@
 // `gyre replay`: Run on a stored configuration, and compare with what was stored. A directory of seed files is
 // replay_seeds.cc.
-#include <unistd.h>
-
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 
 #include "absl/strings/str_join.h"
@@ -19,8 +18,10 @@
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/results.h"
+#include "tools/pack/overlay.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/cores.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
@@ -30,6 +31,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxPcapBytes = 1u << 30;
+constexpr std::chrono::seconds kTimeForNearbySeed(3);
 
 struct ReplayOptions {
   JobOptions pool;
@@ -38,9 +40,7 @@ struct ReplayOptions {
                                       .help = "Run this program instead of the recorded one"});
   bool bisect = Option(&bisect, false, {.name = "bisect",
                                         .help = "For git bisect: exit with 125 if inconclusive"});
-  std::string exec = Option(&exec, "", {.name = "exec",
-                                        .takes = "NODE=COMMAND",
-                                        .help = "At --until, run a shell command in this node"});
+  LookInOptions look;
   std::vector<std::string> images = Option(&images, {}, {.name = "images",
                                                          .takes = "A,B",
                                                          .help = "Run the images in these archives instead"});
@@ -64,9 +64,13 @@ struct ReplayOptions {
                                             .takes = "NODE",
                                             .help = "Print the system calls of this node"});
   bool strict = Option(&strict, false, {.name = "strict", .help = "Fail if the system calls differ"});
-  std::optional<Duration> until = Option(&until, {}, {.name = "until",
-                                                      .takes = "SECONDS",
-                                                      .help = "Stop at this virtual time, for a debugger"});
+  uint64_t nearby = Option(&nearby, 20, {.name = "nearby",
+                                         .takes = "N",
+                                         .help = "Seeds to try if a recorded race now passes",
+                                         .max = 100'000});
+  std::string project = Option(&project, "", {.name = "project",
+                                              .takes = "DIR",
+                                              .help = "Use the files of this checkout"});
 };
 
 absl::Status CheckProgram(const Program& program) {
@@ -89,6 +93,10 @@ absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<Replay
     return absl::InvalidArgumentError(
         "--bin does not apply to a Compose run. Rebuild the image, or use --images FILE.");
   }
+  if (!recorded.pack.empty() && !flags.images.empty()) {
+    return absl::InvalidArgumentError(
+        "A pack has its own images. To use others, run `gyre save PACK FILE` in your checkout, and replay FILE.");
+  }
   if (flags.as_recorded && !flags.images.empty()) {
     return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
   }
@@ -110,7 +118,7 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
   for (const std::string& note : fallbacks) console.Complain(note);
   RunConfig config = *std::move(current);
   if (line.has_program_arguments) config.program.args = line.program_arguments;
-  if (!flags.bin.empty()) {
+  if (!flags.bin.empty() && config.pack.empty()) {
     absl::StatusOr<std::string> bin = ResolveBin(flags.bin);
     if (!bin.ok()) return bin.status();
     std::vector<std::string> notes;
@@ -119,7 +127,7 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
     for (const std::string& note : notes) console.Complain(note);
   }
   for (const Program* program : ProgramsOf(config)) {
-    if (absl::Status status = CheckProgram(*program); !status.ok()) return status;
+    if (absl::Status status = config.pack.empty() ? CheckProgram(*program) : absl::OkStatus(); !status.ok()) return status;
   }
   if (flags.override_file.empty()) return config;
   absl::StatusOr<std::string> text = ReadTextFile(flags.override_file);
@@ -143,27 +151,16 @@ std::string Unmatched(const RunResult& result) {
   return text;
 }
 
-// Prints the stopped processes, and waits for Ctrl-C.
-void Stand(const std::vector<StandingProcess>& standing, Duration until, const Console& console) {
-  console.Print(Concat("Stopped at ", FormatSeconds(until.ns()),
-                       " of virtual time. These processes are paused, so you can attach a debugger:\n"));
-  console.PrintLines(DescribeStoppedNodes(standing));
-  console.Print("\nIf you continue a process, it leaves the simulation and its system calls fail with ENOSYS. To end "
-                "all processes, press Ctrl-C.\n");
-  while (!Interrupted()) usleep(50'000);
-}
-
-absl::Status CheckLookIn(const ReplayOptions& flags, const RunConfig& config) {
+absl::Status CheckPaths(const ReplayOptions& flags, const std::string& place) {
   if (!flags.keep_files.empty() && Exists(flags.keep_files)) {
     return absl::AlreadyExistsError(
         Concat("--keep-files: ", EscapeForTerminal(flags.keep_files), " already exists. Name a new directory."));
   }
-  if (flags.exec.empty()) return absl::OkStatus();
-  const size_t equals = flags.exec.find('=');
-  if (!flags.until.has_value() || equals == std::string::npos) {
-    return absl::InvalidArgumentError("--exec needs a time and a node. For example: --until 2.5 --exec 'n0=ls -l'.");
+  if (!flags.project.empty() && !IsDirectory(flags.project)) {
+    return absl::NotFoundError(Concat("--project: ", EscapeForTerminal(flags.project), " is not a directory."));
   }
-  return CheckIsNode("--exec", flags.exec.substr(0, equals), NodeNames(config.nodes));
+  if (flags.project.empty() || !IsSeedFile(place)) return absl::OkStatus();
+  return absl::InvalidArgumentError("--project does not apply to a seed file. Copy the file into that checkout.");
 }
 
 // REQUIRES: the run in `directory` is this process's last one.
@@ -195,27 +192,20 @@ class Replay {
   Replay(const CommandLine<ReplayOptions>& line, const Console& console)
       : line_(line), flags_(line.options), place_(line.positional[0]), console_(console), progress_(console) {}
 
-  ExitStatus RunOnce() {
-    const absl::StatusOr<Recorded> recorded = ReadRecorded(place_);
+  ExitStatus RunAll() {
+    if (absl::Status status = CheckPaths(flags_, place_); !status.ok()) return Refuse(status, ExitStatus::kUsage);
+    const absl::StatusOr<Recorded> recorded = ReadRecorded(place_, flags_.project);
     if (!recorded.ok()) return Refuse(recorded.status(), ExitStatus::kUsage);
-    const absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
+    absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
     if (!config.ok()) return Refuse(config.status(), Cannot());
     if (!flags_.strace.empty()) {
       const absl::Status status = CheckIsNode("--strace", flags_.strace, ServerNames(config->nodes));
       if (!status.ok()) return Refuse(status, ExitStatus::kUsage);
     }
-    if (absl::Status status = CheckLookIn(flags_, *config); !status.ok()) return Refuse(status, ExitStatus::kUsage);
-    if (!flags_.store.empty()) return RunAndStore(*recorded, *config);
-    const absl::StatusOr<OwnedDirectory> scratch = OwnedDirectory::CreateTemporary("gyre-replay-");
-    if (!scratch.ok()) return Refuse(scratch.status(), ExitStatus::kUsage);
-    absl::StatusOr<StoredRun> run = RunIn(*config, scratch->path());
-    if (run.ok() && stopped_.has_value()) return *stopped_;
-    if (!run.ok()) return Refuse(run.status(), Cannot());
-    // The stored run is only named if this was the same run.
-    if (IsTheRecordedRun() && run->record.result.digest == recorded->record.result.digest) {
-      run->record.result.store = recorded->store;
-    }
-    return Report(*recorded, *config, *run, scratch->path());
+    if (absl::Status status = look_.Check(*config); !status.ok()) return Refuse(status, ExitStatus::kUsage);
+    if (absl::Status status = LayOverPack(recorded->record, &*config); !status.ok()) return Refuse(status, Cannot());
+    const std::optional<ExitStatus> status = RunOnce(*recorded, *config);
+    return status.has_value() ? *status : *RunOnce(*recorded, *nearby_->failing);
   }
 
  private:
@@ -223,44 +213,78 @@ class Replay {
     return flags_.bin.empty() && !line_.has_program_arguments && flags_.override_file.empty();
   }
 
+  absl::Status LayOverPack(const RunRecord& recorded, RunConfig* config) {
+    if (config->pack.empty() || (flags_.bin.empty() && flags_.project.empty())) return absl::OkStatus();
+    if (!flags_.store.empty()) return absl::InvalidArgumentError("--store does not apply to a pack with new files.");
+    const absl::StatusOr<std::string> bin = flags_.bin.empty() ? "" : ResolveBin(flags_.bin);
+    if (!bin.ok()) return bin.status();
+    absl::StatusOr<OwnedDirectory> overlay = OverlayPack(recorded, flags_.project, *bin);
+    if (!overlay.ok()) return overlay.status();
+    config->pack = overlay->path();
+    overlay_ = *std::move(overlay);
+    return absl::OkStatus();
+  }
+
+  // Returns nullopt if the run passes, but a nearby run fails.
+  std::optional<ExitStatus> RunOnce(const Recorded& recorded, const RunConfig& config) {
+    std::optional<absl::StatusOr<StoreEntry>> entry;
+    if (!flags_.store.empty()) entry.emplace(StoreEntry::Create(flags_.store, config.workload));
+    if (entry.has_value() && !entry->ok()) return Refuse(entry->status(), ExitStatus::kUsage);
+    std::optional<absl::StatusOr<OwnedDirectory>> scratch;
+    if (!entry.has_value()) scratch.emplace(OwnedDirectory::CreateTemporary("gyre-replay-"));
+    if (scratch.has_value() && !scratch->ok()) return Refuse(scratch->status(), ExitStatus::kUsage);
+    const std::string directory = entry.has_value() ? (*entry)->path() : (*scratch)->path();
+    absl::StatusOr<StoredRun> run = RunIn(config, directory);
+    if (run.ok() && look_.status().has_value()) return look_.status();
+    if (!run.ok()) return Refuse(run.status(), Cannot());
+    if (const std::vector<std::string> lacking = PlaceholdersReadBy(run->record); !lacking.empty() && overlay_) {
+      console_.Complain(Concat("No verdict: the replay read ", EscapeForTerminal(lacking[0]), ", which is not in the pack. "
+                               "To use this machine's files, run `gyre save PACK FILE` in your checkout, and replay FILE."));
+      return flags_.bisect ? ExitStatus::kSkip : ExitStatus::kUnknown;
+    }
+    if (FindsNearbyFailure(recorded, config, *run)) return std::nullopt;
+    if (entry.has_value()) return Store(recorded, config, &**entry, &*run);
+    // The stored run is only named if this was the same run.
+    if (IsTheRecordedRun() && run->record.result.digest == recorded.record.result.digest) {
+      run->record.result.store = recorded.store;
+    }
+    return Report(recorded, config, *run, directory);
+  }
+
+  bool FindsNearbyFailure(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
+    const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
+    if (nearby_.has_value() || run.status != ExitStatus::kValid || !MayBeRace(recorded.record) ||
+        !flags_.override_file.empty() ||
+        JudgeReplay(recorded.record, "", run.record, "", false).reproduction == Reproduction::kNotReproduced) {
+      return false;
+    }
+    StatusLine progress(console_);
+    progress.Show("The run passes. Trying nearby schedules");
+    Unpin();
+    Trials trials(flags_.pool, Trials::Clock::now() + flags_.nearby * kTimeForNearbySeed);
+    nearby_ = SearchNearby(recorded.record, run.record, config, run.result.unmatched_overrides,
+                           is_inspected ? 0 : flags_.nearby, &trials);
+    progress.Clear();
+    if (nearby_->failing.has_value()) console_.Print(Concat("\n", DescribeNearbySearch(*nearby_, config), "\n"));
+    return nearby_->failing.has_value();
+  }
+
   absl::StatusOr<StoredRun> RunIn(const RunConfig& config, const std::string& directory) {
-    if (flags_.exec.empty()) console_.Print(FormatStart(config));
+    if (flags_.look.exec.empty() && !flags_.look.stacks) console_.Print(FormatStart(config));
+    payloads_ = Payloads(kMaxPcapBytes);
     absl::StatusOr<StoredRun> run = RunAndWrite(config, OptionsFor(directory));
     progress_.Clear();
-    if (!run.ok() || (Interrupted() && !stopped_.has_value())) return run;
-    absl::Status status;
+    if (!run.ok() || (Interrupted() && !look_.status().has_value())) return run;
+    absl::Status status = look_.Finish(run->record.result.virtual_time);
     if (!flags_.pcap.empty()) status.Update(WritePcap(flags_.pcap, directory, config, payloads_));
     if (!flags_.keep_files.empty()) status.Update(CopyNodeFiles(directory, flags_.keep_files));
-    if (!flags_.exec.empty() && !stopped_.has_value()) {
-      status.Update(absl::OutOfRangeError(Concat("--exec: the run ended at ",
-                                                 FormatSeconds(run->record.result.virtual_time.ns()),
-                                                 ". Choose an earlier time with --until.")));
-    }
     if (!status.ok()) return status;
     return run;
   }
 
-  // Waits for a debugger only if there is nothing else to do.
-  ExitStatus AtUntil(const std::vector<StandingProcess>& standing) const {
-    if (!flags_.exec.empty()) {
-      const size_t equals = flags_.exec.find('=');
-      const absl::StatusOr<int> status =
-          RunInStoppedNode(standing, flags_.exec.substr(0, equals), flags_.exec.substr(equals + 1));
-      return status.ok() ? static_cast<ExitStatus>(*status) : Refuse(status.status(), ExitStatus::kUsage);
-    }
-    if (!flags_.keep_files.empty() || !flags_.pcap.empty()) return ExitStatus::kValid;
-    Stand(standing, *flags_.until, console_);
-    return ExitStatus::kInterrupted;
-  }
-
   // The new run becomes one of the store.
-  ExitStatus RunAndStore(const Recorded& recorded, const RunConfig& config) {
-    absl::StatusOr<StoreEntry> entry = StoreEntry::Create(flags_.store, config.workload);
-    if (!entry.ok()) return Refuse(entry.status(), ExitStatus::kUsage);
-    absl::StatusOr<StoredRun> run = RunIn(config, entry->path());
-    if (run.ok() && stopped_.has_value()) return *stopped_;
-    const absl::Status status = !run.ok() ? run.status() : run->files;
-    if (!status.ok()) return Refuse(status, Cannot());
+  ExitStatus Store(const Recorded& recorded, const RunConfig& config, StoreEntry* entry, StoredRun* run) {
+    if (!run->files.ok()) return Refuse(run->files, Cannot());
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status(), ExitStatus::kUsage);
     const absl::Status latest = PointLatest(flags_.store, *path);
@@ -278,9 +302,10 @@ class Replay {
   }
 
   std::string AgainCommand() const {
-    std::string command = Concat(ProgramName(), " replay ", ShellWord(place_));
+    std::string command = Concat(ProgramName(), " replay ", RunWord(place_));
     if (!flags_.bin.empty()) command += Concat(" --bin ", ShellWord(flags_.bin));
     if (!flags_.images.empty()) command += Concat(" --images ", ShellWord(absl::StrJoin(flags_.images, ",")));
+    if (!flags_.project.empty()) command += Concat(" --project ", ShellWord(flags_.project));
     if (flags_.as_recorded) command += " --as-recorded";
     if (line_.has_program_arguments) command += " --";
     for (const std::string& arg : line_.program_arguments) command += Concat(" ", ShellWord(arg));
@@ -299,7 +324,7 @@ class Replay {
   StoredRunOptions OptionsFor(const std::string& directory) {
     StoredRunOptions options;
     options.surroundings.directory = directory;
-    options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(place_));
+    options.surroundings.command = Concat(ProgramName(), " replay ", RunWord(place_));
     options.surroundings.progress = [this](const Progress& now) { progress_.Update(now); };
     options.surroundings.interrupted = InterruptFlag();
     options.surroundings.keep_files = !flags_.keep_files.empty();
@@ -313,13 +338,7 @@ class Replay {
       progress_.Clear();
       console_.PrintLines(Concat(EscapeForTerminal(std::string(told)), "\n"));
     };
-    if (flags_.until.has_value()) {
-      options.surroundings.until = Instant() + *flags_.until;
-      options.surroundings.at_until = [this](const std::vector<StandingProcess>& standing) {
-        progress_.Clear();
-        stopped_ = AtUntil(standing);
-      };
-    }
+    look_.AddTo(&options.surroundings, [this] { progress_.Clear(); });
     return options;
   }
 
@@ -333,8 +352,12 @@ class Replay {
                                  {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(), run.picture}));
     console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
-    const ReplayJudgement judgement = JudgeReplay(recorded.record, recorded.store, run.record, directory, forced);
+    const bool is_nearby = nearby_.has_value() && nearby_->failing.has_value();
+    const ReplayJudgement judgement =
+        JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || is_nearby);
     console_.Print(judgement.text);
+    if (nearby_.has_value() && !nearby_->failing.has_value()) console_.Print(DescribeNearbySearch(*nearby_, config));
+    if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
       const SeedExpectation got = ExpectationOf(run.record.result);
       const bool must_hold = MustHold(*recorded.expect, recorded.record);
@@ -354,7 +377,9 @@ class Replay {
   const Console& console_;
   ProgressLine progress_;
   Payloads payloads_{kMaxPcapBytes};
-  std::optional<ExitStatus> stopped_;  // set once the run has reached --until
+  LookIn look_{&flags_.look, &console_, flags_.keep_files.empty() && flags_.pcap.empty()};
+  std::optional<OwnedDirectory> overlay_;  // of a pack with new files
+  std::optional<NearbySearch> nearby_;
   bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
@@ -363,8 +388,8 @@ bool HasRunRecord(const std::string& place) { return Exists(Concat(place, "/", k
 ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
   const ReplayOptions& options = line.options;
   if (!options.bin.empty() || !options.override_file.empty() || !options.strace.empty() || !options.store.empty() ||
-      options.until.has_value() || options.bisect || options.log_stderr || line.has_program_arguments ||
-      options.as_recorded || !options.exec.empty() || !options.keep_files.empty() || !options.pcap.empty()) {
+      options.look.is_given() || options.bisect || options.log_stderr || line.has_program_arguments ||
+      options.as_recorded || !options.project.empty() || !options.keep_files.empty() || !options.pcap.empty()) {
     return Refuse(absl::InvalidArgumentError(
                       Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
                              "--jobs and --strict apply to all of them; give one file to use other options.")),
@@ -377,15 +402,15 @@ ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& conso
   CatchInterrupts();
   const std::string& place = line.positional[0];
   if (IsDirectory(place) && !HasRunRecord(place)) return ReplayAll(line, console);
-  return Replay(line, console).RunOnce();
+  return Replay(line, console).RunAll();
 }
 
 const Subcommand<ReplayOptions> kReplayCommand(
     {.name = "replay",
      .words = "[DIR|FILE] [options] [-- ARGS]",
-     .summary = "Rerun a stored run or a seed file, and check that it matches",
-     .about = "Replays the stored run in DIR (default: store/latest) or the seed file FILE, and compares the replay "
-              "with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "
+     .summary = "Rerun a stored run, seed file or pack, and check that it matches",
+     .about = "Replays the stored run in DIR (default: store/latest) or the seed file or pack FILE, and compares the "
+              "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "
               "If the program or gyre's rules have changed, only the verdict counts. Given a directory of seed files, "
               "gyre replays them all, and exits with 0 if each has its expected verdict, otherwise with 4. Arguments "
               "after -- replace the program's arguments. A Compose run uses the current services, "

@@ -29,6 +29,8 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   const std::string& path = line.positional[1];
   absl::StatusOr<RunRecord> record = ReadRecord(directory);
   absl::Status status = record.status();
+  // The seed file of a pack runs the files of this checkout.
+  if (status.ok() && !std::exchange(record->config.pack, "").empty()) Relocate(directory, "", &*record);
   if (status.ok() && record->result.digest.empty()) {
     status =
         absl::FailedPreconditionError(Concat("The run in ", EscapeForTerminal(directory), " was cut short (",
@@ -74,7 +76,8 @@ const Subcommand<SaveOptions> kSaveCommand(
      .example = "gyre save store/latest seeds/lost.json --story 'The leader ...'",
      .least = 2,
      .most = 2,
-     .question = "Which run, and into which file? gyre save store/latest seeds/a-name.json"},
+     .question = "Which run, and into which file? gyre save store/latest seeds/a-name.json",
+     .opens_packs = 1},
     Save);
 
 }  // namespace

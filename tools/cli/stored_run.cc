@@ -18,6 +18,7 @@
 #include "tools/run/run_files.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/store/requests_file.h"
+#include "tools/search/nearby.h"
 #include "tools/web/plot/cycle_picture.h"
 
 namespace gyre {
@@ -118,6 +119,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
       if (options.surroundings.recorded) options.surroundings.recorded(record);
     };
   }
+  PauseRecorder pauses(&config, &surroundings);
   timespec start = {};
   clock_gettime(CLOCK_REALTIME, &start);
   absl::StatusOr<RunResult> result = RunAndDescribe(config, surroundings);
@@ -126,6 +128,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   StoredRun run;
   run.result = *std::move(result);
   run.record = MakeRecord(config, run.result);
+  run.record.pauses = pauses.Finish();
   run.status = StatusOf(run.record.result);
   run.files = run.result.files;
   const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;

@@ -8,6 +8,7 @@
 #include "tools/base/console.h"
 #include "tools/explain/comparison.h"
 #include "tools/resolve/stack.h"
+#include "tools/run/pack_root.h"
 
 namespace gyre {
 namespace {
@@ -18,6 +19,7 @@ constexpr size_t kChangedShown = 5;
 std::vector<std::string> ChangedInputs(const RunRecord& recorded, const RunRecord& again) {
   std::vector<std::string> changed = ChangesOfStack(recorded.config, again.config);
   const std::map<std::string, std::string> hashes(again.manifest.begin(), again.manifest.end());
+  const ScopedPackRoot root(again.config.pack);
   for (const auto& [path, hash] : recorded.manifest) {
     const auto now = hashes.find(path);
     if (now == hashes.end() ? !Exists(path) : now->second != hash) changed.push_back(path);
@@ -40,17 +42,30 @@ std::string Named(const std::vector<std::string>& changed) {
   return text;
 }
 
-// A file that only the replay read may be the reason for a difference, as a new .pth file of Python is, or its effect.
-std::string NewlyRead(const RunRecord& recorded, const RunRecord& again) {
-  if (recorded.manifest.empty()) return "";
-  std::string text;
-  size_t shown = 0;
-  for (const auto& file : again.manifest) {
-    const auto same_path = [&](const auto& entry) { return entry.first == file.first; };
-    if (std::any_of(recorded.manifest.begin(), recorded.manifest.end(), same_path)) continue;
-    if (++shown <= kChangedShown) text += Concat("Only the replay read ", EscapeForTerminal(file.first), "\n");
+// Another interpreter, or a new .pth file of Python, changes a run although no recorded file has changed.
+std::vector<std::string> NewInputs(const RunRecord& recorded, const RunRecord& again) {
+  std::vector<std::string> inputs;
+  if (recorded.manifest.empty()) return inputs;
+  const std::map<std::string, std::string> known(recorded.manifest.begin(), recorded.manifest.end());
+  for (const Program* program : ProgramsOf(again.config)) {
+    if (program->interpreter.empty() || known.contains(program->interpreter[0])) continue;
+    return {Concat("the interpreter, which is now ", program->interpreter[0])};
   }
-  return text;
+  const ScopedPackRoot root(again.config.pack);
+  for (const auto& [path, hash] : again.manifest) {
+    if (!known.contains(path) && !IsDirectory(path)) inputs.push_back(Concat(path, ", which only the replay read"));
+  }
+  return inputs;
+}
+
+std::string OtherMachine(const RunRecord& recorded, const RunRecord& again) {
+  if (!recorded.origin.has_value() || !again.origin.has_value()) return "";
+  const auto described = [](const Origin& origin) {
+    return EscapeForTerminal(Concat("Linux ", origin.kernel, " on ", origin.cpu));
+  };
+  if (described(*recorded.origin) == described(*again.origin)) return "";
+  return Concat("The run was recorded with ", described(*recorded.origin), ". This machine has ",
+                described(*again.origin), ".\n");
 }
 
 // Whether programs have other arguments, or are others' where nodes have their own.
@@ -78,6 +93,12 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   }
   const Comparison comparison =
       Compare(ComparedIn("recorded", recorded, recorded_directory), ComparedIn("replayed", again, again_directory));
+  if (comparison.comparable && !forced && !(comparison.digest_equal && comparison.calls_equal)) {
+    // A changed program reads other files anyway.
+    const std::vector<std::string> inputs = NewInputs(recorded, again);
+    if (judgement.changed.empty() && again.program == recorded.program) judgement.changed = inputs;
+    judgement.text = Named(judgement.changed);
+  }
   if (!comparison.comparable) {
     judgement.reproduction = Reproduction::kIncomparable;
     judgement.text += comparison.text;
@@ -94,9 +115,37 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
     judgement.text += Concat("Reproduced, with different system calls (a failure with --strict).\n", comparison.text);
   } else {
     judgement.reproduction = Reproduction::kNotReproduced;
-    judgement.text += Concat("NOT REPRODUCED\n", comparison.text, NewlyRead(recorded, again));
+    judgement.text += Concat("NOT REPRODUCED\n", comparison.text, OtherMachine(recorded, again));
   }
   return judgement;
+}
+
+std::string DescribeNearbySearch(const NearbySearch& search, const RunConfig& config) {
+  constexpr size_t kMissedShown = 3;
+  const auto counted = [](uint64_t count, const char* noun) { return Concat(count, " ", noun, count == 1 ? "" : "s"); };
+  std::string text;
+  for (size_t i = 0; i < std::min(search.missed.size(), kMissedShown); ++i) {
+    const auto& [file, number, function] = search.missed[i].line;
+    const std::string& source = search.missed[i].text;
+    text += EscapeForTerminal(Concat("The saved pause at ", file.substr(file.rfind('/') + 1), ":", number,
+                                     function.empty() ? "" : " in ", function, " was not reached",
+                                     source.empty() ? "." : ": ", source)) + "\n";
+  }
+  const uint64_t unnamed = search.other_missed + search.missed.size() - std::min(search.missed.size(), kMissedShown);
+  if (unnamed > 0) {
+    text += Concat("The replay did not reach ", counted(unnamed, text.empty() ? "saved pause" : "more saved pause"), ".\n");
+  }
+  if (search.failing.has_value()) {
+    return Concat(text, "The saved schedule passes, but the same failure occurs with ",
+                  search.failing->seed == config.seed ? Concat("a pause at ", EscapeForTerminal(search.place)) : Concat("seed ", search.failing->seed),
+                  ". That run follows.\n");
+  }
+  if (search.places + search.seeds == 0 && !search.is_cut_short) {
+    return text + "One passing run does not show that a race is fixed. No other schedule was tried.\n";
+  }
+  return Concat(text, "The failure also did not occur with ",
+                search.places == 0 ? "" : Concat(counted(search.places, "nearby pause"), " or with "),
+                counted(search.seeds, "nearby seed"), search.is_cut_short ? ", after which time ran out.\n" : ".\n");
 }
 
 }  // namespace gyre

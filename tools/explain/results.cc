@@ -284,7 +284,7 @@ std::string WhereToLook(const RunResult& result, const std::string& place,
                         const RunNames& names, bool colour) {
   const std::string store = StoreOptions().store;
   // Commands take the last run of this directory's store where none is named.
-  const std::string run = place == LatestIn(store) ? "" : Concat(" ", ShellWord(place));
+  const std::string run = place == LatestIn(store) ? "" : Concat(" ", RunWord(place));
   const auto line = [&](const char* what, const char* command, const std::string& word) {
     return Concat(what, ": ", ProgramName(), " ", command, EscapeForTerminal(word), "\n");
   };
@@ -312,7 +312,7 @@ std::string FormatStart(const RunConfig& config) {
 }
 
 std::string HowToReplay(const RunConfig& config, const RunSummary& summary) {
-  if (!summary.store.empty()) return Concat(ProgramName(), " replay ", ShellWord(summary.store));
+  if (!summary.store.empty()) return Concat(ProgramName(), " replay ", RunWord(summary.store));
   // Forced decisions are in a file of the caller's.
   return HasShellCommand(config) ? ShellCommand(config) : "repeat this command, with its --override FILE";
 }

@@ -106,6 +106,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   config.time_limit = options.time_limit;
   config.step_wall_limit = options.step_wall_limit;
   config.allow_network = options.allow_network;
+  config.cpu = options.cpu;
   config.limits.cpus = options.cpus;
   config.limits.file_bytes = options.max_files;
   if (absl::Status status = CheckRun(config); !status.ok()) return status;

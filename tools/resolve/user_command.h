@@ -16,6 +16,8 @@ namespace gyre {
 struct UserCommandOptions {
   bool allow_network =
       Option(&allow_network, false, {.name = "allow-network", .help = "Allow real network access (nondeterministic)"});
+  std::string cpu =
+      Option(&cpu, kVirtualCpu, {.name = "cpu", .takes = "NAME", .help = kCpuHelp, .choices = "native virtual"});
   uint32_t cpus =
       Option(&cpus, NodeLimits().cpus,
              {.name = "cpus", .takes = "N", .help = "CPUs that the command sees", .min = 1, .max = kMostCpus});

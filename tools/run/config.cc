@@ -116,6 +116,14 @@ std::vector<std::string> DiskFaultChoices() { return NamesOf(DiskFaultKinds()); 
 std::vector<std::string> NemesisChoices() { return NamesOf(Nemeses()); }
 std::vector<std::string> PartitionKindChoices() { return NamesOf(PartitionKinds()); }
 
+static void ShowRecordedPaths(const Relocation& relocation, NodeSpec* spec) {
+  spec->program.bin = relocation.ToShown(spec->program.bin);
+  for (std::string& word : spec->program.interpreter) word = relocation.ToShown(word);
+  if (!spec->command.has_value()) return;
+  spec->command->directory = relocation.ToShown(spec->command->directory);
+  for (std::string& path : spec->command->hidden) path = relocation.ToShown(path);
+}
+
 std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   std::vector<NodeSpec> specs;
   for (const NodeConfig& node : config.nodes) {
@@ -127,6 +135,7 @@ std::vector<NodeSpec> NodesOf(const RunConfig& config) {
     if (IsServed(config, node)) spec.program = ServedProgramOf(config, node);
     if (!spec.container.has_value()) {
       spec.files = config.files;
+      ShowRecordedPaths(config.relocation, &spec);
       continue;
     }
     spec.container->own_test = node.test;

@@ -33,6 +33,8 @@ inline constexpr char kEpisodes[] = "episodes";      // the values of --nemesis-
 inline constexpr char kBursts[] = "bursts";
 inline constexpr char kTimetable[] = "timetable";
 inline constexpr Duration kUsualLate = Milliseconds(250);
+inline constexpr char kVirtualCpu[] = "virtual";
+inline constexpr char kCpuHelp[] = "CPU model that programs see: virtual or native";
 
 // How the options of these types are read and shown, and what texts others take.
 absl::Status ReadOption(const OptionSpec& spec, const Texts& texts, Environment* value);
@@ -261,6 +263,10 @@ struct RunConfig {
   TypedWords typed;
   StackInputs stack;
   std::vector<Secret> secrets;
+  // Of a run that was recorded elsewhere. Arguments and environment variables keep their recorded paths. All other
+  // paths in this struct are real.
+  Relocation relocation;
+  std::string pack;  // the directory of an unpacked pack, whose files replace this machine's (pack_root.h); or empty
 
   std::optional<Date> date = Option(&date, {}, {.name = "date",
                                                 .takes = "DATE",
@@ -422,6 +428,11 @@ struct RunConfig {
                                      .help = "Real-time limit on one step of a node",
                                      .page = HelpPage::kLimits});
   LimitOptions limits;
+  std::string cpu = Option(&cpu, kVirtualCpu, {.name = "cpu",
+                                               .takes = "NAME",
+                                               .help = kCpuHelp,
+                                               .page = HelpPage::kLimits,
+                                               .choices = "native virtual"});
   bool allow_network = Option(&allow_network, false, {.name = "allow-network",
                                                       .help = "Allow real network access (nondeterministic)",
                                                       .page = HelpPage::kLimits});

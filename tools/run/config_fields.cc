@@ -95,6 +95,38 @@ absl::Status ReadStackInputs(const Json& json, RunConfig* config) {
                                  TextsIn(json, "left-out")});
 }
 
+Json WriteRelocation(const RunConfig& config) {
+  const Relocation& relocation = config.relocation;
+  if (relocation == Relocation()) return {};
+  Texts shown;
+  Texts real;
+  for (const MovedDirectory& each : relocation.directories) {
+    shown.push_back(each.shown);
+    real.push_back(each.real);
+  }
+  Json json = Json::ObjectOf({{"shown", JsonList(shown)}, {"real", JsonList(real)}, {"account", relocation.account}});
+  if (relocation.user.has_value()) json.Set("user", uint64_t{*relocation.user});
+  if (relocation.group.has_value()) json.Set("group", uint64_t{*relocation.group});
+  return json;
+}
+
+absl::Status ReadRelocation(const Json& json, RunConfig* config) {
+  Relocation& relocation = config->relocation;
+  const Texts shown = TextsIn(json, "shown");
+  const Texts real = TextsIn(json, "real");
+  for (size_t i = 0; i < shown.size(); ++i) {
+    if (i >= real.size() || !shown[i].starts_with('/') || !real[i].starts_with('/')) {
+      return absl::InvalidArgumentError("has a 'relocation' that is not a pair of lists of absolute paths");
+    }
+    relocation.directories.push_back({shown[i], real[i]});
+  }
+  for (const auto& [name, id] : {std::pair("user", &relocation.user), std::pair("group", &relocation.group)}) {
+    if (const Json* value = json.Find(name); value != nullptr && value->is_int()) *id = value->AsInt();
+  }
+  const Json* account = json.Find("account");
+  return Assign(&relocation.account, account != nullptr && account->is_string() ? account->AsString() : std::string());
+}
+
 constexpr ConfigField kConfigFields[] = {
     {.name = "args",
      .write = [](const RunConfig& config) { return JsonList(config.program.args); },
@@ -161,6 +193,15 @@ constexpr ConfigField kConfigFields[] = {
            return PathsIn({&config.stack.archives, &config.stack.files});
          },
      .is_read_first = true},
+    {.name = "relocation", .write = WriteRelocation, .read = ReadRelocation, .argument = nullptr, .is_safe = true},
+    {.name = "pack",
+     .write = [](const RunConfig& config) { return config.pack.empty() ? Json() : config.pack; },
+     .read =
+         [](const Json& json, RunConfig* config) {
+           return Assign(&config->pack, json.is_string() ? json.AsString() : std::string());
+         },
+     .argument = nullptr,
+     .is_safe = true},
 };
 
 }  // namespace

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/containers/images/image_store.h"
+#include "tools/run/pack_root.h"
 #include "tools/run/serve.h"
 
 namespace gyre {
@@ -61,6 +63,10 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
   ImageStore store(ImageStore::UsualDirectory(), console);
   for (NodeSpec& node : *nodes) {
     if (!is_unknown(node)) continue;
+    if (Exists(kPackMark)) {
+      node.container->root = ImageInPack(node.container->digest);
+      continue;
+    }
     absl::StatusOr<Image> image = store.Find(node.container->digest);
     if (!image.ok() && !node.container->image.empty()) image = store.Find(node.container->image);
     if (!image.ok()) return image.status();

@@ -1,5 +1,7 @@
 #include "tools/run/run.h"
 
+#include <fcntl.h>
+
 #include <chrono>
 #include <memory>
 #include <set>
@@ -16,6 +18,7 @@
 #include "tools/run/containers.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
+#include "tools/run/pack_root.h"
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
 #include "tools/run/serve.h"
@@ -102,6 +105,12 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.trace = surroundings.console;
   host.watch = surroundings.watch;
   host.at_point = surroundings.at_point;
+  host.at_line = surroundings.at_line;
+  host.prints = surroundings.prints;
+  host.printed = surroundings.printed;
+  host.driver = surroundings.driver;
+  host.has_native_cpu = config.cpu != kVirtualCpu;
+  host.relocation = config.relocation;
   host.sources = config.sources;
   host.omits_breakpoints = surroundings.omits_breakpoints;
   host.line_report = surroundings.line_report;
@@ -184,6 +193,9 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
   hooks.journal = &files.journal();
   hooks.journal->Listen(surroundings.recorded);
   hooks.decisions = &decisions;
+  hooks.until = surroundings.until;
+  hooks.live_node = surroundings.live_node;
+  hooks.is_live = surroundings.is_live;
   hooks.interrupted = surroundings.interrupted;
   hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
   // Each check with a workload program's model would start that program again.
@@ -285,7 +297,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
 
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings) {
   const WorkloadRow* row = FindWorkload(config.workload);
-  const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config);
+  const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config, surroundings.before_workload);
   if (!own.ok()) return own.status();
   ProgramRun* const program = own->get();
   if (row == nullptr && program == nullptr) {
@@ -325,8 +337,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   const std::shared_ptr<const ReplyCensus> census = workload.census;
   SimulationHooks hooks = HooksOf(config, surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
-  hooks.until = surroundings.until;
-  if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host().LeaveStanding()); };
+  if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
   host.AddHooks(&hooks);
   absl::StatusOr<SimulationResult> simulation =
       Simulate(SimulationConfigOf(config), nodes, MakeLoad(options, std::move(workload)), hooks);
@@ -364,6 +375,7 @@ void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
 // The comparison is a separate simulation, so that a start that does not match never reaches the run's callbacks.
 bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings) {
   if (surroundings.saved_start == nullptr || !surroundings.saved_start->is_saved) return false;
+  const ScopedPackRoot root(config.pack);
   RunSurroundings silent;
   silent.differ = surroundings.differ;
   silent.keep_calls = surroundings.keep_calls;
@@ -372,7 +384,13 @@ bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings
   return absl::IsCancelled(RunOn(host, config, silent).status());
 }
 
-absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings) {
+absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given) {
+  // The run's directory is outside the root of a pack.
+  const ScopedFd directory(config.pack.empty() ? -1 : open(given.directory.c_str(), O_PATH | O_CLOEXEC));
+  RunSurroundings surroundings = given;
+  if (directory.valid()) surroundings.directory = Concat("/proc/self/fd/", directory.get());
+  const ScopedPackRoot root(config.pack);
+  if (!root.status().ok()) return root.status();
   if (FitsSavedStart(config, surroundings)) {
     RunHost host(config, StartUse::kRestore, surroundings.saved_start);
     return RunOn(host, config, surroundings);

@@ -46,12 +46,21 @@ struct RunSurroundings {
   std::function<void(const ThreadEvent&)> watch;
   std::function<void(const PassedPoint&)> at_point;  // gets each point at which a pause could begin
   LineReport* line_report = nullptr;                 // borrowed; the run adds to it
+  // As in HostConfig.
+  decltype(HostConfig::at_line) at_line;
+  std::vector<LinePrint> prints;
+  decltype(HostConfig::printed) printed;
+  ThreadDriver* driver = nullptr;
+  // Called in the child process that becomes the workload program outside the simulation.
+  std::function<void()> before_workload;
   const volatile int* interrupted = nullptr;
   std::string trace_node;  // the node whose system calls go to `console`; empty: none
-  // The run stops after that instant. `at_until` gets the stopped processes of the nodes, and
-  // returns when they may be killed.
+  // The run stops after that instant, and ends when `at_until` has returned. If `live_node` is set, the nodes first
+  // keep running for as long as `is_live` returns true (SimulationHooks).
   Instant until = Instant::Max();
-  std::function<void(const std::vector<StandingProcess>& standing)> at_until;
+  std::function<void(Host& host)> at_until;
+  std::string live_node;
+  std::function<bool()> is_live;
   // Borrowed (saved_start.h). The run saves its start in `save_start` and then ends with a "cancelled" error. A run
   // that would start like `saved_start` restores that start instead, and uses it up.
   SavedStart* save_start = nullptr;
@@ -122,7 +131,7 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result);
 bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f);
 
 // An error is the user's or the machine's: one sentence that says what, where, and what to do.
-absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& surroundings);
+absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& given);
 
 // Whether Run would restore `surroundings.saved_start`. Starts no node.
 bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings);

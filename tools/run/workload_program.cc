@@ -7,6 +7,7 @@
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/run/containers.h"
+#include "tools/run/pack_root.h"
 #include "tools/run/run.h"
 #include "tools/run/serve.h"
 #include "workloads/judges.h"
@@ -30,10 +31,14 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig
   return program;
 }
 
-absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config) {
-  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program =
-      StartProgramOf(*WorkloadNodeOf(config), config.step_wall_limit);
-  if (!program.ok()) return program;
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config,
+                                                                      const std::function<void()>& before_exec) {
+  const ScopedPackRoot root(config.pack);
+  if (!root.status().ok()) return root.status();
+  const NodeConfig& own = *WorkloadNodeOf(config);
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = WorkloadProgram::Start(
+      config.relocation.WithRealArguments(*own.program), own.workspace->directory, config.step_wall_limit, before_exec);
+  if (!program.ok()) return EscapedMistake(program.status());
   const auto speaks_json_lines = [&](const NodeConfig& node) { return !node.container && !IsServed(config, node); };
   const absl::Status can_run =
       CheckCanRun((*program)->description(), std::ranges::all_of(config.nodes, speaks_json_lines));
@@ -41,9 +46,10 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
   return program;
 }
 
-absl::StatusOr<std::unique_ptr<ProgramRun>> ProgramRun::Start(const RunConfig& config) {
+absl::StatusOr<std::unique_ptr<ProgramRun>> ProgramRun::Start(const RunConfig& config,
+                                                              const std::function<void()>& before_exec) {
   if (WorkloadNodeOf(config) == nullptr) return std::unique_ptr<ProgramRun>();
-  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(config);
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(config, before_exec);
   if (!program.ok()) return program.status();
   return std::make_unique<ProgramRun>(&config, *std::move(program));
 }

@@ -16,14 +16,16 @@ namespace gyre {
 
 // `limit` is the wall time for one response; 0: none.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig& node, Duration limit);
-// REQUIRES: WorkloadNodeOf(config).
-absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config);
+// REQUIRES: WorkloadNodeOf(config). `before_exec` is as in WorkloadProgram::Start.
+absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config,
+                                                                      const std::function<void()>& before_exec = {});
 
 // The workload program's part in one run.
 class ProgramRun {
  public:
   // Returns nullptr if the run has a built-in workload. `config` is borrowed.
-  static absl::StatusOr<std::unique_ptr<ProgramRun>> Start(const RunConfig& config);
+  static absl::StatusOr<std::unique_ptr<ProgramRun>> Start(const RunConfig& config,
+                                                           const std::function<void()>& before_exec);
   ProgramRun(const RunConfig* config, std::unique_ptr<WorkloadProgram> program)
       : config_(*config), program_(std::move(program)) {}
 

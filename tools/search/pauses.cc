@@ -32,14 +32,6 @@ Pauses PausesIn(const Trial& trial) {
   return pauses;
 }
 
-RunConfig WithPauses(RunConfig config, const Pauses& pauses) {
-  for (const std::string_view kind : kPauseKinds) {
-    config = WithOverrides(config, kind, {{std::string(kind), "*", 0, 0}});
-  }
-  for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
-  return config;
-}
-
 // 1 us, and all lengths with two significant digits from 10 us up to but excluding `length`.
 std::vector<int64_t> LengthsBelow(int64_t length) {
   std::vector<int64_t> lengths = {1'000};
@@ -182,11 +174,19 @@ std::vector<ThreadEvent> Watch(const RunConfig& config, const WantedFailure& fai
     event->line = next->line;
     event->goroutine = next->goroutine;
   }
-  AddSourceText(LoneTestOf(config)->workspace->directory, &events);
+  AddSourceText(config, &events);
   return events;
 }
 
 }  // namespace
+
+RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
+  for (const std::string_view kind : kPauseKinds) {
+    config = WithOverrides(config, kind, {{std::string(kind), "*", 0, 0}});
+  }
+  for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
+  return config;
+}
 
 absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass, Trials* trials,
                                        const std::string& test) {

@@ -2,10 +2,14 @@
 #pragma once
 
 #include "absl/status/statusor.h"
+#include "tools/search/aim.h"
 #include "tools/search/cause/cause.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
+
+// The run with these pauses and no others.
+RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses);
 
 struct FoundPauses {
   RunConfig smallest;  // fails as the given run does, with these pauses and no others

@@ -8,6 +8,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
+#include "tools/run/pack_root.h"
 
 namespace gyre {
 namespace {
@@ -33,7 +34,11 @@ std::string FindSourceFile(const std::string& directory, const std::string& name
 
 }  // namespace
 
-void AddSourceText(const std::string& directory, std::vector<ThreadEvent>* events) {
+void AddSourceText(const RunConfig& config, std::vector<ThreadEvent>* events) {
+  if (events->empty()) return;
+  const NodeConfig* test = LoneTestOf(config);
+  const std::string directory = test != nullptr ? test->workspace->directory : ".";
+  const ScopedPackRoot root(config.pack);
   struct File {
     std::string path;
     std::vector<std::string> lines;
@@ -43,7 +48,7 @@ void AddSourceText(const std::string& directory, std::vector<ThreadEvent>* event
     if (event.line.file.empty()) continue;
     File& file = files[event.line.file];
     if (file.path.empty()) {
-      file.path = FindSourceFile(directory, event.line.file);
+      file.path = FindSourceFile(directory, config.relocation.ToReal(event.line.file));
       // The size of anything but a regular file is the largest value.
       if (std::error_code error; std::filesystem::file_size(file.path, error) <= kMaxSourceBytes) {
         file.lines = absl::StrSplit(ReadFile(file.path).value_or(""), '\n');

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/host/host.h"
+#include "tools/run/config.h"
 
 namespace gyre {
 
-// Sets the text of each event whose file can be read. A relative name, such as Java's "com/example/Cache.java", is
-// searched for below `directory`, and replaced by the path that is found.
-void AddSourceText(const std::string& directory, std::vector<ThreadEvent>* events);
+// Sets the text of each event whose file can be read, and replaces the name of the file by its path. A relative name,
+// such as Java's "com/example/Cache.java", is searched for below the directory of the run's command.
+void AddSourceText(const RunConfig& config, std::vector<ThreadEvent>* events);
 
 }  // namespace gyre

@@ -1,5 +1,5 @@
-// What else differs between the architectures that gyre runs on: constants of the kernel's interface, and what a
-// program sees of its processor.
+// What else differs between the architectures that gyre runs on: constants of the kernel's interface, and single
+// steps.
 #pragma once
 
 #include <elf.h>
@@ -24,13 +24,6 @@ extern const char kArchitectureName[];
 
 // Whether a program that a thread starts has the counter of time fault as it did before: prctl(2), PR_SET_TSC.
 extern const bool kExecKeepsCounterFaults;
-
-// /proc/cpuinfo of a node with so many processors.
-std::string CpuInfo(uint32_t processors);
-// Changes an entry of a program's auxiliary vector that would reveal the processor's model. False if it may stay.
-bool HideProcessor(Elf64_auxv_t* entry);
-// Makes the instructions that read the processor's model fault in the calling process: 0 or an errno.
-int TrapProcessorModel();
 
 // Whether the instruction that begins with these four bytes, read as one little-endian word, changes memory atomically.
 bool IsAtomicInstruction(uint32_t code);

@@ -10,6 +10,9 @@
 
 namespace gyre {
 
+// gyre chooses the address of a mapping of this size or more (calls/memory.cc).
+inline constexpr uint32_t kLargeMappingBytes = 2 << 20;
+
 // The address of the clock page in each program, far from the kernel's mappings when address randomization is off. Its
 // first word is L. The 4096-byte page holds ClockPage, then CallDesk, and ends with the fast path's stack.
 inline constexpr uint64_t kClockPageAddress = 0x600000000000;

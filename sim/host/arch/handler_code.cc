@@ -338,6 +338,7 @@ IN_HANDLER bool MapCode(SavedCall& call) {
   if (call.args[2] != (PROT_READ | PROT_EXEC) || (call.args[3] & (MAP_TYPE | MAP_ANONYMOUS)) != MAP_PRIVATE) {
     return false;
   }
+  if ((call.args[3] & MAP_FIXED) == 0 && call.args[1] >= kLargeMappingBytes) return false;
   if (opened.code_length == 0 || call.args[1] != opened.code_length || call.args[5] != opened.code_offset) return false;
   return LookAt(call.args[4]) && IsOpened(Status()) && Done(call, PassThrough(call), Kind::kMade);
 }

@@ -20,7 +20,11 @@ enum class TrappedKind : uint8_t {
   kRandom,               // RDRAND; RNDR
   kRandomSeed,           // RDSEED; RNDRRS
   kFrequency,            // of the counter: CNTFRQ_EL0
+  kModel,                // CPUID
+  kEnabledState,         // XGETBV
 };
+// Such an instruction is answered by cpu_model.h, and is replaced only in files.
+inline bool AsksForModel(TrappedKind kind) { return kind == TrappedKind::kModel || kind == TrappedKind::kEnabledState; }
 
 struct TrapSite {
   uint64_t offset = 0;    // of the first byte, prefixes included

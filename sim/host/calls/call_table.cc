@@ -211,7 +211,6 @@ constexpr CallRow kOthers[] = {
     REFUSE(tuxcall, ENOSYS, kNoSuch),
     ALLOW(umask, kFiles),
     FORBID(umount2),
-    ALLOW(uname, kOwn),
     Trap(SYS_unshare, "unshare", OnUnshare, "a user namespace is allowed; all else is refused, and reported"),
     REFUSE(uselib, ENOSYS, kNoSuch),
     FORBID(userfaultfd),

@@ -145,7 +145,8 @@ Outcome TakeCall(NodeState& node, Thread& thread, const HandledCall& call) {
 void ConsiderDetour(Call& call) {
   const Process& process = *call.thread.process;
   // If threads are preempted by instruction count, a detour's instructions would change the schedule.
-  if (call.node.config->choose != nullptr || process.clock_page == nullptr) return;
+  if (call.node.config->choose != nullptr || call.node.config->driver != nullptr || process.clock_page == nullptr)
+    return;
   if (!process.has_own_filter && MayBeHandled(call)) CountNeedlessStop(call);
 }
 

@@ -103,8 +103,7 @@ std::string NameOfEntry(const std::string& directory, const std::string& entry) 
   return entry == ".." ? directory.substr(0, directory.rfind('/')) : absl::StrCat(directory, "/", entry);
 }
 
-// On the node's volume, the order of a listing depends only on the node's actions. Elsewhere it depends on the
-// machine's file system, so the entries of each call are sorted by name. Offsets keep their positions.
+// Seals one call's entries, for a directory that ListSorted does not handle. Offsets keep their positions.
 void SealListing(Call& call) {
   NodeState& node = call.node;
   const int fd = static_cast<int>(call.args[0]);
@@ -126,9 +125,7 @@ void SealListing(Call& call) {
   std::vector<int64_t> offsets;
   offsets.reserve(entries.size());
   for (const Entry& entry : entries) offsets.push_back(entry.offset);
-  if (status.st_dev != node.volume_device && in_proc.empty()) {
-    std::sort(entries.begin(), entries.end(), ByName);
-  }
+  if (in_proc.empty()) std::sort(entries.begin(), entries.end(), ByName);
   std::string sealed;
   for (size_t i = 0; i < entries.size(); ++i) {
     Entry& entry = entries[i];
@@ -139,8 +136,8 @@ void SealListing(Call& call) {
   if (sealed.size() == bytes.size()) WriteMemory(call.pid(), call.args[1], sealed.data(), sealed.size());
 }
 
-// A directory of an image or a project is sorted as a whole, since the machine's file system decides which entries each
-// call would return. Its file position is then a cursor: a flag, the listing's id, and the index of the next entry.
+// A directory is sorted as a whole, since the kernel and the file system decide which entries each call would return.
+// Its file position is then a cursor: a flag, the listing's id, and the index of the next entry.
 // Cursors fit into 31 bits, which every file system accepts as a position.
 constexpr int kIndexBits = 22;
 constexpr uint32_t kListingIds = 128;
@@ -207,6 +204,11 @@ std::optional<Outcome> ListSorted(Call& call, const struct stat& status) {
   if (position == 0 || !node.listings.contains(key)) {
     std::optional<std::vector<Entry>> entries = ReadSorted(directory.get());
     if (!entries.has_value()) return std::nullopt;
+    // An ascending order of the node's own files would hide the bug of a program that forgets to sort them.
+    if (status.st_dev == node.volume_device) {
+      const auto is_dots = [](const Entry& entry) { return NameOf(entry) == "." || NameOf(entry) == ".."; };
+      std::reverse(std::stable_partition(entries->begin(), entries->end(), is_dots), entries->end());
+    }
     node.listings[key] = {*std::move(entries), lseek(directory.get(), 0, SEEK_CUR)};
   }
   const Listing& listing = node.listings[key];
@@ -214,7 +216,7 @@ std::optional<Outcome> ListSorted(Call& call, const struct stat& status) {
   for (; next < listing.entries.size(); ++next) {
     Entry entry = listing.entries[next];
     if (bytes.size() + offsetof(dirent64, d_reclen) + entry.rest.size() > static_cast<uint32_t>(call.args[2])) break;
-    entry.inode = FileOf(node, status.st_dev, entry.inode).number;
+    if (IsPrivate(node, status)) entry.inode = FileOf(node, status.st_dev, entry.inode).number;
     AppendEntry(entry, Cursor(id, next + 1), &bytes);
   }
   const bool is_done = next >= listing.entries.size();
@@ -231,8 +233,7 @@ Outcome OnGetdents(Call& call) {
   if (!node.private_files) return node.pid_namespace ? Pass() : PassThen(call, SealListing);
   const SeenFile directory(*call.thread.process, static_cast<int>(call.args[0]));
   struct stat status;
-  if (fstat(directory.get(), &status) == 0 && S_ISDIR(status.st_mode) && node.private_devices.contains(status.st_dev) &&
-      (node.spec->container.has_value() || IsLayered(node, status.st_dev))) {
+  if (fstat(directory.get(), &status) == 0 && S_ISDIR(status.st_mode) && !node.kernel_devices.contains(status.st_dev)) {
     if (const std::optional<Outcome> outcome = ListSorted(call, status)) return *outcome;
   }
   return PassThen(call, SealListing);

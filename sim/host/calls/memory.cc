@@ -10,10 +10,12 @@
 #include <cerrno>
 #include <string>
 
+#include "sim/host/arch/call_desk.h"
 #include "sim/host/calls/call_row.h"
 #include "sim/host/calls/disk.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/image.h"
+#include "sim/host/code/jvm_model.h"
 #include "sim/host/code/counter_fault.h"
 
 namespace gyre {
@@ -27,7 +29,25 @@ void PatchMapped(Call& call) {
   PatchNewCode(call.node, *call.thread.process, start, start + call.args[1], origin);
 }
 
+// Whether Linux aligns a large mapping for huge pages depends on its version and on the file system. All later
+// addresses would depend on that too. So gyre picks the highest gap below the vDSO, as Linux does for a small mapping.
+void PlaceLargeMapping(Call& call) {
+  constexpr uint64_t kPlacedByCaller = MAP_FIXED | MAP_FIXED_NOREPLACE | MAP_GROWSDOWN | MAP_HUGETLB | 0x40;  // 32BIT
+  const uint64_t size = (call.args[1] + PageSize() - 1) / PageSize() * PageSize();
+  if (call.args[0] != 0 || size < kLargeMappingBytes || (call.args[3] & kPlacedByCaller) != 0) return;
+  const std::vector<Mapping> mappings = ReadMappings(call.thread.tid);
+  for (auto above = std::ranges::find(mappings, "[vdso]", &Mapping::path);
+       above != mappings.end() && above != mappings.begin(); --above) {
+    if (above->start - std::prev(above)->end < size) continue;
+    call.ReplaceArgument(0, above->start - size);
+    return call.ReplaceArgument(3, call.args[3] | MAP_FIXED_NOREPLACE);
+  }
+}
+
 Outcome OnMmap(Call& call) {
+  const bool is_writable_code = (call.args[2] & (PROT_EXEC | PROT_WRITE)) == (PROT_EXEC | PROT_WRITE);
+  if (is_writable_code) GuardIfJvmCode(call);
+  PlaceLargeMapping(call);
   const bool shared = (call.args[3] & (MAP_SHARED | MAP_SHARED_VALIDATE)) == MAP_SHARED ||
                       (call.args[3] & MAP_SHARED_VALIDATE) == MAP_SHARED_VALIDATE;
   if (shared && (call.args[2] & PROT_WRITE) != 0) call.thread.process->shares_memory = true;
@@ -101,10 +121,13 @@ Outcome OnShmctl(Call& call) {
 }  // namespace
 
 absl::Span<const CallRow> MemoryCalls() {
+  static constexpr char kPlaced[] = "an address that does not depend on the kernel";
   static constexpr CallRow kRows[] = {
       UNDIGESTED(mincore, OnMincore, "all pages are in memory"),
       TrapIf(SYS_mmap, "mmap", 2, ArgTest::kHasBits, PROT_EXEC, OnMmap, "new code, searched for instructions"),
       TrapIf(SYS_mmap, "mmap", 3, ArgTest::kHasBits, MAP_SHARED, OnMmap, "memory that futexes may share"),
+      Undigested(TrapIf(SYS_mmap, "mmap", 1, ArgTest::kAbove, kLargeMappingBytes - 1, OnMmap, kPlaced)),
+      Undigested(TrapIf(SYS_mmap, "mmap", 1, ArgTest::kEqual, 0, OnMmap, kPlaced)),  // a multiple of 4 GiB
       TrapIf(SYS_mprotect, "mprotect", 2, ArgTest::kHasBits, PROT_EXEC, OnMprotect, "new code"),
       TrapIf(SYS_pkey_mprotect, "pkey_mprotect", 2, ArgTest::kHasBits, PROT_EXEC, OnMprotect, "new code"),
       TRAP(shmat, OnShmat, "memory that futexes may share, and code that others may change"),

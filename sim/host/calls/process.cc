@@ -25,6 +25,7 @@
 #include "sim/host/calls/streams.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
+#include "sim/host/code/jvm_model.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/process_table.h"
@@ -309,12 +310,14 @@ Outcome OnClone(Call& call) {
   if (pids != 0 && call.node.live_threads > pids) return Return(-EAGAIN);
   // A command runs as its user, and the limit does not apply to root.
   const bool has_user_limit = call.node.live_threads >= call.thread.process->limits.processes.rlim_cur;
-  if (has_user_limit && call.node.spec->command.has_value() && geteuid() != 0) return Return(-EAGAIN);
+  const bool is_user = call.node.spec->command.has_value() && call.node.config->relocation.ShownUser() != 0;
+  if (has_user_limit && is_user) return Return(-EAGAIN);
   if (call.node.live_threads >= call.node.spec->limits.max_threads) {
     call.node.Find("limit-threads", "limit-threads", {{"threads", uint64_t{call.node.live_threads}}});
     call.node.clock.Tick();
     return Return(-EAGAIN);
   }
+  ReleaseGuardedCode(call.node, call.thread);
   PrepareStreamsForClone(call, flags);
   return Pass();
 }

@@ -5,11 +5,14 @@
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
 #include <sys/syscall.h>
+#include <sys/utsname.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 
 #include "sim/host/calls/call_row.h"
+#include "sim/host/files/constant_files.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
@@ -102,6 +105,16 @@ Outcome OnSysinfo(Call& call) {
   return Return(WriteValue(call.pid(), call.args[0], info) ? 0 : -EFAULT);
 }
 
+Outcome OnUname(Call& call) {
+  return PassThen(call, [](Call& call) {
+    utsname names;
+    if (call.result() != 0 || !ReadValue(call.pid(), call.args[0], &names)) return;
+    std::strncpy(names.release, GYRE_KERNEL_RELEASE, sizeof names.release);
+    std::strncpy(names.version, GYRE_KERNEL_VERSION, sizeof names.version);
+    WriteValue(call.pid(), call.args[0], names);
+  });
+}
+
 constexpr char kConstant[] = "a constant: a fixed machine";
 constexpr char kProcessors[] = "the processors that the configuration gives, not the machine's";
 constexpr char kProcessor[] = "virtual CPU time";
@@ -119,6 +132,7 @@ absl::Span<const CallRow> ProcessorCalls() {
       TRAP(sched_setaffinity, OnSchedSetaffinity, kProcessors),
       TrapIf(SYS_setrlimit, "setrlimit", 0, ArgTest::kEqual, RLIMIT_CPU, OnProcessorLimit, kProcessor),
       TRAP(sysinfo, OnSysinfo, kConstant),
+      UNDIGESTED(uname, OnUname, kConstant),
   };
   return kRows;
 }

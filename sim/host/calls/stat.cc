@@ -117,18 +117,18 @@ bool SealStat(Call& call, const std::string& proc_name, const struct stat& statu
 }
 
 // An id of ours, as the node's user namespace shows it (stub.cc).
-uint32_t IdInside(const NodeState& node, uint32_t id, uint32_t own) {
+uint32_t IdInside(const NodeState& node, uint32_t id, uint32_t own, uint32_t shown) {
   constexpr uint32_t kUnmapped = 65534;
   if (!node.user_namespace) return id;
   if (id != own) return kUnmapped;
-  return node.spec->command.has_value() ? own : 0;
+  return node.spec->command.has_value() ? shown : 0;
 }
 
 struct stat WithIdsInside(const NodeState& node, struct stat status) {
   static const uid_t user = geteuid();
   static const gid_t group = getegid();
-  status.st_uid = IdInside(node, status.st_uid, user);
-  status.st_gid = IdInside(node, status.st_gid, group);
+  status.st_uid = IdInside(node, status.st_uid, user, node.config->relocation.user.value_or(user));
+  status.st_gid = IdInside(node, status.st_gid, group, node.config->relocation.group.value_or(group));
   return status;
 }
 

@@ -23,6 +23,8 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/rng.h"
 #include "sim/host/arch/architecture.h"
+#include "sim/host/arch/breakpoint.h"
+#include "sim/host/arch/cpu_model.h"
 #include "sim/host/arch/instructions.h"
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/code/jit_code.h"
@@ -122,6 +124,32 @@ std::vector<Elf64_auxv_t> AuxiliaryVectorAt(pid_t pid, uint64_t at) {
   return entries;
 }
 
+// Newer kernels pass more entries, which would move every address on the stack. This removes them, and puts the start
+// of the stack where it would be without them. `*at` is the address of the vector, and is updated.
+std::vector<Elf64_auxv_t> RemoveNewEntries(Thread& thread, uint64_t* at) {
+  constexpr uint64_t kAlignment = 16;
+  const pid_t pid = thread.process->pid;
+  std::vector<Elf64_auxv_t> entries = AuxiliaryVectorAt(pid, *at);
+  const auto random = std::ranges::find(entries, uint64_t{AT_RANDOM}, &Elf64_auxv_t::a_type);
+  const uint64_t old_start = thread.regs.stack();
+  std::string block(*at - old_start, '\0');
+  if (random == entries.end() || !ReadMemory(pid, old_start, block.data(), block.size())) return entries;
+  const uint64_t end = random->a_un.a_val;
+  std::erase_if(entries, [](const Elf64_auxv_t& entry) {
+    const uint64_t type = entry.a_type;
+    return type > AT_HWCAP2 && type != AT_EXECFN && type != AT_SYSINFO_EHDR && type != AT_MINSIGSTKSZ;
+  });
+  const uint64_t start = (end - (entries.size() + 1) * sizeof(Elf64_auxv_t) - block.size()) & ~(kAlignment - 1);
+  *at = start + block.size();
+  block.append(reinterpret_cast<const char*>(entries.data()), entries.size() * sizeof(Elf64_auxv_t));
+  block.insert(0, start - old_start, '\0');
+  block.resize(end - old_start);
+  WriteMemory(pid, old_start, block.data(), block.size());
+  SetStack(start, &thread.regs);
+  thread.regs.Write(thread.tid);
+  return entries;
+}
+
 // Walks the new program's stack to the auxiliary vector and rewrites what must not be real.
 void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   const pid_t pid = thread.process->pid;
@@ -132,7 +160,7 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
   if (!SkipToNull(pid, &at)) return;  // envp
   uint64_t headers = 0;
   uint64_t headers_count = 0;
-  for (Elf64_auxv_t entry : AuxiliaryVectorAt(pid, at)) {
+  for (Elf64_auxv_t entry : RemoveNewEntries(thread, &at)) {
     if (entry.a_type == AT_PHDR) headers = entry.a_un.a_val;
     if (entry.a_type == AT_PHNUM) headers_count = entry.a_un.a_val;
     if (entry.a_type == AT_SYSINFO_EHDR) {
@@ -141,7 +169,7 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
       RandomStream& stream = *thread.process->random;
       const uint64_t words[2] = {NextRandomWord(node, stream), NextRandomWord(node, stream)};
       WriteMemory(pid, entry.a_un.a_val, words, sizeof words);
-    } else if (HideProcessor(&entry)) {
+    } else if (!node.config->has_native_cpu && HideProcessor(&entry)) {
       WriteValue(pid, at, entry);
     }
     at += sizeof entry;
@@ -203,6 +231,16 @@ void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t en
   }
 }
 
+void PatchModelQueries(NodeState& node, Process& process, uint64_t start, size_t size) {
+  std::vector<uint8_t> code(size);
+  if (!ReadMemory(process.pid, start, code.data(), size)) return;
+  std::vector<TrapSite> sites = FindTrapSites(code, nullptr);
+  std::erase_if(sites, [](const TrapSite& site) { return !AsksForModel(site.kind); });
+  Mapping mapping;
+  mapping.start = start;
+  PatchSites(node, process, sites, mapping);
+}
+
 bool EmulateInstruction(NodeState& node, Thread& thread, int signal) {
   const uint64_t address = thread.regs.instruction();
   const Process& process = *thread.process;
@@ -215,6 +253,11 @@ bool EmulateInstruction(NodeState& node, Thread& thread, int signal) {
     site = MarkedSite(process, address);
   }
   if (!site) return false;
+  if (AsksForModel(site->kind)) {
+    const VirtualCpu cpu = {FirstProcessor(thread.processors), node.spec->limits.cpus, node.config->has_native_cpu};
+    AnswerModelQuery(*site, cpu, &thread.regs);
+    return true;
+  }
   const bool random = site->kind == TrappedKind::kRandom || site->kind == TrappedKind::kRandomSeed;
   if (IsCounter(*site)) TickForTrappedRead(node, thread);
   const uint64_t value =
@@ -238,6 +281,7 @@ void PrepareImage(NodeState& node, Thread& thread) {
   process.is_build_tool = node.file_clock->project_time != kNever && IsBuildTool(process);
   process.detours = std::make_shared<Detours>();
   thread.counter_faults = thread.counter_faults && kExecKeepsCounterFaults;
+  thread.guarded_code = {};
   process.address_space = ++node.address_spaces;
   std::erase_if(node.signal_timers, [&](const SignalTimer& t) { return t.process == &process && t.id >= 0; });
   node.SetClockRate();

@@ -16,6 +16,8 @@ void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t en
 // Whether this part of an open file has no instruction to replace, so that its private, read-only mapping needs no
 // stop at the call's exit. The file is then noted as used.
 bool NeedsNoPatch(NodeState& node, const Process& process, int fd, uint64_t offset, uint64_t length);
+// Replaces CPUID and XGETBV in generated code that never moves.
+void PatchModelQueries(NodeState& node, Process& process, uint64_t start, size_t size);
 // Emulates the instruction that the thread was stopped at: a patched one at a SIGILL, one that faults (counter_fault.h)
 // at a SIGSEGV. False if there is none at that place.
 bool EmulateInstruction(NodeState& node, Thread& thread, int signal);

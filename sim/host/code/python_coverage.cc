@@ -7,6 +7,7 @@
 
 #include <sys/mman.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/arch/watching_jump.h"
 #include "sim/host/code/bytecode_counter.h"
+#include "sim/host/code/python_evaluation.h"
 #include "sim/host/tracee/injected_call.h"
 
 namespace gyre {
@@ -36,11 +38,16 @@ void ClearMarks(pid_t tid, const PythonCode& code) {
   WriteMarks(tid, code, [](int64_t) { return false; });
 }
 
+bool IsFileOf(const LinePrint& print, const std::string& file) {
+  return file == print.file || file.ends_with("/" + print.file);
+}
+
 uint64_t EndOfBytecodes(const PythonCode& code) { return code.bytecodes + code.lines.size() * kBytecodeBytes; }
 
 }  // namespace
 
-std::optional<PythonCoverage> PythonCoverage::Install(Thread& thread, const OwnCode* own, LineReport* report) {
+std::optional<PythonCoverage> PythonCoverage::Install(NodeState* node, Thread& thread, const OwnCode* own,
+                                                      LineReport* report) {
   std::optional<PythonRuntime> runtime = FindPython(thread.process->pid);
   if (!runtime.has_value() || runtime->version == 0 || WatchingJump(0, {}, 0).empty()) return std::nullopt;
   // Read-only memory counts against no limit, and gyre can still write to it.
@@ -50,6 +57,7 @@ std::optional<PythonCoverage> PythonCoverage::Install(Thread& thread, const OwnC
       InjectCall(thread, SYS_mmap, {kMarksAddress, kMarksRegionBytes, PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
   if (mapped != static_cast<int64_t>(kMarksAddress)) return std::nullopt;
   PythonCoverage coverage;
+  coverage.node_ = node;
   coverage.own_ = own;
   coverage.report_ = report;
   coverage.entry_site_ = std::make_shared<LineTable::Site>();
@@ -103,11 +111,43 @@ void PythonCoverage::FindPointer(const Thread& thread) {
 }
 
 void PythonCoverage::Mark(pid_t tid, const PythonCode& code) const {
-  WriteMarks(tid, code, [&](int64_t line) { return !report_->files[code.file][line]; });
+  WriteMarks(tid, code, [&](int64_t line) {
+    return (report_ != nullptr && !report_->files[code.file][line]) || IsPrinted(code.file, line);
+  });
+}
+
+bool PythonCoverage::IsPrinted(const std::string& file, std::optional<int64_t> line) const {
+  return std::ranges::any_of(node_->config->prints, [&](const LinePrint& print) {
+    return IsFileOf(print, file) && line.value_or(print.line) == print.line;
+  });
+}
+
+// A superinstruction runs the first bytecode of a line without a lookup, and a bytecode that has just been specialized
+// is looked up twice.
+bool PythonCoverage::BeginsLine(const Thread& thread, const PythonCode& code, size_t index) {
+  const uint64_t address = code.bytecodes + index * kBytecodeBytes;
+  const uint64_t last = std::exchange(last_printed_[thread.ordinal], address);
+  const auto is_in_line = [&](size_t other) {
+    return other < code.lines.size() && code.lines[other] == code.lines[index];
+  };
+  if (last == address && is_in_line(index + 1)) return false;
+  return !is_in_line(index - 1) || (!is_in_line(index - 2) && last != address - kBytecodeBytes);
+}
+
+void PythonCoverage::Print(Thread& thread, const PythonCode& code, size_t index) {
+  if (!BeginsLine(thread, code, index)) return;
+  SetBreakpoint(thread.tid, false, &entry_);
+  for (const LinePrint& print : node_->config->prints) {
+    if (print.line != code.lines[index] || !IsFileOf(print, code.file)) continue;
+    node_->config->printed(node_->name, print, EvaluatePython(*node_, thread, runtime_, print.expression));
+  }
+  SetBreakpoint(thread.tid, true, &entry_);
 }
 
 void PythonCoverage::OnEntry(Thread& thread) {
-  const auto is_wanted = [&](const std::string& file) { return !first_module_ || (pointer_ && own_->Has(file)); };
+  const auto is_wanted = [&](const std::string& file) {
+    return !first_module_ || (pointer_ && (report_ != nullptr ? own_->Has(file) : IsPrinted(file, std::nullopt)));
+  };
   for (PythonCode& code : PythonModule(runtime_, thread.tid, thread.regs.arguments()[0], is_wanted)) {
     if (!first_module_.has_value()) {
       first_module_ = std::move(code);
@@ -124,7 +164,7 @@ void PythonCoverage::OnEntry(Thread& thread) {
   }
 }
 
-void PythonCoverage::OnJump(const Thread& thread) {
+void PythonCoverage::OnJump(Thread& thread) {
   if (!pointer_.has_value()) return FindPointer(thread);
   const uint64_t address = thread.regs.InDwarfOrder()[*pointer_];
   auto found = marked_.upper_bound(address);
@@ -136,7 +176,10 @@ void PythonCoverage::OnJump(const Thread& thread) {
     marked_.erase(found);
     return;
   }
-  const int64_t line = code.lines[(address - code.bytecodes) / kBytecodeBytes];
+  const size_t index = (address - code.bytecodes) / kBytecodeBytes;
+  const int64_t line = code.lines[index];
+  if (IsPrinted(code.file, line)) Print(thread, code, index);
+  if (report_ == nullptr) return;
   if (line > 0) report_->files[code.file][line] = true;
   Mark(thread.tid, code);
 }
@@ -146,7 +189,7 @@ void PythonCoverage::Remove(pid_t tid) {
   for (const auto& [address, code] : std::exchange(marked_, {})) ClearMarks(tid, code);
   pointer_ = 0;  // any register will do without marks
   WriteJumps(tid);
-  report_->given_up.insert(runtime_.mappings.front().path);
+  if (report_ != nullptr) report_->given_up.insert(runtime_.mappings.front().path);
 }
 
 }  // namespace gyre

@@ -1,8 +1,8 @@
 // Trap sites of whole files, each searched once: trap_site_files.h.
 //
-// Format of a cache file, named trap-sites-<XXH3 of the file that it is about>: text,
+// Format of a cache file, named trap-sites-<version>-<XXH3 of the file that it is about>: text,
 //
-//   cache = "gyre-trap-sites 1" NL { site NL } "end" SP count NL
+//   cache = "gyre-trap-sites 2" NL { site NL } "end" SP count NL
 //   site  = offset SP kind SP length SP reg SP width SP opcode-at      (decimal; offset in the file)
 //
 // Raise the version whenever FindTrapSites may find something else. A file that does not read whole is as good as
@@ -33,7 +33,7 @@
 namespace gyre {
 namespace {
 
-constexpr char kVersionLine[] = "gyre-trap-sites 1";
+constexpr char kVersionLine[] = "gyre-trap-sites 2";
 
 using Sites = std::vector<TrapSite>;
 
@@ -49,7 +49,7 @@ std::string CacheFile(const Digest& digest) {
   }
   directory = absl::StrCat(directory, "/gyre");
   if (!MakeDirectories(directory).ok()) return "";
-  return absl::StrCat(directory, "/trap-sites-", digest.Hex());
+  return absl::StrCat(directory, "/trap-sites-2-", digest.Hex());
 }
 
 std::string WriteSites(const Sites& sites) {
@@ -76,7 +76,7 @@ std::optional<Sites> ReadSites(const std::string& text) {
     uint64_t offset;
     int kind, length, reg, width, opcode_at;
     if (!(fields >> offset >> kind >> length >> reg >> width >> opcode_at)) return std::nullopt;
-    if (kind > static_cast<int>(TrappedKind::kFrequency)) return std::nullopt;
+    if (kind > static_cast<int>(TrappedKind::kEnabledState)) return std::nullopt;
     sites.push_back({offset, static_cast<TrappedKind>(kind), static_cast<uint8_t>(length), static_cast<uint8_t>(reg),
                      static_cast<uint8_t>(width), static_cast<uint8_t>(opcode_at)});
   }

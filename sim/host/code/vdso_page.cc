@@ -34,14 +34,21 @@ namespace {
 
 constexpr char kPageName[] = "clock";
 
-// The bytes of the vDSO at `image`, as far as it is mapped.
-std::vector<uint8_t> ReadImage(pid_t pid, uint64_t image) {
-  for (const Mapping& mapping : ReadMappings(pid, image, image + 1)) {
-    if (mapping.start != image) continue;
-    std::vector<uint8_t> bytes(mapping.end - mapping.start);
-    if (ReadMemory(pid, image, bytes.data(), bytes.size())) return bytes;
-  }
-  return {};
+// The kernel's own mappings, by address: the data pages of the vDSO, and then its code at `image`.
+std::vector<Mapping> KernelMappings(pid_t pid, uint64_t image) {
+  std::vector<Mapping> mappings = ReadMappings(pid, 0, image + 1);
+  std::erase_if(mappings, [&](const Mapping& each) { return each.start != image && !each.path.starts_with("[vvar"); });
+  return mappings;
+}
+
+// Libraries are mapped directly below the vDSO, whose size depends on the kernel. This pads it to a fixed size.
+void PadKernelMappings(NodeState& node, Thread& thread, uint64_t instruction, const std::vector<Mapping>& mappings) {
+  constexpr uint64_t kPaddedPages = 32;
+  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE;
+  const uint64_t start = mappings.back().end - kPaddedPages * PageSize();
+  if (start >= mappings.front().start) return;
+  CallAtStart(node, thread, instruction, SYS_mmap,
+              {start, mappings.front().start - start, PROT_NONE, kFlags, UINT64_MAX, 0});
 }
 
 // From the exec event to the exit of the execve itself: there a thread can be given other registers.
@@ -81,7 +88,10 @@ std::shared_ptr<ClockPage> MakePage(NodeState& node, Thread& thread, uint64_t in
 // False if the image is not patched.
 bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
   const pid_t pid = thread.process->pid;
-  std::vector<uint8_t> bytes = ReadImage(pid, image);
+  const std::vector<Mapping> mappings = KernelMappings(pid, image);
+  if (mappings.empty() || mappings.back().start != image) return false;
+  std::vector<uint8_t> bytes(mappings.back().end - image);
+  if (!ReadMemory(pid, image, bytes.data(), bytes.size())) return false;
   const absl::StatusOr<std::vector<VdsoPatch>> patches = PatchVdso(bytes, kClockPageAddress);
   if (!patches.ok()) return false;
   const absl::Span<const uint8_t> call = SystemCallInstruction();
@@ -98,6 +108,7 @@ bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
   if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return false;
   if (!LeaveExec(node, thread)) return false;
   const SignalsBlocked blocked(thread.tid);
+  PadKernelMappings(node, thread, instruction, mappings);
   thread.process->clock_page = MakePage(node, thread, instruction);
   return thread.process->clock_page != nullptr;
 }

@@ -35,7 +35,10 @@ constexpr struct {
     {"/proc/#/schedstat", "0 0 0\n"},
     {"/proc/#/statm", "10000 2500 1000 100 0 5000 0\n"},
     {"/proc/#/wchan", "0"},
+    {"/proc/cgroups", "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"},
+    {"/proc/cmdline", "root=/dev/root ro\n"},
     {"/proc/diskstats", ""},
+    {"/proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\nnodev\tdevpts\n\text4\nnodev\toverlay\n"},
     {"/proc/interrupts", ""},
     {"/proc/loadavg", "0.00 0.00 0.00 1/1 2\n"},
     {"/proc/locks", ""},
@@ -54,9 +57,21 @@ constexpr struct {
     {"/proc/sys/fs/file-nr", "1000\t0\t9223372036854775807\n"},
     {"/proc/sys/fs/inode-nr", "1000\t0\n"},
     {"/proc/sys/fs/inode-state", "1000\t0\t0\t0\t0\t0\t0\n"},
+    {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/kernel/cap_last_cap", "40\n"},
+    {"/proc/sys/kernel/core_pattern", "core\n"},
+    {"/proc/sys/kernel/osrelease", GYRE_KERNEL_RELEASE "\n"},
+    {"/proc/sys/kernel/pid_max", "4194304\n"},
     {"/proc/sys/kernel/pty/nr", "0\n"},
     {"/proc/sys/kernel/random/entropy_avail", "256\n"},
+    {"/proc/sys/kernel/threads-max", "30000\n"},
+    {"/proc/sys/kernel/version", GYRE_KERNEL_VERSION "\n"},
     {"/proc/sys/net/netfilter/nf_conntrack_count", "0\n"},
+    {"/proc/sys/vm/max_map_count", "1048576\n"},
+    {"/proc/sys/vm/mmap_min_addr", "65536\n"},
+    {"/proc/sys/vm/overcommit_memory", "0\n"},
+    {"/proc/sys/vm/swappiness", "60\n"},
+    {"/proc/version", "Linux version " GYRE_KERNEL_RELEASE " " GYRE_KERNEL_VERSION "\n"},
     {"/proc/zoneinfo", kZones},
     {"/sys/block/*/*/inflight", "       0        0\n"},  // of a partition
     {"/sys/block/*/*/stat", kNoTransfers},
@@ -66,11 +81,15 @@ constexpr struct {
     {"/sys/devices/system/clocksource/clocksource0/current_clocksource", "tsc\n"},
     {"/sys/devices/system/node/node*/numastat",
      "numa_hit 0\nnuma_miss 0\nnuma_foreign 0\ninterleave_hit 0\nlocal_node 0\nother_node 0\n"},
+    {"/sys/kernel/mm/transparent_hugepage/defrag", "always defer defer+madvise [madvise] never\n"},
+    {"/sys/kernel/mm/transparent_hugepage/enabled", "always [madvise] never\n"},
+    {"/sys/kernel/mm/transparent_hugepage/hpage_pmd_size", "2097152\n"},
     {"/sys/kernel/mm/transparent_hugepage/khugepaged/full_scans", "0\n"},
     {"/sys/kernel/mm/transparent_hugepage/khugepaged/pages_collapsed", "0\n"},
 };
 
 constexpr const char* kAbsent[] = {
+    "/proc/version_signature",
     "/sys/class/hwmon",
     "/sys/class/power_supply",
     "/sys/class/thermal",
@@ -80,6 +99,7 @@ constexpr const char* kAbsent[] = {
     "/sys/devices/system/cpu/cpufreq",
     "/sys/devices/system/cpu/cpuidle",
     "/sys/fs/cgroup",
+    "/sys/kernel/mm/hugepages",
 };
 
 }  // namespace

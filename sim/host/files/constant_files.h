@@ -4,6 +4,10 @@
 
 #include <string>
 
+// The kernel that every node sees. It is old, so that programs do not rely on features that the real kernel may lack.
+#define GYRE_KERNEL_RELEASE "5.15.0-gyre"
+#define GYRE_KERNEL_VERSION "#1 SMP"
+
 namespace gyre {
 
 // The content of a file, by its name as the tables of sealed_files.cc have it; nullptr: it is no constant.

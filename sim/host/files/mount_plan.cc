@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/file.h"
 #include "sim/host/tracee/host_config.h"
 
 namespace gyre {
@@ -118,6 +119,7 @@ class MountPlanner {
 
   // Whatever packages have put into the private directories. A directory that is not root's is a daemon's.
   void ShowPackages() {
+    const bool is_pack = Exists(kPackMark);
     for (const DaemonDirectory& directory : RuntimeDirectories()) daemon_directories_[directory.path] = directory;
     for (const PrivateDirectory& directory : plan_.private_directories) {
       if (directory.shown == Shown::kAll || directory.path == kRuntimeFiles) continue;
@@ -126,7 +128,7 @@ class MountPlanner {
         const std::string path = entry.path().string();
         struct stat status;
         if (lstat(path.c_str(), &status) != 0 || IsShown(path)) continue;
-        const bool is_daemons = status.st_uid != 0 || status.st_gid != 0;
+        const bool is_daemons = is_pack ? fs::is_empty(path, error) : status.st_uid != 0 || status.st_gid != 0;
         if (S_ISDIR(status.st_mode) && (is_daemons || directory.path != kPackageFiles)) {
           const mode_t mode = status.st_mode & 07777;
           daemon_directories_[path] = {path, mode, status.st_uid, status.st_gid};
@@ -200,12 +202,13 @@ std::string CopyOfIndex(std::string_view path) {
 
 bool IsIndex(std::string_view path) { return !CopyOfIndex(path).empty(); }
 
-const MountPlan& PlanMounts(const Program& program, bool network, const std::optional<UserCommand>& command) {
-  const auto& [bin, args, env, interpreter] = program;
-  using Key = std::tuple<std::string, std::vector<std::string>, std::vector<std::string>, bool, std::string>;
+const MountPlan& PlanMounts(const Program& program, bool network, const std::optional<UserCommand>& command,
+                            const Relocation& relocation) {
+  const auto [bin, args, env, interpreter] = relocation.ToReal(program);
+  using Key = std::tuple<std::string, std::vector<std::string>, std::vector<std::string>, bool, std::string, uint64_t>;
   static std::map<Key, MountPlan> plans;
-  const std::string directory = command.has_value() ? command->directory : "";
-  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory));
+  const std::string directory = command.has_value() ? relocation.ToReal(command->directory) : "";
+  const auto [plan, is_new] = plans.try_emplace(Key(bin, args, interpreter, network, directory, RootInode()));
   if (!is_new) return plan->second;
   MountPlanner planner;
   if (network) planner.ShowPath("/etc/resolv.conf", false);  // often a link into /run
@@ -225,8 +228,8 @@ const MountPlan& PlanMounts(const Program& program, bool network, const std::opt
       if (!is_written || !value.starts_with('/') || planner.Cover(value, MountThrough::How::kCopyOnWrite)) continue;
       planner.Cover(value + "/.cache", MountThrough::How::kCopyOnWrite);
     }
-    planner.Cover(command->directory, MountThrough::How::kCopyOnWrite);
-    for (const std::string& path : command->hidden) planner.Cover(path, MountThrough::How::kEmpty);
+    planner.Cover(directory, MountThrough::How::kCopyOnWrite);
+    for (const std::string& path : command->hidden) planner.Cover(relocation.ToReal(path), MountThrough::How::kEmpty);
   } else {
     planner.MakeWritable(bin);
   }

@@ -17,6 +17,7 @@
 
 #include "absl/types/span.h"
 #include "sim/host/files/runtime_directories.h"
+#include "sim/host/tracee/relocation.h"
 #include "sim/nodes/node_spec.h"
 
 namespace gyre {
@@ -75,7 +76,11 @@ inline constexpr char kProgramLink[] = "/dev/.gyre-program";
 // Reads the file system, once for each program: nodes and their later starts find the same. Arguments name paths as
 // "/a", "--x=/a" and "-Dx=/a:/b". `network`: the node is in the machine's network.
 // A user's command also finds what its variables name, and can write to its directory and its home.
+// The plan has the real paths of moved directories.
 const MountPlan& PlanMounts(const Program& program, bool network = false,
-                            const std::optional<UserCommand>& command = {});
+                            const std::optional<UserCommand>& command = {}, const Relocation& relocation = {});
+
+// Exists while gyre runs in the root directory of a pack, where all files belong to the caller.
+inline constexpr char kPackMark[] = "/run/gyre-pack";
 
 }  // namespace gyre

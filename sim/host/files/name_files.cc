@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "sim/base/file.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/init/zone_file.h"
 
@@ -109,6 +110,11 @@ constexpr struct {
 }  // namespace
 
 bool NameFile(NodeState& node, const std::string& path, std::string* content) {
+  const std::string& account = node.config->relocation.account;
+  if (path == "/etc/passwd" && !account.empty() && node.spec->command.has_value()) {
+    *content = absl::StrCat(account, "\n", ReadFile(path).value_or(""));  // the first entry of an id counts
+    return true;
+  }
   if (node.config->nodes.empty() || node.config->allow_network) return false;
   if (node.spec->container.has_value() && path == "/etc/gai.conf") return false;  // the image's own, as in Docker
   for (const auto& file : kNameFiles) {

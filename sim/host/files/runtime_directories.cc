@@ -2,6 +2,7 @@
 
 #include <grp.h>
 #include <pwd.h>
+#include <sys/stat.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -101,9 +102,16 @@ std::vector<DaemonDirectory> ReadRuntimeDirectories(const std::string& tmpfiles,
 }
 
 const std::vector<DaemonDirectory>& RuntimeDirectories() {
-  static const std::vector<DaemonDirectory> directories =
-      ReadRuntimeDirectories("/usr/lib/tmpfiles.d", "/lib/systemd/system");
-  return directories;
+  static std::map<uint64_t, std::vector<DaemonDirectory>> by_root;
+  const auto [known, is_new] = by_root.try_emplace(RootInode());
+  if (is_new) known->second = ReadRuntimeDirectories("/usr/lib/tmpfiles.d", "/lib/systemd/system");
+  return known->second;
+}
+
+uint64_t RootInode() {
+  struct stat root = {};
+  stat("/", &root);
+  return root.st_ino;
 }
 
 }  // namespace gyre

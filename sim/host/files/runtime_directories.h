@@ -4,6 +4,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -21,5 +22,8 @@ struct DaemonDirectory {
 std::vector<DaemonDirectory> ReadRuntimeDirectories(const std::string& tmpfiles, const std::string& services);
 // Those of this machine, read once.
 const std::vector<DaemonDirectory>& RuntimeDirectories();
+
+// Facts about the machine's files are cached by this number, because the replay of a pack has another root directory.
+uint64_t RootInode();
 
 }  // namespace gyre

@@ -206,7 +206,11 @@ std::string ProcessMaps(NodeState& node, const Subject& subject) {
     const int fields = std::sscanf(std::string(line).c_str(), "%63s %7s %23s %x:%x %lu%n", range, flags, offset,
                                    &device_major, &device_minor, &inode, &end);
     const uint64_t device = makedev(device_major, device_minor);
-    if (fields != 6 || inode == 0 || device_major != 0) {
+    const absl::string_view path = absl::StripLeadingAsciiWhitespace(line.substr(static_cast<size_t>(end)));
+    // V8 compares these numbers with those of stat, which are the real ones for a file of the machine.
+    struct stat status = {};
+    if (fields != 6 || inode == 0 || device_major != 0 ||
+        (stat(std::string(path).c_str(), &status) == 0 && status.st_dev == device && !IsPrivate(node, status))) {
       absl::StrAppend(&sealed, line, "\n");
       continue;
     }
@@ -214,7 +218,6 @@ std::string ProcessMaps(NodeState& node, const Subject& subject) {
     const std::string head = absl::StrFormat("%s %s %s %02x:%02x %u ", range, flags, offset, 0u,
                                              minor(DeviceOf(node, device)), inode);
     // The path is in column 73 or after a blank.
-    const absl::string_view path = absl::StripLeadingAsciiWhitespace(line.substr(static_cast<size_t>(end)));
     absl::StrAppend(&sealed, head, std::string(head.size() < 73 ? 73 - head.size() : 0, ' '), path, "\n");
   }
   return sealed;
@@ -398,14 +401,11 @@ constexpr struct {
     {"/proc/#/timens_offsets", false},
     {"/proc/#/timerslack_ns", false},
     {"/proc/#/uid_map", false},
-    {"/proc/cgroups", false},
-    {"/proc/cmdline", false},
     {"/proc/config.gz", false},
     {"/proc/consoles", false},
     {"/proc/crypto", false},
     {"/proc/devices", false},
     {"/proc/execdomains", false},
-    {"/proc/filesystems", false},
     {"/proc/iomem", false},
     {"/proc/ioports", false},
     {"/proc/kallsyms", false},
@@ -416,8 +416,6 @@ constexpr struct {
     {"/proc/sys", false},
     {"/proc/sysvipc", true},
     {"/proc/tty", false},
-    {"/proc/version", false},
-    {"/proc/version_signature", false},
     {"/sys/block", false},
     {"/sys/class/dmi", false},
     {"/sys/class/net", false},
@@ -428,7 +426,6 @@ constexpr struct {
     {"/sys/devices/virtual/dmi", false},
     {"/sys/devices/virtual/net", false},
     {"/sys/hypervisor", false},
-    {"/sys/kernel/mm/hugepages", false},
     {"/sys/kernel/mm/transparent_hugepage", false},
     {"/sys/module/*/parameters", false},
 };

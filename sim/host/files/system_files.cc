@@ -4,7 +4,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/rng.h"
-#include "sim/host/arch/architecture.h"
+#include "sim/host/arch/cpu_model.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/tracee/processors.h"
 

@@ -27,6 +27,7 @@ std::optional<PythonRuntime> RuntimeIn(pid_t pid, const Mapping& code) {
     if (symbol.name == "_PyRuntime") runtime.state = symbol.address;
     if (symbol.name == "Py_Version") runtime.version = symbol.address;
     if (symbol.name == "PyEval_EvalCode") runtime.eval_code = symbol.address;
+    if (symbol.name == "PyRun_SimpleStringFlags") runtime.run_string = symbol.address;
     if (symbol.name != "_PyEval_EvalFrameDefault") return;
     runtime.loop = symbol.address;
     runtime.loop_end = symbol.address + symbol.size;
@@ -35,7 +36,8 @@ std::optional<PythonRuntime> RuntimeIn(pid_t pid, const Mapping& code) {
   if (runtime.loop == runtime.loop_end || !image->OffsetOf(runtime.loop, offset)) return std::nullopt;
   if (offset < code.offset || offset - code.offset >= code.end - code.start) return std::nullopt;
   const uint64_t moved = code.start + (offset - code.offset) - runtime.loop;
-  for (uint64_t* address : {&runtime.loop, &runtime.loop_end, &runtime.state, &runtime.version, &runtime.eval_code}) {
+  for (uint64_t* address :
+       {&runtime.loop, &runtime.loop_end, &runtime.state, &runtime.version, &runtime.eval_code, &runtime.run_string}) {
     if (*address != 0) *address += moved;
   }
   return runtime;

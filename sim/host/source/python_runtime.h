@@ -19,7 +19,8 @@ struct PythonRuntime {
   uint64_t state = 0;    // _PyRuntime
   uint64_t version = 0;  // Py_Version, from 3.11 on
 
-  uint64_t eval_code = 0;  // PyEval_EvalCode, which runs a module
+  uint64_t eval_code = 0;   // PyEval_EvalCode, which runs a module
+  uint64_t run_string = 0;  // PyRun_SimpleStringFlags
 };
 
 // Looks into the mapped files that have "python" in their names.

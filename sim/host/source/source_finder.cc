@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "sim/base/concat.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/source/native_code.h"
 #include "sim/host/source/python_frames.h"
@@ -103,6 +104,27 @@ std::string SourceFinder::CodeAt(const Process& process, uint64_t address) {
   Image& image = ImageOf(process);
   if (!image.all_code.has_value()) image.all_code.emplace(process.pid, [](const std::string&) { return true; });
   return image.all_code->Describe(address);
+}
+
+std::vector<std::string> SourceFinder::StackOf(const Thread& thread) {
+  Image& image = ImageOf(*thread.process);
+  Registers registers;
+  if (!registers.Read(thread.tid)) return {};
+  if (!image.python.has_value() && !image.v8.has_value()) image.v8 = FindV8(image.pid);
+  std::vector<SourceLine> lines;
+  if (image.python.has_value()) lines = PythonFrames(*image.python, thread);
+  if (image.v8.has_value()) lines = JavaScriptFrames(*image.v8, image.pid, registers);
+  std::vector<std::string> frames;
+  for (const SourceLine& line : lines) {
+    frames.push_back(Concat(line.function, line.function.empty() ? "" : " at ", line.file, ":", line.number));
+  }
+  if (!frames.empty()) return frames;
+  CodeAt(*thread.process, registers.instruction());  // reads the debug information
+  for (const uint64_t address : image.all_code->Stack(registers)) {
+    const std::string code = image.all_code->Describe(address);
+    frames.push_back(code.empty() ? "generated code" : code);
+  }
+  return frames;
 }
 
 SourceLine SourceFinder::LineOfInstruction(const Thread& thread) {

@@ -27,6 +27,8 @@ class SourceFinder {
   SourceLine AnyLineOf(const Thread& thread);
   // The line of its next instruction: cheap enough to ask at each breakpoint.
   SourceLine LineOfInstruction(const Thread& thread);
+  // One line of text for each frame, the innermost first: of Python or JavaScript if there are any, otherwise native.
+  std::vector<std::string> StackOf(const Thread& thread);
   // As NativeCode::Describe.
   std::string CodeAt(const Process& process, uint64_t address);
 

@@ -26,8 +26,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "sim/host/arch/architecture.h"
 #include "sim/host/arch/batch_code.h"
+#include "sim/host/arch/cpu_model.h"
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/network/tap.h"
@@ -164,6 +164,8 @@ int ProbePersonality() {
 
 int ProbeTimestampFaulting() { return CounterCanFault() ? 0 : ENOTSUP; }
 
+int ProbeCpuFeatures() { return HasVirtualCpuFeatures() ? 0 : ENOTSUP; }
+
 int ProbePipeCapacity() {
   int fds[2];
   if (pipe2(fds, O_CLOEXEC) != 0) return errno;
@@ -190,8 +192,8 @@ constexpr char kNotOffered[] = "none: the CPU or the hypervisor does not support
 constexpr Row kRows[] = {
     {"calls without a stop", ProbeHandler, "lets nodes use sockets, pipes and files at full speed",
      "only speed: servers take up to 50% longer", "needs x86-64 and Linux 6.5"},
-    {"cpuid faulting", TrapProcessorModel, "hides the CPU model from programs",
-     "programs see the real CPU: a run may differ on another model", kNotOffered},
+    {"CPU features", ProbeCpuFeatures, "lets programs see the same virtual CPU as on other machines",
+     "programs see fewer features: a run may differ on another machine", "needs x86-64-v3 with AES, or ARMv8.1"},
     {"mount namespace", EnterMounts, "private /tmp and a read-only file system",
      "nodes share /tmp except for their own directories, and can change real files: runs are leaky", kNamespaces},
     {"mount_setattr", ProbeMountSetattr, "makes the file system read-only for nodes",

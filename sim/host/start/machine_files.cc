@@ -10,6 +10,7 @@
 
 #include "sim/host/start/container_init.h"
 #include "sim/host/start/mounts.h"
+#include "sim/host/start/moved_directories.h"
 #include "sim/host/start/setup_report.h"
 
 namespace gyre {
@@ -166,6 +167,7 @@ void MountMachineFiles(const StubPlan& plan) {
     if (plan.shifted) umount2(kHiddenDirectory, MNT_DETACH);
   }
   CopyIndexes(plan);
+  ShowMovedDirectories(plan);
 }
 
 }  // namespace gyre

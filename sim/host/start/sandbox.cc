@@ -210,6 +210,8 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
       return absl::StrCat(path(), " could not be shown to the node (", error, ")");
     case SetupStep::kCopyOnWrite:
       return absl::StrCat(path(), " could not be made copy-on-write (overlayfs: ", error, "): it is read-only");
+    case SetupStep::kMovedDirectory:
+      return absl::StrCat(plan.moved[report.entry].real, " could not be shown at its recorded path (", error, ")");
     case SetupStep::kDevice:
       return absl::StrCat("a device could not be shown in its /dev (", error, ")");
     case SetupStep::kIndex:
@@ -246,7 +248,7 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
 absl::Status ErrorStatus(const SandboxConfig& config, const SetupReport& report) {
   switch (report.step) {
     case SetupStep::kExec:
-      return CannotRun(Executed(config.program), report.error);
+      return CannotRun(config.relocation.ToReal(Executed(config.program)), report.error);
     case SetupStep::kImage:
       return MachineFault("the files of its image could not be mounted (overlayfs)", report.error);
     case SetupStep::kImageMount:
@@ -440,16 +442,20 @@ absl::StatusOr<SpawnedNode> Birth::Run(unsigned long namespaces, bool& refused) 
 }
 
 // The line of uid_map or gid_map for the caller's id. An unprivileged node of root is the user nobody.
-std::string IdMap(const SandboxConfig& config, uint32_t id) {
+std::string IdMap(const SandboxConfig& config, uint32_t id, uint32_t shown) {
   constexpr uint32_t kNobody = 65534;
-  const uint32_t unprivileged = id == 0 ? kNobody : id;
-  return absl::StrCat(config.is_unprivileged ? unprivileged : config.command.has_value() ? id : 0, " ", id, " 1\n");
+  const uint32_t unprivileged = shown == 0 ? kNobody : shown;
+  return absl::StrCat(config.is_unprivileged ? unprivileged : config.command.has_value() ? shown : 0, " ", id, " 1\n");
 }
 
 // Everything that the stub will need, apart from what depends on the namespaces that it has.
 StubPlan PlanStub(const SandboxConfig& config) {
   StubPlan plan;
-  if (!config.container.has_value()) plan.mounts = PlanMounts(config.program, config.network, config.command);
+  const Relocation& relocation = config.relocation;
+  if (!config.container.has_value()) {
+    plan.mounts = PlanMounts(config.program, config.network, config.command, relocation);
+    plan.moved = relocation.directories;
+  }
   if (config.command.has_value()) plan.first_open_port = "1024";  // as on Linux by default
   if (config.is_unprivileged) plan.first_open_port = "0";
   plan.shifted = config.shifted;
@@ -464,8 +470,8 @@ StubPlan PlanStub(const SandboxConfig& config) {
   plan.limits = InitialLimits(config.container);
   plan.stack = UlimitOf(config.container, "stack", {kStackBytes, kStackBytes});
   plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=", kVolumeInodes, ",size=", config.limits.file_bytes);
-  plan.uid_map = IdMap(config, geteuid());
-  plan.gid_map = IdMap(config, getegid());
+  plan.uid_map = IdMap(config, geteuid(), relocation.ShownUser());
+  plan.gid_map = IdMap(config, getegid(), relocation.ShownGroup());
   for (const PrivateDirectory& directory : plan.mounts.private_directories) {
     plan.hidden_directories.push_back(absl::StrCat(kHiddenDirectory, "/", PlaceOnVolume(directory)));
   }
@@ -475,20 +481,18 @@ StubPlan PlanStub(const SandboxConfig& config) {
     plan.work_directories.push_back(absl::StrCat(kHiddenDirectory, "/work", i));
   }
   plan.has_fault_command = config.has_fault_command;
-  plan.bin = Executed(config.program).c_str();
   return plan;
 }
 
 // Arguments and environment of the program. `strings` holds what the plan points to.
-void SetArguments(const SandboxConfig& config, const std::string& directory, std::vector<std::string>& strings,
+void SetArguments(const Program& program, const std::string& directory, std::vector<std::string>& strings,
                   StubPlan& plan) {
-  strings = config.program.interpreter;
-  strings.push_back(config.program.bin);
-  for (const std::string& arg : config.program.args) strings.push_back(Relocated(arg, directory));
+  strings = program.interpreter;
+  strings.push_back(program.bin);
+  for (const std::string& arg : program.args) strings.push_back(Relocated(arg, directory));
   const size_t arguments = strings.size();
-  for (const auto& [name, value] : config.program.env) {
-    strings.push_back(absl::StrCat(name, "=", Relocated(value, directory)));
-  }
+  for (const auto& [name, value] : program.env) strings.push_back(absl::StrCat(name, "=", Relocated(value, directory)));
+  plan.bin = strings[0].c_str();
   plan.argv.clear();
   plan.envp.clear();
   for (size_t i = 0; i < strings.size(); ++i) (i < arguments ? plan.argv : plan.envp).push_back(strings[i].data());
@@ -562,7 +566,8 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
   std::vector<std::string> strings;
   StubPlan plan = PlanStub(config);
   absl::Span<const unsigned long> attempts = kAttemptsOfOthers;
-  if (geteuid() == 0 && !config.is_unprivileged) attempts = kAttemptsOfRoot;
+  const bool is_other_user = config.is_unprivileged || (config.command && config.relocation.ShownUser() != 0);
+  if (geteuid() == 0 && !is_other_user) attempts = kAttemptsOfRoot;
   absl::StatusOr<SpawnedNode> node = absl::InternalError("no attempt was made");
   for (unsigned long namespaces : attempts) {
     if (config.network) namespaces &= ~static_cast<unsigned long>(CLONE_NEWNET);
@@ -575,7 +580,10 @@ absl::StatusOr<SpawnedNode> Spawn(const SandboxConfig& config) {
     }
     plan.working_directory = config.command.has_value() ? config.command->directory : plan.node_directory;
     if (config.container.has_value()) plan.working_directory = "/";
-    SetArguments(config, plan.node_directory, strings, plan);
+    const Relocation none;
+    const Relocation& unseen = plan.mount_namespace ? none : config.relocation;  // these paths cannot be shown
+    plan.working_directory = unseen.ToReal(plan.working_directory);
+    SetArguments(unseen.ToReal(config.program), plan.node_directory, strings, plan);
     bool refused = false;
     node = Birth(config, plan).Run(namespaces, refused);
     if (node.ok()) node->directory = plan.node_directory;

@@ -17,6 +17,7 @@ enum class SetupStep : uint8_t {
   kPrivateFiles,    // the file system for /tmp and similar directories
   kMountThrough,    // an entry of the plan could not be mounted at all
   kCopyOnWrite,     // an entry of the plan is mounted, but read-only
+  kMovedDirectory,  // a directory could not be shown at its recorded path
   kImage,           // the root directory of a container
   kImageMount,      // a mount inside a container
   kDevice,          // a file of its /dev

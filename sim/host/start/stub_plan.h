@@ -72,6 +72,7 @@ struct ImagePlan {
 // It outlives the fork. Pointers borrow from the caller's strings.
 struct StubPlan {
   MountPlan mounts;
+  std::vector<MovedDirectory> moved;
   bool user_namespace = false;
   bool mount_namespace = false;
   bool pid_namespace = false;

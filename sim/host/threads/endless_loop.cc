@@ -87,9 +87,9 @@ class Stepper {
     while (count > 0 && Step()) --count;
     return count == 0;
   }
-  void GoOn() {
+  void GoOn(bool traces_calls = false) {
     RestoreMask();
-    ptrace(PTRACE_CONT, tid_, nullptr, nullptr);
+    ptrace(traces_calls ? PTRACE_SYSCALL : PTRACE_CONT, tid_, nullptr, nullptr);
   }
   pid_t tid() const { return tid_; }
   bool has_made_call() const { return has_made_call_; }
@@ -349,7 +349,7 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
     thread.loop_steps = 1;
     return Found::kCountingLoop;
   }
-  stepper.GoOn();
+  stepper.GoOn(thread.traces_calls);
   return Found::kNothing;
 }
 
@@ -372,6 +372,10 @@ void HoldUntilSignal(NodeState& node, Thread& thread, int64_t span) {
   Call call = CallOf(node, thread);
   Hold(call, std::make_unique<LoneLoopWait>(), node.clock.DeadlineAfter(span));
   thread.state = ThreadState::kHeld;
+}
+
+bool IsHeldUntilSignal(const Thread& thread) {
+  return thread.state == ThreadState::kHeld && dynamic_cast<const LoneLoopWait*>(thread.wait.get()) != nullptr;
 }
 
 }  // namespace gyre

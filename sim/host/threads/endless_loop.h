@@ -63,5 +63,6 @@ bool IsLateInterruption(int status);
 void HoldInLoop(NodeState& node, Thread& thread);
 // Holds a thread whose loop only a signal can end. If none comes within `span` ns, the thread runs on.
 void HoldUntilSignal(NodeState& node, Thread& thread, int64_t span);
+bool IsHeldUntilSignal(const Thread& thread);
 
 }  // namespace gyre

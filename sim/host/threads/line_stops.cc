@@ -20,7 +20,6 @@
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/source/goroutine.h"
-#include "sim/host/threads/endless_loop.h"
 #include "sim/host/threads/late_threads.h"
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/sharing.h"
@@ -40,7 +39,8 @@ bool IgnoresTraps(const Thread& thread) {
 }  // namespace
 
 bool LineStops::IsWanted(const HostConfig& config) {
-  return config.late > Duration() || (config.line_report != nullptr && config.line_report->wants_coverage);
+  return config.late > Duration() || !config.prints.empty() ||
+         (config.line_report != nullptr && config.line_report->wants_coverage);
 }
 
 LineStops::LineStops(NodeState* node)
@@ -74,7 +74,7 @@ void LineStops::VisitCode(const Thread& thread, uint64_t start, uint64_t end,
                           absl::FunctionRef<void(const Mapping&, const LineTable&)> visit) {
   for (Mapping mapping : ReadMappings(thread.tid, start, end)) {
     if (!mapping.executable || mapping.writable || mapping.shared) continue;
-    if (covers() && mapping.path.find("python") != std::string::npos) SpaceOf(thread).may_have_python = true;
+    if (watches_python() && mapping.path.find("python") != std::string::npos) SpaceOf(thread).may_have_python = true;
     const LineTable* table = tables_.LinesOf(*thread.process, mapping);
     if (table == nullptr || node_.config->omits_breakpoints) continue;
     // The kernel may have merged the new mapping with its neighbors.
@@ -146,7 +146,7 @@ void LineStops::OnExec(Thread& thread) {
   space.handles_traps = IgnoresTraps(thread);
   space.is_java = node_.config->late > Duration() && !own_.is_empty() && AddJavaAgent(node_, thread);
   space.is_given_up = space.handles_traps || space.is_java || own_.is_empty();
-  if (covers() || node_.watch != nullptr) Scan(thread, 0, UINT64_MAX);
+  if (watches_python() || node_.watch != nullptr) Scan(thread, 0, UINT64_MAX);
 }
 
 // Until a process shares its memory or a file, its system calls are the only places where a pause can matter.
@@ -216,7 +216,7 @@ bool LineStops::RequestExitStop(const Thread& thread) {
   return pending != maps_code_.end();
 }
 
-bool LineStops::StepOver(Thread& thread, bool is_stepped, int* status) {
+bool LineStops::StepOver(Thread& thread, bool is_stepped, absl::FunctionRef<void()> step) {
   Space& space = SpaceOf(thread);
   if (space.hits.has_parked() && CouldOthersRun(node_)) space.hits.Unpark(thread.tid, &space.breakpoints);
   const auto at = at_breakpoint_.extract(thread.ordinal);
@@ -228,12 +228,7 @@ bool LineStops::StepOver(Thread& thread, bool is_stepped, int* status) {
   if (is_displaced_) return false;
   thread.regs.WriteChanges(thread.tid);
   SetBreakpoint(thread.tid, false, breakpoint);
-  do {
-    ptrace(PTRACE_SINGLESTEP, thread.tid, nullptr, nullptr);
-    *status = 0;
-    while (waitpid(thread.tid, status, __WALL) < 0 && errno == EINTR) {
-    }
-  } while (IsLateInterruption(*status));
+  step();
   SetBreakpoint(thread.tid, true, breakpoint);
   return true;
 }
@@ -263,7 +258,7 @@ LineStops::Stop LineStops::OnCall(Thread& thread) {
     if (const std::optional<AgentRequest> request = ReadAgentRequest(thread)) return OnAgentRequest(thread, *request);
   }
   if (std::exchange(space.may_have_python, false) && !space.python.has_value()) {
-    space.python = PythonCoverage::Install(thread, &own_, report_);
+    space.python = PythonCoverage::Install(&node_, thread, &own_, covers() ? report_ : nullptr);
   }
   const uint64_t call = thread.regs.call();
   const std::array<uint64_t, 6> arguments = thread.regs.arguments();
@@ -284,7 +279,9 @@ LineStops::Stop LineStops::OnCall(Thread& thread) {
 void LineStops::OnCallWithPauses(Thread& thread) {
   if (const std::optional<std::string> resource = ResourceToShare(thread)) StartPausesIfShared(thread, *resource);
   // The second run of a double check single-steps instead, and so tests the copies.
-  const bool may_displace = !node_.config->differ && !thread.process->has_own_filter && thread.lateness.planned.empty();
+  // A debugger must see each instruction at its own address.
+  const bool may_displace = !node_.config->differ && node_.config->driver == nullptr &&
+                            !thread.process->has_own_filter && thread.lateness.planned.empty();
   if (Space& space = SpaceOf(thread); may_displace && space.pauses && !space.breakpoints.empty()) {
     space.displaced.Prepare(thread);
   }
@@ -336,6 +333,15 @@ LinePoint LineStops::Visit(const Thread& thread, uint64_t site, uint64_t gorouti
   return point;
 }
 
+void LineStops::ReportVisit(Thread& thread, const LinePoint& point, int64_t pause) {
+  node_.config->at_line({point.key, point.site, point.actor, point.visit, pause, visited_line_}, [&] {
+    if (SpaceOf(thread).is_java) return visited_line_.function;
+    if (!finder_.has_value()) finder_.emplace(node_.config->sources, ProjectOf(*node_.spec));
+    thread.regs.WriteChanges(thread.tid);
+    return finder_->LineOfInstruction(thread).function;
+  });
+}
+
 LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) {
   const LineTable& table = *breakpoint.table;
   const LineTable::Site& site = breakpoint.sites.back();
@@ -355,6 +361,7 @@ LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) 
   LinePoint point = Visit(thread, site.name, goroutine.id);
   point.may_step = true;
   point.is_line = table.has_lines;
+  if (node_.config->at_line && point.is_line) visited_line_ = {table.files[site.file], site.line};
   return IsLateAtLine(node_, thread, point) ? Stop::kPaused : Stop::kHandled;
 }
 
@@ -371,6 +378,7 @@ LineStops::Stop LineStops::OnAgentRequest(Thread& thread, const AgentRequest& re
     return Stop::kPaused;
   }
   java_lines_[thread.ordinal] = request.line;
+  if (node_.config->at_line) visited_line_ = request.line;
   if (node_.watch != nullptr) node_.watch->AtLine(thread, request.line, {});
   if (!draws_.IsSlow(request.name) && AimedHits(request.name) == 0) return Stop::kHandled;
   return IsLateAtLine(node_, thread, Visit(thread, request.name, 0)) ? Stop::kPaused : Stop::kHandled;

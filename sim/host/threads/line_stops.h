@@ -14,6 +14,7 @@
 #include "sim/host/code/java_agent.h"
 #include "sim/host/code/python_coverage.h"
 #include "sim/host/source/site_tables.h"
+#include "sim/host/source/source_finder.h"
 #include "sim/host/threads/line_draws.h"
 #include "sim/host/threads/pause_hits.h"
 
@@ -39,8 +40,8 @@ class LineStops {
   // Sees each ptrace stop first. `status` is as of waitpid(2).
   Stop OnStop(Thread& thread, int status);
   // Call it before the thread runs. A thread at a breakpoint that was already handled must get past it. Returns true if
-  // that took a single step, which has ended with `status`. `is_stepped`: the scheduler counts the thread's steps.
-  bool StepOver(Thread& thread, bool is_stepped, int* status);
+  // that took a single step, which `step` makes. `is_stepped`: the scheduler counts the thread's steps.
+  bool StepOver(Thread& thread, bool is_stepped, absl::FunctionRef<void()> step);
   // Call it if the thread would run freely. Returns true if it must stop at the end of its system call instead.
   bool RequestExitStop(const Thread& thread);
   // Makes every line of the thread's process report to NodeState::watch for a while.
@@ -49,6 +50,8 @@ class LineStops {
   void Remove(const Thread& thread);
 
   const LineDraws& draws() const { return draws_; }
+  // Passes the point at which the thread is stopped to HostConfig::at_line.
+  void ReportVisit(Thread& thread, const LinePoint& point, int64_t pause);
   // Whether the process has breakpoints or Java sites to pause at.
   bool HasPoints(const Process& process) const;
   // Whether the points of the process are source lines, and not only sampled sites.
@@ -84,6 +87,7 @@ class LineStops {
   Space& SpaceOf(const Thread& thread) { return spaces_[thread.process->address_space]; }
   const Space& SpaceOf(const Process& process) const { return spaces_.at(process.address_space); }
   bool covers() const { return report_ != nullptr && report_->wants_coverage; }
+  bool watches_python() const { return covers() || !node_.config->prints.empty(); }
   void VisitCode(const Thread& thread, uint64_t start, uint64_t end,
                  absl::FunctionRef<void(const Mapping&, const LineTable&)> visit);
   void Scan(const Thread& thread, uint64_t start, uint64_t end);
@@ -105,6 +109,8 @@ class LineStops {
   const OwnCode own_;
   const LineDraws draws_;
   SiteTables tables_;
+  std::optional<SourceFinder> finder_;  // made on first use
+  SourceLine visited_line_;             // kept only for HostConfig::at_line
   std::map<uint64_t, Space> spaces_;
   absl::flat_hash_map<std::pair<uint64_t, uint64_t>, uint32_t> visits_;  // by site and actor; looked up only
   bool is_displaced_ = false;  // the running thread was resumed at a copy of an instruction

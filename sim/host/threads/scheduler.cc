@@ -52,6 +52,7 @@
 #include "sim/host/code/bytecode_counter.h"
 #include "sim/host/code/counter_fault.h"
 #include "sim/host/code/image.h"
+#include "sim/host/code/jvm_model.h"
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/network/packet_barrier.h"
 #include "sim/host/threads/call_dispatcher.h"
@@ -61,6 +62,7 @@
 #include "sim/host/threads/pause_watch.h"
 #include "sim/host/threads/step_limits.h"
 #include "sim/host/threads/stop_waiter.h"
+#include "sim/host/threads/thread_driver.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/threads/thread_order.h"
 #include "sim/host/threads/turn.h"
@@ -89,7 +91,8 @@ class Runner {
   Turn RunThread(Thread& thread);
   Turn RunUntilTurnEnds(Thread& thread);
   std::optional<Turn> RunToStop(Thread& thread, int* status);
-  bool Continue(Thread& thread);
+  int PrepareToContinue(Thread& thread, int signal);
+  bool ResumeAndWait(Thread& thread, int request, int signal, int* status);
   bool FinishesPollFirst(Thread& thread);
   // Each returns how the turn has ended; nothing if the thread goes on.
   std::optional<Turn> OnStop(Thread& thread, int status);
@@ -155,9 +158,8 @@ void RepeatInterruptedCall(Thread& thread) {
   if (thread.regs.call() == SYS_poll || thread.regs.call() == SYS_futex) thread.regs.SetResult(kRestartIfNoHandler);
 }
 
-bool Runner::Continue(Thread& thread) {
-  const int signal = thread.signal;
-  thread.signal = 0;
+// Returns the ptrace request.
+int Runner::PrepareToContinue(Thread& thread, int signal) {
   thread.is_signaled = false;
   if (thread.at_call && !node_.pid_namespace) {
     Call call = CallOf(node_, thread);
@@ -176,8 +178,24 @@ bool Runner::Continue(Thread& thread) {
   thread.stops_at_exit = false;
   thread.at_call = false;
   thread.regs.WriteChanges(thread.tid);  // fails if it has died: its death is reported next
-  return ptrace(request, thread.tid, nullptr, reinterpret_cast<void*>(static_cast<long>(signal))) == 0 ||
-         errno == ESRCH;
+  return request;
+}
+
+bool Runner::ResumeAndWait(Thread& thread, int request, int signal, int* status) {
+  const auto wait = [&](int* result) {
+    if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
+    const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
+    return leaves_leader ? waiter_.WaitForExec(thread, result) : waiter_.WaitFor(thread.tid, result);
+  };
+  if (ThreadDriver* const driver = node_.config->driver) {
+    // The driver's own stops keep each wait short, even in an endless loop.
+    const auto wait_within_limit = [&](int* result) {
+      return wait(result) && (!thread.traces_calls || !WIFSTOPPED(*result) || !limits_.IsGivenUp(thread));
+    };
+    return driver->Run({node_, thread, request, signal, wait_within_limit, [&] { limits_.RestartWallLimit(); }}, status);
+  }
+  CHECK(ptrace(static_cast<__ptrace_request>(request), thread.tid, nullptr, int64_t{signal}) == 0 || errno == ESRCH);
+  return wait(status);
 }
 
 // A poll in a busy loop takes time although it has a result, and so can end the turn. Another thread could then consume
@@ -213,11 +231,15 @@ Turn Runner::RunThread(Thread& thread) {
 
 // Lets the thread run until it stops, with `status` as of waitpid(2). If it does not, its turn has ended.
 std::optional<Turn> Runner::RunToStop(Thread& thread, int* status) {
-  if (node_.lines != nullptr && node_.lines->StepOver(thread, IsStepped(thread), status)) return std::nullopt;
-  CHECK(Continue(thread));
-  if (thread.leaving == Leaving::kGroup) ReapSiblings(node_, thread, 0);
-  const bool leaves_leader = thread.leaving == Leaving::kExec && thread.tid != thread.process->pid;
-  const bool has_stopped = leaves_leader ? waiter_.WaitForExec(thread, status) : waiter_.WaitFor(thread.tid, status);
+  const auto step = [&] {
+    while (ResumeAndWait(thread, PTRACE_SINGLESTEP, 0, status) && IsLateInterruption(*status)) {
+    }
+  };
+  if (node_.lines != nullptr && node_.lines->StepOver(thread, IsStepped(thread), step)) {
+    return node_.stuck.has_value() ? std::optional(Turn::kStuck) : std::nullopt;
+  }
+  const int signal = std::exchange(thread.signal, 0);
+  const bool has_stopped = ResumeAndWait(thread, PrepareToContinue(thread, signal), signal, status);
   calls_.CountFastPathCalls(thread, CloseDesk(node_, thread));
   if (has_stopped) {
     if (thread.state == ThreadState::kHeld) return Turn::kHeld;
@@ -346,8 +368,11 @@ std::optional<Turn> Runner::OnBirth(Thread& thread, int event) {
 }
 
 void Runner::OnSignal(Thread& thread, int signal) {
+  if (signal == SIGSEGV && HandleGuardFault(node_, thread)) return;
   const bool may_be_ours = signal == SIGILL || (signal == SIGSEGV && thread.counter_faults);
   if (may_be_ours && thread.regs.Read(thread.tid) && EmulateInstruction(node_, thread, signal)) {
+    const auto is_in_it = [&](const auto& code) { return thread.regs.instruction() - code.first < code.second; };
+    if (std::ranges::any_of(thread.guarded_code.sizes, is_in_it)) ReleaseGuardedCode(node_, thread);
     if (node_.trace != nullptr) node_.trace->Note(node_, thread, "--- an instruction that reads the machine ---");
     return;
   }

@@ -14,6 +14,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/relocation.h"
 #include "sim/host/tracee/thread_event.h"
 #include "sim/nodes/node.h"
 #include "sim/nodes/node_spec.h"
@@ -58,6 +59,23 @@ struct PassedPoint {
   uint64_t site = 0;      // its name, if the point is a line
 };
 
+// A thread's arrival at one of the user's lines at which a pause could begin.
+struct LineVisit {
+  uint64_t key = 0;    // of that decision
+  uint64_t site = 0;   // its name
+  uint64_t actor = 0;  // the thread or goroutine
+  uint32_t visit = 0;  // of that actor to the site, from 1
+  int64_t pause = 0;   // ns; 0: none
+  SourceLine line;     // without its function, which is slow to find
+};
+
+// A Python expression to evaluate each time that a line begins.
+struct LinePrint {
+  std::string file;  // the end of its path
+  int64_t line = 0;
+  std::string expression;
+};
+
 // What a power failure may take from a node's disk (docs/reference/faults.md).
 enum class DiskModel : uint8_t { kExt4, kOrdered, kPosix };
 
@@ -70,6 +88,7 @@ struct PortOfNode {
 enum class Attachment : uint8_t { kBoth, kIpv4, kNone };
 
 struct LineReport;
+class ThreadDriver;
 
 struct HostConfig {
   Attachment AttachmentOf(uint32_t node) const {
@@ -101,6 +120,12 @@ struct HostConfig {
   bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
+  std::function<void(const LineVisit&, absl::FunctionRef<std::string()> function)> at_line;  // optional
+  std::vector<LinePrint> prints;
+  std::function<void(const std::string& node, const LinePrint& print, const std::string& value)> printed;
+  ThreadDriver* driver = nullptr;             // borrowed; optional
+  bool has_native_cpu = false;                // programs see this machine's CPU model
+  Relocation relocation;
   std::vector<std::string> sources;           // selects the user's own files (source/own_code.h)
   bool omits_breakpoints = false;  // on lines of native code; without pauses, that must make no difference
   LineReport* line_report = nullptr;          // borrowed; optional

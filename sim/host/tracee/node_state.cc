@@ -45,9 +45,13 @@ void NodeState::FindLeak(const char* kind, const char* what, Json::Object about,
   Find(kind, what, std::move(about));
 }
 
+std::string NodeState::MachinePathOf(const std::string& path) const {
+  return spec->container.has_value() ? MountedFileAt(*spec->container, path) : config->relocation.ToReal(path);
+}
+
 void NodeState::NoteOpened(const std::string& path) {
   // The digest of a container's image covers all files but the mounted ones.
-  const std::string file = spec->container.has_value() ? MountedFileAt(*spec->container, path) : path;
+  const std::string file = MachinePathOf(path);
   struct stat status;
   if (file.empty() || opened.contains(file)) return;
   if (stat(file.c_str(), &status) == 0 && S_ISREG(status.st_mode)) opened.insert(file);

@@ -156,6 +156,11 @@ struct ExitFutexes {
 // The call that a thread has made to leave its program.
 enum class Leaving : uint8_t { kNot, kThread, kGroup, kExec };
 
+struct GuardedCode {
+  std::map<uint64_t, uint64_t> sizes;  // by start address
+  uint64_t call_instruction = 0;       // the address of a system call instruction
+};
+
 struct Thread {
   pid_t tid = 0;
   int ns_tid = 0;
@@ -173,6 +178,8 @@ struct Thread {
   std::vector<ExitAction> at_exit;  // of the call that is being made, the last one first
   bool stops_at_exit = false;     // its call's end is of interest even so
   bool counter_faults = false;    // reading the counter is a fault in it (counter_fault.h)
+  GuardedCode guarded_code;       // of a JVM that this thread starts (code/jvm_model.h)
+  bool traces_calls = false;      // a ThreadDriver has resumed it with PTRACE_SYSCALL (threads/thread_driver.h)
   uint64_t processors = 1;        // that it may run on: bit n for processor n (processors.h)
   uint64_t edge_signals = 0;      // that an edge-triggered epoll has reported, still pending: bit n-1 for signal n
   std::optional<struct stat> opened;  // the file that it is opening, until the handler has been told
@@ -424,6 +431,8 @@ struct NodeState : NodeParts {
   int64_t now() const { return clock.now(); }
   // After timers of signals were changed: a clock read may no longer pass their deadlines.
   void SetClockRate();
+  // This machine's path of a file that the node has at `path`. Empty for a file of a container's image.
+  std::string MachinePathOf(const std::string& path) const;
   // Notes a file that the node opened read-only or mapped, unless only the node has it.
   void NoteOpened(const std::string& path);
   // A finding is reported once. `what` and `about` are its facts (sim/nodes/node.h).

@@ -236,7 +236,7 @@ TEST_CASE("this program's own instructions, and the cache") {
   REQUIRE(part.ok());
   CHECK(part->back().offset == 10);
   CHECK(std::string(directory).size() > 0);
-  CHECK(system(absl::StrCat("test $(head -qn1 ", directory, "/gyre/trap-sites-* | grep -c 'gyre-trap-sites 1') = 1")
+  CHECK(system(absl::StrCat("test $(head -qn1 ", directory, "/gyre/trap-sites-* | grep -c 'gyre-trap-sites 2') = 1")
                    .c_str()) == 0);
   // A copy has the same content: its sites come from the disk.
   const std::string copy = absl::StrCat(directory, "/copy");
@@ -260,7 +260,8 @@ std::set<uint64_t> SitesByObjdump(const std::string& path) {
     if (size_t at = text.find("(File Offset: "); at != std::string::npos && text.ends_with("):\n")) {
       shift = std::stoll(text.substr(at + 14), nullptr, 16) - std::stoll(text, nullptr, 16);
     } else if (text.find("\trdtsc") != std::string::npos || text.find("\trdrand") != std::string::npos ||
-               text.find("\trdseed") != std::string::npos) {
+               text.find("\trdseed") != std::string::npos || text.find("\tcpuid") != std::string::npos ||
+               text.find("\txgetbv") != std::string::npos) {
       offsets.insert(static_cast<uint64_t>(std::stoll(text, nullptr, 16) + shift));
     }
   }
@@ -274,7 +275,8 @@ TEST_CASE("the same as objdump, in files of the system") {
     MESSAGE("SKIPPED: there is no objdump");
     return;
   }
-  for (const char* path : {"/lib64/ld-linux-x86-64.so.2", "/lib/x86_64-linux-gnu/libc.so.6"}) {
+  for (const char* path : {"/lib64/ld-linux-x86-64.so.2", "/lib/x86_64-linux-gnu/libc.so.6",
+                           "/lib/x86_64-linux-gnu/libcrypto.so.3"}) {
     struct stat status;
     if (stat(path, &status) != 0) continue;
     CAPTURE(path);

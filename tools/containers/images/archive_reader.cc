@@ -101,6 +101,7 @@ absl::StatusOr<bool> ArchiveReader::ReadEntry(ArchiveEntry* entry) {
   entry->seconds = archive_entry_mtime(read);
   entry->nanoseconds = static_cast<uint32_t>(archive_entry_mtime_nsec(read));
   size_ = entry->kind == ArchiveEntry::Kind::kFile ? archive_entry_size(read) : 0;
+  entry->size = static_cast<uint64_t>(size_);
   position_ = 0;
   held_ = {};
   held_at_ = 0;

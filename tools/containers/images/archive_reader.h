@@ -22,6 +22,7 @@ struct ArchiveEntry {
   uint32_t group = 0;
   int64_t seconds = 0;  // modification time, since 1970
   uint32_t nanoseconds = 0;
+  uint64_t size = 0;  // of a file, in bytes
 };
 
 // The ByteStream methods return the content of the current entry.

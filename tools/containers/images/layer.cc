@@ -222,7 +222,8 @@ class LayerWriter {
 
 }  // namespace
 
-absl::StatusOr<Layer> UnpackLayer(ByteStream& archive, const std::string& root) {
+absl::StatusOr<Layer> UnpackLayer(ByteStream& archive, const std::string& root,
+                                  const std::function<absl::Status(const ArchiveEntry&)>& check) {
   Layer layer;
   layer.root = root;
   ArchiveReader content(archive, ArchiveReader::Form::kContent);
@@ -236,6 +237,7 @@ absl::StatusOr<Layer> UnpackLayer(ByteStream& archive, const std::string& root) 
     if (absl::IsInvalidArgument(read.status())) return absl::DataLossError("one of its layers is damaged");
     if (!read.ok()) return read.status();
     if (!*read) break;
+    if (absl::Status status = check ? check(entry) : absl::OkStatus(); !status.ok()) return status;
     if (absl::Status status = writer.Put(entry, files); !status.ok()) return status;
   }
   absl::StatusOr<std::string> digest = bytes.Digest();

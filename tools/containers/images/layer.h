@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "tools/containers/images/archive_reader.h"
 #include "tools/containers/images/byte_stream.h"
 #include "tools/containers/images/file_facts.h"
 
@@ -38,7 +40,8 @@ void ForgetDirectory(const std::string& path, Directories* directories) {
 }
 
 // Unpacks a layer, compressed or not, into the empty directory `root`. Device nodes are left out. Errors are clauses
-// without a subject, or name a file of this machine.
-absl::StatusOr<Layer> UnpackLayer(ByteStream& archive, const std::string& root);
+// without a subject, or name a file of this machine. `check` may reject each entry before it is written.
+absl::StatusOr<Layer> UnpackLayer(ByteStream& archive, const std::string& root,
+                                  const std::function<absl::Status(const ArchiveEntry&)>& check = {});
 
 }  // namespace gyre

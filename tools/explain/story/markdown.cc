@@ -100,7 +100,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   }
   text += "\n## Reproduce this run\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
-  text += Concat("    ", ProgramName(), " replay ", ShellWord(std::string(directory)), "\n");
+  text += Concat("    ", ProgramName(), " replay ", RunWord(std::string(directory)), "\n");
   text += "\nTo try a fix, change the program or rebuild its image, and run that replay. It exits with 0 if the run "
           "passes.\n";
   text += Concat("\n## What the checker says\n\n", Indented(story.reason));

@@ -40,7 +40,7 @@ Json ReportToJson(const Story& story, const Evidence& evidence, const std::strin
                          {"requests", RequestsToJson(story, evidence)},
                          {"cause", story.cause.has_value() ? CauseReportToJson(*story.cause) : Json()},
                          {"command", HasShellCommand(config) ? Json(ShellCommand(config)) : Json()},
-                         {"replay", Concat(ProgramName(), " replay ", ShellWord(directory))}});
+                         {"replay", Concat(ProgramName(), " replay ", RunWord(directory))}});
 }
 
 }  // namespace gyre

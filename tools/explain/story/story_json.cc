@@ -360,7 +360,7 @@ void SetDirectory(const std::string& directory, Json* stories) {
   Json::Array commands;
   if (const Json* old = stories->Find("commands"); old != nullptr && old->is_array()) commands = old->AsArray();
   if (commands.empty()) commands.emplace_back();
-  commands[0] = Concat(ProgramName(), " replay ", ShellWord(directory));
+  commands[0] = Concat(ProgramName(), " replay ", RunWord(directory));
   stories->Set("commands", std::move(commands));
 }
 

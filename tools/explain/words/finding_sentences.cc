@@ -189,6 +189,8 @@ constexpr Sentence kSentences[] = {
      UNREADABLE "its assert_type is not always, sometimes or reachability: {line}"},
 
     // Limits, denied system calls and sources of nondeterminism.
+    {"still-spinning", Lead::kNode,
+     "was still computing in {thread} when the run ended, without any system call. Is it in an infinite loop?"},
     {"counting-loop", Lead::kNode,
      "counts iterations while it spins on memory that another thread changes, so real time decided when the other "
      "thread ran"},

@@ -9,13 +9,13 @@
 
 namespace gyre {
 
-absl::StatusOr<Recorded> ReadRecorded(const std::string& place) {
+absl::StatusOr<Recorded> ReadRecorded(const std::string& place, const std::string& project) {
   if (IsSeedFile(place)) {
     absl::StatusOr<SeedFile> seed = ReadSeedFile(place);
     if (!seed.ok()) return seed.status();
     return Recorded{std::move(seed->record), "", seed->expect};
   }
-  absl::StatusOr<RunRecord> record = ReadRecord(place);
+  absl::StatusOr<RunRecord> record = ReadRecord(place, project);
   if (!record.ok()) return record.status();
   return Recorded{*std::move(record), place, std::nullopt};
 }
@@ -23,7 +23,7 @@ absl::StatusOr<Recorded> ReadRecorded(const std::string& place) {
 absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,
                                          std::vector<std::string>* notes) {
   absl::StatusOr<RunConfig> config = WithSecrets(stored);
-  if (!config.ok() || stored.compose.empty() || stack.is_recorded) return config;
+  if (!config.ok() || stored.compose.empty() || stack.is_recorded || !stored.pack.empty()) return config;
   StackVersion version{.compose = stored.compose, .is_same_project = true};
   std::copy_if(stored.stack.archives.begin(), stored.stack.archives.end(), std::back_inserter(version.archives),
                Exists);

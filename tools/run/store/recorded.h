@@ -16,8 +16,8 @@ struct Recorded {
   std::optional<SeedExpectation> expect;  // of a seed file
 };
 
-// `place` is a directory of the store or a seed file. Errors are one sentence.
-absl::StatusOr<Recorded> ReadRecorded(const std::string& place);
+// `place` is a directory of the store or a seed file. `project` is as for Relocate. Errors are one sentence.
+absl::StatusOr<Recorded> ReadRecorded(const std::string& place, const std::string& project = "");
 
 // How a replay gets the containers of a compose run.
 struct StackOfReplay {

@@ -1,5 +1,7 @@
 #include "tools/run/store/run_record.h"
 
+#include <cstring>
+#include <filesystem>
 #include <map>
 
 #include "sim/base/concat.h"
@@ -10,6 +12,7 @@
 #include "tools/base/console.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
+#include "tools/run/pack_root.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/version.h"
 
@@ -59,6 +62,8 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   RunRecord record;
   record.version = kVersion;
   record.config = WithInjectedFaults(config, result.simulation);
+  record.origin = OriginOf(config);
+  const ScopedPackRoot root(config.pack);
   const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);
   record.program = program.ok() ? program->Hex() : "";
   record.result = Summarize(config, result);
@@ -79,14 +84,17 @@ Json ToJson(const RunRecord& record) {
   }
   Json manifest{Json::Object{}};
   for (const auto& [path, hash] : record.manifest) manifest.AsObject().emplace_back(path, hash);
-  return Json::ObjectOf({{"format", kRunRecordFormat},
-                         {"rules", record.rules},
-                         {"version", record.version},
-                         {"config", ConfigToJson(record.config)},
-                         {"program", record.program},
-                         {"result", ToJson(record.result)},
-                         {"nodes", std::move(nodes)},
-                         {"manifest", std::move(manifest)}});
+  Json json = Json::ObjectOf({{"format", kRunRecordFormat},
+                              {"rules", record.rules},
+                              {"version", record.version},
+                              {"config", ConfigToJson(record.config)},
+                              {"program", record.program},
+                              {"result", ToJson(record.result)},
+                              {"nodes", std::move(nodes)},
+                              {"manifest", std::move(manifest)}});
+  if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
+  if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
+  return json;
 }
 
 std::string ToText(const RunRecord& record) { return ToJson(record).Dump() + "\n"; }
@@ -120,10 +128,12 @@ absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
   if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
     return Wrong("its nodes or its manifest are invalid");
   }
+  record.pauses = SavedPausesFromJson(json.Find("pauses"));
+  record.origin = OriginFromJson(json.Find("origin"));
   return record;
 }
 
-absl::StatusOr<RunRecord> ReadRecord(const std::string& directory) {
+absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project) {
   const std::string path = Concat(directory, "/", kRunRecordFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
   if (!text.ok() && directory.ends_with(".json") && Exists(directory)) {
@@ -138,12 +148,20 @@ absl::StatusOr<RunRecord> ReadRecord(const std::string& directory) {
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
   if (!record.ok()) return NotARecord(path, ToStd(record.status().message()));
   record->result.store = directory;
+  std::error_code ignored;
+  if (const std::string real = std::filesystem::canonical(directory, ignored); real.ends_with(kRunOfPack)) {
+    record->config.pack = real.substr(0, real.size() - std::strlen(kRunOfPack));
+  }
+  if (record->config.pack.empty()) Relocate(directory, project, &*record);
   return record;
 }
 
 absl::Status WriteRun(const std::string& directory, const RunRecord& record, const RunResult& result) {
   const auto in = [&](std::string_view name) { return Concat(directory, "/", name); };
-  absl::Status status = WriteFileAtomically(in(kRunRecordFile), ToText(record));
+  RunRecord placed = record;
+  std::error_code ignored;
+  if (placed.origin.has_value()) placed.origin->store = std::filesystem::canonical(directory, ignored).parent_path();
+  absl::Status status = WriteFileAtomically(in(kRunRecordFile), ToText(placed));
   status.Update(WriteFileAtomically(in("results.json"), PlainResults(result.results).Dump() + "\n"));
   status.Update(WriteFileAtomically(in("results.edn"), PrettyPrint(ResultsToEdn(result.results))));
   status.Update(WriteHistory(result.simulation.history, {in("history.jsonl"), in("history.edn"), in("history.txt")}));

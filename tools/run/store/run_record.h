@@ -2,6 +2,7 @@
 // Plain values.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +11,8 @@
 #include "absl/status/statusor.h"
 #include "sim/rules.h"
 #include "tools/run/run.h"
+#include "tools/run/store/origin.h"
+#include "tools/run/store/saved_pauses.h"
 #include "tools/run/summary.h"
 
 namespace gyre {
@@ -17,6 +20,8 @@ namespace gyre {
 // Of what is written. All from 1 on are read: what earlier releases stored opens for ever.
 inline constexpr int kRunRecordFormat = 2;
 inline constexpr char kRunRecordFile[] = "run.json";
+// The run of an unpacked pack, within the pack's directory (tools/pack).
+inline constexpr char kRunOfPack[] = "/store/pack/run";
 // The clause with which commands explain that a record with other rules than kRules may not be what a run does today.
 inline constexpr char kOtherRules[] = "The recording is from another version of gyre";
 
@@ -35,6 +40,8 @@ struct RunRecord {
   RunSummary result;    // its store is the directory it was read from
   std::vector<NodeDigest> nodes;
   std::vector<std::pair<std::string, std::string>> manifest;  // path and XXH3, sorted by path
+  std::vector<SavedPause> pauses;                             // the first ones at the user's lines
+  std::optional<Origin> origin;                               // a seed file has none
 };
 
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result);
@@ -44,8 +51,9 @@ std::string ToText(const RunRecord& record);
 Json ToJson(const RunRecord& record);
 // Errors are clauses: "a member is missing".
 absl::StatusOr<RunRecord> RecordFromJson(const Json& json);
-// Of the run in `directory`. Errors name the file and say what is wrong with it.
-absl::StatusOr<RunRecord> ReadRecord(const std::string& directory);
+// Of the run in `directory`, relocated to this machine. `project` is as for Relocate. Errors name the file and say what
+// is wrong with it.
+absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project = "");
 
 // Writes all files of a finished run to `directory` but those that were streamed: run.json, results.json, results.edn,
 // the history in three formats, and the system calls.

@@ -59,7 +59,25 @@ std::string Absolute(const std::string& path, const fs::path& directory) {
   return whole.has_filename() ? whole : whole.parent_path();
 }
 
-// Every path in a record, other than those of programs.
+// Edits each element of values such as "/a/bin:/usr/bin".
+void EditPathLists(Environment* env, absl::FunctionRef<std::string(const std::string&)> edit) {
+  for (auto& [name, value] : *env) {
+    std::vector<std::string> elements = absl::StrSplit(value, ':');
+    for (std::string& element : elements) element = edit(element);
+    value = absl::StrJoin(elements, ":");
+  }
+}
+
+void AddCallersVariables(Environment* env) {
+  if (const char* value = std::getenv(kLibraryPath)) env->emplace_back(kLibraryPath, value);
+  const bool has_path = std::any_of(env->begin(), env->end(), [](const auto& each) { return each.first == kPath; });
+  const char* path_here = std::getenv(kPath);
+  if (!has_path && path_here != nullptr) env->emplace_back(kPath, path_here);
+  std::sort(env->begin(), env->end());
+}
+
+}  // namespace
+
 std::vector<std::string*> PathsOf(RunRecord* record) {
   RunConfig& config = record->config;
   std::vector<std::string*> paths = PathsOfFields(config);
@@ -80,27 +98,12 @@ std::vector<std::string*> PathsOf(RunRecord* record) {
   std::ranges::for_each(config.nodes, add_node);
   std::ranges::for_each(config.old_nodes, add_node);
   for (auto& [path, hash] : record->manifest) paths.push_back(&path);
+  for (SavedPause& pause : record->pauses) {
+    // Java names a file relative to its source directory.
+    if (pause.line.file.starts_with('/') || pause.line.file.starts_with("../")) paths.push_back(&pause.line.file);
+  }
   return paths;
 }
-
-// Edits each element of values such as "/a/bin:/usr/bin".
-void EditPathLists(Environment* env, absl::FunctionRef<std::string(const std::string&)> edit) {
-  for (auto& [name, value] : *env) {
-    std::vector<std::string> elements = absl::StrSplit(value, ':');
-    for (std::string& element : elements) element = edit(element);
-    value = absl::StrJoin(elements, ":");
-  }
-}
-
-void AddCallersVariables(Environment* env) {
-  if (const char* value = std::getenv(kLibraryPath)) env->emplace_back(kLibraryPath, value);
-  const bool has_path = std::any_of(env->begin(), env->end(), [](const auto& each) { return each.first == kPath; });
-  const char* path_here = std::getenv(kPath);
-  if (!has_path && path_here != nullptr) env->emplace_back(kPath, path_here);
-  std::sort(env->begin(), env->end());
-}
-
-}  // namespace
 
 bool IsSystem(const std::string& path) {
   const auto holds_it = [&](std::string_view place) { return path.starts_with(place); };
@@ -110,7 +113,12 @@ bool IsSystem(const std::string& path) {
 void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
   const fs::path directory = DirectoryOf(seed_file);
   const std::string home = CallersVariable("HOME");
+  // A seed file runs with the files and the user of whoever replays it.
+  const Relocation relocation = std::exchange(record->config.relocation, {});
+  record->config.pack.clear();
+  record->origin.reset();
   for (Program* program : ProgramsOf(record->config)) {
+    *program = relocation.WithRealArguments(*program);
     program->bin = Relative(program->bin, directory);
     program->interpreter.clear();
     for (std::string& arg : program->args) {

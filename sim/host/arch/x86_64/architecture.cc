@@ -1,13 +1,6 @@
 #include "sim/host/arch/architecture.h"
 
-#include <asm/prctl.h>
 #include <linux/audit.h>
-#include <sys/syscall.h>
-#include <unistd.h>
-
-#include <cerrno>
-
-#include "absl/strings/str_cat.h"
 
 namespace gyre {
 
@@ -16,24 +9,6 @@ const uint32_t kAuditArchitecture = AUDIT_ARCH_X86_64;
 const size_t kChildIdArgument = 3;
 const bool kExecKeepsCounterFaults = true;
 const char kArchitectureName[] = "64-bit x86";
-
-std::string CpuInfo(uint32_t processors) {
-  std::string info;
-  for (uint32_t i = 0; i < processors; ++i) {
-    absl::StrAppend(&info, "processor\t: ", i,
-                    "\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: gyre\nstepping\t: 0\n"
-                    "cpu MHz\t\t: 2000.000\ncache size\t: 1024 KB\nphysical id\t: 0\nsiblings\t: ", processors,
-                    "\ncore id\t\t: ", i, "\ncpu cores\t: ", processors,
-                    "\nflags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 syscall nx lm constant_tsc nopl pni ssse3 cx16 "
-                    "sse4_1 sse4_2 popcnt\n\n");
-  }
-  return info;
-}
-
-// Programs ask by CPUID, which is another matter.
-bool HideProcessor(Elf64_auxv_t*) { return false; }
-
-int TrapProcessorModel() { return syscall(SYS_arch_prctl, ARCH_SET_CPUID, 0) < 0 ? errno : 0; }
 
 // INT3 has another code.
 // One with the prefix LOCK, or an XCHG with memory, which needs none.

@@ -1,9 +1,9 @@
 // How trap sites are found.
 //
-// The byte pairs 0F 31 (rdtsc), 0F 01 F9 (rdtscp) and 0F C7 with /6 or /7 (rdrand, rdseed) are searched first, at the
-// speed of memchr; a program of 40 MB has some hundreds. Most of them are not what they look like: they lie inside
-// an immediate, a displacement, or astride two instructions. Overwriting such a pair would change the program, so each
-// candidate must be shown to be where an instruction begins.
+// The bytes 0F 31 (rdtsc), 0F 01 F9 (rdtscp), 0F C7 with /6 or /7 (rdrand, rdseed), 0F A2 (cpuid) and 0F 01 D0 (xgetbv)
+// are searched first, at the speed of memchr. A program of 40 MB has some hundreds. Most of them are not what they look
+// like: they lie inside an immediate, a displacement, or astride two instructions. Overwriting such a pair would change
+// the program, so each candidate must be shown to be where an instruction begins.
 //
 // x86 instructions have no alignment; where they begin is known only from where an earlier one began. With symbols
 // or an unwind table there is a known beginning at or before nearly every candidate, and decoding from there settles
@@ -57,9 +57,9 @@ constexpr uint8_t kRandomMark[] = {0x0f, 0xb9};
 bool LooksTrapped(absl::Span<const uint8_t> code, size_t at) {
   const size_t left = code.size() - at;
   if (left < 2) return false;
-  if (code[at + 1] == 0x31) return true;
+  if (code[at + 1] == 0x31 || code[at + 1] == 0xa2) return true;
   if (left < 3) return false;
-  if (code[at + 1] == 0x01) return code[at + 2] == 0xf9;
+  if (code[at + 1] == 0x01) return code[at + 2] == 0xf9 || code[at + 2] == 0xd0;
   return code[at + 1] == 0xc7 && code[at + 2] >= 0xf0;  // register form of /6 and /7
 }
 
@@ -84,6 +84,12 @@ std::optional<TrapSite> DecodeTrapped(const ZydisDecoder& decoder, absl::Span<co
       break;
     case ZYDIS_MNEMONIC_RDSEED:
       site.kind = TrappedKind::kRandomSeed;
+      break;
+    case ZYDIS_MNEMONIC_CPUID:
+      site.kind = TrappedKind::kModel;
+      break;
+    case ZYDIS_MNEMONIC_XGETBV:
+      site.kind = TrappedKind::kEnabledState;
       break;
     default:
       return std::nullopt;
@@ -124,7 +130,11 @@ class InstructionFinder {
       const size_t opcode = static_cast<size_t>(at - begin);
       if (!LooksTrapped(code_, opcode)) continue;
       const std::optional<TrapSite> site = Confirm(opcode);
-      if (site && (all_code_ || IsFollowedByCode(site->offset + site->length))) sites.push_back(*site);
+      if (!site.has_value()) continue;
+      // Tables of constants between functions contain these two bytes by chance.
+      const bool is_code = AsksForModel(site->kind) ? all_code_ && site->opcode_at == 0 && IsFollowedByCode(opcode)
+                                                    : all_code_ || IsFollowedByCode(site->offset + site->length);
+      if (is_code) sites.push_back(*site);
     }
     return sites;
   }

@@ -1,0 +1,109 @@
+#include "tools/pack/overlay.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <filesystem>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/containers/images/file_facts.h"
+#include "tools/pack/open_pack.h"
+#include "tools/run/pack_root.h"
+
+namespace gyre {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> NamesIn(const std::string& directory) {
+  return ListDirectory(directory).value_or(std::vector<std::string>());
+}
+
+// Files are hard links, so the copy takes little time and space.
+absl::Status LinkTree(const std::string& from, const std::string& to) {
+  struct stat status = {};
+  if (lstat(from.c_str(), &status) != 0) return FileError("read", from, errno);
+  if (!S_ISDIR(status.st_mode))
+    return link(from.c_str(), to.c_str()) == 0 ? absl::OkStatus() : FileError("write", to, errno);
+  if (mkdir(to.c_str(), 0700) != 0) return FileError("write", to, errno);
+  for (const std::string& name : NamesIn(from)) {
+    if (absl::Status linked = LinkTree(Concat(from, "/", name), Concat(to, "/", name)); !linked.ok()) return linked;
+  }
+  const FileFacts facts = {status.st_mode & ALLPERMS, status.st_uid, status.st_gid, status.st_mtim.tv_sec,
+                           static_cast<uint32_t>(status.st_mtim.tv_nsec)};
+  return ApplyFacts(facts, AT_FDCWD, to, false).status();
+}
+
+// Replaces `name` in the open directory. It never follows a symbolic link there, which could lead out of the pack.
+absl::Status CopyOver(const std::string& from, int directory, const std::string& name) {
+  std::error_code error;
+  const std::string to = PathBelow(directory, name);
+  const fs::file_status source = fs::symlink_status(from, error);
+  const fs::file_status target = fs::symlink_status(to, error);
+  if (fs::is_directory(source)) {
+    // The run has not looked into such a directory, which may be as large as .git or node_modules.
+    if (fs::is_directory(target) ? fs::is_empty(to, error) : name.starts_with('.')) return absl::OkStatus();
+    if (!fs::is_directory(target)) fs::remove(to, error);
+    fs::create_directory(to, error);
+    const ScopedFd inside(OpenBelow(directory, name, Links::kRefused));
+    absl::Status status = inside.valid() ? absl::OkStatus() : FileError("copy", from, errno);
+    for (const std::string& child : NamesIn(from)) {
+      if (status.ok()) status = CopyOver(Concat(from, "/", child), inside.get(), child);
+    }
+    return status;
+  }
+  if (!fs::is_regular_file(source) && !fs::is_symlink(source)) return absl::OkStatus();
+  // An unchanged file keeps its time, on which Python's cache depends.
+  if (fs::is_regular_file(source) && fs::is_regular_file(target) &&
+      DigestOfFile(from).value_or(Digest()).Hex() == DigestOfFile(to).value_or(Digest()).Hex()) {
+    return absl::OkStatus();
+  }
+  fs::remove_all(to, error);
+  fs::copy(from, to, fs::copy_options::copy_symlinks, error);
+  return error ? FileError("copy", from, error.value()) : absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::string& project,
+                                           const std::string& bin) {
+  absl::StatusOr<OwnedDirectory> copy = CreatePackDirectory();
+  if (!copy.ok()) return copy;
+  absl::Status status = LinkTree(RootOfPack(record.config.pack), RootOfPack(copy->path()));
+  const ScopedFd root(open(RootOfPack(copy->path()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (status.ok() && !project.empty()) {
+    const ScopedFd inside(OpenBelow(root.get(), record.origin.value_or(Origin()).project, Links::kFollowed));
+    if (!inside.valid()) return absl::NotFoundError("--project: this pack has no files of a project.");
+    for (const std::string& name : NamesIn(project))
+      status.Update(CopyOver(Concat(project, "/", name), inside.get(), name));
+  }
+  if (status.ok() && !bin.empty()) {
+    const Place place = PlaceOf(record.config.program.bin);
+    const ScopedFd inside(OpenBelow(root.get(), place.directory, Links::kFollowed));
+    std::error_code ignored;
+    const bool is_file = inside.valid() && !place.name.empty() && place.name != "." && place.name != "..";
+    status = is_file ? CopyOver(fs::canonical(bin, ignored), inside.get(), place.name)
+                     : absl::NotFoundError("--bin: this pack has no program to replace.");
+  }
+  if (!status.ok()) return status;
+  return copy;
+}
+
+std::vector<std::string> PlaceholdersReadBy(const RunRecord& run) {
+  std::vector<std::string> paths;
+  if (run.config.pack.empty()) return paths;
+  const ScopedPackRoot root(run.config.pack);
+  for (const auto& [path, hash] : run.manifest) {
+    const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    struct stat status = {};
+    const bool has_size = fstat(file.get(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0;
+    if (has_size && lseek(file.get(), 0, SEEK_DATA) < 0 && errno == ENXIO) paths.push_back(path);
+  }
+  return paths;
+}
+
+}  // namespace gyre

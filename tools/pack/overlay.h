@@ -1,0 +1,20 @@
+// Lays new files over an unpacked pack, to try a fix. The pack itself stays unchanged. One thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/base/owned_directory.h"
+#include "tools/run/store/run_record.h"
+
+namespace gyre {
+
+// Returns a copy of the record's pack, in which the files of the checkout `project` and the program `bin` replace the
+// recorded ones. Either may be empty.
+absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::string& project, const std::string& bin);
+
+// The placeholders that a run of a pack has read. It got zeros instead of their content.
+std::vector<std::string> PlaceholdersReadBy(const RunRecord& run);
+
+}  // namespace gyre

@@ -1,0 +1,28 @@
+// SavedPause: a pause at one of the user's lines, described so that it can be found again after an edit. One thread.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/host/host.h"
+
+namespace gyre {
+
+inline constexpr size_t kMaxSavedPauses = 64;
+
+struct SavedPause {
+  std::string key;  // of its decision
+  SourceLine line;
+  std::string text;    // of the line
+  uint64_t actor = 0;  // as in LineVisit
+  uint64_t visit = 0;
+  int64_t span = 0;  // ns
+};
+
+Json ToJson(const std::vector<SavedPause>& pauses);
+// Missing fields keep their defaults.
+std::vector<SavedPause> SavedPausesFromJson(const Json* json);
+
+}  // namespace gyre

@@ -1,0 +1,247 @@
+#include "tools/search/nearby.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_format.h"
+#include "sim/base/concat.h"
+#include "tools/base/interrupt.h"
+#include "tools/run/cores.h"
+#include "tools/search/pauses.h"
+#include "tools/search/source_text.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxVisits = 100'000;
+constexpr size_t kPlacesTried = 24;  // in all, each with and without steps
+constexpr size_t kLikelyPausesTried = 24;
+constexpr int64_t kMinHits = 16;
+
+// A point of the edited program at which a pause can begin.
+struct Candidate {
+  SavedPause pause;
+  uint64_t site = 0;
+};
+
+std::string HexKey(uint64_t key) { return absl::StrFormat("%016x", key); }
+std::string_view FileName(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+
+SavedPause PauseAt(const LineVisit& visit, std::string function) {
+  SavedPause pause = {HexKey(visit.key), visit.line, "", visit.actor, visit.visit, visit.pause};
+  pause.line.function = std::move(function);
+  return pause;
+}
+
+void AddTexts(const RunConfig& config, const std::vector<SavedPause*>& pauses) {
+  std::vector<ThreadEvent> events(pauses.size());
+  for (size_t i = 0; i < pauses.size(); ++i) events[i].line = pauses[i]->line;
+  AddSourceText(config, &events);
+  for (size_t i = 0; i < pauses.size(); ++i) {
+    pauses[i]->line.file = events[i].line.file;
+    pauses[i]->text = events[i].text;
+  }
+}
+
+// An edit changes the line numbers in the site of a failure.
+bool IsSameAfterEdit(const RunSummary& failure, const RunSummary& run) {
+  const auto without_digits = [](std::string text) {
+    std::erase_if(text, absl::ascii_isdigit);
+    return text;
+  };
+  return run.valid == Validity::kInvalid && run.anomaly == failure.anomaly &&
+         without_digits(run.site) == without_digits(failure.site);
+}
+
+class NearbySearcher {
+ public:
+  NearbySearcher(const RunRecord& recorded, const RunConfig& config, Trials* trials, NearbySearch* result)
+      : recorded_(recorded), config_(config), trials_(*trials), result_(*result) {
+    for (const SavedPause& pause : recorded.pauses) hits_ = std::max(hits_, 2 * static_cast<int64_t>(pause.visit));
+  }
+
+  void TryMovedPauses() {
+    const std::vector<Candidate> all = Calibrate();
+    std::vector<std::vector<const Candidate*>> ranked;
+    for (const SavedPause& saved : recorded_.pauses) ranked.push_back(Ranked(saved, all));
+    // Each run moves one pause further down its ranking, and keeps the others at their best match.
+    std::vector<RunConfig> configs;
+    for (size_t rank = 0; rank < kPlacesTried && configs.size() < 2 * kPlacesTried; ++rank) {
+      for (size_t varied = 0; varied < (rank == 0 ? 1 : ranked.size()); ++varied) {
+        if (varied >= ranked.size() || rank >= ranked[varied].size()) continue;
+        // Optimized code can read and write a variable within one line.
+        for (const int64_t steps : {0, 1}) configs.push_back(Moved(ranked, varied, rank, steps));
+      }
+    }
+    configs.resize(std::min(configs.size(), 2 * kPlacesTried));
+    Try(configs, &result_.places);
+    if (!result_.failing.has_value() || recorded_.pauses.size() != 1) return;
+    for (const Candidate& each : all) {
+      if (std::ranges::count(result_.failing->overrides, each.pause.key, &Decision::key) == 0) continue;
+      result_.place = Concat(FileName(each.pause.line.file), ":", each.pause.line.number);
+    }
+  }
+
+  void TryLikelyPauses() {
+    std::vector<RunConfig> configs;
+    for (const Pause& pause : LikelyPauses(WithPauses(config_, {}), kLikelyPausesTried)) {
+      configs.push_back(WithPauses(config_, {pause}));
+    }
+    Try(configs, &result_.places);
+  }
+
+  void TrySeeds(uint64_t count) {
+    RunConfig drawn = config_;
+    std::erase_if(drawn.overrides,
+                  [](const Decision& each) { return IsOfPause(each.kind) || each.kind == kAimedSiteKind; });
+    drawn.has_aimed_pauses = false;
+    PauseAimer aimer(drawn);
+    std::vector<RunConfig> configs;
+    for (uint64_t seed = config_.seed + 1; configs.size() < count; ++seed) {
+      drawn.seed = seed;
+      configs.push_back(LoneTestOf(drawn) != nullptr ? aimer.ConfigOf(seed) : drawn);
+    }
+    Try(configs, &result_.seeds);
+  }
+
+ private:
+  void Try(const std::vector<RunConfig>& configs, uint64_t* count) {
+    const uint64_t before = trials_.runs();
+    const std::optional<size_t> found = trials_.First(
+        configs.size(), [&](size_t i) { return configs[i]; },
+        [&](const RunSummary& run) { return IsSameAfterEdit(recorded_.result, run); });
+    *count += found.has_value() ? *found + 1 : std::min<uint64_t>(trials_.runs() - before, configs.size());
+    if (found.has_value()) result_.failing = configs[*found];
+  }
+
+  // Runs without pauses, and lists the visits to the files of the saved pauses.
+  std::vector<Candidate> Calibrate() const {
+    std::set<std::string_view> files;
+    for (const SavedPause& saved : recorded_.pauses) files.insert(FileName(saved.line.file));
+    std::vector<Candidate> all;
+    RunSurroundings surroundings;
+    surroundings.interrupted = InterruptFlag();
+    surroundings.needs_manifest = false;
+    surroundings.at_line = [&](const LineVisit& visit, absl::FunctionRef<std::string()> function) {
+      if (all.size() < kMaxVisits && files.contains(FileName(visit.line.file))) {
+        all.push_back({PauseAt(visit, function()), visit.site});
+      }
+    };
+    AllowedCores();
+    Run(WithOverrides(WithPauses(config_, {}), kAimedSiteKind, {{std::string(kAimedSiteKind), "*", hits_, 0}}),
+        surroundings)
+        .IgnoreError();
+    Unpin();
+    std::vector<SavedPause*> pauses;
+    pauses.reserve(all.size());
+    for (Candidate& each : all) pauses.push_back(&each.pause);
+    AddTexts(config_, pauses);
+    return all;
+  }
+
+  // The line with the saved text shows how far the edit has moved the code. Its neighbors come next.
+  static std::vector<const Candidate*> Ranked(const SavedPause& saved, const std::vector<Candidate>& all) {
+    std::vector<const Candidate*> ranked;
+    std::optional<int64_t> moved;
+    const auto distance = [](int64_t a, int64_t b) { return std::abs(a - b); };
+    for (const Candidate& each : all) {
+      const SourceLine& line = each.pause.line;
+      if (FileName(line.file) != FileName(saved.line.file)) continue;
+      ranked.push_back(&each);
+      const bool is_nearer = !moved || distance(line.number, saved.line.number) < distance(*moved, saved.line.number);
+      if (!saved.text.empty() && each.pause.text == saved.text && is_nearer) moved = line.number;
+    }
+    std::ranges::stable_sort(ranked, {}, [&](const Candidate* each) {
+      const SavedPause& pause = each->pause;
+      const int64_t visits = distance(static_cast<int64_t>(pause.visit), static_cast<int64_t>(saved.visit));
+      return std::tuple(!saved.line.function.empty() && pause.line.function != saved.line.function,
+                        distance(pause.line.number, moved.value_or(saved.line.number)) + visits,
+                        pause.actor != saved.actor);
+    });
+    return ranked;
+  }
+
+  RunConfig Moved(const std::vector<std::vector<const Candidate*>>& ranked, size_t varied, size_t rank,
+                  int64_t steps) const {
+    std::vector<Pause> pauses;
+    for (size_t i = 0; i < ranked.size(); ++i) {
+      if (ranked[i].empty()) continue;
+      const Candidate& place = *ranked[i][i == varied ? rank : 0];
+      // The shortest pause that was enough before the edit may be too short now.
+      const int64_t span = ranked.size() == 1 ? config_.late.ns() : recorded_.pauses[i].span;
+      pauses.push_back({{std::string(kPauseKind), place.pause.key, span, 0},
+                        {std::string(kPauseStepsKind), place.pause.key, i == varied ? steps : 0, 0},
+                        {std::string(kAimedSiteKind), HexKey(place.site), hits_, 0}});
+    }
+    // Pauses at system calls keep their keys.
+    for (const Decision& each : config_.overrides) {
+      const bool is_at_line = std::ranges::count(recorded_.pauses, each.key, &SavedPause::key) > 0;
+      if (IsOfPause(each.kind) && each.key != "*" && !is_at_line) pauses.push_back({each});
+    }
+    return WithPauses(config_, pauses);
+  }
+
+  const RunRecord& recorded_;
+  const RunConfig& config_;
+  Trials& trials_;
+  NearbySearch& result_;
+  int64_t hits_ = kMinHits;
+};
+
+}  // namespace
+
+PauseRecorder::PauseRecorder(const RunConfig* config, RunSurroundings* surroundings) : config_(*config) {
+  if (config_.thread_schedule != kLateSchedule) return;
+  surroundings->at_line = [this](const LineVisit& visit, absl::FunctionRef<std::string()> function) {
+    if (visit.pause == 0 || pauses_.size() == kMaxSavedPauses) return;
+    // Finding a function reads debug information, which is too slow for every seed of a sweep.
+    pauses_.push_back(PauseAt(visit, config_.overrides.empty() ? "" : function()));
+  };
+}
+
+std::vector<SavedPause> PauseRecorder::Finish() {
+  std::vector<SavedPause*> pauses;
+  pauses.reserve(pauses_.size());
+  for (SavedPause& each : pauses_) pauses.push_back(&each);
+  AddTexts(config_, pauses);
+  return std::move(pauses_);
+}
+
+bool MayBeRace(const RunRecord& recorded) {
+  const RunConfig& config = recorded.config;
+  if (recorded.result.valid != Validity::kInvalid || config.thread_schedule == "fifo") return false;
+  if (config.thread_schedule != kLateSchedule) return true;
+  const std::vector<Decision> forced = OverridesOf(config, kPauseKind);
+  const bool draws = std::ranges::count(forced, "*", &Decision::key) == 0;
+  return config.late > Duration() && (draws || forced.size() > 1);
+}
+
+NearbySearch SearchNearby(const RunRecord& recorded, const RunRecord& replayed, const RunConfig& config,
+                          const std::vector<Decision>& unmatched, uint64_t seeds, Trials* trials) {
+  NearbySearch result;
+  // After an edit, the same key may name another statement.
+  std::ranges::copy_if(recorded.pauses, std::back_inserter(result.missed), [&](const SavedPause& saved) {
+    const auto is_same = [&](const SavedPause& made) { return made.key == saved.key && made.text == saved.text; };
+    return std::ranges::none_of(replayed.pauses, is_same);
+  });
+  for (const Decision& each : unmatched) {
+    const bool is_at_line = std::ranges::count(recorded.pauses, each.key, &SavedPause::key) > 0;
+    if (each.kind == kPauseKind && each.value > 0 && !is_at_line) ++result.other_missed;
+  }
+  if (seeds == 0) return result;
+  NearbySearcher searcher(recorded, config, trials, &result);
+  const auto continues = [&] { return !result.failing.has_value() && !trials->stopped(); };
+  trials->BeginPhase(0.5);
+  if (!recorded.pauses.empty()) searcher.TryMovedPauses();
+  if (continues() && recorded.pauses.empty() && LoneTestOf(config) != nullptr) searcher.TryLikelyPauses();
+  trials->BeginPhase(1);
+  if (continues()) searcher.TrySeeds(seeds);
+  result.is_cut_short = !result.failing.has_value() && result.seeds < seeds;
+  return result;
+}
+
+}  // namespace gyre

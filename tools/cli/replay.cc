@@ -127,7 +127,8 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
     for (const std::string& note : notes) console.Complain(note);
   }
   for (const Program* program : ProgramsOf(config)) {
-    if (absl::Status status = config.pack.empty() ? CheckProgram(*program) : absl::OkStatus(); !status.ok()) return status;
+    if (!config.pack.empty()) break;
+    if (absl::Status status = CheckProgram(*program); !status.ok()) return status;
   }
   if (flags.override_file.empty()) return config;
   absl::StatusOr<std::string> text = ReadTextFile(flags.override_file);
@@ -238,8 +239,9 @@ class Replay {
     if (run.ok() && look_.status().has_value()) return look_.status();
     if (!run.ok()) return Refuse(run.status(), Cannot());
     if (const std::vector<std::string> lacking = PlaceholdersReadBy(run->record); !lacking.empty() && overlay_) {
-      console_.Complain(Concat("No verdict: the replay read ", EscapeForTerminal(lacking[0]), ", which is not in the pack. "
-                               "To use this machine's files, run `gyre save PACK FILE` in your checkout, and replay FILE."));
+      console_.Complain(Concat("No verdict: the replay read ", EscapeForTerminal(lacking[0]),
+                               ", which is not in the pack. To use this machine's files, run `gyre save PACK FILE` in "
+                               "your checkout, and replay FILE."));
       return flags_.bisect ? ExitStatus::kSkip : ExitStatus::kUnknown;
     }
     if (FindsNearbyFailure(recorded, config, *run)) return std::nullopt;
@@ -410,7 +412,8 @@ const Subcommand<ReplayOptions> kReplayCommand(
      .words = "[DIR|FILE] [options] [-- ARGS]",
      .summary = "Rerun a stored run, seed file or pack, and check that it matches",
      .about = "Replays the stored run in DIR (default: store/latest) or the seed file or pack FILE, and compares the "
-              "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), otherwise with 3. "
+              "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), "
+              "otherwise with 3. "
               "If the program or gyre's rules have changed, only the verdict counts. Given a directory of seed files, "
               "gyre replays them all, and exits with 0 if each has its expected verdict, otherwise with 4. Arguments "
               "after -- replace the program's arguments. A Compose run uses the current services, "

@@ -298,9 +298,12 @@ std::string GdbStub::Continue(std::string_view actions) {
     request.steps = request.steps || steps;
     request.is_alone = request.is_alone && thread.has_value();
   }
+  const bool is_step = request.steps;
   const absl::Status status = timeline_.RunForward(std::move(request));
-  const Position& here = timeline_.stop().position;
-  if (status.ok() && here.is_end() && here.segment == map_.failure.position.segment) {
+  const Stop& stop = timeline_.stop();
+  const bool is_at_failure =
+      stop.reason == Stop::Reason::kArrived && stop.position.segment == map_.failure.position.segment;
+  if (status.ok() && !is_step && is_at_failure) {
     connection_->Print(Concat("Stopped ", EscapeForTerminal(map_.failure_text), ".\n"));
   }
   if (const Place end = map_.EndOf(image_.program); absl::IsOutOfRange(status) && end.exists()) {

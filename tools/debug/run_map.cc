@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "sim/base/concat.h"
-#include "sim/host/start/container_init.h"
 #include "tools/run/summary.h"
 #include "tools/trace/operation.h"
 
@@ -188,7 +187,7 @@ Place RunMap::PlaceAt(int64_t time, std::optional<uint32_t> node) const {
 Place RunMap::StartOf(const std::string& program) const {
   const auto first = std::ranges::find_if(index.stretches, [&](const Stretch& stretch) {
     const std::string& own = index.programs[stretch.program];
-    return program.empty() ? !own.empty() && !own.ends_with(kContainerInit) : own == program;
+    return program.empty() ? !own.empty() : own == program;
   });
   return first == index.stretches.end() ? Place() : Place{{first->first}, first->thread, first->time};
 }

@@ -60,7 +60,7 @@ std::vector<std::string> NewInputs(const RunRecord& recorded, const RunRecord& a
 
 std::string OtherMachine(const RunRecord& recorded, const RunRecord& again) {
   if (!recorded.origin.has_value() || !again.origin.has_value()) return "";
-  const auto described = [](const Origin& origin) {
+  const auto described = [](const RunOrigin& origin) {
     return EscapeForTerminal(Concat("Linux ", origin.kernel, " on ", origin.cpu));
   };
   if (described(*recorded.origin) == described(*again.origin)) return "";
@@ -133,11 +133,13 @@ std::string DescribeNearbySearch(const NearbySearch& search, const RunConfig& co
   }
   const uint64_t unnamed = search.other_missed + search.missed.size() - std::min(search.missed.size(), kMissedShown);
   if (unnamed > 0) {
-    text += Concat("The replay did not reach ", counted(unnamed, text.empty() ? "saved pause" : "more saved pause"), ".\n");
+    const char* const noun = text.empty() ? "saved pause" : "more saved pause";
+    text += Concat("The replay did not reach ", counted(unnamed, noun), ".\n");
   }
   if (search.failing.has_value()) {
     return Concat(text, "The saved schedule passes, but the same failure occurs with ",
-                  search.failing->seed == config.seed ? Concat("a pause at ", EscapeForTerminal(search.place)) : Concat("seed ", search.failing->seed),
+                  search.failing->seed == config.seed ? Concat("a pause at ", EscapeForTerminal(search.place))
+                                                      : Concat("seed ", search.failing->seed),
                   ". That run follows.\n");
   }
   if (search.places + search.seeds == 0 && !search.is_cut_short) {

@@ -76,7 +76,7 @@ absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::s
   absl::Status status = LinkTree(RootOfPack(record.config.pack), RootOfPack(copy->path()));
   const ScopedFd root(open(RootOfPack(copy->path()).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (status.ok() && !project.empty()) {
-    const ScopedFd inside(OpenBelow(root.get(), record.origin.value_or(Origin()).project, Links::kFollowed));
+    const ScopedFd inside(OpenBelow(root.get(), record.origin.value_or(RunOrigin()).project, Links::kFollowed));
     if (!inside.valid()) return absl::NotFoundError("--project: this pack has no files of a project.");
     for (const std::string& name : NamesIn(project))
       status.Update(CopyOver(Concat(project, "/", name), inside.get(), name));

@@ -10,6 +10,7 @@
 
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/debug/process_view.h"
+#include "sim/host/start/container_init.h"
 
 namespace gyre::debug {
 namespace {
@@ -44,8 +45,8 @@ std::string WrittenBytes(pid_t tid, uint64_t call, const std::array<uint64_t, 6>
 bool Survey::BeginSegment() {
   const auto [program, is_new] = programs_.try_emplace(thread_id().process());
   if (is_new) {
-    const bool is_gyres = node().spec->container.has_value() && thread().process == node().main;
-    const std::string name = is_gyres ? "" : ProgramOf(node(), thread());
+    std::string name = ProgramOf(node(), thread());
+    if (name.ends_with(kContainerInit)) name.clear();
     program->second = static_cast<uint32_t>(std::ranges::find(index_.programs, name) - index_.programs.begin());
     if (program->second == index_.programs.size()) index_.programs.push_back(name);
   }

@@ -192,7 +192,8 @@ bool Runner::ResumeAndWait(Thread& thread, int request, int signal, int* status)
     const auto wait_within_limit = [&](int* result) {
       return wait(result) && (!thread.traces_calls || !WIFSTOPPED(*result) || !limits_.IsGivenUp(thread));
     };
-    return driver->Run({node_, thread, request, signal, wait_within_limit, [&] { limits_.RestartWallLimit(); }}, status);
+    const auto restart_limit = [&] { limits_.RestartWallLimit(); };
+    return driver->Run({node_, thread, request, signal, wait_within_limit, restart_limit}, status);
   }
   CHECK(ptrace(static_cast<__ptrace_request>(request), thread.tid, nullptr, int64_t{signal}) == 0 || errno == ESRCH);
   return wait(status);

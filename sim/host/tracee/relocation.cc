@@ -8,7 +8,7 @@
 namespace gyre {
 namespace {
 
-using Side = std::string MovedDirectory::*;
+using PathMember = std::string MovedDirectory::*;
 
 bool IsSeparator(char c) { return std::string_view(":=,; \t\n'\"").find(c) != std::string_view::npos; }
 
@@ -19,7 +19,8 @@ bool NamesAt(const std::string& text, size_t at, const std::string& directory) {
 }
 
 // The longest match wins, because a checkout is often inside the home directory.
-std::string ReplaceDirectories(const std::string& text, const std::vector<MovedDirectory>& all, Side from, Side to) {
+std::string ReplaceDirectories(const std::string& text, const std::vector<MovedDirectory>& all, PathMember from,
+                               PathMember to) {
   if (all.empty()) return text;
   std::string replaced;
   for (size_t at = 0; at < text.size();) {

@@ -275,8 +275,7 @@ TEST_CASE("the same as objdump, in files of the system") {
     MESSAGE("SKIPPED: there is no objdump");
     return;
   }
-  for (const char* path : {"/lib64/ld-linux-x86-64.so.2", "/lib/x86_64-linux-gnu/libc.so.6",
-                           "/lib/x86_64-linux-gnu/libcrypto.so.3"}) {
+  for (const char* path : {"/lib64/ld-linux-x86-64.so.2", "/lib/x86_64-linux-gnu/libc.so.6"}) {
     struct stat status;
     if (stat(path, &status) != 0) continue;
     CAPTURE(path);

@@ -21,9 +21,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::pair<const char*, std::string Origin::*> kOriginTexts[] = {
-    {"project", &Origin::project}, {"store", &Origin::store},   {"home", &Origin::home},
-    {"account", &Origin::account}, {"kernel", &Origin::kernel}, {"cpu", &Origin::cpu}};
+constexpr std::pair<const char*, std::string RunOrigin::*> kOriginTexts[] = {
+    {"project", &RunOrigin::project}, {"store", &RunOrigin::store},   {"home", &RunOrigin::home},
+    {"account", &RunOrigin::account}, {"kernel", &RunOrigin::kernel}, {"cpu", &RunOrigin::cpu}};
 
 std::string RealPathOf(const std::string& path) {
   std::error_code ignored;
@@ -45,7 +45,9 @@ std::string ProjectOfRun(const RunConfig& config) {
     if (node.workspace.has_value()) return CheckoutOf(node.workspace->directory);
   }
   std::string current = CheckoutOf(RealPathOf("."));
-  const std::string& file = config.compose.empty() ? config.program.bin : config.compose[0];
+  std::vector<std::string> files = config.compose;
+  files.push_back(config.program.bin);
+  const std::string& file = files.front();
   return IsInside(file, current) || IsSystem(file) ? current : CheckoutOf(fs::path(file).parent_path());
 }
 
@@ -82,7 +84,7 @@ std::string BestMatch(const RunRecord& record, const std::string& recorded, cons
 }
 
 std::string FindProject(const RunRecord& record, const std::string& store) {
-  const Origin& origin = *record.origin;
+  const RunOrigin& origin = *record.origin;
   std::vector<std::string> candidates;
   if (IsInside(origin.store, origin.project) && store.ends_with(origin.store.substr(origin.project.size()))) {
     candidates.push_back(store.substr(0, store.size() - (origin.store.size() - origin.project.size())));
@@ -113,7 +115,7 @@ void ApplyMoves(const Relocation& moves, RunRecord* record) {
   std::ranges::sort(directories, {}, &MovedDirectory::shown);
 }
 
-void ShowRecordedUser(const Origin& origin, RunConfig* config) {
+void ShowRecordedUser(const RunOrigin& origin, RunConfig* config) {
   // With containers, gyre is root in a user namespace wherever it runs.
   const bool sees_user = config->serve_as == "user" || std::ranges::any_of(config->nodes, [](const NodeConfig& node) {
                            return node.workspace.has_value();
@@ -126,8 +128,8 @@ void ShowRecordedUser(const Origin& origin, RunConfig* config) {
 
 }  // namespace
 
-Origin OriginOf(const RunConfig& config) {
-  Origin origin;
+RunOrigin OriginOf(const RunConfig& config) {
+  RunOrigin origin;
   origin.project = ProjectOfRun(config);
   origin.home = CallersVariable("HOME");
   origin.user = config.relocation.ShownUser();
@@ -138,15 +140,15 @@ Origin OriginOf(const RunConfig& config) {
   return origin;
 }
 
-Json ToJson(const Origin& origin) {
+Json ToJson(const RunOrigin& origin) {
   Json json = Json::ObjectOf({{"user", uint64_t{origin.user}}, {"group", uint64_t{origin.group}}});
   for (const auto& [name, text] : kOriginTexts) json.Set(name, origin.*text);
   return json;
 }
 
-std::optional<Origin> OriginFromJson(const Json* json) {
+std::optional<RunOrigin> OriginFromJson(const Json* json) {
   if (json == nullptr) return std::nullopt;
-  Origin origin;
+  RunOrigin origin;
   for (const auto& [name, text] : kOriginTexts) {
     if (const Json* value = json->Find(name); value != nullptr && value->is_string()) origin.*text = value->AsString();
   }
@@ -159,7 +161,7 @@ std::optional<Origin> OriginFromJson(const Json* json) {
 
 void Relocate(const std::string& directory, const std::string& project, RunRecord* record) {
   if (!record->origin.has_value()) return;
-  Origin& origin = *record->origin;
+  RunOrigin& origin = *record->origin;
   ShowRecordedUser(origin, &record->config);
   const std::string store = fs::path(RealPathOf(directory)).parent_path();
   const bool has_moved = store != origin.store;

@@ -1,4 +1,4 @@
-// Origin: where and by whom a run was recorded, so that its directory can be replayed elsewhere. One thread.
+// RunOrigin: where and by whom a run was recorded, so that its directory can be replayed elsewhere. One thread.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace gyre {
 
 struct RunRecord;
 
-struct Origin {
+struct RunOrigin {
   std::string project;  // the root of the checkout
   std::string store;    // the parent of the run's directory
   std::string home;
@@ -24,11 +24,11 @@ struct Origin {
 };
 
 // The origin of a run of `config` in this process, without its store.
-Origin OriginOf(const RunConfig& config);
+RunOrigin OriginOf(const RunConfig& config);
 
-Json ToJson(const Origin& origin);
+Json ToJson(const RunOrigin& origin);
 // Returns nullopt for the runs of earlier releases, which have none.
-std::optional<Origin> OriginFromJson(const Json* json);
+std::optional<RunOrigin> OriginFromJson(const Json* json);
 
 // Adapts the record of the run in `directory` to this checkout, home directory and user. `project` names the checkout.
 // If it is empty, the checkout is the one around the run or around the current directory that has the run's files.

@@ -41,7 +41,7 @@ struct RunRecord {
   std::vector<NodeDigest> nodes;
   std::vector<std::pair<std::string, std::string>> manifest;  // path and XXH3, sorted by path
   std::vector<SavedPause> pauses;                             // the first ones at the user's lines
-  std::optional<Origin> origin;                               // a seed file has none
+  std::optional<RunOrigin> origin;                               // a seed file has none
 };
 
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result);

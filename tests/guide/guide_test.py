@@ -8,6 +8,7 @@ usage: guide_test.py [--as-user] [TEST...]   run the tests; --as-user drops root
 Each page runs in a copy of its directory, with gyre on PATH.
 
 - A `console` block has commands after `$ `, each followed by its output.
+- Lines after `(gdb) ` in that output are typed into the gdb that the command starts, and are always shown.
 - `sh` and `text` blocks are not checked. A block in any other language must quote a file of the directory.
 - An `.svg` file must match the file of that name that the commands create.
 - `<!-- setup: COMMAND -->` runs a command that the page does not show.
@@ -29,6 +30,7 @@ import difflib
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -51,8 +53,9 @@ PART = re.compile(r"^<!-- (?P<directive>setup|needs): (?P<argument>.*?) -->$"
 STORED = re.compile(r"store/([\w-]+)/\d{8}T\d{6}-(\d+)-\w{6}")
 DIGEST = r"\b[0-9a-f]{32}\b"
 # Parts of the output that differ between two runs of one command. Digests depend on the version of Python.
+# Addresses depend on the compiler, and gdb's frame numbers on the debug information of the C library.
 # The line with the speedup, such as "16.5x", also has the wall-clock time.
-VARIES = re.compile("|".join([r"^.*\b\d[\d.,]*x\b.*$", STORED.pattern, DIGEST]), re.M)
+VARIES = re.compile("|".join([r"^.*\b\d[\d.,]*x\b.*$", STORED.pattern, DIGEST, r"\b0x[0-9a-f]{6,}\b|^#\d+ "]), re.M)
 ANCHORS = {"top": r"\S", "verdict": r"^(VALID|INVALID|UNKNOWN)\b"}
 
 
@@ -97,7 +100,8 @@ def excerpt(rules, lines):
         return []
     if not rules or "all" in rules:
         return lines
-    indexes = sorted({at for rule in rules for at in select(rule, lines)})
+    typed = {at for at, line in enumerate(lines) if line.startswith("(gdb) ")}
+    indexes = sorted({at for rule in rules for at in select(rule, lines)} | typed)
     shown = []
     for previous, at in zip([indexes[0], *indexes], indexes):
         gap = lines[previous + 1:at]
@@ -168,7 +172,9 @@ class Page:
         """Runs a command, and returns the lines that the page should show below it."""
         words = re.findall(r"/.*?/(?:\+\w+)?(?=\s|$)|\S+", rules)
         wanted = next((int(word[5:]) for word in words if word.startswith("exit=")), 0)
-        status, printed = self.run(command)
+        typed = [line for line in expected if line.startswith("(gdb) ")]
+        script = [word for line in typed for word in ("-ex", f"echo {line}\\n", "-ex", line[6:])]
+        status, printed = self.run(f"{command} -- -batch {shlex.join(script)}" if typed else command)
         whole = textwrap.indent("\n".join(printed), "  ")
         if status != wanted:
             self.errors.append(f"$ {command}\nexits with {status} instead of {wanted}:\n{whole}")

@@ -129,6 +129,32 @@ class Pool(unittest.TestCase):
         worker.join()
         self.assertTrue(started, "the worker has not started")
 """
+JAVASCRIPT = """#!/usr/bin/env node
+const fs = require("fs");
+fs.writeFileSync("count", "");  // # the bug
+require("readline").createInterface({input: process.stdin}).on("line", line => {
+  const {src, dest, body} = JSON.parse(line);
+  if (body.type === "generate") fs.appendFileSync("count", ".");
+  const id = body.type === "generate" ? `${dest}-${fs.statSync("count").size}` : undefined;
+  console.log(JSON.stringify({src: dest, dest: src, body: {type: body.type + "_ok", in_reply_to: body.msg_id, id}}));
+});
+"""
+JAVA = """import java.io.*;
+import java.net.*;
+public class Ids {
+  public static void main(String[] arguments) throws IOException {
+    new FileWriter("count").close();  // # the bug
+    for (ServerSocket listener = new ServerSocket(80);;) {
+      try (Socket connection = listener.accept(); Writer file = new FileWriter("count", true)) {
+        connection.getInputStream().read(new byte[100]);
+        file.append('.').flush();
+        connection.getOutputStream().write("id-".concat(Long.toString(new File("count").length())).getBytes());
+      } catch (IOException ignored) {
+      }
+    }
+  }
+}
+"""
 
 
 @dataclasses.dataclass
@@ -137,10 +163,14 @@ class Kind:
     options: str
     failure: str  # a pattern for the headline
     against: str = ""  # the old version, within its checkout
+    build: str = ""  # a shell command
 
     def __post_init__(self):
+        if "GYRE_KEEP_PACKS" in os.environ:  # tests/travel/check replays them in a slow, emulated machine
+            self.options = f"--step-wall-limit 300 {self.options}"
         self.files["faults.jsonl"] = FAULTS.replace("NODE", "ids" if self.has_images else "n0")
         if self.has_images:
+            self.build = "./build.py"
             self.files["compose.yaml"] = self.files["compose.yaml"].replace("'ids:1',", "'ids:1', environment: [API_TOKEN],")
         else:
             self.options = f"--env API_TOKEN {self.options}"
@@ -209,4 +239,11 @@ KINDS = {
         f"--serve ./server.py --client './check.py n0' {KILLS}", TWICE, "server.py"),
     "gyre_run": Kind({"test_pool.py": FLAKY}, "--date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_pool",
                      r"Pool\.test_starts: .*the worker has not started"),
+}
+# They differ from the others only in the files that they read, so they join only the columns in which a run travels.
+LANGUAGE_KINDS = {
+    "nodes_in_javascript": Kind({"ids.js": JAVASCRIPT}, f"-w unique-ids --bin ./ids.js --node-count 1 {KILLS} {LOAD}", TWICE),
+    "server_in_java": Kind(
+        {"Ids.java": JAVA, "start.sh": '#!/bin/sh\nexec java -cp "$(dirname "$0")" Ids\n', **HOST_TEST},
+        f"--serve ./start.sh --client './check.py n0' {KILLS}", TWICE, build="javac Ids.java"),
 }

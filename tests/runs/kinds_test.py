@@ -12,7 +12,7 @@ import xml.etree.ElementTree
 
 import runs
 from golden import Message
-from kinds import KINDS
+from kinds import KINDS, LANGUAGE_KINDS
 
 # Cells that do not apply, with the reason.
 EXCEPTIONS = {
@@ -53,8 +53,8 @@ class Project:
             os.chmod(path, 0o755)
 
     def build(self, directory):
-        if self.kind.has_images:
-            self.sh("./build.py", directory)
+        if self.kind.build:
+            self.sh(self.kind.build, directory)
 
     def sh(self, line, directory=None, status=0):
         done = subprocess.run(["bash", "-c", line], cwd=directory or self.home, env=self.env, text=True, check=False,
@@ -120,6 +120,27 @@ class Project:
             shutil.move(self.home + ".away", self.home)
         Message("reproduced").assert_in(printed)
         Message("changed-since-run-recorded-2").assert_not_in(printed)
+
+    def moved_run(self):
+        self.sh(f"mkdir -p store/ci && cp -r {self.run} store/ci/run", self.elsewhere)
+        shutil.move(self.home, self.home + ".away")
+        try:
+            printed = self.sh(f"HOME={self.case.path('a')} gyre replay store/ci/run", self.elsewhere, status=1)
+        finally:
+            shutil.move(self.home + ".away", self.home)
+        self.case.assertIn(f"Reproduced: digest {self.failure['digest']}", printed)
+
+    def pack(self):
+        self.sh(f"gyre pack {self.run} ../bug.pack")
+        printed = self.sh(f"{runs.HERE}/empty_root.py {runs.GYRE} ../bug.pack replay bug.pack", status=1)
+        self.case.assertIn(f"Reproduced: digest {self.failure['digest']}", printed)
+        if "GYRE_KEEP_PACKS" in os.environ:
+            shutil.copy(f"{self.home}/../bug.pack", f"{os.environ['GYRE_KEEP_PACKS']}/{self.case.id().split('.test_')[-1]}.pack")
+
+    def debug(self):
+        printed = self.sh(f"gyre debug {self.run} -- -batch -ex reverse-stepi -ex stepi" + " -ex continue" * 3)
+        self.case.assertRegex(printed, r"(?m)^Stopped at [\d.]+ s, where ")
+        self.case.assertIn(f"Digest {self.failure['digest']}, as recorded.", printed)
 
     def replay_with_the_fix(self):
         self.fixed = self.copy("fixed", has_bug=False)
@@ -230,24 +251,26 @@ class Project:
         self.case.assertRegex(self.sh(f"{line}; echo status $?", broken), r"status [12]\n\Z")
 
 
-CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "replay_with_the_fix", "git_bisect", "shrink",
-         "bisect", "explain", "look_in", "page", "junit", "against", "shared_start", "db_after_a_change",
-         "no_stored_secret", "broken_system")
+CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "moved_run", "pack", "debug",
+         "replay_with_the_fix", "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against",
+         "shared_start", "db_after_a_change", "no_stored_secret", "broken_system")
+LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
 
 
 class Kinds(runs.RunsTestCase):
     def cross(self, name):
-        project = Project(self, KINDS[name])
+        project = Project(self, {**KINDS, **LANGUAGE_KINDS}[name])
         project.sweep()
-        for cell in os.environ.get("GYRE_CELLS", ",".join(CELLS[1:])).split(","):
+        for cell in os.environ.get("GYRE_CELLS", ",".join((CELLS if name in KINDS else LANGUAGE_CELLS)[1:])).split(","):
             if (name, cell) not in EXCEPTIONS:
                 with self.subTest(cell):
                     getattr(project, cell)()
 
 
 # meson runs the kinds in parts, side by side.
-PART, PARTS = map(int, os.environ.get("GYRE_PART", "1/1").split("/"))
-for kind_name in list(KINDS)[PART - 1::PARTS]:
+PART = os.environ.get("GYRE_PART", "1/1")
+FIRST, STEP = (1, 1) if PART == "languages" else map(int, PART.split("/"))
+for kind_name in list(LANGUAGE_KINDS if PART == "languages" else KINDS)[FIRST - 1::STEP]:
     setattr(Kinds, f"test_{kind_name}", lambda self, name=kind_name: self.cross(name))
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'outages', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
 foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'overlap', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
-    'container_networks', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'outages', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'txn_nodes', 'verdicts', 'zoo']
+    'container_networks', 'debugger', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'outages', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
     suite: name in slow_tests ? ['runs', 'long'] : 'runs', timeout: 900)
 endforeach
@@ -16,6 +16,10 @@ endforeach
 foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'languages']]}
   test('runs_races' + name, as_user, args: ['python3', files('races_test.py'), how[0]], env: runs_env, depends: gyre,
     suite: how[1], timeout: 900)
+endforeach
+foreach name : ['debugger', 'travel']
+  test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
+    suite: ['runs', 'languages'], timeout: 900)
 endforeach
 test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: ['runs', 'long'],
   timeout: 900)
@@ -33,6 +37,8 @@ foreach part : ['1', '2', '3', '4']
   test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
     depends: gyre, suite: part == '1' ? 'runs' : ['runs', 'long'], timeout: 1800)
 endforeach
+test('runs_kinds_languages', as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': 'languages'},
+  depends: gyre, suite: ['runs', 'languages'], timeout: 1800)
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',
   timeout: 900)
@@ -42,7 +48,7 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false)
 # The wide versions of some have a test of their own.
-foreach name : ['bisect', 'busy_machine', 'kinds', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
+foreach name : ['bisect', 'busy_machine', 'debugger', 'kinds', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

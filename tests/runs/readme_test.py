@@ -55,6 +55,7 @@ class Readme(runs.RunsTestCase):
         self.assertEqual(self.step("Sweep", "pull_request", f"cp wrong.py ids.py; {commit}"), 1)
         self.assertEqual(self.step("Explain the first failure", "pull_request"), 0)
         self.assertIn("duplicated", self.read("summary"))
+        self.gyre("replay", "failure.pack", status=1)
         self.assertEqual(self.step("Sweep", "pull_request", f"git worktree remove temp/base; {commit}"), 0)
 
 

@@ -52,6 +52,8 @@ jobs:
           if [ -e gyre-store/latest ]; then
             gyre explain >>"$GITHUB_STEP_SUMMARY"
             gyre explain --html gyre.html
+            # The pack has your programs and the files that they read. Delete this line to keep them private.
+            gyre pack gyre-store/latest failure.pack
           fi
       - uses: actions/upload-artifact@v4
         if: always()
@@ -60,4 +62,5 @@ jobs:
           path: |
             gyre.xml
             gyre.html
+            failure.pack
             gyre-store

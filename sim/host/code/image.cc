@@ -234,7 +234,13 @@ void PatchNewCode(NodeState& node, Process& process, uint64_t start, uint64_t en
 void PatchModelQueries(NodeState& node, Process& process, uint64_t start, size_t size) {
   std::vector<uint8_t> code(size);
   if (!ReadMemory(process.pid, start, code.data(), size)) return;
-  std::vector<TrapSite> sites = FindTrapSites(code, nullptr);
+  // Zeros are padding, or the end of an operand. An instruction follows either way.
+  constexpr size_t kZeros = 4;
+  FunctionStarts starts;
+  for (size_t at = 0, zeros = 0; at < size; zeros = code[at] == 0 ? zeros + 1 : 0, ++at) {
+    if (zeros >= kZeros && code[at] != 0) starts.offsets.push_back(at);
+  }
+  std::vector<TrapSite> sites = FindTrapSites(code, &starts);
   std::erase_if(sites, [](const TrapSite& site) { return !AsksForModel(site.kind); });
   Mapping mapping;
   mapping.start = start;

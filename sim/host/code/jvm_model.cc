@@ -16,8 +16,8 @@
 namespace gyre {
 namespace {
 
-// The query is among the first pieces of code that a JVM generates.
-constexpr uint64_t kSearchedCodeBytes = 16 << 10;
+// The queries are among the first pieces of code that a JVM generates.
+constexpr uint64_t kSearchedCodeBytes = 128 << 10;
 
 void ProtectCode(NodeState& node, Thread& thread, uint64_t start, uint64_t size, uint64_t protection) {
   if (thread.at_call) return static_cast<void>(InjectCall(thread, SYS_mprotect, {start, size, protection}));

@@ -1,7 +1,7 @@
 // Shows the virtual CPU to a JVM, which generates the code that executes CPUID. CPUID faulting cannot do that, because
 // AMD CPUs and many virtual machines lack it.
 //
-// Until the JVM has queried the CPU, its code cache is either writable or executable, but never both. So the JVM faults
+// Until the JVM starts its next thread, its code cache is either writable or executable, but never both. So it faults
 // before it runs new code, and gyre patches that code. One thread: the tracer.
 #pragma once
 

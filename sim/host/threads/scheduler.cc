@@ -372,8 +372,6 @@ void Runner::OnSignal(Thread& thread, int signal) {
   if (signal == SIGSEGV && HandleGuardFault(node_, thread)) return;
   const bool may_be_ours = signal == SIGILL || (signal == SIGSEGV && thread.counter_faults);
   if (may_be_ours && thread.regs.Read(thread.tid) && EmulateInstruction(node_, thread, signal)) {
-    const auto is_in_it = [&](const auto& code) { return thread.regs.instruction() - code.first < code.second; };
-    if (std::ranges::any_of(thread.guarded_code.sizes, is_in_it)) ReleaseGuardedCode(node_, thread);
     if (node_.trace != nullptr) node_.trace->Note(node_, thread, "--- an instruction that reads the machine ---");
     return;
   }

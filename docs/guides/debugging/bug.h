@@ -1,0 +1,1 @@
+../../../tests/nodes/cpp/bug.h

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Times gdb's commands near the end of a Raft run, against one replay of that run.
 
-usage: reverse_steps.py GYRE [VIRTUAL_SECONDS]
+usage: reverse_steps.py GYRE [PAUSE]     PAUSE is the time between two commands, in seconds (5).
 """
 
 import re
@@ -27,6 +27,7 @@ for command in {commands}:
     if command != "next":
         gdb.execute("next 6")
     for _ in range({repetitions}):
+        time.sleep({pause})
         start = time.monotonic()
         gdb.execute(command)
         gdb.execute("x/gx $sp")
@@ -35,7 +36,8 @@ for command in {commands}:
 """
 
 
-def main(gyre: str, seconds: str = "20") -> None:
+def main(gyre: str, pause: str = "5") -> None:
+    seconds = "20"  # of virtual time
     gyre = str(Path(gyre).resolve())
     with tempfile.TemporaryDirectory() as scratch:
         def run(*words: str) -> str:
@@ -51,7 +53,7 @@ def main(gyre: str, seconds: str = "20") -> None:
             replays.append(time.monotonic() - start)
         replay = statistics.median(replays)
         print(f"{'replay':18} {replay:5.2f} s")
-        script = SCRIPT.format(seconds=seconds, commands=COMMANDS, repetitions=REPETITIONS)
+        script = SCRIPT.format(seconds=seconds, commands=COMMANDS, repetitions=REPETITIONS, pause=float(pause))
         Path(scratch, "steps.py").write_text(script, encoding="ascii")
         printed = run(gyre, "debug", "--", "-batch", "-x", "steps.py")
     for command in COMMANDS:

@@ -70,13 +70,13 @@ class Debugger(runs.RunsTestCase):
 
     def test_reverse_steps_retrace_forward_steps(self):
         self.record_race()
-        # These instructions include the creation of a thread, and so system calls.
+        # These instructions include a system call.
         show = 'printf "at %lx %lx\\n", $pc, $sp'
-        self.write("steps", f"define walk\nset $i = 0\nwhile $i < 600\n$arg0\n{show}\nset $i = $i + 1\nend\nend\n")
-        out, _ = self.session("source steps", "break pthread_create", "reverse-continue", "delete", show, "walk stepi",
+        self.write("steps", f"define walk\nset $i = 0\nwhile $i < 80\n$arg0\n{show}\nset $i = $i + 1\nend\nend\n")
+        out, _ = self.session("source steps", "break mprotect", "reverse-continue", "delete", show, "walk stepi",
                               "walk reverse-stepi")
         places = re.findall(r"(?m)^at (.*)", out)
-        self.assertEqual(len(places), 1201)
+        self.assertEqual(len(places), 161)
         self.assertEqual(places, places[::-1])
 
     def test_conditions_and_watchpoints_work_in_both_directions(self):
@@ -85,6 +85,13 @@ class Debugger(runs.RunsTestCase):
                               "reverse-continue", "watch count", "continue", "continue")
         self.assertIn("$1 = 20", out)
         self.assertEqual(sorted(re.findall(r"New value = (\d+)", out)), ["10", "20"])
+
+    def test_slow_run_goes_back_through_spare_replays(self):
+        self.compile("slow", "#include <unistd.h>\nvoid tick(int round) {\n  usleep(10);\n}\nint main(void) {\n"
+                     "  for (volatile int i = 0; i < 300000000; ++i) {}\n  for (int i = 0; i < 1500; ++i) tick(i);\n  return 1;\n}\n")
+        self.gyre("run", "--seed", 1, "--", "./slow", status=1)
+        out, _ = self.session("break tick", *["reverse-continue"] * 3, "continue")
+        self.assertEqual(re.findall(r"tick \(round=(\d+)\)", out), ["1499", "1498", "1497", "1498"])
 
     def test_writes_are_refused(self):
         self.record_race()

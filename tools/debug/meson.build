@@ -1,5 +1,5 @@
 debug_lib = static_library('debug',
-  'gdb_connection.cc', 'gdb_stub.cc', 'monitor.cc', 'replay_process.cc', 'run_map.cc', 'session.cc', 'symbol_files.cc',
+  'gdb_connection.cc', 'gdb_stub.cc', 'monitor.cc', 'replay_process.cc', 'run_map.cc', 'session.cc', 'spare_replays.cc', 'symbol_files.cc',
   'timeline.cc',
   override_options: cold_code,
   include_directories: root, dependencies: [run, host_debug])

@@ -14,6 +14,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/host/debug/navigator.h"
+#include "tools/run/cores.h"
 #include "tools/run/summary.h"
 
 namespace gyre::debug {
@@ -55,22 +56,34 @@ ReplayProcess::~ReplayProcess() {
 }
 
 std::unique_ptr<ReplayProcess> ReplayProcess::Start(const RunConfig& config, const std::string& digest) {
+  // Several replays may run at once, and each is pinned to its core.
+  static size_t started = 0;
+  const int core = AllowedCores()[started++ % AllowedCores().size()];
   return std::make_unique<ReplayProcess>([&](Channel* channel, const volatile int* interrupted) {
     Navigator navigator(channel, interrupted, [] { return CurrentVirtualTime().ns(); });
     RunSurroundings surroundings;
     surroundings.needs_manifest = false;
+    surroundings.core = core;
     surroundings.driver = &navigator;
     navigator.ReportEnd(ResultSentence(config, Run(config, surroundings), digest));
   });
 }
 
 std::optional<Reply> ReplayProcess::Ask(Request request, const Waiter& wait) {
-  const Request::Kind kind = request.kind;
+  Send(std::move(request));
+  return Await(wait);
+}
+
+void ReplayProcess::Send(Request request) {
+  kind_ = request.kind;
   *interrupted_ = 0;
-  if (!channel_->Send(std::move(request))) return std::nullopt;
-  while (kind <= Request::Kind::kTrail && !wait(channel_->fd())) {
+  channel_->Send(std::move(request));
+}
+
+std::optional<Reply> ReplayProcess::Await(const Waiter& wait) {
+  while (kind_ <= Request::Kind::kTrail && !wait(channel_->fd())) {
     // A second interruption gives up on a replay that does not stop.
-    if (kind != Request::Kind::kRun || *interrupted_ != 0) return std::nullopt;
+    if (kind_ != Request::Kind::kRun || *interrupted_ != 0) return std::nullopt;
     *interrupted_ = 1;
   }
   Reply reply;

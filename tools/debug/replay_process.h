@@ -32,10 +32,14 @@ class ReplayProcess {
   // Returns nullopt if the child has died, or if the user has interrupted a request other than kRun. The replay is
   // useless then.
   std::optional<Reply> Ask(Request request, const Waiter& wait);
+  // The two halves of Ask. The replay works in between.
+  void Send(Request request);
+  std::optional<Reply> Await(const Waiter& wait);
   Channel& channel() { return *channel_; }
 
  private:
   pid_t pid_ = -1;
+  Request::Kind kind_ = {};  // of the last request
   std::optional<Channel> channel_;
   volatile int* interrupted_ = nullptr;  // shared with the child
 };

@@ -3,6 +3,7 @@
 #include "tools/debug/timeline.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace gyre::debug {
@@ -12,24 +13,30 @@ namespace {
 // So a reverse search first looks at this many recent segments.
 constexpr uint64_t kRecentSegments[] = {64, 8192, UINT64_MAX};
 constexpr uint64_t kStepsOfTrail = 256;
+// Spare replays take CPU time from the current one, so they pay only in a slower run.
+constexpr std::chrono::milliseconds kNoticeableDelay(300);
 
 absl::Status NoMoreHistory() { return absl::OutOfRangeError(""); }
 
 }  // namespace
 
 absl::StatusOr<Reply> Timeline::Move(Request request, const Position& start) {
+  const auto began = std::chrono::steady_clock::now();
   const bool is_ahead = request.kind == Request::Kind::kRun || start.segment > replay_position_.segment;
   if (replay_ == nullptr || !is_ahead) {
     replay_.reset();
-    replay_ = ReplayProcess::Start(config_, digest_);
+    replay_ = spares_.TakeBefore(start.segment, wait_);
   }
   is_replay_here_ = false;
-  std::optional<Reply> reply = replay_->Ask(std::move(request), wait_);
+  const bool goes_back = !is_ahead && replay_position_.segment != 0;
+  std::optional<Reply> reply = replay_ == nullptr ? std::nullopt : replay_->Ask(std::move(request), wait_);
   if (!reply.has_value() || reply->stop.reason == Stop::Reason::kRunEnded || reply->is_lost) replay_.reset();
   if (!reply.has_value()) return absl::CancelledError("The replay was interrupted.");
   if (reply->stop.reason == Stop::Reason::kRunEnded) return absl::OutOfRangeError(reply->bytes);
   if (reply->is_lost) return absl::DataLossError("The replay took another path, so it cannot reach that position.");
   replay_position_ = reply->stop.position;
+  is_slow_ = is_slow_ || std::chrono::steady_clock::now() - began > kNoticeableDelay;
+  if (goes_back && is_slow_) spares_.Refill(replay_position_.segment);
   return *std::move(reply);
 }
 
@@ -79,8 +86,9 @@ absl::Status Timeline::RunBackward(const Conditions& conditions) {
   if (is_first_pass_enough && conditions.watchpoints.empty()) return NoMoreHistory();
   for (const uint64_t recent : kRecentSegments) {
     const uint64_t first = is_first_pass_enough ? 0 : here.segment - std::min(recent, here.segment);
-    absl::StatusOr<Reply> reply = Move(
-        {.kind = Request::Kind::kFindLastHit, .conditions = conditions, .target = here, .first_segment = first}, {});
+    absl::StatusOr<Reply> reply =
+        Move({.kind = Request::Kind::kFindLastHit, .conditions = conditions, .target = here, .first_segment = first},
+             {first});
     if (!reply.ok()) return reply.status();
     is_replay_here_ = true;
     if (reply->earlier.empty() || reply->earlier[0].position.segment < first) {
@@ -140,7 +148,7 @@ absl::Status Timeline::RecordTrail(const ThreadId& thread, const Conditions& con
   trail_.reset();
   for (size_t i = 0; i < anchors.size();) {
     request.anchor = anchors[i];
-    absl::StatusOr<Reply> reply = Move(request, {});
+    absl::StatusOr<Reply> reply = Move(request, anchors[i]);
     if (!reply.ok()) return reply.status();
     is_replay_here_ = true;
     if (!reply->earlier.empty()) {
@@ -174,7 +182,8 @@ Reply Timeline::Inspect(Request request) {
     constant.kind = Request::Kind::kConstantMemory;
     if (Reply reply = replay_->Ask(constant, wait_).value_or(Reply()); !reply.bytes.empty()) return reply;
   }
-  if (!is_replay_here_) is_replay_here_ = Move({.kind = Request::Kind::kGo, .target = stop_.position}, {}).ok();
+  if (!is_replay_here_)
+    is_replay_here_ = Move({.kind = Request::Kind::kGo, .target = stop_.position}, stop_.position).ok();
   return is_replay_here_ ? replay_->Ask(std::move(request), wait_).value_or(Reply()) : Reply();
 }
 

@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "tools/debug/replay_process.h"
 #include "tools/debug/run_map.h"
+#include "tools/debug/spare_replays.h"
 
 namespace gyre::debug {
 
@@ -19,7 +20,7 @@ class Timeline {
  public:
   // `config` and `map` are borrowed. `digest` is the recorded one.
   Timeline(const RunConfig* config, const RunMap* map, std::string digest, Waiter wait)
-      : config_(*config), map_(*map), digest_(std::move(digest)), wait_(std::move(wait)) {}
+      : map_(*map), wait_(std::move(wait)), spares_(config, std::move(digest)) {}
 
   const Stop& stop() const { return stop_; }
 
@@ -35,16 +36,17 @@ class Timeline {
   Reply Inspect(Request request);
 
  private:
-  // Sends a request that moves, to a new replay if `start` is not ahead of the current one.
+  // Sends a request that moves, to another replay if `start` is not ahead of the current one. The request
+  // observes the run from `start` on.
   absl::StatusOr<Reply> Move(Request request, const Position& start);
   absl::Status Arrive(absl::StatusOr<Reply> reply);
   absl::Status RecordTrail(const ThreadId& thread, const Conditions& conditions);
   std::vector<Position> AnchorsBefore(const ThreadId& thread) const;
 
-  const RunConfig& config_;
   const RunMap& map_;
-  const std::string digest_;
   const Waiter wait_;
+  SpareReplays spares_;
+  bool is_slow_ = false;  // some move has taken noticeable time
 
   Stop stop_;
   std::unique_ptr<ReplayProcess> replay_;

@@ -15,7 +15,7 @@ def send(source: str, destination: str, body: object) -> None:
 
 
 peers: set[Peer] = set()
-values = []
+values: list[object] = []
 for line in sys.stdin:
     message = json.loads(line)
     me, request = message["dest"], message["body"]

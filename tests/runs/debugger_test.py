@@ -174,8 +174,8 @@ class LookIn(runs.RunsTestCase):
 
     def test_server_that_spins_at_the_end_is_not_valid(self):
         server = "sh -c 'busybox httpd; sleep 0.5; sleep 2 & (while :; do :; done); :'"
-        done = self.gyre("test", "--serve", server, "--node-count", 1, "--client", "sleep 1", "--step-wall-limit", 4, "--seed", 1, status=2)
-        Message("still-spinning").assert_in(done.out)
+        self.gyre("test", "--serve", server, "--node-count", 1, "--client", "sleep 1", "--step-wall-limit", 4, "--seed", 1, status=2)
+        Message("still-spinning").assert_in(self.read("store/latest/results.json"))
 
 
 if __name__ == "__main__":

@@ -95,8 +95,8 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
       Compare(ComparedIn("recorded", recorded, recorded_directory), ComparedIn("replayed", again, again_directory));
   if (comparison.comparable && !forced && !(comparison.digest_equal && comparison.calls_equal)) {
     // A changed program reads other files anyway.
-    const std::vector<std::string> inputs = NewInputs(recorded, again);
-    if (judgement.changed.empty() && again.program == recorded.program) judgement.changed = inputs;
+    const bool is_same_command = again.program == recorded.program && !HaveOtherWords(recorded.config, again.config);
+    if (judgement.changed.empty() && is_same_command) judgement.changed = NewInputs(recorded, again);
     judgement.text = Named(judgement.changed);
   }
   if (!comparison.comparable) {

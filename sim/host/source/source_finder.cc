@@ -115,6 +115,7 @@ std::vector<std::string> SourceFinder::StackOf(const Thread& thread) {
   if (image.python.has_value()) lines = PythonFrames(*image.python, thread);
   if (image.v8.has_value()) lines = JavaScriptFrames(*image.v8, image.pid, registers);
   std::vector<std::string> frames;
+  frames.reserve(lines.size());
   for (const SourceLine& line : lines) {
     frames.push_back(Concat(line.function, line.function.empty() ? "" : " at ", line.file, ":", line.number));
   }

@@ -177,8 +177,8 @@ class Packer {
       }
     }
     // The files of the project matter most.
-    std::ranges::stable_partition(
-        paths, [&](const std::string& path) { return path.starts_with(record_.origin->project + "/"); });
+    std::stable_partition(paths.begin(), paths.end(),
+                          [&](const std::string& path) { return path.starts_with(record_.origin->project + "/"); });
     return paths;
   }
 

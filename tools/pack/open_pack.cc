@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <filesystem>
 #include <map>
-#include <ranges>
 
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
@@ -123,9 +122,10 @@ absl::Status Unpack(const std::string& path, const std::string& directory) {
   }
   if (absl::Status status = GrowPlaceholders(top.get(), entries); !status.ok()) return status;
   // A directory gets its mode and time after its content.
-  for (const auto& [name, facts] : std::views::reverse(layer->directories)) {
+  for (auto each = layer->directories.rbegin(); each != layer->directories.rend(); ++each) {
+    const auto& [name, facts] = *each;
     if (!facts.has_value() || !name.starts_with(kRootInPack)) continue;
-    if (const absl::Status status = ApplyFacts(*facts, top.get(), name, false).status(); !status.ok()) return status;
+    if (absl::Status status = ApplyFacts(*facts, top.get(), name, false).status(); !status.ok()) return status;
   }
   // As a store, for `gyre serve`.
   const std::filesystem::path run = directory + kRunOfPack;
@@ -159,7 +159,7 @@ absl::StatusOr<OwnedDirectory> CreatePackDirectory() {
 }
 
 absl::Status UnpackInto(const std::string& path, const std::string& directory) {
-  const absl::Status status = Unpack(path, directory);
+  absl::Status status = Unpack(path, directory);
   if (status.ok()) return status;
   const char* const advice = absl::IsUnimplemented(status)       ? "Update gyre."
                              : absl::IsResourceExhausted(status) ? "Free some space, or set GYRE_IMAGES."

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Times gdb's commands near the end of a Raft run, against one replay of that run.
 
-usage: reverse_steps.py GYRE [PAUSE]     PAUSE is the time between two commands, in seconds (5).
+usage: reverse_steps.py GYRE [PAUSE]     PAUSE is the time between two commands, in seconds (3).
 """
 
 import re
@@ -36,7 +36,7 @@ for command in {commands}:
 """
 
 
-def main(gyre: str, pause: str = "5") -> None:
+def main(gyre: str, pause: str = "3") -> None:
     seconds = "20"  # of virtual time
     gyre = str(Path(gyre).resolve())
     with tempfile.TemporaryDirectory() as scratch:

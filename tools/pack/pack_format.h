@@ -11,7 +11,7 @@ inline constexpr char kPackHeaderPrefix[] = "gyre-pack-";
 inline constexpr char kRunInPack[] = "run";
 inline constexpr char kRootInPack[] = "root";
 
-// Of the unpacked content.
+// The limits apply to the unpacked content.
 inline constexpr uint64_t kMaxPackBytes = uint64_t{16} << 30;
 inline constexpr uint64_t kMaxPackEntries = 1'000'000;
 

@@ -263,7 +263,7 @@ struct RunConfig {
   TypedWords typed;
   StackInputs stack;
   std::vector<Secret> secrets;
-  // Of a run that was recorded elsewhere. Arguments and environment variables keep their recorded paths. All other
+  // The path mapping of a moved run. Arguments and environment variables keep their recorded paths. All other
   // paths in this struct are real.
   Relocation relocation;
   std::string pack;  // the directory of an unpacked pack, whose files replace this machine's (pack_root.h); or empty

@@ -1,5 +1,4 @@
-// What else differs between the architectures that gyre runs on: constants of the kernel's interface, and single
-// steps.
+// Architecture-specific constants of the kernel's interface, and single-stepping.
 #pragma once
 
 #include <elf.h>

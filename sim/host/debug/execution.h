@@ -50,7 +50,7 @@ class Follower {
 
  private:
   Position target_;
-  size_t next_ = 0;     // the move under way
+  size_t next_ = 0;     // the index of the current move
   uint64_t count_ = 0;  // of its steps or calls so far
 };
 

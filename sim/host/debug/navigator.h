@@ -1,5 +1,5 @@
 // Navigator: moves one replay forward as a debugger in another process requests (requests.h). The whole simulation
-// stands still between two requests. One thread: the tracer.
+// is paused between two requests. One thread: the tracer.
 #pragma once
 
 #include <cstdint>

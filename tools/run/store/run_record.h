@@ -51,8 +51,8 @@ std::string ToText(const RunRecord& record);
 Json ToJson(const RunRecord& record);
 // Errors are clauses: "a member is missing".
 absl::StatusOr<RunRecord> RecordFromJson(const Json& json);
-// Of the run in `directory`, relocated to this machine. `project` is as for Relocate. Errors name the file and say what
-// is wrong with it.
+// Reads the run in `directory`, and relocates it to this machine. `project` is as for Relocate. Errors name the file
+// and say what is wrong with it.
 absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project = "");
 
 // Writes all files of a finished run to `directory` but those that were streamed: run.json, results.json, results.edn,

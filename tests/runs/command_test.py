@@ -62,6 +62,16 @@ while not rings:
     rounds += 1
 print(rounds)
 """
+# The last thread to die frees the memory. That takes long enough for gyre to check the dead leader for a spin loop.
+DIES_SLOWLY = """import os, signal, threading, time
+for _ in range(5):
+    if os.fork() == 0:
+        memory = bytearray(b"x") * 200_000_000
+        for _ in range(8):
+            threading.Thread(target=time.sleep, args=(100,)).start()
+        os.kill(os.getpid(), signal.SIGTERM)
+    print(os.wait()[1], flush=True)
+"""
 WAKES_READER = """#include <pthread.h>
 #include <unistd.h>
 static int ends[2];
@@ -233,6 +243,10 @@ class Failures(CommandTestCase):
         for seed in (1, 2):
             result = self.gyre("run", "--seed", seed, "--doublecheck", "--json", PYTHON, "spins.py", status=0).json()
             self.assertEqual((result["grade"], result["doublecheck"]), ("exact", "equal"))
+
+    def test_a_signal_ends_a_large_process_with_threads(self):
+        self.write("dies.py", DIES_SLOWLY)
+        self.assert_output(self.once(PYTHON, "dies.py"), "15\n" * 5)
 
     def test_random_numbers_are_told_from_pauses(self):
         out = self.search(PYTHON, "-c", "import os; assert os.urandom(1)[0] > 100").out

@@ -64,7 +64,7 @@ using State = std::pair<uint64_t, uint64_t>;
 // A thread that is stepped.
 class Stepper {
  public:
-  Stepper(pid_t tid, int* status) : tid_(tid), status_(status) {}
+  Stepper(pid_t tid, WaitOnce wait, int* status) : tid_(tid), wait_(wait), status_(status) {}
   ~Stepper() { RestoreMask(); }
   Stepper(const Stepper&) = delete;
   Stepper& operator=(const Stepper&) = delete;
@@ -128,7 +128,7 @@ class Stepper {
     return has_entered && next_stop() && UnblockTraps() && Look();
   }
   bool Await() {
-    while (waitpid(tid_, status_, __WALL) < 0) {
+    while (wait_(status_) < 0) {
       if (errno == EINTR) continue;
       *status_ = 0;  // It has died, and nobody knows how.
       return false;
@@ -152,6 +152,7 @@ class Stepper {
   }
 
   const pid_t tid_;
+  const WaitOnce wait_;
   int* const status_;
   Registers registers_;
   State state_;
@@ -304,9 +305,10 @@ bool RunTime::IsLookOver(size_t steps) const {
   return steps >= (is_early_ ? kStepsOfEarlyLook : fewest_steps_) && WallNow() >= look_end_;
 }
 
-Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, int* status) {
+Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, WaitOnce wait,
+                         int* status) {
   if (ptrace(PTRACE_INTERRUPT, thread.tid, nullptr, nullptr) != 0) return Found::kNothing;
-  Stepper stepper(thread.tid, status);
+  Stepper stepper(thread.tid, wait, status);
   // On arm64 the registers show whether a thread is stepped, so the first state is one after a step, as the others are.
   if (!stepper.AwaitInterruption() || !stepper.Step()) return Found::kStop;
   const State start = stepper.state();

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "absl/functional/function_ref.h"
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {
@@ -52,9 +53,13 @@ enum class Found : uint8_t {
   kStop,         // it had stopped by itself: `status` is as of waitpid(2)
 };
 
+// Like waitpid(2) for the thread, which may fail with EINTR. A plain waitpid would block forever on a dying leader.
+using WaitOnce = absl::FunctionRef<pid_t(int* status)>;
+
 // Looks what the running thread does, by single steps; `turn` counts the node's turns. With `must_give_way` the thread
 // is taken to be in a loop that counts unless an endless one is found; and whenever it is in that loop later.
-Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, int* status);
+Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, bool must_give_way, WaitOnce wait,
+                         int* status);
 
 // Whether the thread was interrupted for a look when it had just stopped by itself. Nothing is to be done then.
 bool IsLateInterruption(int status);

@@ -89,7 +89,8 @@ bool StopWaiter::CheckForSpinLoop(Thread& thread, bool writes_output, std::optio
   const bool must_give_way = (!is_lone || is_timed) && (*time)->IsLongerThan(limit / 4) &&
                              limits_.IsOverWallLimit(thread.process->pid, thread.tid);
   if (!must_give_way && !(*time)->IsToBeLookedAt()) return false;
-  const Found found = LookForEndlessLoop(thread, **time, node_.turns, must_give_way, status);
+  const auto wait = [&](int* result) { return WaitOnceFor(thread.tid, result); };
+  const Found found = LookForEndlessLoop(thread, **time, node_.turns, must_give_way, wait, status);
   if (found == Found::kNothing || found == Found::kStop) return found == Found::kStop;
   if (found == Found::kCountingLoop) {
     ReportCountingLoop(node_, thread, is_lone ? "long-computation" : "counting-loop");
@@ -103,21 +104,29 @@ bool StopWaiter::CheckForSpinLoop(Thread& thread, bool writes_output, std::optio
   return true;
 }
 
+pid_t StopWaiter::WaitOnceFor(pid_t tid, int* status) {
+  watchdog_.BeginWait();
+  const pid_t got = waitpid(tid, status, __WALL);
+  const int error = errno;
+  watchdog_.EndWait();
+  if (got < 0 && error == EINTR) {
+    // The watchdog interrupted the wait. Either the thread has been running for a while, or it is a leader that a
+    // signal killed, whose death is not reported until its siblings are reaped.
+    const auto running = node_.by_tid.find(tid);
+    if (running != node_.by_tid.end()) ReapSiblings(node_, *running->second, WNOHANG);
+  }
+  errno = error;
+  return got;
+}
+
 bool StopWaiter::WaitFor(pid_t tid, int* status) {
   std::optional<RunTime> time;
   bool writes_output = false;
   for (;;) {
-    watchdog_.BeginWait();
-    const pid_t got = waitpid(tid, status, __WALL);
-    const int error = errno;
-    watchdog_.EndWait();
-    if (got == tid) return true;
-    if (got < 0 && error != EINTR) return false;
-    // The watchdog interrupted the wait. Either the thread has been running for a while, or it is a leader that a
-    // signal killed, whose death is not reported until its siblings are reaped.
+    if (WaitOnceFor(tid, status) == tid) return true;
+    if (errno != EINTR) return false;
     const auto running = node_.by_tid.find(tid);
     const pid_t process = running == node_.by_tid.end() ? tid : running->second->process->pid;
-    if (running != node_.by_tid.end()) ReapSiblings(node_, *running->second, WNOHANG);
     writes_output = DrainFullPipes(process, tid) || writes_output;
     // Check this first: CheckForSpinLoop takes time, and makes a spinning thread yield if the time is up.
     const bool is_time_up = limits_.IsWallTimeUp(process, tid);

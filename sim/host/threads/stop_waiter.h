@@ -27,6 +27,7 @@ class StopWaiter {
   bool WaitForExec(Thread& thread, int* status);
 
  private:
+  pid_t WaitOnceFor(pid_t tid, int* status);
   bool DrainFullPipes(pid_t process, pid_t tid);
   bool SharesMemory(const Thread& thread) const;
   bool CheckForSpinLoop(Thread& thread, bool writes_output, std::optional<RunTime>* time, int* status);

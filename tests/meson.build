@@ -39,6 +39,7 @@ subdir('linux')
 subdir('net')
 subdir('nodes')
 subdir('runs')
+subdir('docker')  # after runs, which defines runs_env
 subdir('services')
 subdir('sim')
 subdir('skips')

@@ -2,6 +2,7 @@
 subdir('base')
 subdir('containers/images')
 subdir('containers/compose')
+subdir('containers/engine')
 subdir('wire')
 subdir('trace')
 subdir('run')

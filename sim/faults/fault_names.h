@@ -10,6 +10,7 @@ inline constexpr char kClock[] = "clock";
 inline constexpr char kDisk[] = "disk";
 inline constexpr char kKill[] = "kill";
 inline constexpr char kLag[] = "lag";
+inline constexpr char kMember[] = "member";
 inline constexpr char kPartition[] = "partition";
 inline constexpr char kPause[] = "pause";
 inline constexpr char kPower[] = "power";
@@ -26,6 +27,7 @@ inline constexpr char kSkewClock[] = "skew-clock";
 inline constexpr char kStartDiskFault[] = "start-disk-fault";
 inline constexpr char kStartLag[] = "start-lag";
 inline constexpr char kStartPartition[] = "start-partition";
+inline constexpr char kStop[] = "stop";
 inline constexpr char kStopLag[] = "stop-lag";
 inline constexpr char kStopPartition[] = "stop-partition";
 }  // namespace act_name

@@ -29,7 +29,7 @@ inline constexpr Duration kReaction = Milliseconds(1);
 
 struct JournalRecord {
   enum class Kind : uint8_t {
-    kEndpoint,  // a new endpoint: node = its id, text = its name, role
+    kEndpoint,  // a new or renamed endpoint: node = its id, text = its name, role
     kSend,      // message sent: message, node = src, peer = dest, text = body
     kReceive,   // message taken by its destination: message, node = dest, peer = src
     kDrop,      // message lost: message, node = dest, peer = src, text = reason ("loss", "partition", "node-down", ...)

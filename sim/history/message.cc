@@ -21,6 +21,17 @@ NodeId Roster::Add(std::string name, NodeRole role) {
   return id;
 }
 
+void Roster::Set(NodeId id, std::string name, NodeRole role) {
+  if (id.value() >= size()) {
+    Add(std::move(name), role);
+    return;
+  }
+  by_name_.erase(names_[id.value()]);
+  by_name_[name] = id;
+  names_[id.value()] = std::move(name);
+  roles_[id.value()] = role;
+}
+
 bool Roster::Find(std::string_view name, NodeId* id) const {
   const auto found = by_name_.find(ToAbsl(name));
   if (found == by_name_.end()) return false;

@@ -22,6 +22,8 @@ class Roster {
  public:
   // REQUIRES: the name is new.
   NodeId Add(std::string name, NodeRole role);
+  // Adds the endpoint, or renames the one with that id: a container takes a reserved id. REQUIRES: the name is new.
+  void Set(NodeId id, std::string name, NodeRole role);
   // The endpoint of that name, or false.
   bool Find(std::string_view name, NodeId* id) const;
   const std::string& name(NodeId id) const;

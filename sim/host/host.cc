@@ -100,6 +100,36 @@ class ProcessHost : public Host {
     return node;
   }
 
+  Node* AddContainer(NodeSpec spec, uint32_t index) override {
+    if (!container_config_.has_value()) container_config_ = ConfigOfContainers();
+    for (HostConfig* config : {&config_, &*container_config_}) {
+      config->nodes[index] = spec.name;
+      config->attachments[index] = spec.container->network.is_isolated ? Attachment::kNone : Attachment::kIpv4;
+    }
+    shared_volumes_.AddLater(*spec.container);
+    NoteProjectsOf(spec);
+    const NodeFilters& filters = FiltersOf(spec);
+    added_[index] = std::make_unique<ProcessNode>(*container_config_, filters, *watchdog_, directories_,
+                                                  shared_volumes_, std::move(spec), index, &observed_[index]);
+    return nodes_.emplace_back(added_[index].get());
+  }
+
+  void RemoveContainer(uint32_t index) override {
+    std::erase(nodes_, added_.at(index).get());
+    added_.erase(index);
+  }
+
+  void Publish(PublishedPorts tcp, PublishedPorts udp) override {
+    config_.published_tcp = std::move(tcp);
+    config_.published_udp = std::move(udp);
+  }
+
+  std::string RootOfFirstNode() const override {
+    return nodes_[0]->state() == nullptr ? "" : absl::StrCat("/proc/", nodes_[0]->state()->stub, "/root");
+  }
+
+  int64_t RealtimeOfFirstNode() const override { return RealtimeStartOf(config_) + nodes_[0]->real_time_ahead().ns(); }
+
   std::vector<StandingProcess> Processes() const override { return ProcessesOf(Running()); }
 
   void LeaveStanding() override {
@@ -177,6 +207,18 @@ class ProcessHost : public Host {
     return running;
   }
 
+  HostConfig ConfigOfContainers() const {
+    HostConfig config = config_;
+    config.date_offset = nodes_[0]->real_time_ahead();
+    config.addresses_change = true;
+    config.choose = nullptr;
+    config.late = Duration();
+    config.watch = nullptr;
+    config.at_point = nullptr;
+    config.at_line = nullptr;
+    return config;
+  }
+
   void NoteProjectsOf(const NodeSpec& spec) {
     projects_.insert(spec.files.begin(), spec.files.end());
     if (spec.command.has_value()) projects_.insert(config_.relocation.ToReal(spec.command->directory));
@@ -217,6 +259,8 @@ class ProcessHost : public Host {
   std::set<std::string> projects_;  // for the manifest
   std::vector<ScopedFd> shift_;
   std::unique_ptr<Snapshot> snapshot_;  // while frozen
+  std::optional<HostConfig> container_config_;              // of the added nodes
+  std::map<uint32_t, std::unique_ptr<ProcessNode>> added_;  // last, because they borrow the other members
 };
 
 }  // namespace

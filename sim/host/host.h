@@ -46,6 +46,15 @@ class Host {
   // `index` is its place in the list (it keys the randomness). Borrows the host. An error: its program does not exist
   // or is not executable.
   virtual absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec spec, uint32_t index) = 0;
+  // Adds a container while the run is in progress. The host owns the node. It shares the clock of the first node, and
+  // has no thread pauses. REQUIRES: the first node is running, and HostConfig::nodes has a place for `index`.
+  virtual Node* AddContainer(NodeSpec spec, uint32_t index) = 0;
+  // Frees the node and its files. REQUIRES: it has ended.
+  virtual void RemoveContainer(uint32_t index) = 0;
+  virtual void Publish(PublishedPorts tcp, PublishedPorts udp) = 0;
+  // For the first node: a path that leads to its root directory, and its real time at the start of the run.
+  virtual std::string RootOfFirstNode() const = 0;
+  virtual int64_t RealtimeOfFirstNode() const = 0;
   // REQUIRES: `index` was made. Valid after the node's end too.
   virtual ProcessReport Report(uint32_t index) const = 0;
   // Lets go of the nodes that live, all stopped, so that a debugger can look at them. They can only be killed then.

@@ -253,7 +253,7 @@ void ProcessNode::PrepareCommand() {
 int64_t ProcessNode::LimitCommand(int64_t next) {
   NodeState& node = *state_;
   const int64_t limit = spec_.command->time_limit->ns();
-  const bool is_deadlock = next == kNever && !node.reaches_outside;
+  const bool is_deadlock = next == kNever && !node.reaches_outside && config_.nodes.size() <= 1;
   if (node.death.has_value() || node.stuck.has_value() || (!is_deadlock && node.now() < limit)) {
     return std::min(next, limit);
   }

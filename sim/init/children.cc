@@ -3,9 +3,12 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <signal.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -15,20 +18,24 @@
 namespace gyre {
 namespace {
 
-[[noreturn]] void RunChild(const Orders& orders, const Strings& command, int output, const Strings& variables) {
+[[noreturn]] void RunChild(const Orders& orders, const Strings& command, const ChildStreams& streams,
+                           const Strings& variables) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
-  setpgid(0, 0);
-  dup2(open("/dev/null", O_RDONLY), 0);
-  dup2(output, 1);
-  dup2(output, 2);
+  if (!streams.is_terminal) setpgid(0, 0);
+  if (streams.is_terminal && setsid() > 0) ioctl(streams.input, TIOCSCTTY, 0);
+  dup2(streams.input < 0 ? open("/dev/null", O_RDONLY) : streams.input, 0);
+  dup2(streams.output, 1);
+  dup2(streams.errors, 2);
   close_range(3, ~0u, 0);
   const char* const program = command[0].c_str();
   const bool is_other = orders.user != 0 || orders.group != 0;
   // The owner of a pipe can open it again, as /dev/stdout.
-  if (is_other && fchown(1, orders.user, static_cast<gid_t>(-1)) != 0) {
-    // The user namespace lacks the id, which the next lines report.
+  for (int fd = 1; is_other && fd <= (streams.errors == streams.output ? 1 : 2); ++fd) {
+    if (fchown(fd, orders.user, static_cast<gid_t>(-1)) != 0) {
+      // The user namespace lacks the id, which the next lines report.
+    }
   }
   if (is_other && (setgroups(orders.groups.size(), orders.groups.data()) != 0 || setgid(orders.group) != 0 ||
                    setuid(orders.user) != 0)) {
@@ -68,11 +75,24 @@ size_t CharacterAt(const std::string& text, size_t at) {
 
 }  // namespace
 
-pid_t StartChild(const Orders& orders, const Strings& command, int output, const Strings& variables) {
+pid_t StartChild(const Orders& orders, const Strings& command, const ChildStreams& streams, const Strings& variables) {
   const pid_t pid = fork();
-  if (pid == 0) RunChild(orders, command, output, variables);
-  if (pid > 0) setpgid(pid, pid);
+  if (pid == 0) RunChild(orders, command, streams, variables);
+  if (pid > 0 && !streams.is_terminal) setpgid(pid, pid);
   return pid;
+}
+
+void MakeDirectories(const std::string& path) {
+  for (size_t end = 1; end < path.size(); ++end) {
+    end = std::min(path.find('/', end), path.size());
+    mkdir(path.substr(0, end).c_str(), 0755);
+  }
+}
+
+void LinkProgram(pid_t pid) {
+  constexpr char kLink[] = "/dev/.gyre-program";
+  unlink(kLink);
+  if (symlink(("/proc/" + std::to_string(pid)).c_str(), kLink) != 0) std::perror("gyre: cannot link to the program");
 }
 
 int ShellStatus(int wait_status) {
@@ -88,7 +108,7 @@ Command::Command(const Orders& orders, const Strings& command, Output output, co
   }
   fcntl(ends[0], F_SETFL, O_NONBLOCK);
   output_ = ends[0];
-  pid_ = StartChild(orders, command, ends[1], variables);
+  pid_ = StartChild(orders, command, {.output = ends[1], .errors = ends[1]}, variables);
   close(ends[1]);
 }
 

@@ -10,9 +10,22 @@
 
 namespace gyre {
 
-// Starts the command in a process group of its own, as the container's user and in its directory. It reads nothing, and
-// writes to `output`. `variables` ("A=1") are added to its environment.
-pid_t StartChild(const Orders& orders, const Strings& command, int output, const Strings& variables = {});
+struct ChildStreams {
+  int input = -1;  // -1: /dev/null
+  int output = 2;
+  int errors = 2;
+  bool is_terminal = false;  // it becomes the controlling terminal
+};
+
+// Starts the command in its own process group, as the container's user and in its directory. `variables` ("A=1") are
+// added to its environment.
+pid_t StartChild(const Orders& orders, const Strings& command, const ChildStreams& streams,
+                 const Strings& variables = {});
+
+// Makes the directory and its parents, as Docker does where the image has none.
+void MakeDirectories(const std::string& path);
+// gyre redirects /proc/1/fd through this link (kProgramLink).
+void LinkProgram(pid_t pid);
 
 // Its status as a shell has it: 128 and the signal for one that was killed.
 int ShellStatus(int wait_status);

@@ -22,6 +22,7 @@
 #include "sim/init/names.h"
 #include "sim/init/orders.h"
 #include "sim/init/random_key.h"
+#include "sim/init/runtime.h"
 #include "sim/init/stop_faults.h"
 
 namespace gyre {
@@ -143,21 +144,6 @@ class Supervisor {
   std::vector<Request> awaiting_;
 };
 
-// Makes the directory with all above it, as Docker does where the image has none.
-void MakeDirectories(const std::string& path) {
-  for (size_t end = 1; end < path.size(); ++end) {
-    end = std::min(path.find('/', end), path.size());
-    mkdir(path.substr(0, end).c_str(), 0755);
-  }
-}
-
-// gyre redirects /proc/1/fd through this link (kProgramLink).
-void LinkProgram(pid_t pid) {
-  constexpr char kLink[] = "/dev/.gyre-program";
-  unlink(kLink);
-  if (symlink(("/proc/" + std::to_string(pid)).c_str(), kLink) != 0) std::perror("gyre: cannot link to the program");
-}
-
 int64_t Supervisor::NextTime() const {
   int64_t next = std::min({check_at_, check_until_, restart_at_});
   for (const Test& test : tests_) next = std::min(next, test.stop_at);
@@ -229,7 +215,7 @@ void Supervisor::ReadRequests() {
 void Supervisor::Take(const Request& request) {
   if (request.type == "start") {
     StartProgram();
-    for (const Strings& command : orders_.after) StartChild(orders_, command, 2);
+    for (const Strings& command : orders_.after) StartChild(orders_, command, {});
     AnswerOk(request);
     // After a restart, gyre sends all setup requests at once, so `await` can arrive before `start`.
     for (const Request& early : std::exchange(awaiting_, {})) Await(early);
@@ -297,7 +283,7 @@ void Supervisor::StartProgram() {
   started_at_ = NowMs();
   counted_from_ = started_at_ + orders_.health.interval_ms;
   failures_ = 0;
-  program_ = StartChild(orders_, orders_.program, 2);
+  program_ = StartChild(orders_, orders_.program, {});
   LinkProgram(program_);
   if (orders_.health.command.empty()) is_healthy_ = true;
   if (!is_healthy_) check_at_ = started_at_;
@@ -434,5 +420,6 @@ int main(int argc, char** argv) {
   const char* const name = slash == nullptr ? argv[0] : slash + 1;
   if (std::strcmp(name, gyre::kStopFaultsName) == 0) return gyre::StopFaults(argc, argv);
   if (std::strcmp(name, gyre::kFaultCommandName) == 0) return gyre::RunFaultCommand(argc, argv);
+  if (argc == 2 && std::strcmp(argv[1], "engine") == 0) gyre::ServeEngine();
   gyre::Supervisor(gyre::ReadOrders(argc, argv)).Run();
 }

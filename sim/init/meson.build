@@ -9,7 +9,8 @@ embed_program = [find_program('python3'), files('embed.py')]
 
 # The first program of every container, which the host carries along. It depends on nothing, so that it is small and runs
 # in any image.
-container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'main.cc', 'names.cc', 'orders.cc', 'stop_faults.cc',
+container_init = executable('gyre-init', 'children.cc', 'fault_command.cc', 'file_copy.cc', 'main.cc', 'names.cc', 'orders.cc',
+  'runtime.cc', 'stop_faults.cc',
   include_directories: root, override_options: separate_files + ['optimization=s'],
   cpp_args: ['-fno-exceptions', '-fno-rtti', '-ffunction-sections', '-fno-sanitize=all'],
   link_args: ['-static', '-s', '-Wl,--gc-sections', '-fno-sanitize=all'])

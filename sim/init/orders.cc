@@ -28,14 +28,6 @@ class Arguments {
   char** end_;
 };
 
-// "999:999:999,101"
-void ReadUser(const char* text, Orders* orders) {
-  char* end;
-  orders->user = static_cast<uid_t>(std::strtoul(text, &end, 10));
-  if (*end == ':') orders->group = static_cast<gid_t>(std::strtoul(end + 1, &end, 10));
-  while (*end != '\0') orders->groups.push_back(static_cast<gid_t>(std::strtoul(end + 1, &end, 10)));
-}
-
 // "always", "on-failure:5"
 void ReadRestart(const char* text, Orders* orders) {
   orders->restart = text[0] == 'a' ? Orders::Restart::kAlways : Orders::Restart::kOnFailure;
@@ -45,6 +37,13 @@ void ReadRestart(const char* text, Orders* orders) {
 }
 
 }  // namespace
+
+void ReadUser(const char* text, Orders* orders) {
+  char* end;
+  orders->user = static_cast<uid_t>(std::strtoul(text, &end, 10));
+  if (*end == ':') orders->group = static_cast<gid_t>(std::strtoul(end + 1, &end, 10));
+  while (*end != '\0') orders->groups.push_back(static_cast<gid_t>(std::strtoul(end + 1, &end, 10)));
+}
 
 Orders ReadOrders(int argc, char** argv) {
   Orders orders;

@@ -38,6 +38,9 @@ struct Orders {
   Strings program;
 };
 
+// "999:999:999,101"
+void ReadUser(const char* text, Orders* orders);
+
 // Ends the process with a message if the arguments are none that gyre writes.
 Orders ReadOrders(int argc, char** argv);
 

@@ -149,6 +149,10 @@ void FaultInjector::OnRequest(std::optional<Fault> fault, Instant now) {
   }
 }
 
+void FaultInjector::RecordForeign(const Fault& fault, Json done, Instant now) {
+  clients_->RecordNemesis(Atom(fault.f), Record(fault, now), std::move(done), now);
+}
+
 void FaultInjector::Suspend(Duration time, Instant now) {
   const Duration since_start = now - start_;
   for (const Fault& heal : Healing(Past(), since_start)) Apply(heal, now, Origin::kHealing);

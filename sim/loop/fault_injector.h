@@ -37,6 +37,8 @@ class FaultInjector {
   // Applies a fault that a test has requested, or ends all faults if there is none. The fault stays out of the plan,
   // because the test requests it again in a replay. Requests add up, and an end without an id ends all of its nemesis.
   void OnRequest(std::optional<Fault> fault, Instant now);
+  // Only records a fault that the container engine has applied for the test. Healing does not end it.
+  void RecordForeign(const Fault& fault, Json done, Instant now);
   // Ends all faults, and skips those that would begin within `time`.
   void Suspend(Duration time, Instant now);
   // Ends all faults for good. Another call has an effect only after a request.

@@ -44,6 +44,7 @@ void FaultTarget::Release(const std::string& id) {
 absl::StatusOr<bool> FaultTarget::Revived(uint32_t node, absl::StatusOr<bool> started, bool joins) {
   const bool needs_init = servers_.role(node) == NodeRole::kServer;
   if (started.ok() && *started && needs_init) system_.harness->Revive(node, joins, now_);
+  if (started.ok() && *started) servers_.TellEngine(Servers::EngineInput::Kind::kRevived, node);
   return started;
 }
 

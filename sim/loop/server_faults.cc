@@ -118,6 +118,7 @@ absl::StatusOr<bool> Servers::Restart(uint32_t node, Files files, Instant now) {
   server.first_ordinal = transit_->sent();
   server.killed = server.has_excused_exit = server.has_process_fault = server.has_received = false;
   server.successor.reset();
+  server.is_frozen = false;
   server.initialised = server.role != NodeRole::kServer;
   server.init.reset();
   server.busy_until = now;
@@ -141,7 +142,7 @@ bool Servers::Pause(uint32_t node, Instant now) {
 
 bool Servers::Resume(uint32_t node, Instant now) {
   Server& server = servers_[node];
-  if (!server.paused_at.has_value()) return false;
+  if (!server.paused_at.has_value() || server.is_frozen) return false;
   ++server.faults;
   if (server.busy_until >= *server.paused_at) server.busy_until = server.busy_until + (now - *server.paused_at);
   server.paused_at.reset();

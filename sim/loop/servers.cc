@@ -1,5 +1,6 @@
 #include "sim/loop/servers.h"
 
+#include <signal.h>
 #include <string.h>
 
 #include <algorithm>
@@ -16,6 +17,7 @@
 namespace gyre {
 namespace {
 
+constexpr int kStatusOfSignals = 128;  // as in a shell
 constexpr size_t kLogTailBytes = 1000;
 constexpr uint32_t kMostSenders = 1u << 21;  // message ids stay below 2^53
 constexpr size_t kKeptLineBytes = 4096;    // a longer line's buffer is not kept
@@ -92,6 +94,7 @@ Servers::Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Nod
     servers_[i].initialised = role != NodeRole::kServer;
     if (role == NodeRole::kClient) servers_[i].death = "not started";
     servers_[i].node = (*nodes)[i].get();
+    if (servers_[i].node == nullptr) Vacate(i);
     servers_[i].alarm = queue->MakeAlarm(name, WakeNode{i});
   }
 }
@@ -102,7 +105,7 @@ std::vector<NodeId> Servers::node_ids() const {
 
 absl::Status Servers::Start(NodeRole role, Instant now) {
   for (uint32_t i = 0; i < servers_.size(); ++i) {
-    if (servers_[i].role != role || names_[i] == config_->driver) continue;
+    if (servers_[i].role != role || servers_[i].removed || names_[i] == config_->driver) continue;
     if (absl::Status started = StartNode(i, Files::kEmpty, now); !started.ok()) return started;
   }
   return absl::OkStatus();
@@ -121,7 +124,8 @@ absl::Status Servers::StartNode(uint32_t node, Files files, Instant now) {
     return absl::Status(started.code(), absl::StrCat("starting ", names_[node], ": ", started.message()));
   }
   server.death.clear();
-  if (server.role == NodeRole::kService) return absl::OkStatus();  // it was always there
+  server.exit_status = kStatusOfSignals + SIGKILL;
+  if (server.role == NodeRole::kService && !server.is_created) return absl::OkStatus();  // it was always there
   Record(JournalRecord::Kind::kStart, node, absl::StrCat(server.incarnation), now);
   server.wake_at = now;
   Arm(server, now);
@@ -170,7 +174,7 @@ void Servers::Receive(uint32_t node, std::vector<Packet> packets, Instant now) {
         answer.bytes = PortUnreachable(packet.bytes);
       }
       const bool answers = is_datagram ? !answer.bytes.empty() : Decline(packet, &answer);
-      if (answers) packet_transit_->Send(std::move(answer), now);
+      if (answers) Send(std::move(answer), now);
     }
     return;
   }
@@ -187,7 +191,7 @@ void Servers::Receive(uint32_t node, std::vector<Packet> packets, Instant now) {
     if (ComesAfter(answer, server.written)) {
       server.written->packets.push_back(std::move(answer));
     } else {
-      packet_transit_->Send(std::move(answer), now);
+      Send(std::move(answer), now);
     }
   }
   server.has_received = true;
@@ -209,7 +213,7 @@ bool Servers::ResetConnections(uint32_t node, Instant now) {
     if (ComesAfter(to_peer, server.written)) {
       server.written->packets.push_back(std::move(to_peer));
     } else {
-      packet_transit_->Send(std::move(to_peer), now);
+      Send(std::move(to_peer), now);
     }
   }
   Receive(node, std::move(resets), now);
@@ -217,7 +221,7 @@ bool Servers::ResetConnections(uint32_t node, Instant now) {
 }
 
 void Servers::SendAll(std::vector<Packet> packets, Instant now) {
-  for (Packet& packet : packets) packet_transit_->Send(std::move(packet), now);
+  for (Packet& packet : packets) Send(std::move(packet), now);
 }
 
 // Sets the alarm to when the node has something to do next.
@@ -274,8 +278,10 @@ void Servers::Step(uint32_t node, Instant now) {
   // Events of this very instant cannot reach the node in this step, and must not cut it off before it has moved.
   const Instant until = std::max(queue_->NextTime(), now + Nanoseconds(1));
   const LocalInstant start = server.clock.ToLocal(now);
-  StepResult result =
-      server.node->Step(start, absl::MakeConstSpan(lines_.data(), count), server.clock.ToLocal(until));
+  const absl::Span<const std::string> inbox =
+      server.is_created ? absl::MakeConstSpan(server.engine_lines) : absl::MakeConstSpan(lines_.data(), count);
+  StepResult result = server.node->Step(start, inbox, server.clock.ToLocal(until));
+  server.engine_lines.clear();
   for (size_t i = 0; i < count; ++i) {
     if (lines_[i].capacity() > kKeptLineBytes) std::string().swap(lines_[i]);
   }
@@ -301,6 +307,11 @@ void Servers::Publish(uint32_t node, StepResult result, Instant now) {
   // A client's stdout and stderr share its log. The error comes last there, as on a terminal.
   const bool is_client = server.role == NodeRole::kClient;
   if (!is_client) TakeLogs(node, result, now);
+  if (server.is_created) {
+    for (std::string& line : std::exchange(result.lines, {})) {
+      TellEngine(EngineInput::Kind::kLine, node, std::move(line));
+    }
+  }
   for (const std::string& line : result.lines) {
     if (transit_->sent() >= config_->max_messages) break;
     PublishLine(node, line, now);
@@ -352,6 +363,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     ++server.faults;
     return Down(node, std::exchange(server.crash, std::nullopt)->loses_power, now);
   }
+  server.exit_status = death.by_signal ? kStatusOfSignals + death.code : death.code;
   if (IsStopped(node)) {
     ++server.faults;
     Close(node, kDeathByStop, now);
@@ -362,7 +374,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
   server.killed = server.has_excused_exit = is_excused;
   const bool is_client = server.role == NodeRole::kClient;
   if (is_client && !death.by_signal && death.code == 0) return;
-  if (death.by_request) return;
+  if (death.by_request || server.is_created) return;
   const char* const what = death.disk_failed ? "ended-by-disk"
                            : is_excused      ? "ended-with-child"
                            : is_client       ? "client-ended"
@@ -395,7 +407,8 @@ void Servers::Down(uint32_t node, bool loses_power, Instant now) {
     server.off = true;
     packet_transit_->LosePower(node, now);
   }
-  if (server.death.empty()) Close(node, loses_power ? kDeathByPower : kDeathByKill, now);
+  if (!server.death.empty()) return;
+  Close(node, !server.halt_death.empty() ? server.halt_death : loses_power ? kDeathByPower : kDeathByKill, now);
 }
 
 // The node is no more: what was on its way into it is lost.
@@ -410,6 +423,8 @@ void Servers::Close(uint32_t node, std::string death, Instant now) {
   for (const uint32_t slot : server.held) transit_->Drop(slot, now, "node-down");
   server.inbox.clear();
   server.held.clear();
+  server.engine_lines.clear();
+  TellEngine(EngineInput::Kind::kEnd, node);
   queue_->ClearAlarm(server.alarm);
   std::vector<Packet> late = std::exchange(server.late_packets, {});
   if (!server.off) Receive(node, std::move(late), now);
@@ -467,7 +482,7 @@ void Servers::AddFindings(uint32_t node, std::vector<NodeFinding> findings, Inst
 
 void Servers::TakeLogs(uint32_t node, const StepResult& result, Instant now) {
   if (!result.log.empty()) Log(node, result.log, now);
-  if (servers_[node].role == NodeRole::kService) return;
+  if (servers_[node].role == NodeRole::kService && !servers_[node].is_created) return;
   assertions_.Read(node, Assertions::Stream::kLog, result.log, now);
   assertions_.Read(node, Assertions::Stream::kFile, result.assertions, now);
 }

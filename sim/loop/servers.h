@@ -21,6 +21,7 @@
 #include "sim/events/findings.h"
 #include "sim/faults/nemesis.h"
 #include "sim/loop/assertions.h"
+#include "sim/loop/container_engine.h"
 #include "sim/loop/coverage.h"
 #include "sim/loop/simulation_config.h"
 #include "sim/net/envelope.h"
@@ -92,6 +93,28 @@ class Servers {
   // What is wrong with the machine stays so when the node starts again.
   bool SetClock(uint32_t node, const ClockError& error, Instant now);
   bool SlowDown(uint32_t node, int64_t times);
+
+  // The containers of an engine. These are as in EngineSite. A null node of the list reserves a place for one.
+  void Occupy(uint32_t node, const std::string& name, Node* program, Instant now);
+  void Vacate(uint32_t node);
+  absl::Status Boot(uint32_t node, Instant now);
+  void Halt(uint32_t node, const std::string& death, Instant now);
+  void Freeze(uint32_t node, bool is_frozen, Instant now);
+  void WriteLine(uint32_t node, std::string line, Instant now);
+  void LogOutput(uint32_t node, std::string_view bytes, Instant now);
+  bool IsRemoved(uint32_t node) const { return servers_[node].removed; }
+  int exit_status(uint32_t node) const { return servers_[node].exit_status; }
+  struct EngineInput {
+    enum class Kind : uint8_t { kPacket, kLine, kEnd, kRevived };
+    Kind kind = Kind::kPacket;
+    uint32_t node = 0;
+    uint32_t incarnation = 0;
+    std::string line = {};
+    Packet packet = {};
+  };
+  // Has no effect for a node that the engine did not create.
+  void TellEngine(EngineInput::Kind kind, uint32_t node, std::string line = "");
+  std::vector<EngineInput> TakeEngineInputs() { return std::exchange(engine_inputs_, {}); }
 
   // Whether connections to the node are refused: its program is dead, and its machine has power.
   bool Refuses(uint32_t node) const { return !servers_[node].death.empty() && !servers_[node].off; }
@@ -166,6 +189,13 @@ class Servers {
     std::optional<StepResult> written;  // leaves at busy_until
     std::array<std::string, 3> last_lines;  // of stdout, the oldest first
     std::string log_tail;                   // of stderr
+    // A container of an engine. Its role is kService, because it speaks no protocol and its exit is not a finding.
+    bool is_created = false;
+    bool has_booted = false;
+    bool is_frozen = false;
+    int exit_status = 0;
+    std::string halt_death;
+    std::vector<std::string> engine_lines;  // for its stdin
   };
 
   // REQUIRES: the node is not a service.
@@ -175,6 +205,7 @@ class Servers {
   void Step(uint32_t node, Instant now);
   void Publish(uint32_t node, StepResult result, Instant now);
   void Receive(uint32_t node, std::vector<Packet> packets, Instant now);
+  void Send(Packet packet, Instant now);
   void SendAll(std::vector<Packet> packets, Instant now);
   void PublishLine(uint32_t node, std::string_view line, Instant now);
   void Bury(uint32_t node, const NodeDeath& death, Instant now);
@@ -203,6 +234,8 @@ class Servers {
   DeliveryPairs pairs_;
   Assertions assertions_;
   std::vector<std::string> lines_;  // of the step under way; kept for their capacity
+  std::unique_ptr<Node> vacant_;    // stands in for the containers that do not exist
+  std::vector<EngineInput> engine_inputs_;
   std::optional<Json> stuck_;
   Instant horizon_;
   std::vector<std::pair<Machine*, std::string>> fault_requests_;

@@ -17,6 +17,7 @@
 #include "sim/clients/client_threads.h"
 #include "sim/clients/recovery.h"
 #include "sim/events/event_queue.h"
+#include "sim/loop/engine_link.h"
 #include "sim/loop/failure_watch.h"
 #include "sim/loop/fault_injector.h"
 #include "sim/loop/harness.h"
@@ -99,6 +100,8 @@ class Simulation {
     harness_.OnStopFaults([this](Duration time, Instant now) {
       if (phase_ == Phase::kMain) faults_.Suspend(time, now);
     });
+    if (hooks.engine == nullptr) return;
+    engine_.emplace(&config, &hooks, &struck_, &queue_, &transit_, &packet_transit_, &servers_, &faults_);
   }
 
   absl::StatusOr<SimulationResult> Run();
@@ -146,8 +149,9 @@ class Simulation {
   Servers servers_;
   Harness harness_;
   ClientThreads clients_;
-  const std::vector<std::string> struck_;  // names of the nodes that faults may affect
+  std::vector<std::string> struck_;  // names of the nodes that faults may affect
   FaultInjector faults_;
+  std::optional<EngineLink> engine_;
   FailureWatch failure_{hooks_.is_invalid_prefix};
 
   Phase phase_ = Phase::kInit;
@@ -214,6 +218,7 @@ void Simulation::ServeLive() {
       if (deliver != nullptr && !deliver->is_flow && transit_.at(deliver->slot).dest.value() < servers_.size()) {
         Arrive(now, deliver->slot);
       }
+      if (engine_.has_value()) engine_->Run(now);
     }
   }
 }
@@ -242,6 +247,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   for (const auto& [machine, text] : servers_.TakeFaultRequests()) {
     machine->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
   }
+  if (engine_.has_value()) engine_->Run(now);
   if (!faults_.status().ok()) {
     machine_ = faults_.status();
     return End(EndReason::kCompleted, Json(), now);
@@ -547,6 +553,7 @@ SimulationResult Simulation::Result() {
   result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
                      servers_.assertions().Seen()};
   faults_.AddOutages(end_, &result.coverage);
+  if (engine_.has_value()) result.disturbances = engine_->disturbances();
   result.events = events_;
   result.roster = transit_.roster();
   DigestStream digest;
@@ -559,26 +566,6 @@ SimulationResult Simulation::Result() {
 }
 
 }  // namespace
-
-std::string_view ToString(EndReason reason) {
-  switch (reason) {
-    case EndReason::kCompleted:
-      return "completed";
-    case EndReason::kSetupFailed:
-      return "setup-failed";
-    case EndReason::kMessageLimit:
-      return "message-limit";
-    case EndReason::kMessageStorm:
-      return "message-storm";
-    case EndReason::kLivelock:
-      return "livelock";
-    case EndReason::kStuck:
-      return "stuck";
-    case EndReason::kInterrupted:
-      return "interrupted";
-  }
-  CHECK(false);
-}
 
 Instant CurrentVirtualTime() { return current_virtual_time; }
 

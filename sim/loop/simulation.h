@@ -15,6 +15,7 @@
 #include "sim/events/findings.h"
 #include "sim/history/op.h"
 #include "sim/loop/coverage.h"
+#include "sim/loop/disturbance.h"
 #include "sim/loop/simulation_config.h"
 #include "sim/nodes/node.h"
 
@@ -42,7 +43,11 @@ enum class EndReason : uint8_t {
   kStuck,         // a step's wall limit: no digest
   kInterrupted,   // the caller's `interrupted` flag, or its `until`
 };
-std::string_view ToString(EndReason reason);
+inline std::string_view ToString(EndReason reason) {
+  constexpr std::string_view kNames[] = {"completed", "setup-failed", "message-limit", "message-storm",
+                                         "livelock",  "stuck",        "interrupted"};
+  return kNames[static_cast<size_t>(reason)];
+}
 
 struct SimulationResult {
   History history;
@@ -58,6 +63,7 @@ struct SimulationResult {
   NetStats net;
   uint64_t packets = 0;       // sent by the sockets of nodes
   Coverage coverage;
+  std::vector<Disturbance> disturbances;
   uint64_t events = 0;
   Digest digest;              // of journal and history; absent meaning for kStuck and kInterrupted
   Roster roster;

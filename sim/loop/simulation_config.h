@@ -23,6 +23,8 @@
 
 namespace gyre {
 
+class ContainerEngine;
+
 struct SimulationConfig {
   uint64_t seed = 0;
   std::vector<std::string> nodes;  // names of the servers under test, in order
@@ -55,6 +57,9 @@ struct SimulationConfig {
   bool refuses_when_down = false;           // a request to a dead node fails at once instead of timing out
   Duration recover_within;                  // the limit of the recovery check (sim/clients/recovery.h); 0: no check
   std::vector<std::string> health_checked;  // the containers whose health checks belong to the recovery check
+  // Only with a container engine (disturber.h).
+  Duration longest_delay;                     // of a packet or of a container's start
+  std::vector<std::string> container_faults;  // names of nemeses
 };
 
 // A setup request of the workload, which the harness sends to `node` after init. The response must have the type
@@ -93,6 +98,8 @@ struct SimulationHooks : TransitHooks {
   std::function<bool(const History&)> is_invalid_prefix;
   // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.
   std::function<absl::StatusOr<std::optional<Fault>>(std::string_view text)> parse_fault_request;
+  // Optional. REQUIRES: the run has one server, and the first kEngineNode of the other nodes are null.
+  ContainerEngine* engine = nullptr;
   // Optional: a node's stderr and non-protocol output, for node-logs.
   std::function<void(size_t node, Instant time, std::string_view bytes)> log;
 };

@@ -54,6 +54,9 @@ class Network {
   std::optional<Instant> Arrival(uint64_t fate_key, NodeId src, NodeId dest, const Roster& roster, Instant now,
                                  uint64_t bytes = 0);
 
+  // Must be called when an endpoint is renamed.
+  void ForgetNames() { name_hashes_.clear(); }
+
   // Until it ends, chance neither loses nor repeats anything, nor lets anything be overtaken.
   void BeginCalm() { calm_ = true; }
   void EndCalm() { calm_ = false; }

@@ -131,7 +131,10 @@ std::optional<Instant> PacketTransit::Arrival(const UnderWay& under_way, uint64_
   const Packet& packet = under_way.packet;
   const uint64_t key =
       under_way.tries == 0 ? under_way.fate : Key("again").Add(under_way.fate).Add(under_way.tries).hash();
-  return transit_->network().Arrival(key, NodeId(packet.src), NodeId(packet.dest), transit_->roster(), now, bytes);
+  const std::optional<Instant> at =
+      transit_->network().Arrival(key, NodeId(packet.src), NodeId(packet.dest), transit_->roster(), now, bytes);
+  const bool is_new_data = under_way.tries == 0 && packet.kind == Packet::Kind::kData && !packet.bytes.empty();
+  return at.has_value() && is_new_data && data_delay_ ? *at + data_delay_(packet, under_way.id, key, now) : at;
 }
 
 // The first packet that is not in flight was lost.

@@ -46,6 +46,10 @@ class PacketTransit {
   // Moves the arrivals of the packets in flight forward.
   void Hasten(const LatestArrival& latest, Instant now);
 
+  // `delay` is called when a packet with data is first sent, with the key of its fate. It returns an extra delay.
+  using DataDelay = std::function<Duration(const Packet& packet, MessageId id, uint64_t key, Instant now)>;
+  void DelayData(DataDelay delay) { data_delay_ = std::move(delay); }
+
   // Packets sent so far, each once.
   uint64_t sent() const { return sent_; }
 
@@ -115,6 +119,7 @@ class PacketTransit {
   std::vector<bool> off_;   // by node: its machine has no power
   Neighbours neighbours_;
   uint64_t sent_ = 0;
+  DataDelay data_delay_;
 };
 
 }  // namespace gyre

@@ -19,14 +19,24 @@ NodeId Transit::AddEndpoint(std::string name, NodeRole role, uint32_t sender_ind
   const NodeId id = roster_.Add(std::move(name), role);
   sender_indices_.push_back(sender_index);
   sent_by_.push_back(0);
+  RecordEndpoint(id, now);
+  return id;
+}
+
+void Transit::NameServer(NodeId id, std::string name, Instant now) {
+  roster_.Set(id, std::move(name), NodeRole::kServer);
+  network_.ForgetNames();
+  RecordEndpoint(id, now);
+}
+
+void Transit::RecordEndpoint(NodeId id, Instant now) {
   JournalRecord record;
   record.kind = JournalRecord::Kind::kEndpoint;
-  record.role = role;
+  record.role = roster_.role(id);
   record.time = now;
   record.node = id;
   record.text = roster_.name(id);
   hooks_->journal->Append(record);
-  return id;
 }
 
 uint32_t Transit::Acquire() {

@@ -27,6 +27,8 @@ class Transit {
   // A new endpoint, in roster and journal. `sender_index` goes into the ids of what it sends and must not depend on
   // who came first (docs/internals/simulation.md): servers count from 0, client c<k> is the number of servers + k.
   NodeId AddEndpoint(std::string name, NodeRole role, uint32_t sender_index, Instant now);
+  // Gives a reserved endpoint to a server.
+  void NameServer(NodeId id, std::string name, Instant now);
   const Roster& roster() const { return roster_; }
 
   // A slot for a message to be filled in: then Send or Release it.
@@ -64,6 +66,7 @@ class Transit {
   const NetStats& stats() const { return stats_; }
 
  private:
+  void RecordEndpoint(NodeId id, Instant now);
   NetCounts& ClassOf(const Message& message);
   void Record(JournalRecord::Kind kind, const Message& message, Instant now, std::string_view text);
 

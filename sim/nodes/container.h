@@ -46,6 +46,13 @@ struct User {
   bool operator==(const User& other) const = default;
 };
 
+// As a container's init reads it: "999:999:999,101"
+inline std::string UserWord(const User& user) {
+  std::string word = std::to_string(user.id) + ":" + std::to_string(user.group);
+  for (size_t i = 0; i < user.groups.size(); ++i) word += (i == 0 ? ":" : ",") + std::to_string(user.groups[i]);
+  return word;
+}
+
 struct HealthCheck {
   std::vector<std::string> command = {};  // program and arguments; empty: there is no check
   Duration interval = Seconds(30);
@@ -139,6 +146,7 @@ struct Container {
   // Faults that never target this container, as in the label com.antithesis.exclude_from_faults ("network", "kill"), or
   // "all".
   std::vector<std::string> spared_from = {};
+  bool is_of_engine = false;  // a test has created it, and its init serves gyre's Docker engine; not stored
 
   bool operator==(const Container& other) const = default;
 };

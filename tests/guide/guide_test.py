@@ -158,6 +158,9 @@ class Page:
         environment = {**os.environ, "PATH": f"{GYRE.parent}:/usr/bin:/bin", "COLUMNS": str(COLUMNS),
                        "DOCS": str(ROOT / "docs"), "GYRE_IMAGES": str(self.scratch / "images")}
         environment.pop("GYRE_UPDATE_GOLDEN", None)
+        if self.directory.name == "testcontainers":  # It needs a newer Node.js than Debian's.
+            environment["GYRE_BUILD"] = os.environ.get("GYRE_BUILD", str(ROOT / "build"))
+            environment["PATH"] = f"{environment['GYRE_BUILD']}/docker-clients/bin:{environment['PATH']}"
         done = subprocess.run(["bash", "-c", command], cwd=self.directory, env=environment, stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace",
                               timeout=600, check=False)

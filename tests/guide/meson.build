@@ -5,6 +5,6 @@ quick_pages = ['readme', 'getting-started', 'checking-histories', 'writing-a-nod
 foreach page : run_command(guide_python, guide_test, '--list', check: true).stdout().split()
   test('guide_' + page, guide_python, args: [guide_test, '--as-user', 'GuideTest.test_' + page.underscorify()],
     env: {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}, depends: gyre,
-    suite: page in quick_pages ? 'runs' : ['runs', 'long'], timeout: 900)
+    suite: page in quick_pages ? 'runs' : ['runs', {'testcontainers': 'docker'}.get(page, 'long')], timeout: 900)
 endforeach
 test('guide_excerpts', guide_python, args: [guide_test, 'ExcerptTest'], suite: 'runs')

@@ -129,6 +129,23 @@ class Pool(unittest.TestCase):
         worker.join()
         self.assertTrue(started, "the worker has not started")
 """
+with open(os.path.join(runs.HERE, "../docker/docker_api.py"), encoding="utf-8") as library:
+    DOCKER_API = library.read()
+FLAKY_WITH_CONTAINER = """import socket, time, unittest
+from docker_api import Container
+class Ids(unittest.TestCase):
+    def test_order(self):
+        server = Container(Image="ids:1", Cmd=None, host={"PortBindings": {"80/tcp": [{"HostPort": "8000"}]}}).do("start")
+        server.run("until wget -qO- localhost/cgi-bin/next; do sleep 0.1; done")
+        first, second = [socket.create_connection(("localhost", 8000)) for _ in range(2)]
+        first.sendall(b"GET /cgi-bin/next HTTP/1.0\\r\\n\\r\\n")
+        wait = lambda: first.recv(1, socket.MSG_PEEK)
+        wait = lambda: time.sleep(0.001)  # the bug
+        wait()
+        second.sendall(b"GET /cgi-bin/next HTTP/1.0\\r\\n\\r\\n")
+        ids = [each.makefile().read().split()[-1] for each in (first, second)]
+        assert ids == sorted(ids), "the ids are out of order"
+"""
 JAVASCRIPT = """#!/usr/bin/env node
 const fs = require("fs");
 fs.writeFileSync("count", "");  // # the bug
@@ -169,7 +186,7 @@ class Kind:
         if "GYRE_KEEP_PACKS" in os.environ:  # tests/travel/check replays them in a slow, emulated machine
             self.options = f"--step-wall-limit 300 {self.options}"
         self.files["faults.jsonl"] = FAULTS.replace("NODE", "ids" if self.has_images else "n0")
-        if self.has_images:
+        if self.has_images and "compose.yaml" in self.files:
             self.build = "./build.py"
             self.files["compose.yaml"] = self.files["compose.yaml"].replace("'ids:1',", "'ids:1', environment: [API_TOKEN],")
         else:
@@ -239,6 +256,10 @@ KINDS = {
         f"--serve ./server.py --client './check.py n0' {KILLS}", TWICE, "server.py"),
     "gyre_run": Kind({"test_pool.py": FLAKY}, "--date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_pool",
                      r"Pool\.test_starts: .*the worker has not started"),
+    "gyre_run_with_docker": Kind(
+        {"test_ids.py": FLAKY_WITH_CONTAINER, "docker_api.py": DOCKER_API, "build.py": BUILD, "start.sh": START},
+        "--docker --date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_ids",
+        r"Ids\.test_order: .*the ids are out of order", build="./build.py && gyre images add images.tar"),
 }
 # They differ from the others only in the files that they read, so they join only the columns in which a run travels.
 LANGUAGE_KINDS = {

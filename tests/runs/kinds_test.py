@@ -14,11 +14,11 @@ import runs
 from golden import Message
 from kinds import KINDS, LANGUAGE_KINDS
 
-# Cells that do not apply, with the reason.
+# Cells that do not apply to the kinds of `gyre run`, with the reason.
 EXCEPTIONS = {
-    ("gyre_run", "db_after_a_change"): "gyre run stops at the first failure, and keeps no database",
-    ("gyre_run", "shared_start"): "a command has no setup that seeds could share",
-    ("gyre_run", "against"): "gyre run has no --against: run it in both checkouts",
+    "db_after_a_change": "gyre run stops at the first failure, and keeps no database",
+    "shared_start": "a command has no setup that seeds could share",
+    "against": "gyre run has no --against: run it in both checkouts",
 }
 SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
 # Every node gets this secret: from the environment, from --env, or from the compose file.
@@ -148,7 +148,7 @@ class Project:
         Message("changed-since-run-recorded").assert_in(printed)
 
     def git_bisect(self):
-        build = "./build.py && " if self.kind.has_images else ""
+        build = f"{self.kind.build} && " if self.kind.has_images else ""
         try:
             printed = self.sh(f"git bisect start HEAD HEAD~3 && git bisect run sh -c '{build}gyre replay --bisect seeds/bug.json'")
         finally:
@@ -175,7 +175,8 @@ class Project:
         printed = self.sh(f"gyre bisect {self.run} {SEARCH} --json")
         self.case.assertIs(self.record(json.loads(printed.splitlines()[-1])["failing_run"])["result"]["valid"], False)
         if self.is_command:
-            return Message("fails-only-if-late").assert_in(printed)
+            cause = "fails-if-delayed" if "--docker" in self.kind.options else "fails-only-if-late"
+            return Message(cause).assert_in(printed)
         self.assert_names_failure(printed.splitlines()[0])
         passing = re.search(r" diff \S+ (\S+)\n", printed).group(1)
         return self.case.assertIsNot(self.record(passing)["result"]["valid"], False)
@@ -262,7 +263,7 @@ class Kinds(runs.RunsTestCase):
         project = Project(self, {**KINDS, **LANGUAGE_KINDS}[name])
         project.sweep()
         for cell in os.environ.get("GYRE_CELLS", ",".join((CELLS if name in KINDS else LANGUAGE_CELLS)[1:])).split(","):
-            if (name, cell) not in EXCEPTIONS:
+            if not project.is_command or cell not in EXCEPTIONS:
                 with self.subTest(cell):
                     getattr(project, cell)()
 

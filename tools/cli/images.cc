@@ -1,4 +1,5 @@
 // `gyre images`: the container images that were unpacked on this machine.
+#include <cstdio>
 #include <ctime>
 
 #include "absl/strings/str_format.h"
@@ -8,6 +9,7 @@
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
 #include "tools/containers/images/image_store.h"
+#include "tools/containers/images/pull.h"
 
 namespace gyre {
 namespace {
@@ -38,13 +40,27 @@ ExitStatus ListImages(const ImageStore& store, const Console& console) {
   return ExitStatus::kValid;
 }
 
+ExitStatus PullImages(const std::vector<std::string>& names, ImageStore* store, const Console& console) {
+  for (const std::string& name : names) {
+    console.Print(Concat("Pulling ", EscapeForTerminal(name), "\n"));
+    std::fflush(console.out);
+    const absl::StatusOr<Image> image = PullImage(name, store);
+    if (!image.ok()) return Refuse(image.status(), console);
+    console.Print(Concat("Added ", EscapeForTerminal(name), " (", image->digest.substr(7, 12), ")\n"));
+  }
+  return ExitStatus::kValid;
+}
+
 ExitStatus Images(CommandLine<NoOptions>& line, const Console& console) {
   const UserNamespace ids = EnterUserNamespace();
   ImageStore store(ImageStore::UsualDirectory(), console);
   if (line.positional.empty()) return ListImages(store, console);
+  if (line.positional[0] == "pull" && line.positional.size() > 1) {
+    return PullImages({line.positional.begin() + 1, line.positional.end()}, &store, console);
+  }
   const bool adds = line.positional[0] == "add";
   if ((!adds && line.positional[0] != "remove") || line.positional.size() < 2) {
-    console.Complain(Concat("Which images? ", ProgramName(), " images add FILE..., or remove NAME..."));
+    console.Complain(Concat("Which images? ", ProgramName(), " images add FILE..., pull NAME..., or remove NAME..."));
     return ExitStatus::kUsage;
   }
   bool lacks_owners = false;
@@ -67,12 +83,13 @@ ExitStatus Images(CommandLine<NoOptions>& line, const Console& console) {
 
 const Subcommand<NoOptions> kImagesCommand(
     {.name = "images",
-     .words = "[add FILE...|remove NAME...]",
+     .words = "[add FILE...|pull NAME...|remove NAME...]",
      .summary = "List, add or remove container images",
      .about =
          "Lists the container images that are unpacked on this machine: names, short digest, size and date added. "
-         "`add` unpacks archives from `docker save` or `podman save`, and OCI layouts. `remove` removes a name, and "
-         "deletes the image's files when its last name is removed.",
+         "`add` unpacks archives from `docker save` or `podman save`, and OCI layouts. `pull` downloads images with "
+         "skopeo, Docker or Podman. `remove` removes a name, and deletes the image's files when its last name is "
+         "removed.",
      .example = "gyre images add postgres.tar\ngyre images remove postgres:17",
      .most = CommandForm::kAny},
     Images);

@@ -86,7 +86,10 @@ absl::Status CheckProgram(const Program& program) {
 
 absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<ReplayOptions>& line) {
   const ReplayOptions& flags = line.options;
-  if (recorded.compose.empty() && (!flags.images.empty() || flags.as_recorded)) {
+  if (recorded.docker.has_value() && !flags.images.empty()) {
+    return absl::InvalidArgumentError("--images does not apply to this run; use `gyre images add FILE`.");
+  }
+  if (recorded.compose.empty() && !recorded.docker.has_value() && (!flags.images.empty() || flags.as_recorded)) {
     return absl::InvalidArgumentError("--images and --as-recorded apply only to Compose runs; this run uses --bin.");
   }
   if (!recorded.compose.empty() && (!flags.bin.empty() || line.has_program_arguments)) {
@@ -112,7 +115,7 @@ absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<R
   absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, {flags.images, flags.as_recorded}, &fallbacks);
   if (!current.ok()) return current;
   // The recorded containers say nothing about the commit that is checked out.
-  if (flags.bisect && !fallbacks.empty()) {
+  if (flags.bisect && !fallbacks.empty() && !recorded.config.compose.empty()) {
     return absl::FailedPreconditionError("The compose project of this commit cannot be read, or lacks an image.");
   }
   for (const std::string& note : fallbacks) console.Complain(note);
@@ -147,6 +150,7 @@ std::string Unmatched(const RunResult& result) {
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
     if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind) continue;
+    if (decision.key == "*" && std::ranges::count(kDisturbanceKinds, decision.kind) > 0) continue;
     text += Concat("Skipped a saved choice that this run never reached: ", ToJsonLine(decision), "\n");
   }
   return text;

@@ -104,6 +104,7 @@ class CommandRuns {
     const absl::StatusOr<ExitStatus> status = options_.seed ? RunOneSeed(options_.seed->number) : Search();
     if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
     console_.Print(suite_.IgnoredText());
+    if (docker_.has_value()) console_.Print(DockerNotes(config_, *docker_, report_.status() == ExitStatus::kValid));
     if (const absl::Status written = ReportLines(lines_, config_, options_.coverage, console_); !written.ok()) {
       return Refuse(written, console_);
     }
@@ -132,6 +133,14 @@ class CommandRuns {
     const std::string again = ShellCommand(WithSeed(summary.seed));
     report_.Add({summary.seed, status, summary, summary.text, again, again, "", false, kRules, {}});
     last_ = summary;
+    if (!summary.docker.has_value()) return;
+    if (!docker_.has_value()) docker_.emplace();
+    docker_->containers += summary.docker->containers;
+    docker_->faults += summary.docker->faults;
+    for (const std::string& note : summary.docker->notes) {
+      const bool is_printed = !options_.seed && summary.valid == Validity::kUnknown && summary.text.ends_with(note);
+      if (!is_printed && std::ranges::count(docker_->notes, note) == 0) docker_->notes.push_back(note);
+    }
   }
 
   // Runs the command in this process, prints its output, and stores the run.
@@ -145,7 +154,9 @@ class CommandRuns {
     options.surroundings.command = ShellCommand(config);
     options.surroundings.interrupted = InterruptFlag();
     options.surroundings.line_report = &lines_;
-    options.surroundings.logged = [&](size_t, Instant, std::string_view bytes) { output.Add(bytes); };
+    options.surroundings.logged = [&](size_t node, Instant, std::string_view bytes) {
+      if (node == 0) output.Add(bytes);  // the other nodes are containers
+    };
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     output.Finish();
     if (!run.ok()) return run;
@@ -243,6 +254,7 @@ class CommandRuns {
     const bool is_cut = passed <= options_.seeds.last - options_.seeds.first && !Interrupted();
     console_.Print(absl::StrFormat("%d %s passed (%.1f s), with thread pauses of up to %s.\n", passed,
                                    passed == 1 ? "seed" : "seeds", seconds(), LengthInWords(config_.late)));
+    if (docker_.has_value()) console_.Print(DockerTotals(config_, *docker_));
     if (is_cut)
       console_.Print("To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
     if (leaky != nullptr) PrintLeak(*leaky);
@@ -346,6 +358,7 @@ class CommandRuns {
   SuiteReport suite_{options_.ignore};
   LineReport lines_{!options_.coverage.empty()};
   std::optional<RunSummary> last_;
+  std::optional<DockerUse> docker_;  // of all counted seeds
 };
 
 absl::Status CheckRunWords(const CommandLine<RunCommandOptions>& line) {
@@ -390,7 +403,8 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
               "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
               "and with 1 if a seed fails.",
      .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test\n"
-                "gyre run -- pytest -x tests/test_pool.py",
+                "gyre run -- pytest -x tests/test_pool.py\n"
+                "gyre run --docker -- npm test",
      .takes_command = true,
      .checks_words = false},
     RunUserCommand);

@@ -1,5 +1,7 @@
 #include "tools/cli/why_late.h"
 
+#include <algorithm>
+
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -7,19 +9,41 @@
 #include "tools/base/progress.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/run/run_files.h"
 #include "tools/run/store/store.h"
 #include "tools/search/pauses.h"
+#include "tools/trace/service_call.h"
 
 namespace gyre {
 namespace {
 
-absl::StatusOr<std::string> StoreWithCause(const FoundPauses& found, const std::string& store, StoreEntry* entry) {
+// Names the request to which the packet of each disturbance belongs.
+std::vector<Disturbance> WithRequests(std::vector<Disturbance> disturbances, const std::string& directory) {
+  if (disturbances.empty()) return disturbances;
+  const absl::StatusOr<std::unique_ptr<Trace>> trace = ReadTrace(Concat(directory, "/", kJournalFile));
+  if (!trace.ok()) return disturbances;
+  const std::vector<ServiceCall> calls =
+      ReadServiceCalls(Concat(directory, "/", kRequestsFile), **trace).value_or(std::vector<ServiceCall>());
+  for (Disturbance& each : disturbances) {
+    for (const ServiceCall& call : calls) {
+      const auto is_its = [&](uint32_t packet) { return (*trace)->messages[packet].id == each.packet; };
+      if (!each.request.empty() || each.sender.empty() || call.is_opaque()) continue;
+      if (std::ranges::none_of(call.packets, is_its)) continue;
+      each.request = call.request;
+      each.is_response = (*trace)->endpoints[call.to].name == each.sender;
+    }
+  }
+  return disturbances;
+}
+
+absl::StatusOr<std::string> StoreWithCause(FoundPauses& found, const std::string& store, StoreEntry* entry) {
   StoredRunOptions options;
   options.surroundings.directory = entry->path();
   options.surroundings.interrupted = InterruptFlag();
   const absl::StatusOr<StoredRun> run = RunAndWrite(found.smallest, options);
   if (!run.ok() || !run->files.ok()) return run.ok() ? run->files : run.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
+  found.cause.pauses->disturbances = WithRequests(run->result.simulation.disturbances, entry->path());
   absl::Status written =
       WriteFileAtomically(Concat(entry->path(), "/", kPausesFile), ToJson(*found.cause.pauses).Dump());
   if (!written.ok()) return written;
@@ -40,11 +64,12 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   trials.progress = [&] {
     progress.Show(Concat("Looking for the pause that triggers the failure: ", trials.runs(), " runs"));
   };
-  const absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials, request.test);
+  absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials, request.test);
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
-  return StoredCause{found->cause, found->failure.digest, StoreWithCause(*found, request.store, &*entry)};
+  const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
+  return StoredCause{found->cause, found->failure.digest, run};
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
@@ -55,7 +80,8 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
-    console.Print(Concat("\nReplay with no other pauses:  ", ProgramName(), " replay", run, "\n"));
+    console.Print(Concat("\nReplay with no other ", config.docker ? "delays" : "pauses", ":  ", ProgramName(),
+                         " replay", run, "\n"));
   }
   return found->cause;
 }

@@ -83,8 +83,32 @@ std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::str
              absl::StrJoin(names, " --env "), "\n"));
 }
 
+std::string DockerTotals(const RunConfig& config, const DockerUse& use) {
+  const std::string faults = config.nemesis.faults.empty() ? "" : Concat(" Faults injected: ", use.faults, ".");
+  return Concat("Containers created: ", use.containers, ".", faults, "\n");
+}
+
+std::string DockerNotes(const RunConfig& config, const DockerUse& use, bool has_passed) {
+  std::vector<std::string> notes = use.notes;
+  if (use.containers == 0 && notes.empty() && has_passed) notes.emplace_back("The test created no container.");
+  if (has_passed && use.containers > 0 && use.faults == 0 && !config.nemesis.faults.empty()) {
+    notes.emplace_back(
+        "No fault was injected. Faults follow the test's TCP requests to its containers; try more seeds.");
+  }
+  std::string text;
+  for (const std::string& note : notes) text += Concat("Note: ", EscapeForTerminal(note), "\n");
+  return text;
+}
+
 std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   constexpr std::string_view kAdvice = "Start the service from within the command, or use --allow-network.\n";
+  for (const std::string& address : result.nodes[0].connects) {
+    if (!address.ends_with("docker.sock") && (config.docker.has_value() || !address.ends_with(":2375"))) continue;
+    if (result.docker.has_value() && result.docker->containers > 0) continue;
+    return Concat("Hint: the command tried to reach Docker at ", EscapeForTerminal(address),
+                  config.docker.has_value() ? ". The simulated engine is at the address in DOCKER_HOST.\n"
+                                            : ". To run its containers in the simulation, add --docker.\n");
+  }
   for (const std::string& address : result.nodes[0].connects) {
     if (!IsServiceOfMachine(address)) continue;
     return Concat("Hint: the command tried to reach ", EscapeForTerminal(address),

@@ -21,4 +21,8 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result);
 // `output`, names only the variables that the output mentions.
 std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::string_view> output = std::nullopt);
 
+// Lines about the Docker engine. `use` has the sums of all seeds.
+std::string DockerTotals(const RunConfig& config, const DockerUse& use);
+std::string DockerNotes(const RunConfig& config, const DockerUse& use, bool has_passed);
+
 }  // namespace gyre

@@ -10,6 +10,7 @@
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
+#include "tools/run/docker_run.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"
 #include "tools/run/summary.h"
@@ -103,7 +104,8 @@ void Describe(const RunConfig& config, const std::string& directory, RunResult* 
 
 absl::StatusOr<RunResult> RunAndDescribe(const RunConfig& config, const RunSurroundings& surroundings) {
   absl::StatusOr<RunResult> result = Run(config, surroundings);
-  if (result.ok()) Describe(WithInjectedFaults(config, result->simulation), surroundings.directory, &*result);
+  if (!result.ok()) return result;
+  Describe(WithCreatedNodes(WithInjectedFaults(config, result->simulation), *result), surroundings.directory, &*result);
   return result;
 }
 

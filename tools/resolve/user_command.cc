@@ -3,15 +3,18 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
+#include "tools/containers/engine/docker_engine.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 
@@ -56,6 +59,34 @@ absl::StatusOr<std::string> FindCommand(const std::string& name, const Environme
                                                                       : "; give the command's path, or a name on PATH.";
   return absl::Status(bin.status().code(),
                       Concat("The command cannot be run: ", EscapeForTerminal(ToStd(bin.status().message())), advice));
+}
+
+// Replaces the environment variables that would lead a client to this machine's engine. --env overrides them.
+absl::Status AddDocker(const UserCommandOptions& options, RunConfig* config) {
+  if (options.allow_network) {
+    return absl::InvalidArgumentError(
+        "--docker needs the simulated network, which --allow-network replaces; give only one of them.");
+  }
+  std::map<std::string, std::string> variables(config->program.env.begin(), config->program.env.end());
+  const auto is_given = [&](const std::string& name) {
+    const auto sets_it = [&](const std::string& given) { return given.substr(0, given.find('=')) == name; };
+    return std::ranges::any_of(options.env, sets_it);
+  };
+  for (const char* name : {"DOCKER_CERT_PATH", "DOCKER_CONTEXT", "DOCKER_TLS", "DOCKER_TLS_VERIFY"}) {
+    if (!is_given(name)) variables.erase(name);
+  }
+  for (const auto& [name, value] : docker::ClientEnvironment()) {
+    if (!is_given(name)) variables[name] = value;
+  }
+  config->program.env.assign(variables.begin(), variables.end());
+  config->docker.emplace();
+  config->nemesis.faults = options.nemesis;
+  // All variation comes from disturbances, so that a search can remove it (sim/loop/disturber.h).
+  config->network.latency = Microseconds(50);
+  config->network.jitter = Duration();
+  config->date = Date{*config->nodes[0].workspace->date};
+  EnterUserNamespace();
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -109,6 +140,12 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   config.cpu = options.cpu;
   config.limits.cpus = options.cpus;
   config.limits.file_bytes = options.max_files;
+  if (!options.docker && !options.nemesis.empty()) {
+    return absl::InvalidArgumentError("--nemesis needs --docker: a test without containers has only thread pauses.");
+  }
+  if (options.docker) {
+    if (absl::Status status = AddDocker(options, &config); !status.ok()) return status;
+  }
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
   return config;
 }

@@ -23,18 +23,24 @@ struct UserCommandOptions {
              {.name = "cpus", .takes = "N", .help = "CPUs that the command sees", .min = 1, .max = kMostCpus});
   std::optional<Date> date =
       Option(&date, {}, {.name = "date", .takes = "DATE", .help = "UTC start date (default: the next full hour)"});
+  bool docker = Option(&docker, false, {.name = "docker", .help = "Simulate Docker, for Testcontainers"});
   std::vector<std::string> env = Option(&env, {},
                                         {.name = "env",
                                          .takes = "K[=V]",
                                          .help = "Set or pass an environment variable (repeatable)",
                                          .form = ListForm::kRepeated});
-  Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause of a thread"});
+  Duration late = Option(&late, kUsualLate, {.name = "late", .takes = "MS", .help = "Longest pause or network delay"});
   uint64_t max_files = Option(&max_files, uint64_t{4} << 30,
                               {.name = "max-files",
                                .takes = "MIB",
                                .help = "Memory for files that the command writes",
                                .min = 1,
                                .max = 1U << 20});
+  std::vector<std::string> nemesis = Option(&nemesis, {},
+                                            {.name = "nemesis",
+                                             .takes = "A,B,C",
+                                             .help = "With --docker: faults for containers, such as kill",
+                                             .choices = NemesisChoices});
   std::string prepare =
       Option(&prepare, "",
              {.name = "prepare", .takes = "COMMAND", .help = "Shell command to run first, outside the simulation"});

@@ -11,6 +11,7 @@
 #include "checkers/stats.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "tools/run/docker_run.h"
 #include "tools/run/run.h"
 #include "tools/run/workload_program.h"
 #include "workloads/program_check.h"
@@ -192,6 +193,14 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   result->valid = Merge(verdict.valid, of_nodes);
   for (const RunFinding& finding : simulation.findings) {
     if (finding.casts_doubt) result->valid = Merge(result->valid, Validity::kUnknown);
+  }
+  // The test may have failed only because gyre's Docker engine lacks something.
+  const bool has_failed = result->valid == Validity::kInvalid;
+  for (RunFinding& finding : result->simulation.findings) {
+    if (!has_failed || finding.kind != kDockerRefusal) continue;
+    finding.casts_doubt = true;
+    result->valid = Validity::kUnknown;
+    verdict.anomalies.clear();
   }
   result->anomalies = std::move(verdict.anomalies);
   result->doubt = std::move(verdict.doubt);

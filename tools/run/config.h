@@ -236,6 +236,15 @@ struct StackInputs {
   std::vector<std::string> left_out = {};   // services that the shrinker removed; a replay does not add them again
 };
 
+struct RecordedImage {
+  std::string digest;
+  std::string description;  // as in Image
+};
+
+struct DockerSettings {
+  std::map<std::string, RecordedImage> images = {};  // by name; other names are looked up during the run
+};
+
 // A run, whole: after parsing nothing is looked up elsewhere. A member that is not an option needs a row in
 // config_fields.cc, or a comment with the words "not stored". tests/tidy checks that.
 struct RunConfig {
@@ -262,6 +271,7 @@ struct RunConfig {
   NodeList old_nodes;                // the versions that nodes run until an upgrade (tools/run/upgrade.h)
   TypedWords typed;
   StackInputs stack;
+  std::optional<DockerSettings> docker;  // the test has a Docker engine (tools/run/docker_run.h)
   std::vector<Secret> secrets;
   // The path mapping of a moved run. Arguments and environment variables keep their recorded paths. All other
   // paths in this struct are real.
@@ -495,6 +505,8 @@ auto ProgramsOf(Config& config) {
   return programs;
 }
 
+// The name is used as a file name in node-logs, and must not be mistaken for a client in messages.
+bool IsNodeName(std::string_view name);
 // Whether the name that `option` takes is a node's. The error says which there are.
 absl::Status CheckIsNode(std::string_view option, const std::string& name, const std::vector<std::string>& nodes);
 // Whether such a run can be done, whoever wrote down what it is. Errors are one sentence.

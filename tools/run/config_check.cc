@@ -9,6 +9,7 @@
 #include "sim/services/services.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"
+#include "tools/run/docker_run.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -32,11 +33,6 @@ absl::Status CheckWorkload(const RunConfig& run) {
   if (FindWorkload(run.workload) != nullptr) return absl::OkStatus();
   return absl::InvalidArgumentError(Concat("There is no workload '", EscapeForTerminal(run.workload),
                                            "'; choose one of ", absl::StrJoin(WorkloadNames(), ", "), "."));
-}
-
-// The name is used as a file name in node-logs, and must not be mistaken for a client in messages.
-bool IsNodeName(std::string_view name) {
-  return IsFileName(name) && FindService(name) == nullptr && !IsClientName(name);
 }
 
 absl::Status CheckNodes(const RunConfig& run) {
@@ -117,6 +113,10 @@ absl::Status CheckSchedule(const RunConfig& run) {
   if (run.converge_within > kYear || run.recover_within > kYear) {
     return absl::InvalidArgumentError("--converge-within and --recover-within: the maximum is one year.");
   }
+  for (const std::string& name : run.nemesis.faults) {
+    if (!run.docker.has_value() || SuitsCreatedContainers(NemesisOf(name))) continue;
+    return absl::InvalidArgumentError(Concat("--nemesis ", name, " does not apply to the containers of a test."));
+  }
   if (run.repeats_client && FindNode(run.nodes, NodeConfig::Role::kTest) == nullptr) {
     return absl::InvalidArgumentError("--repeat-client needs --compose or --serve, and a test: --client COMMAND.");
   }
@@ -138,6 +138,10 @@ absl::Status CheckPrograms(const RunConfig& run) {
 
 }  // namespace
 
+bool IsNodeName(std::string_view name) {
+  return IsFileName(name) && FindService(name) == nullptr && !IsClientName(name);
+}
+
 absl::Status CheckIsNode(std::string_view option, const std::string& name, const std::vector<std::string>& nodes) {
   if (std::find(nodes.begin(), nodes.end(), name) != nodes.end()) return absl::OkStatus();
   return absl::InvalidArgumentError(Concat(option, ": the run has no node '", EscapeForTerminal(name),
@@ -149,7 +153,9 @@ absl::Status CheckRun(const RunConfig& run) {
        {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {
     if (absl::Status status = check(run); !status.ok()) return status;
   }
-  const bool is_alone = run.nodes.size() == 1 && !run.nodes[0].container.has_value() && run.faults.empty();
+  const auto created = std::ranges::count(run.nodes, NodeConfig::Lifetime::kCreated, &NodeConfig::lifetime);
+  const bool is_alone =
+      std::ssize(run.nodes) == 1 + created && !run.nodes[0].container.has_value() && run.faults.empty();
   if (LoneTestOf(run) != nullptr && (!is_alone || run.workload != kCommandsWorkload)) {
     return absl::InvalidArgumentError("A command must run alone, without faults, in the `commands` workload.");
   }

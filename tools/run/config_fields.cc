@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
+#include "tools/run/docker_run.h"
 #include "tools/run/node_json.h"
 
 namespace gyre {
@@ -141,6 +142,7 @@ constexpr ConfigField kConfigFields[] = {
     {.name = "clients", .write = WriteClients, .read = ReadClients, .argument = nullptr},
     {.name = "containers", .write = WriteContainers, .read = ReadContainers, .argument = nullptr},
     {.name = "command", .write = WriteCommand, .read = ReadCommand, .argument = nullptr},
+    {.name = "docker", .write = WriteDocker, .read = ReadDocker, .argument = nullptr},
     {.name = "test", .write = WriteTest, .read = ReadTest, .argument = nullptr},
     {.name = "upgrade-from",
      .write = WriteOldNodes,

@@ -25,6 +25,7 @@ bool UsesEpisodes(const RunConfig& config) {
 
 std::vector<Fault> TimetableOf(const RunConfig& config) {
   std::vector<Fault> plan;
+  if (config.docker.has_value()) return plan;  // its faults are decisions (sim/loop/disturber.h)
   NemesisOptions one = config.nemesis;
   for (const std::string& nemesis : config.nemesis.faults) {
     one.faults = {nemesis};
@@ -205,7 +206,7 @@ bool ChangesAddresses(const RunConfig& config) {
 DiskUse DiskUseOf(const RunConfig& config) {
   DiskUse use = DiskUseOf(config.faults);
   // The seeds of a shared start have different timetables, and need the same seccomp filter.
-  if (!UsesEpisodes(config) && config.seeds_per_start == 1) return use;
+  if (!UsesEpisodes(config) && config.seeds_per_start == 1 && !config.docker.has_value()) return use;
   use.changes = use.changes || config.nemesis.crash_at == "call";
   for (const std::string& name : config.nemesis.faults) {
     use.changes = use.changes || NemesisOf(name).disk_use.changes;

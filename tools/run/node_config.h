@@ -29,6 +29,7 @@ struct NodeConfig {
     kWholeRun,   // from the setup on
     kTest,       // once, as the test, until it exits
     kTimeLimit,  // once, as the test, until it exits or the run reaches its time limit
+    kCreated,    // the test has created this container; only the record of a finished run lists it
   };
 
   std::string name;

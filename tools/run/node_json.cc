@@ -211,6 +211,7 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   config->typed.run_words = TextsIn(json, "words");
   config->has_aimed_pauses = IsTrueIn(json, "aimed");
   for (NodeConfig& node : config->nodes) {
+    if (node.container.has_value()) continue;
     node.role = NodeConfig::Role::kTest;
     node.lifetime = NodeConfig::Lifetime::kTimeLimit;
     node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden"), date.seconds};

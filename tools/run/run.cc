@@ -16,6 +16,7 @@
 #include "sim/services/services.h"
 #include "sim/test_output/error_line.h"
 #include "tools/run/containers.h"
+#include "tools/run/docker_run.h"
 #include "tools/run/fault_request.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
@@ -187,8 +188,9 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
   return options;
 }
 
-SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surroundings, RunFiles& files,
-                        Decisions& decisions, CheckScope& scope) {
+// `nodes` may grow during the run.
+SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const RunSurroundings& surroundings,
+                        RunFiles& files, Decisions& decisions, CheckScope& scope) {
   SimulationHooks hooks;
   hooks.journal = &files.journal();
   hooks.journal->Listen(surroundings.recorded);
@@ -206,7 +208,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
     scope.Reached(progress.now);
     if (surroundings.progress) surroundings.progress(progress);
   };
-  hooks.log = [&, names = NodeNames(config.nodes)](size_t node, Instant time, std::string_view bytes) {
+  hooks.log = [&](size_t node, Instant time, std::string_view bytes) {
     files.Log(node, time, bytes);
     if (surroundings.logged) surroundings.logged(node, time, bytes);
     if (!surroundings.log_stderr || !surroundings.console) return;
@@ -214,7 +216,7 @@ SimulationHooks HooksOf(const RunConfig& config, const RunSurroundings& surround
     for (size_t end = 0; end != std::string_view::npos;
          bytes.remove_prefix(end == std::string_view::npos ? 0 : end + 1)) {
       end = bytes.find('\n');
-      surroundings.console(Concat(ToString(time), " ", names[node], ": ", bytes.substr(0, end)));
+      surroundings.console(Concat(ToString(time), " ", nodes[node].name, ": ", bytes.substr(0, end)));
     }
   };
   const bool logs = (surroundings.log_net_send || surroundings.log_net_recv) && surroundings.console;
@@ -282,7 +284,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   run_host.Report(result);
   const Host& host = run_host.host();
   DigestStream calls;
-  const std::vector<std::string> names = NodeNames(config.nodes);
+  const std::vector<std::string> names = NodeNames(WithCreatedNodes(config, *result).nodes);
   for (uint32_t i = 0; i < names.size(); ++i) {
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
@@ -295,7 +297,19 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   result->call_digest = calls.Get().Hex();
 }
 
-absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings) {
+RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census) {
+  RunResult result;
+  result.simulation = std::move(simulation);
+  for (RunFinding& finding : result.simulation.findings) {
+    if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
+  }
+  if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
+  return result;
+}
+
+// `docker` is nullptr for a run without a Docker engine.
+absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings,
+                                DockerRun* docker = nullptr) {
   const WorkloadRow* row = FindWorkload(config.workload);
   const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config, surroundings.before_workload);
   if (!own.ok()) return own.status();
@@ -315,6 +329,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   const bool has_no_pauses = config.thread_schedule == kLateSchedule && config.late == Duration();
   if (config.thread_schedule != "fifo" && !has_no_pauses) host_config.choose = choose;
   host_config.decide_loss = choose;
+  if (docker != nullptr) docker->AddTo(&host_config);
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();
   std::vector<std::unique_ptr<Node>>& nodes = *made;
@@ -335,22 +350,22 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
   workload.setup = SetupWithContainers(config, std::move(workload.setup));
   const std::shared_ptr<const ReplyCensus> census = workload.census;
-  SimulationHooks hooks = HooksOf(config, surroundings, files, decisions, scope);
+  SimulationHooks hooks =
+      HooksOf(config, docker == nullptr ? config.nodes : docker->nodes(), surroundings, files, decisions, scope);
   if (program != nullptr) program->WatchLog(&hooks);
   if (surroundings.at_until) hooks.at_until = [&] { surroundings.at_until(host.host()); };
   host.AddHooks(&hooks);
+  SimulationConfig settings = SimulationConfigOf(config);
+  if (docker != nullptr) docker->AddTo(&host.host(), &files, &hooks);
+  if (docker != nullptr) docker->AddTo(&settings, &nodes);
   absl::StatusOr<SimulationResult> simulation =
-      Simulate(SimulationConfigOf(config), nodes, MakeLoad(options, std::move(workload)), hooks);
+      Simulate(settings, nodes, MakeLoad(options, std::move(workload)), hooks);
   if (!simulation.ok()) return simulation.status();
   if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
-  RunResult result;
-  result.simulation = *std::move(simulation);
-  for (RunFinding& finding : result.simulation.findings) {
-    if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
-  }
+  RunResult result = ResultOf(config, *std::move(simulation), census.get());
   result.files = files.Close();
-  if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
+  if (docker != nullptr) docker->Report(&result);
   absl::StatusOr<Verdict> verdict =
       program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(&result.simulation);
   if (!verdict.ok()) return verdict.status();
@@ -391,6 +406,14 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& gi
   if (directory.valid()) surroundings.directory = Concat("/proc/self/fd/", directory.get());
   const ScopedPackRoot root(config.pack);
   if (!root.status().ok()) return root.status();
+  if (config.docker.has_value()) {
+    const RunConfig start = WithoutCreatedNodes(config);
+    DockerRun docker(start);
+    RunHost host(start, StartUse::kNone, nullptr);
+    absl::StatusOr<RunResult> result = RunOn(host, start, surroundings, &docker);
+    if (result.ok()) docker.CorrectManifest(&*result);
+    return result;
+  }
   if (FitsSavedStart(config, surroundings)) {
     RunHost host(config, StartUse::kRestore, surroundings.saved_start);
     return RunOn(host, config, surroundings);

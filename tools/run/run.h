@@ -87,6 +87,13 @@ struct FailedTests {
   bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
 };
 
+// A test's use of its Docker engine.
+struct DockerUse {
+  uint64_t containers = 0;
+  uint64_t faults = 0;                  // of --nemesis
+  std::vector<std::string> notes = {};  // on requests that the engine refused or served in part; not escaped
+};
+
 struct RunResult {
   SimulationResult simulation;
   Validity valid = Validity::kUnknown;
@@ -106,6 +113,10 @@ struct RunResult {
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;
   FailedTests failed_tests;
+  // These are set if the test had a Docker engine.
+  std::optional<DockerUse> docker;
+  NodeList created_nodes;
+  std::map<std::string, RecordedImage> used_images;
   double wall_seconds = 0;  // from the first event to the verdict
   double start_seconds = 0;  // the part of wall_seconds until the setup was complete
   std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty

@@ -14,7 +14,7 @@ constexpr size_t kLogBuffer = 16u << 10;
 
 }  // namespace
 
-RunFiles::RunFiles(const std::string& directory, const std::vector<std::string>& nodes) {
+RunFiles::RunFiles(const std::string& directory, const std::vector<std::string>& nodes) : directory_(directory) {
   if (!directory.empty()) {
     absl::StatusOr<std::unique_ptr<JournalWriter>> journal = JournalWriter::Open(Concat(directory, "/", kJournalFile));
     Keep(journal.status());
@@ -25,12 +25,15 @@ RunFiles::RunFiles(const std::string& directory, const std::vector<std::string>&
     if (decisions.ok()) decisions_ = *std::move(decisions);
 
     Keep(MakeDirectories(Concat(directory, "/", kNodeLogs)));
-    for (const std::string& node : nodes) {
-      logs_.push_back({Concat(directory, "/", kNodeLogs, "/", node), "", "", 0});
-      if (status_.ok()) Write(logs_.back());  // a silent node has an empty log
-    }
+    for (const std::string& node : nodes) AddNode(node);
   }
   if (journal_ == nullptr) journal_ = std::make_unique<JournalWriter>();
+}
+
+void RunFiles::AddNode(const std::string& name) {
+  if (directory_.empty()) return;
+  logs_.push_back({Concat(directory_, "/", kNodeLogs, "/", name), "", "", 0});
+  if (status_.ok()) Write(logs_.back());  // a silent node has an empty log
 }
 
 void RunFiles::Record(const Decision& decision) {

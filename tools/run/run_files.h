@@ -34,6 +34,7 @@ class RunFiles {
   RunFiles(const std::string& directory, const std::vector<std::string>& nodes);
 
   JournalWriter& journal() { return *journal_; }
+  void AddNode(const std::string& name);
   void Record(const Decision& decision);
   // What node number `node` wrote to stderr at `time`, raw. The rest of more than kMostLog bytes is dropped, and the
   // log says so. Beside <node>.log, <node>.times has a line "<ns> <offset>" for each time at which something was
@@ -54,6 +55,7 @@ class RunFiles {
   void Append(const std::string& path, std::string* buffer);
   void Keep(const absl::Status& status) { status_.Update(status); }
 
+  const std::string directory_;
   absl::Status status_;
   std::unique_ptr<JournalWriter> journal_;
   std::unique_ptr<AppendFile> decisions_;  // nullptr: dropped

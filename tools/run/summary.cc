@@ -170,30 +170,36 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.coverage = CoverageOf(config, result.simulation);
   summary.text = result.text;
   summary.failed_tests = result.failed_tests;
+  summary.docker = result.docker;
   NameFirst(result, &summary);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }
 
 Json ToJson(const RunSummary& summary) {
-  return Json::ObjectOf({{"valid", ToJson(summary.valid)},
-                         {"seed", summary.seed},
-                         {"varied", summary.is_varied},
-                         {"grade", summary.grade},
-                         {"digest", TextOrNull(summary.digest)},
-                         {"call_digest", TextOrNull(summary.call_digest)},
-                         {"virtual_s", static_cast<double>(summary.virtual_time.ns()) / 1e9},
-                         {"wall_s", summary.wall_seconds},
-                         {"operations", summary.operations},
-                         {"messages", summary.messages},
-                         {"packets", summary.packets},
-                         {"store", TextOrNull(summary.store)},
-                         {"reason", summary.reason},
-                         {"leak", TextOrNull(summary.leak)},
-                         {"doublecheck", TextOrNull(summary.doublecheck)},
-                         {"site", TextOrNull(summary.site)},
-                         {"anomaly", TextOrNull(summary.anomaly)},
-                         {"text", TextOrNull(summary.text)}});
+  Json json = Json::ObjectOf({{"valid", ToJson(summary.valid)},
+                              {"seed", summary.seed},
+                              {"varied", summary.is_varied},
+                              {"grade", summary.grade},
+                              {"digest", TextOrNull(summary.digest)},
+                              {"call_digest", TextOrNull(summary.call_digest)},
+                              {"virtual_s", static_cast<double>(summary.virtual_time.ns()) / 1e9},
+                              {"wall_s", summary.wall_seconds},
+                              {"operations", summary.operations},
+                              {"messages", summary.messages},
+                              {"packets", summary.packets},
+                              {"store", TextOrNull(summary.store)},
+                              {"reason", summary.reason},
+                              {"leak", TextOrNull(summary.leak)},
+                              {"doublecheck", TextOrNull(summary.doublecheck)},
+                              {"site", TextOrNull(summary.site)},
+                              {"anomaly", TextOrNull(summary.anomaly)},
+                              {"text", TextOrNull(summary.text)}});
+  if (const std::optional<DockerUse>& use = summary.docker; use.has_value()) {
+    const Json::Array notes(use->notes.begin(), use->notes.end());
+    json.Set("docker", Json::ObjectOf({{"containers", use->containers}, {"faults", use->faults}, {"notes", notes}}));
+  }
+  return json;
 }
 
 Json ToJsonWithCoverage(const RunSummary& summary) {
@@ -218,6 +224,12 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
     return absl::InvalidArgumentError("not the result of a run from this version of gyre");
   }
   summary.is_varied = json.Find("varied") != nullptr && *json.Find("varied") == Json(true);
+  if (const Json* docker = json.Find("docker"); docker != nullptr) {
+    DockerUse& use = summary.docker.emplace();
+    Read(*docker, "containers", &use.containers);
+    Read(*docker, "faults", &use.faults);
+    if (const Json* notes = docker->Find("notes"); notes != nullptr) use.notes = TextsOf(*notes);
+  }
   constexpr double kLongest = 1e9;
   if (virtual_seconds < 0 || virtual_seconds > kLongest) return absl::InvalidArgumentError(
       "its virtual time is out of range");

@@ -39,6 +39,7 @@ struct RunSummary {
   bool at_end = false;
   Coverage coverage;
   FailedTests failed_tests = {};  // not in JSON
+  std::optional<DockerUse> docker = {};
 };
 
 // Where in the history the operations are that an anomaly's witness names, ascending.

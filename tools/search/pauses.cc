@@ -22,12 +22,15 @@ constexpr size_t kSeedsWithPauses = 20;
 
 using Pauses = std::vector<Pause>;
 
+// The search treats the disturbances of a run with containers as pauses too.
+bool IsDisturbance(const Decision& decision) { return std::ranges::count(kDisturbanceKinds, decision.kind) > 0; }
+
 Pauses PausesIn(const Trial& trial) {
   Pauses pauses;
   for (const TakenDecision& named : trial.decisions) {
     const Decision& decision = named.decision;
-    if (decision.kind == kPauseKind) pauses.emplace_back();
-    if (IsOfPause(decision.kind)) pauses.back().push_back(decision);
+    if (decision.kind == kPauseKind || IsDisturbance(decision)) pauses.emplace_back();
+    if (IsOfPause(decision.kind) || IsDisturbance(decision)) pauses.back().push_back(decision);
   }
   return pauses;
 }
@@ -184,6 +187,9 @@ RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
   for (const std::string_view kind : kPauseKinds) {
     config = WithOverrides(config, kind, {{std::string(kind), "*", 0, 0}});
   }
+  for (const std::string_view kind : kDisturbanceKinds) {
+    if (config.docker.has_value()) config = WithOverrides(config, kind, {{std::string(kind), "*", 0, 0}});
+  }
   for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
   return config;
 }
@@ -208,7 +214,8 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
   trials->BeginPhase(0.5);
   Pauses pauses = search.Fewest(PausesIn(*given));
   trials->BeginPhase(1);
-  if (pauses.size() > 1 && !trials->stopped()) {
+  const bool has_disturbance = std::ranges::any_of(pauses, [](const Pause& each) { return IsDisturbance(each[0]); });
+  if (pauses.size() > 1 && !has_disturbance && !trials->stopped()) {
     if (const std::optional<Pause> single = search.Single()) pauses = {*single};
   }
   pauses = search.Shortest(pauses);

@@ -38,6 +38,21 @@ void EndByHeal(const History& history, const std::multiset<Instant>& known, Faul
   }
 }
 
+// Nearly every test stops its containers and then removes them. That is cleanup, unless a node has tried to use the
+// container in between.
+bool IsCleanup(const Op& end, Instant begun, const Trace& trace) {
+  const Op& outcome = (&end)[1];  // the nemesis records the request and then the outcome
+  if (!outcome.value.is_object() || outcome.value.AsObject().size() != 1) return false;
+  const auto& [name, word] = outcome.value.AsObject()[0];
+  if (word != Json("removed")) return false;
+  const uint32_t node = trace.EndpointOf(name);
+  const auto first = trace.messages.begin() + static_cast<ptrdiff_t>(trace.FirstSent(begun.ns()));
+  return std::none_of(first, trace.messages.end(), [&](const TraceMessage& message) {
+    return message.sent <= end.time.ns() && message.to == node &&
+           (message.size > 0 || message.read == kNoMessageNumber);
+  });
+}
+
 // The faults that a test has injected with `gyre-fault`. Only the history has them.
 std::vector<Fault> RequestedFaults(const History& history, const Trace& trace) {
   std::vector<std::string> nodes;
@@ -51,7 +66,14 @@ std::vector<Fault> RequestedFaults(const History& history, const Trace& trace) {
     if (!fault.ok()) continue;
     fault->at = op.time - trace.main_start;
     if (fault->id.empty()) fault->id = kRequestId;
-    faults.push_back(*std::move(fault));
+    const auto is_same = [&](const Fault& each) { return each.id == fault->id; };
+    const auto begun = std::find_if(faults.rbegin(), faults.rend(), is_same);
+    const bool has_outcome = &op != &history.ops().back();
+    if (begun != faults.rend() && has_outcome && IsCleanup(op, trace.main_start + begun->at, trace)) {
+      faults.erase(std::next(begun).base());
+    } else {
+      faults.push_back(*std::move(fault));
+    }
   }
   return faults;
 }

@@ -23,7 +23,7 @@ class RecordReader {
   absl::StatusOr<bool> Next(JournalRecord* record) {
     absl::StatusOr<bool> more = reader_->Next(record);
     if (more.ok() && *more && record->kind == JournalRecord::Kind::kEndpoint) {
-      roster_.Add(std::string(record->text), record->role);
+      roster_.Set(record->node, std::string(record->text), record->role);
     }
     return more;
   }

@@ -33,7 +33,7 @@ void TraceRecorder::Add(TraceEvent event) {
 void TraceRecorder::Record(const JournalRecord& record) {
   using Kind = TraceEvent::Kind;
   if (record.kind == JournalRecord::Kind::kEndpoint)
-    trace_.endpoints.push_back({std::string(record.text), record.role});
+    trace_.SetEndpoint(record.node.value(), {std::string(record.text), record.role});
   RawEvent raw;
   if (!ToRawEvent(record, &raw)) return;
   if (raw.kind == Kind::kPhase && raw.text == "main") trace_.main_start = raw.time;

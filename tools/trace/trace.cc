@@ -59,7 +59,7 @@ absl::StatusOr<std::unique_ptr<Trace>> ReadTrace(const std::string& path, TraceP
     if (!more.ok() || !*more) break;
     trace->end = std::max(trace->end, record.time.ns());
     if (record.kind == JournalRecord::Kind::kEndpoint) {
-      trace->endpoints.push_back({std::string(record.text.substr(0, kTextBytes)), record.role});
+      trace->SetEndpoint(record.node.value(), {std::string(record.text.substr(0, kTextBytes)), record.role});
     } else if (ToRawEvent(record, &raw) && linker.Add(raw) == kNoMessageNumber && !raw.is_transfer()) {
       AddEvent(raw, record, trace.get());
     }

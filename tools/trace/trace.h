@@ -132,6 +132,10 @@ struct Trace {
   bool IsBetweenNodes(const TraceEvent& event) const { return !IsClient(event.node) && !IsClient(event.peer); }
   // The request of the operation with that key, or kNoEvent.
   EventId RequestOf(const std::string& operation) const;
+  // Adds the endpoint, or replaces the one that reserved the index for a container.
+  void SetEndpoint(uint32_t index, TraceEndpoint endpoint) {
+    (index < endpoints.size() ? endpoints[index] : endpoints.emplace_back()) = std::move(endpoint);
+  }
   // The index of a node, client or service, or kNoEndpoint.
   uint32_t EndpointOf(std::string_view name) const;
 

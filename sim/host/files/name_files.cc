@@ -55,6 +55,10 @@ std::string LinesOf(const NodeState& viewer, uint32_t index, const HostNames& na
 std::string HostsOfContainer(const NodeState& node, const ContainerNetwork& network, bool lists_others) {
   std::string hosts = "fe00::\tip6-localnet\nff00::\tip6-mcastprefix\nff02::1\tip6-allnodes\nff02::2\tip6-allrouters\n";
   HostNames own = OwnNames(node, network);
+  if (node.config->known_hosts) {
+    const KnownHosts known = node.config->known_hosts(node.index);
+    return lists_others ? known.in_dns : hosts + known.in_file + LinesOf(node, node.index, own);
+  }
   for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
     if (lists_others && index != node.index) hosts += LinesOf(node, index, NamesOf(*node.config, index, own));
   }
@@ -68,7 +72,8 @@ std::string Hosts(const NodeState& node, bool lists_others) {
   if (const auto& container = node.spec->container) {
     return hosts + HostsOfContainer(node, container->network, lists_others);
   }
-  for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
+  // As with Docker, a test does not resolve the names of the containers that it has created.
+  for (uint32_t index = 0; index < (node.config->known_hosts ? 1 : node.config->nodes.size()); ++index) {
     hosts += LinesOf(node, index, NamesOf(*node.config, index, {}));
   }
   return hosts;

@@ -109,9 +109,11 @@ std::optional<PublishedEnds> FindPublishedEnds(const NodeState& node, int socket
   ConnectionEnds ends;
   if (named == node.network->published_peers.end() || !ReadEnds(socket, nullptr, &ends)) return std::nullopt;
   const uint16_t port = LocalPort(named->second);
-  const PortOfNode& target = node.config->published_tcp.at(port);
-  // After a refusal the socket may have connected elsewhere.
-  if (ends.address != AddressOfNode(target.node) || ends.port != target.port) return std::nullopt;
+  const PortOfNode* const target = Find(node, IPPROTO_TCP, port);
+  // After a refusal the socket may have connected elsewhere. The port of a stopped container is no longer published.
+  if (target != nullptr && (ends.address != AddressOfNode(target->node) || ends.port != target->port)) {
+    return std::nullopt;
+  }
   return PublishedEnds{LoopbackLike(named->second, ends.own_port), LoopbackLike(named->second, port)};
 }
 

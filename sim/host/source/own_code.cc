@@ -14,9 +14,9 @@ constexpr std::string_view kLibraryPaths[] = {
     "usr/share",    "vendor",      "bin/pytest*",   "src/rustc*",
 };
 // File names without their versions and endings.
-constexpr std::string_view kRuntimeNames[] = {"beam",    "go",        "java",   "ld",      "libc",       "libgcc_s",
-                                              "libjli",  "libjvm",    "libm",   "libnode", "libpthread", "libpython",
-                                              "libruby", "libstdc++", "python", "ruby"};
+constexpr std::string_view kRuntimeNames[] = {"beam",      "docker",  "go",        "java",   "ld",      "libc",
+                                              "libgcc_s",  "libjli",  "libjvm",    "libm",   "libnode", "libpthread",
+                                              "libpython", "libruby", "libstdc++", "python", "ruby"};
 
 template <typename Parts>
 bool HasAnyPart(std::string_view path, const Parts& parts) {

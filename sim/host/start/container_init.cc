@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "sim/base/check.h"
 #include "sim/host/tracee/host_config.h"
 
@@ -27,11 +26,9 @@ Program ContainerInit(const NodeSpec& spec) {
                                    {kAssertionsVariable, absl::StrCat(kContainerOutput, "/sdk.jsonl")},
                                    {"ANTITHESIS_STOP_FAULTS", kStopFaults},
                                    {kFaultVariable, kFaultCommandInContainer}});
+  if (container.is_of_engine) return {init.bin, {"engine"}, init.env};
   init.args.insert(init.args.end(), {"completed", absl::StrCat(kContainerOutput, "/.completed")});
-  const User& user = container.user;
-  const char* const more = user.groups.empty() ? "" : ":";
-  init.args.insert(init.args.end(),
-                   {"user", absl::StrCat(user.id, ":", user.group, more, absl::StrJoin(user.groups, ","))});
+  init.args.insert(init.args.end(), {"user", UserWord(container.user)});
   if (container.restart.when != Restart::When::kNever) {
     const char* const when = container.restart.when == Restart::When::kAlways ? "always" : "on-failure";
     const std::string most = container.restart.most == 0 ? "" : absl::StrCat(":", container.restart.most);

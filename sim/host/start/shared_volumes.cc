@@ -53,6 +53,28 @@ void SharedVolumes::Add(const Container& container) {
   }
 }
 
+void SharedVolumes::AddLater(const Container& container) {
+  if (!is_grouped_) Group();
+  for (const Mount& mount : container.mounts) {
+    struct stat status;
+    if (mount.kind == Mount::Kind::kFiles && stat(mount.source.c_str(), &status) == 0 && S_ISDIR(status.st_mode)) {
+      devices_[CanonicalPath(mount.source)] = status.st_dev;
+    }
+    const Key key = Locate(mount).first;
+    if (key.second.empty()) continue;
+    const auto [found, is_new] = volumes_.try_emplace(key);
+    SharedVolume& volume = found->second;
+    if (is_new) {
+      volume.first = mount;
+      volume.owner = OwnerFor(container);
+      volume.mount_count = 2;
+      volume.is_writable = true;
+      if (mount.kind == Mount::Kind::kFiles) volume.lower = key.second;
+    }
+    if (mount.kind == Mount::Kind::kVolume && !volume.mount.valid()) OfferImageFiles(container, mount, &volume);
+  }
+}
+
 std::pair<SharedVolumes::Key, std::string> SharedVolumes::Locate(const Mount& mount) const {
   if (mount.kind != Mount::Kind::kFiles) return {{mount.kind, mount.source}, mount.subpath};
   const auto own = devices_.find(CanonicalPath(mount.source));

@@ -38,6 +38,9 @@ class SharedVolumes {
  public:
   // REQUIRES: SourcesOf has not been called.
   void Add(const Container& container);
+  // Adds a container after others have started. Its named volumes and mounted directories are always shared, because a
+  // later container may mount them too.
+  void AddLater(const Container& container);
   // One for each mount of a container that was added. The volumes live as long as this object.
   std::vector<MountSource> SourcesOf(const Container& container);
   // The clock for the files of all containers; nullptr until the first one sets it.

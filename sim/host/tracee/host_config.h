@@ -87,6 +87,14 @@ struct PortOfNode {
 // How a node is attached to the network of the run.
 enum class Attachment : uint8_t { kBoth, kIpv4, kNone };
 
+using PublishedPorts = std::map<uint16_t, PortOfNode>;  // by the port on localhost
+
+// The other hosts that a container can resolve, as lines of /etc/hosts.
+struct KnownHosts {
+  std::string in_file;
+  std::string in_dns;
+};
+
 struct LineReport;
 class ThreadDriver;
 
@@ -105,8 +113,10 @@ struct HostConfig {
   std::vector<uint32_t> addresses;            // of these nodes, for SetNodeAddresses; empty: the usual ones
   std::vector<Attachment> attachments;        // of these nodes; empty: all have IPv4 and IPv6
   bool addresses_change = false;              // containers then find each other only through DNS
-  std::map<uint16_t, PortOfNode> published_tcp;  // by the port on localhost
-  std::map<uint16_t, PortOfNode> published_udp;
+  PublishedPorts published_tcp;
+  PublishedPorts published_udp;
+  std::function<KnownHosts(uint32_t node)> known_hosts;  // replaces the names of `nodes`; optional
+  Duration date_offset;                       // added to `date`
   std::optional<int64_t> date;                // at which clocks start, in seconds since 1970; unset: 2030-01-01
   Duration service_time = Microseconds(50);   // busy time of each line read
   Duration step_wall_limit = Seconds(10);     // wall time
@@ -140,7 +150,7 @@ struct HostConfig {
 
 // In nanoseconds since 1970.
 inline int64_t RealtimeStartOf(const HostConfig& config) {
-  return config.date.has_value() ? *config.date * kSecond : kRealtimeStart;
+  return (config.date.has_value() ? *config.date * kSecond : kRealtimeStart) + config.date_offset.ns();
 }
 
 }  // namespace gyre

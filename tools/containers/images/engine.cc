@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <fstream>
 #include <string>
@@ -92,6 +93,15 @@ std::optional<EngineImage> InspectImage(const std::string& name) {
     if (status.ok() && digits.size() == 64) return EngineImage{.engine = engine, .id = Concat("sha256:", digits)};
   }
   return std::nullopt;
+}
+
+absl::Status RunPull(const std::vector<std::string>& words) {
+  return RunEngine(words, [](FileStream& output) {
+    constexpr size_t kMaxProgressBytes = 16 << 20;
+    const absl::StatusOr<std::string> text = ReadText(output, kMaxProgressBytes);
+    if (text.ok()) std::fputs(EscapeLines(*text).c_str(), stderr);
+    return text.status();
+  });
 }
 
 absl::Status SaveFrom(const std::string& engine, const std::string& name,

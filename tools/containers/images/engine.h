@@ -1,9 +1,10 @@
-// Gets images from a container engine on this machine, Docker or Podman. Never makes the engine pull an image. One
+// Gets images from a container engine on this machine, Docker or Podman. Only RunPull downloads an image. One
 // thread.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -23,6 +24,9 @@ struct EngineImage {
 
 // The image that `name` means now, in the first engine that has it. nullopt if no engine runs or has such an image.
 std::optional<EngineImage> InspectImage(const std::string& name);
+
+// Runs a command that downloads an image, and copies its progress to stderr. Errors are as for SaveFrom.
+absl::Status RunPull(const std::vector<std::string>& words);
 
 // Runs `ENGINE image save NAME` and gives its output to `use`. NotFound: there is no such engine. Any other error comes
 // from `use`, or is a clause with the engine's stderr.

@@ -27,9 +27,10 @@ struct Image {
   std::string digest = {};  // of its configuration: "sha256:4c1a..."
   std::string root = {};    // absolute path of its unpacked files, which nobody changes
   ImageConfig config = {};
-  int64_t built = 0;        // seconds since 1970; the time of unpacking if the image has no real date
-  bool is_current = false;  // an engine has confirmed that the name means this image
-  std::string note = {};    // a sentence for the user if the choice of this image may surprise
+  int64_t built = 0;             // seconds since 1970; the time of unpacking if the image has no real date
+  bool is_current = false;       // an engine has confirmed that the name means this image
+  std::string description = {};  // the fields `created` and `config` of its configuration, as a JSON object
+  std::string note = {};         // a sentence for the user if the choice of this image may surprise
 };
 
 }  // namespace gyre

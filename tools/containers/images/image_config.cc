@@ -94,6 +94,15 @@ absl::StatusOr<ImageConfig> ReadImageConfig(const std::string& text) {
   return config;
 }
 
+std::string ImageDescription(const std::string& text) {
+  const Json json = Parsed(text).value_or(Json());
+  Json description = Json::Object();
+  for (const char* name : {"created", "config"}) {
+    if (const Json* const value = json.Find(name)) description.Set(name, *value);
+  }
+  return description.Dump();
+}
+
 int64_t CreationTime(const std::string& text) {
   std::string created;
   if (const absl::StatusOr<Json> json = Parsed(text); json.ok()) Read(*json, "created", &created);

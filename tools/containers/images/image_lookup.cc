@@ -85,7 +85,11 @@ absl::StatusOr<Image> ImageStore::Load(const std::string& digest) const {
   constexpr int64_t kYear2000 = 946684800;
   const int64_t created = CreationTime(*text);
   const int64_t built = created > kYear2000 ? created : ReadImageRecord(folder).value_or(ImageRecord()).unpacked;
-  return Image{.digest = digest, .root = ImageFilesIn(folder), .config = *std::move(config), .built = built};
+  return Image{.digest = digest,
+               .root = ImageFilesIn(folder),
+               .config = *std::move(config),
+               .built = built,
+               .description = ImageDescription(*text)};
 }
 
 absl::StatusOr<Image> ImageStore::LoadWithOwners(const std::string& digest) {

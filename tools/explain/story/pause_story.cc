@@ -104,6 +104,17 @@ std::vector<PauseRow> RowsOf(const PauseCause& cause) {
   return rows;
 }
 
+std::string DisturbanceInWords(const Disturbance& each) {
+  constexpr size_t kRequestColumns = 80;
+  const std::string length = LengthInWords(each.length);
+  if (each.kind == Disturbance::Kind::kSlowStart) return Concat(each.node, " starts ", length, " later");
+  const std::string request = EscapeForTerminal(Shortened(each.request, kRequestColumns));
+  const std::string named = Concat(each.is_response ? "the response to `" : "the request `", request, "`");
+  const std::string packet = Concat(request.empty() ? "a packet" : named, " from ", each.sender, " to ", each.node);
+  if (each.kind == Disturbance::Kind::kSlowPacket) return Concat(packet, " is delayed by ", length);
+  return Concat("a fault of ", each.node, " (", each.fault, ", ", length, ") begins while ", packet, " is in flight");
+}
+
 std::string PausesInWords(const PauseCause& cause, const std::string& directory) {
   const auto [pauses, others] = PausesOf(cause);
   std::vector<std::string> clauses;
@@ -117,16 +128,25 @@ std::string PausesInWords(const PauseCause& cause, const std::string& directory)
                              place.empty() ? "" : before_place, place));
     sum += pause->span;
   }
-  if (pauses.empty()) clauses = {"threads are paused"};
+  const size_t disturbances = cause.disturbances.size();
+  if (pauses.empty() && disturbances == 0) clauses = {"threads are paused"};
   if (pauses.size() > kMaxDetailedPauses) {
     clauses = {Concat("threads are paused ", pauses.size(), " times, for ", LengthInWords(Duration(sum)), " in total")};
   }
   if (others > 0) clauses.push_back(Concat("threads are reordered in ", others, others == 1 ? " place" : " places"));
-  const bool is_one = pauses.size() + others == 1;
-  const char* const otherwise = is_one ? " Without that pause, it passes." : " Without those pauses, it passes.";
+  for (size_t i = 0; i < std::min(disturbances, kMaxDetailedPauses); ++i) {
+    clauses.push_back(DisturbanceInWords(cause.disturbances[i]));
+  }
+  if (disturbances > kMaxDetailedPauses) {
+    clauses.push_back(Concat("there are other delays or faults (", disturbances - kMaxDetailedPauses, ")"));
+  }
+  const char* const otherwise = disturbances > 0              ? " Otherwise it passes."
+                                : pauses.size() + others == 1 ? " Without that pause, it passes."
+                                                              : " Without those pauses, it passes.";
   return Concat(
       "The test fails when ", absl::StrJoin(clauses, ", and "),
-      sum < kBriefPause && !pauses.empty() ? ", just long enough for other threads to run first." : ".",
+      sum < kBriefPause && !pauses.empty() && disturbances == 0 ? ", just long enough for other threads to run first."
+                                                                : ".",
       cause.is_smallest ? otherwise : " The search did not finish, so fewer or shorter pauses may be enough.");
 }
 
@@ -202,6 +222,10 @@ void AddPauses(const PauseCause& cause, Story* story) {
          Concat(row.event.goroutine != 0 ? "G" : "T", ThreadInWords(row.event).substr(1), " ", ActionInWords(row.event),
                 place.empty() ? "" : ": ", place, function.empty() ? "" : ", in ", EscapeForTerminal(function), ".")});
   }
+  for (const Disturbance& each : cause.disturbances) {
+    moments.push_back({each.time, Moment::Kind::kCause, Concat("Cause: ", DisturbanceInWords(each), ".")});
+  }
+  if (!cause.disturbances.empty()) std::ranges::stable_sort(moments, {}, &Moment::time);
   if (moments.empty()) return;
   // The command's exit has the start time of its last step, which may be earlier than these events.
   if (!story->moments.empty()) {

@@ -120,7 +120,8 @@ void ShowRecordedUser(const RunOrigin& origin, RunConfig* config) {
   const bool sees_user = config->serve_as == "user" || std::ranges::any_of(config->nodes, [](const NodeConfig& node) {
                            return node.workspace.has_value();
                          });
-  if (!sees_user || HasContainers(config->nodes) || (origin.user == geteuid() && origin.group == getegid())) return;
+  const bool has_containers = HasContainers(config->nodes) || config->docker.has_value();
+  if (!sees_user || has_containers || (origin.user == geteuid() && origin.group == getegid())) return;
   config->relocation.user = origin.user;
   config->relocation.group = origin.group;
   config->relocation.account = origin.account == AccountOf(origin.user) ? "" : origin.account;

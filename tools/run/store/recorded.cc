@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/resolve/stack.h"
+#include "tools/run/docker_run.h"
 
 namespace gyre {
 
@@ -23,7 +24,9 @@ absl::StatusOr<Recorded> ReadRecorded(const std::string& place, const std::strin
 absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,
                                          std::vector<std::string>* notes) {
   absl::StatusOr<RunConfig> config = WithSecrets(stored);
-  if (!config.ok() || stored.compose.empty() || stack.is_recorded || !stored.pack.empty()) return config;
+  if (!config.ok() || stack.is_recorded || !stored.pack.empty()) return config;
+  if (stored.docker.has_value()) UseCurrentImages(&*config, notes);
+  if (stored.compose.empty()) return config;
   StackVersion version{.compose = stored.compose, .is_same_project = true};
   std::copy_if(stored.stack.archives.begin(), stored.stack.archives.end(), std::back_inserter(version.archives),
                Exists);

@@ -11,6 +11,7 @@
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/docker_run.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/pack_root.h"
 #include "tools/run/store/call_file.h"
@@ -61,7 +62,7 @@ bool ReadManifest(const Json& json, std::vector<std::pair<std::string, std::stri
 RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
   RunRecord record;
   record.version = kVersion;
-  record.config = WithInjectedFaults(config, result.simulation);
+  record.config = WithCreatedNodes(WithInjectedFaults(config, result.simulation), result);
   record.origin = OriginOf(config);
   const ScopedPackRoot root(config.pack);
   const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);

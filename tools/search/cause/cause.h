@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "sim/faults/nemesis.h"
 #include "sim/host/host.h"
+#include "sim/loop/disturbance.h"
 #include "sim/net/decisions.h"
 #include "tools/trace/trace.h"
 
@@ -158,10 +159,11 @@ struct PauseCause {
     kAlways,         // no seed passed
   };
   Kind kind = Kind::kPauses;
-  uint64_t seeds = 0;               // that were tried, for kAlways
-  bool is_smallest = false;         // no pause can be removed or shortened
-  std::vector<ThreadEvent> events;  // the pauses, and what threads did around them
-  std::string directory;            // of the test; reports name files from there. Not in pauses.json
+  uint64_t seeds = 0;                     // that were tried, for kAlways
+  bool is_smallest = false;               // no pause can be removed or shortened
+  std::vector<ThreadEvent> events;        // the pauses, and what threads did around them
+  std::vector<Disturbance> disturbances;  // that the failure needs, in a run with containers
+  std::string directory;                  // of the test; reports name files from there. Not in pauses.json
   // These two are set for kAlways.
   std::string native_command;            // runs the test without gyre. Not in pauses.json
   std::vector<std::string> unsupported;  // system calls that gyre rejected

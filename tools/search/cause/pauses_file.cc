@@ -13,10 +13,10 @@ namespace {
 constexpr const char* kCauseNames[] = {"pauses", "random-numbers", "plain-order", "always"};
 constexpr const char* kEventNames[] = {"late", "stalls", "runs", "wakes", "times-out", "wants-lock", "ends", "waits"};
 
-template <typename Kind, size_t kCount>
-bool ReadKind(const Json& json, const char* const (&names)[kCount], Kind* kind) {
+template <typename Kind, typename Name, size_t kCount>
+bool ReadKind(const Json& json, const Name (&names)[kCount], Kind* kind) {
   const Json* name = json.is_object() ? json.Find("kind") : nullptr;
-  const auto* found = std::find_if(names, names + kCount, [&](const char* n) { return name && *name == Json(n); });
+  const auto* found = std::find_if(names, names + kCount, [&](Name n) { return name && *name == Json(n); });
   *kind = static_cast<Kind>(found - names);
   return found != names + kCount;
 }
@@ -62,11 +62,25 @@ Json ToJson(const PauseCause& cause) {
                                      {"text", event.text},
                                      {"code", event.code}}));
   }
-  return Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
-                         {"seeds", cause.seeds},
-                         {"is_smallest", cause.is_smallest},
-                         {"unsupported", Json::Array(cause.unsupported.begin(), cause.unsupported.end())},
-                         {"events", std::move(events)}});
+  Json json = Json::ObjectOf({{"kind", kCauseNames[static_cast<size_t>(cause.kind)]},
+                              {"seeds", cause.seeds},
+                              {"is_smallest", cause.is_smallest},
+                              {"unsupported", Json::Array(cause.unsupported.begin(), cause.unsupported.end())},
+                              {"events", std::move(events)}});
+  Json::Array disturbances;
+  for (const Disturbance& each : cause.disturbances) {
+    disturbances.push_back(Json::ObjectOf({{"kind", kDisturbanceKinds[static_cast<size_t>(each.kind)]},
+                                           {"time_ns", each.time.ns()},
+                                           {"span_ns", each.length.ns()},
+                                           {"node", each.node},
+                                           {"sender", each.sender},
+                                           {"packet", each.packet},
+                                           {"fault", each.fault},
+                                           {"request", each.request},
+                                           {"is_response", each.is_response}}));
+  }
+  if (!disturbances.empty()) json.Set("disturbances", std::move(disturbances));
+  return json;
 }
 
 absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& directory) {
@@ -81,6 +95,16 @@ absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& direct
     for (const Json& call : calls->AsArray()) {
       if (call.is_string()) cause.unsupported.push_back(call.AsString());
     }
+  }
+  const Json* const disturbances = json.Find("disturbances");
+  const bool has_disturbances = disturbances != nullptr && disturbances->is_array();
+  for (const Json& each : has_disturbances ? disturbances->AsArray() : Json::Array()) {
+    Disturbance::Kind kind{};
+    if (!ReadKind(each, kDisturbanceKinds, &kind)) return absl::DataLossError("a disturbance has an unknown kind");
+    cause.disturbances.push_back(
+        {kind, Instant(IntegerIn(each, "time_ns")), Duration(IntegerIn(each, "span_ns")), StringIn(each, "node"),
+         StringIn(each, "sender"), static_cast<uint64_t>(IntegerIn(each, "packet")), StringIn(each, "fault"),
+         StringIn(each, "request"), each.Find("is_response") != nullptr && *each.Find("is_response") == Json(true)});
   }
   for (const Json& each : events->AsArray()) {
     ThreadEvent::Kind kind{};

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""`gyre run --docker`. The class Clients needs the packages that tests/docker/install-clients installs."""
+
+import json
+import os
+import sys
+import unittest
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, os.path.join(HERE, "..", "runs"))
+import runs  # noqa: E402
+from stack import StackTestCase  # noqa: E402
+
+SCENARIO = f"-- /usr/bin/python3 -BS {HERE}/scenarios.py"
+CLIENTS = os.path.join(os.environ.get("GYRE_BUILD", ""), "docker-clients")
+
+
+class DockerTestCase(StackTestCase):
+    def add_images(self, *names):
+        self.sh(f"python3 -B {HERE}/server_images.py home/images.tar {' '.join(names)} && gyre images add home/images.tar")
+
+    def result(self, line, status):
+        return json.loads(self.sh(f"gyre run --docker --json {line}", status).splitlines()[-1])
+
+    def faults(self):
+        history = map(json.loads, self.read("store/latest/history.jsonl").splitlines())
+        return [op["f"] for op in history if op.get("process") == "nemesis"][::2]
+
+
+class Engine(DockerTestCase):
+    def test_api(self):
+        self.add_images("busybox", "redis:7")
+        result = self.result(f"--seed 2 --doublecheck -- /usr/bin/python3 -BS {HERE}/api_cases.py", 0)
+        self.assertEqual((result["grade"], result["doublecheck"]), ("exact", "equal"))
+        self.assertIn("The endpoint GET /events is not supported.", result["docker"]["notes"])
+
+    def test_refusal_is_not_the_programs_fault(self):
+        self.add_images("busybox")
+        missing = self.result(f"{SCENARIO} missing_image", 2)
+        self.assertIn("gyre images pull mysql:8", missing["text"])
+        self.assertIn("at most 250 containers", self.result(f"--seed 1 {SCENARIO} many", 2)["text"])
+
+    def test_ignored_options_are_reported(self):
+        self.add_images("busybox")
+        notes = " ".join(self.result(f"--seed 1 {SCENARIO} ignored_option", 0)["docker"]["notes"])
+        self.assertRegex(notes, "Colour.*cap_add")
+
+    def test_hints(self):
+        connect = """-- /usr/bin/python3 -BS -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/docker.sock")'"""
+        self.assertRegex(self.sh(f"gyre run --seed 1 {connect}", 1), r"add\s+--docker")
+        self.assertIn("DOCKER_HOST", self.sh(f"gyre run --docker --seed 1 {connect}", 1))
+        self.assertIn("created no container", self.sh("gyre run --docker --seed 1 -- true"))
+        self.assertIn("localhost:2375 []", self.sh("DOCKER_HOST=ssh://real DOCKER_CONTEXT=real gyre run --docker --seed 1 "
+                                                   "-- sh -c 'echo $DOCKER_HOST [$DOCKER_CONTEXT]'"))
+        for options in ("--nemesis kill", "--docker --allow-network", "--docker --nemesis upgrade"):
+            self.assertEqual(len(self.sh(f"gyre run {options} -- true", 254).splitlines()), 1)
+
+    def test_pull(self):
+        os.mkdir(self.path("bin"))
+        self.sh(f"python3 -B {HERE}/server_images.py remote.tar tiny:1")
+        self.env["PATH"] = self.path("bin")
+        for program in (runs.GYRE, "/bin/bash", "/bin/cp", "/usr/bin/newuidmap", "/usr/bin/newgidmap"):
+            os.symlink(program, self.path("bin/" + os.path.basename(program)))
+        self.assertIn("skopeo", self.sh("gyre images pull tiny:1", 254))
+        self.write("bin/skopeo", '#!/bin/sh\n[ "$2" = docker://docker.io/library/tiny:1 ] || { echo unknown >&2; exit 1; }\n'
+                   'to=${3#*:}; cp remote.tar "${to%%:*}"\n', 0o755)
+        self.assertIn("unknown", self.sh("gyre images pull other", 254))
+        self.sh("gyre images pull tiny:1")
+        self.assertIn("tiny:1", self.sh("gyre images"))
+        self.assertEqual(sorted(os.listdir(self.path("home"))), ["images"])
+
+
+class Faults(DockerTestCase):
+    def setUp(self):
+        super().setUp()
+        self.add_images("redis:7")
+
+    def test_acts_of_the_test_are_faults(self):
+        self.result(f"--seed 1 --late 0 {SCENARIO} restart", 1)
+        self.assertEqual(self.faults(), ["pause", "resume", "stop", "restart", "stop", "restart"])
+        # The last stop is only cleanup.
+        self.assertEqual(self.sh("gyre explain").count("fault begins"), 2)
+
+    def test_fault_command_knows_aliases(self):
+        self.result(f"--seed 1 {SCENARIO} fault_by_alias", 0)
+        self.assertEqual(self.faults(), ["kill", "start"])
+
+    def test_nemesis(self):
+        self.assertEqual(self.result(f"--seed 1 {SCENARIO} counter", 0)["docker"]["faults"], 0)
+        self.result(f"--nemesis kill --time-budget 600 --jobs 1 {SCENARIO} counter", 1)
+        needed = json.loads(self.read("store/latest/pauses.json"))["disturbances"]
+        self.assertEqual([(each["fault"], each["node"], each["request"]) for each in needed], [("kill", "redis", "INCR visits")])
+
+    def test_each_kind_of_fault(self):
+        for nemesis in ("clock", "disk", "lag", "partition", "pause", "power", "reset", "restart", "slow"):
+            with self.subTest(nemesis):
+                result = self.result(f"--nemesis {nemesis} --seed 1 --late 0 {SCENARIO} pings", 0)
+                self.assertGreater(result["docker"]["faults"], 0)
+                self.assertEqual(result["grade"], "exact")
+
+
+class Clients(DockerTestCase):
+    def setUp(self):
+        super().setUp()
+        self.add_images("busybox", "redis:7", "postgres:15")
+        self.env["PATH"] = f"{CLIENTS}/bin:{self.env['PATH']}"
+        self.env["NODE_PATH"] = f"{CLIENTS}/node_modules"
+
+    def passes(self, command):
+        for seed in (1, 2):
+            self.assertEqual(self.result(f"--seed {seed} --doublecheck -- {command}", 0)["grade"], "exact")
+
+    def test_node(self):
+        self.passes(f"node {HERE}/clients/node_client.cjs")
+
+    def test_python(self):
+        if not os.path.exists(f"{CLIENTS}/bin/pytest"):
+            self.skipTest("testcontainers for Python is not installed")
+        self.passes(f"pytest -q -p no:cacheprovider {HERE}/clients/python_client.py")
+
+    def test_docker_command(self):
+        self.passes(f"{HERE}/clients/docker-command")
+
+
+if __name__ == "__main__":
+    unittest.main()

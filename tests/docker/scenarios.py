@@ -1,0 +1,67 @@
+"""Tests with containers, for docker_test.py. The argument names one of them."""
+
+import os
+import subprocess
+import sys
+
+from docker_api import Container, ask, call, connect, start_redis, wait_for
+
+
+def try_once(redis, *words):
+    try:
+        with connect(redis) as connection:
+            return ask(connection, *words)
+    except (OSError, IndexError):
+        return None
+
+
+def pings():
+    """Passes under any fault."""
+    redis = start_redis()
+    for _ in range(30):
+        wait_for(lambda: try_once(redis, "PING") == "+PONG")
+
+
+def counter():
+    """Retries after errors, but Redis saves nothing."""
+    redis = start_redis()
+    for expected in range(1, 30):
+        assert int(wait_for(lambda: try_once(redis, "INCR", "visits"))[1:]) >= expected, "the counter went back"
+
+
+def restart():
+    redis = start_redis(name="cache")
+    ask(connect(redis), "SET", "order", "paid")
+    redis.do("pause").do("unpause").do("restart", t=0)
+    wait_for(lambda: redis.logs()[0].count("Ready to accept") == 2)
+    try:
+        assert ask(connect(redis), "GET", "order") == "paid", "the order is lost"
+    finally:
+        redis.do("stop").call("DELETE", "")
+
+
+def fault_by_alias():
+    call("POST", "/networks/create", {"Name": "net"})
+    redis = start_redis(NetworkingConfig={"EndpointsConfig": {"net": {"Aliases": ["db"]}}})
+    subprocess.run([os.environ["GYRE_FAULT"], "kill", "db"], check=True)
+    assert redis.inspect()["State"]["Status"] == "restarting"
+    subprocess.run([os.environ["GYRE_FAULT"], "heal"], check=True)
+    wait_for(lambda: redis.logs()[0].count("Ready to accept") == 2)
+    assert ask(connect(redis), "PING") == "+PONG"
+
+
+def missing_image():
+    Container(Image="mysql:8")
+
+
+def ignored_option():
+    Container(host={"CapAdd": ["NET_ADMIN"], "Colour": "red"})
+
+
+def many():
+    for _ in range(251):
+        Container().call("DELETE", "")
+
+
+if __name__ == "__main__":
+    globals()[sys.argv[1]]()

@@ -1,0 +1,132 @@
+#include "tools/containers/engine/api_json.h"
+
+#include <algorithm>
+#include <ctime>
+
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "sim/base/concat.h"
+
+namespace gyre::docker {
+namespace {
+
+constexpr int64_t kNsPerSecond = 1'000'000'000;
+
+}  // namespace
+
+const Json& Field(const Json& object, std::string_view name) {
+  static const Json kNull;
+  if (!object.is_object()) return kNull;
+  for (const auto& [key, value] : object.AsObject()) {
+    if (absl::EqualsIgnoreCase(key, ToAbsl(name)) && !value.is_null()) return value;
+  }
+  return kNull;
+}
+
+std::string TextField(const Json& object, std::string_view name) {
+  const Json& value = Field(object, name);
+  return value.is_string() ? value.AsString() : "";
+}
+
+int64_t IntField(const Json& object, std::string_view name) {
+  const Json& value = Field(object, name);
+  return value.is_int() ? value.AsInt() : 0;
+}
+
+bool BoolField(const Json& object, std::string_view name) { return Field(object, name) == Json(true); }
+
+WordList WordsField(const Json& object, std::string_view name) {
+  if (Field(object, name).is_string()) return {TextField(object, name)};
+  WordList words;
+  for (const Json& each : ListField(object, name)) {
+    if (each.is_string()) words.push_back(each.AsString());
+  }
+  return words;
+}
+
+const Json::Array& ListField(const Json& object, std::string_view name) {
+  static const Json::Array kEmpty;
+  const Json& value = Field(object, name);
+  return value.is_array() ? value.AsArray() : kEmpty;
+}
+
+const Json::Object& MapField(const Json& object, std::string_view name) {
+  static const Json::Object kEmpty;
+  const Json& value = Field(object, name);
+  return value.is_object() ? value.AsObject() : kEmpty;
+}
+
+bool IsUnused(const Json& value) {
+  return value.is_null() || value == Json(false) || value == Json(0) || value == Json("") ||
+         value == Json(Json::Array()) || value == Json(Json::Object());
+}
+
+Json ListOf(const WordList& words) { return Json::Array(words.begin(), words.end()); }
+
+std::string TimeText(int64_t ns) {
+  if (ns == 0) return "0001-01-01T00:00:00Z";
+  const time_t seconds = ns / kNsPerSecond;
+  std::tm parts = {};
+  char text[32];
+  std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &parts));
+  return absl::StrFormat("%s.%09dZ", text, ns % kNsPerSecond);
+}
+
+int64_t ParseUnixTime(const std::string& text) {
+  constexpr size_t kDigits = 9;
+  std::pair<std::string, std::string> parts = absl::StrSplit(text, '.');
+  parts.second.resize(kDigits, '0');
+  uint32_t seconds = 0;
+  uint32_t fraction = 0;
+  if (!absl::SimpleAtoi(parts.first, &seconds) || !absl::SimpleAtoi(parts.second, &fraction)) return 0;
+  return seconds * kNsPerSecond + fraction;
+}
+
+absl::StatusOr<ListFilters> ListFilters::Parse(const std::string& text, const WordList& known) {
+  ListFilters filters;
+  if (text.empty()) return filters;
+  filters.filters_ = ParseJson(text).value_or(Json());
+  if (!filters.filters_.is_object()) return absl::InvalidArgumentError("invalid filter");
+  for (const auto& [name, values] : filters.filters_.AsObject()) {
+    if (name == "label" || std::ranges::count(known, name) > 0) continue;
+    return absl::UnimplementedError(Concat("The filter \"", name, "\" is not supported."));
+  }
+  return filters;
+}
+
+// Old clients send a list, and new clients a map to true.
+WordList ListFilters::ValuesOf(std::string_view name) const {
+  WordList values = WordsField(filters_, name);
+  for (const auto& [value, is_set] : MapField(filters_, name)) values.push_back(value);
+  return values;
+}
+
+bool ListFilters::HasLabels(const Json& labels) const {
+  return std::ranges::all_of(ValuesOf("label"), [&](const std::string& wanted) {
+    const size_t equals = wanted.find('=');
+    const Json* const value = labels.Find(wanted.substr(0, equals));
+    return value != nullptr && (equals == std::string::npos || *value == Json(wanted.substr(equals + 1)));
+  });
+}
+
+bool ListFilters::Allows(std::string_view name, absl::FunctionRef<bool(const std::string&)> matches) const {
+  const WordList values = ValuesOf(name);
+  return values.empty() || std::any_of(values.begin(), values.end(), matches);
+}
+
+bool ListFilters::AllowsText(std::string_view name, const std::string& text) const {
+  return Allows(name, [&](const std::string& pattern) {
+    absl::string_view part = pattern;
+    const bool starts = absl::ConsumePrefix(&part, "^");
+    const bool ends = absl::ConsumeSuffix(&part, "$");
+    absl::ConsumePrefix(&part, "/");  // a container's name begins with a slash in responses
+    absl::ConsumePrefix(&part, "?");
+    if (starts && ends) return text == part;
+    return starts ? absl::StartsWith(text, part) : ends ? absl::EndsWith(text, part) : absl::StrContains(text, part);
+  });
+}
+
+}  // namespace gyre::docker

@@ -1,0 +1,145 @@
+#include "tools/containers/engine/docker_engine.h"
+
+#include <algorithm>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/init/runtime_line.h"
+#include "tools/containers/engine/lifecycle.h"
+#include "tools/containers/engine/routes.h"
+#include "tools/containers/engine/wiring.h"
+
+namespace gyre::docker {
+namespace {
+
+// "/v1.47/info" becomes "/info".
+std::string WithoutVersion(const std::string& path) {
+  const size_t end = path.find_first_not_of("0123456789.", 2);
+  return path.starts_with("/v") && end > 2 && end != std::string::npos && path[end] == '/' ? path.substr(end) : path;
+}
+
+// Only the name of an image can have slashes.
+bool Matches(std::string_view pattern, std::string_view path, std::string* name) {
+  const size_t star = pattern.find('*');
+  if (star == std::string_view::npos) return pattern == path;
+  const std::string_view suffix = pattern.substr(star + 1);
+  if (path.size() < pattern.size() || !path.starts_with(pattern.substr(0, star)) || !path.ends_with(suffix)) {
+    return false;
+  }
+  *name = path.substr(star, path.size() - star - suffix.size());
+  return pattern.starts_with("/images/") || name->find('/', 1) == std::string::npos;
+}
+
+absl::Status Serve(const ApiRoute& route, ApiRequest request) {
+  const HttpCall& call = *request.call;
+  const bool is_build = std::string_view(route.path) == "/build";  // its body is an archive
+  if (call.is_too_large && !is_build) return ArchiveTooLarge();
+  if (call.method == "POST" && !call.body.empty() && !is_build) {
+    absl::StatusOr<Json> body = ParseJson(call.body);
+    if (!body.ok()) return absl::InvalidArgumentError(Concat("invalid JSON: ", body.status().message()));
+    request.body = *std::move(body);
+  }
+  if (std::string_view(route.path).starts_with("/containers/*")) {
+    absl::StatusOr<ContainerPtr> container = request.engine.FindContainer(request.name);
+    if (!container.ok()) return container.status();
+    request.container = *std::move(container);
+  }
+  return route.serve(request);
+}
+
+absl::Status Dispatch(EngineState& engine, const CallPtr& call) {
+  const std::string path = WithoutVersion(call->path);
+  for (const auto routes : {ArchiveRoutes, ContainerRoutes, NetworkRoutes, StreamRoutes, SystemRoutes, VolumeRoutes}) {
+    for (const ApiRoute& route : routes()) {
+      std::string name;
+      if (call->method != route.method || !Matches(route.path, path, &name)) continue;
+      return Serve(route, {engine, call, name, nullptr, Json()});
+    }
+  }
+  return absl::UnimplementedError(Concat("The endpoint ", call->method, " ", path, " is not supported."));
+}
+
+}  // namespace
+
+Environment ClientEnvironment() {
+  return {{"DOCKER_HOST", Concat("tcp://localhost:", kApiPort)},
+          // Python's client otherwise connects to the gateway when gyre itself runs in a container.
+          {"TESTCONTAINERS_CONNECTION_MODE", "docker_host"},
+          {"TESTCONTAINERS_HOST_OVERRIDE", "localhost"},
+          {"TESTCONTAINERS_RYUK_DISABLED", "true"}};
+}
+
+void DockerEngine::AddToHost(const std::unique_ptr<DockerEngine>* engine, HostConfig* config) {
+  config->nodes.resize(kEngineNode + 1);
+  config->attachments.resize(kEngineNode + 1, Attachment::kNone);
+  config->attachments[kEngineNode] = Attachment::kIpv4;
+  config->addresses.resize(kEngineNode + 1);
+  for (uint32_t node = 0; node <= kEngineNode; ++node) config->addresses[node] = AddressOf(node);
+  config->published_tcp[kApiPort] = {kEngineNode, kApiPort};
+  config->known_hosts = [engine](uint32_t node) {
+    const EngineState& state = *(*engine)->state_;
+    return HostsKnownTo(state, *state.by_node[node]);
+  };
+}
+
+DockerEngine::DockerEngine(EngineOptions options) : state_(std::make_unique<EngineState>(std::move(options))) {}
+
+// The callbacks of a container hold references to it.
+DockerEngine::~DockerEngine() {
+  for (const ContainerPtr& container : state_->containers) *container = DockerContainer();
+}
+
+void DockerEngine::Attach(EngineSite* site) {
+  state_->site = site;
+  server_ = std::make_unique<HttpServer>(
+      HttpHooks{.send = [site](Packet packet) { site->Send(std::move(packet)); },
+                .handle =
+                    [this](const CallPtr& call) {
+                      if (const absl::Status served = Dispatch(*state_, call); !served.ok())
+                        state_->Fail(call.get(), served);
+                    },
+                .defer = [site](std::function<void()> act) { site->Later({}, std::move(act)); }});
+}
+
+void DockerEngine::OnPacket(const Packet& packet) { server_->OnPacket(packet); }
+
+void DockerEngine::OnLine(uint32_t index, std::string_view line) {
+  Lifecycle(state_.get(), state_->by_node[index]).OnWords(RuntimeWords(line));
+}
+
+void DockerEngine::OnEnd(uint32_t index, ContainerEnd end) {
+  Lifecycle(state_.get(), state_->by_node[index]).OnEnd(end);
+}
+
+void DockerEngine::OnRevived(uint32_t index) { Lifecycle(state_.get(), state_->by_node[index]).OnRevived(); }
+
+bool DockerEngine::IsServing(uint32_t index) const {
+  const DockerContainer& container = *state_->by_node[index];
+  // Few tests wait for the check of an image, whose first run may be 30 s after the start.
+  const bool is_awaited = container.health.status == "starting" && !IsUnused(Field(container.request, "Healthcheck"));
+  return container.state == DockerContainer::State::kRunning && !container.is_stopping && !is_awaited;
+}
+
+const EngineReport& DockerEngine::report() const { return state_->report; }
+
+std::string DockerEngine::NodeNamed(const std::string& word) const {
+  constexpr size_t kShortIdDigits = 12;
+  for (const ContainerPtr& each : state_->containers) {
+    const auto has_alias = [&](const auto& network) { return std::ranges::count(network.second, word) > 0; };
+    const bool is_id = word.size() >= kShortIdDigits && each->id.starts_with(word);
+    if (each->is_ryuk() || (each->name != word && !is_id && std::ranges::none_of(each->aliases, has_alias))) continue;
+    return each->spec.name;
+  }
+  return word;
+}
+
+void DockerEngine::CorrectManifest(std::vector<std::pair<std::string, std::string>>* manifest) const {
+  std::map<std::string, std::string> files(manifest->begin(), manifest->end());
+  std::erase_if(files, [&](const auto& file) { return state_->bind_sources.IsCopy(file.first); });
+  for (const std::string& path : state_->bind_sources.copied_files()) {
+    if (const absl::StatusOr<Digest> digest = DigestOfFile(path); digest.ok()) files.try_emplace(path, digest->Hex());
+  }
+  manifest->assign(files.begin(), files.end());
+}
+
+}  // namespace gyre::docker

@@ -161,7 +161,11 @@ absl::Status WorkloadProgram::Describe() {
     return value == nullptr || value->is_null() ? otherwise : *value;
   };
   if (const Json version = field("version", {}); version != Json(kWorkloadProtocolVersion)) {
-    return BadDescription("protocol version", Concat(kWorkloadProtocolVersion), version);
+    if (!version.is_int()) return BadDescription("protocol version", Concat(kWorkloadProtocolVersion), version);
+    return absl::InvalidArgumentError(
+        Concat("The workload's library uses protocol version ", version.Dump(), ", but this gyre uses version ",
+               kWorkloadProtocolVersion, ". Update ",
+               version.AsInt() > kWorkloadProtocolVersion ? "gyre." : "the library."));
   }
   const Json methods = field("methods", Json::Array());
   const Json nodes = field("nodes", Json::Array());

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the commands of the README, the guides and the tutorial, and compares their output with the page.
+"""Runs the commands of the README, the guides, the tutorial and the skill, and compares their output with the page.
 
 usage: guide_test.py [--as-user] [TEST...]   run the tests; --as-user drops root first
        guide_test.py --write [PAGE...]       regenerate outputs and pictures, as GYRE_UPDATE_GOLDEN=1 does
@@ -17,6 +17,7 @@ Each page runs in a copy of its directory, with gyre on PATH.
 
     exit=1    the expected exit status, 0 by default; --write never changes it
     varies    the output depends on the machine or the date, so only the status and the anchors are checked
+    quick     the command shrinks for 60 s; unless it writes the page, the test adds a small --shrink-budget
     all, none show the whole output, or no output
     ANCHOR    show that line: top, end, verdict, or /REGEX/ for the first match
     ANCHOR+2  also show the next 2 lines, not counting blank and wrapped lines
@@ -43,7 +44,7 @@ GYRE = pathlib.Path(os.path.abspath(os.environ.get("GYRE", ROOT / "build/gyre"))
 WRITE = bool(os.environ.get("GYRE_UPDATE_GOLDEN"))
 COLUMNS = 80
 
-PAGES = {"readme": ROOT / "README.md",
+PAGES = {"readme": ROOT / "README.md", "skill": ROOT / "tools/skills/gyre/SKILL.md",
          **{path.parent.name: path for part in ("guides", "tutorial")
             for path in sorted((ROOT / "docs" / part).glob("*/README.md"))}}
 
@@ -125,7 +126,7 @@ class Page:
         self.text = self.path.read_text(encoding="utf-8")
         self.scratch = pathlib.Path(scratch)
         self.directory = self.scratch / name
-        if name == "readme":
+        if name in ("readme", "skill"):
             self.directory.mkdir()
         else:
             shutil.copytree(self.path.parent, self.directory, ignore=shutil.ignore_patterns("store", "__pycache__"))
@@ -177,13 +178,15 @@ class Page:
         wanted = next((int(word[5:]) for word in words if word.startswith("exit=")), 0)
         typed = [line for line in expected if line.startswith("(gdb) ")]
         script = [word for line in typed for word in ("-ex", f"echo {line}\\n", "-ex", line[6:])]
+        if "quick" in words and not WRITE:
+            command += " --shrink-budget 0.1"
         status, printed = self.run(f"{command} -- -batch {shlex.join(script)}" if typed else command)
         whole = textwrap.indent("\n".join(printed), "  ")
         if status != wanted:
             self.errors.append(f"$ {command}\nexits with {status} instead of {wanted}:\n{whole}")
             return expected
         try:
-            shown = excerpt([word for word in words if word != "varies" and not word.startswith("exit=")], printed)
+            shown = excerpt([word for word in words if word not in ("quick", "varies") and not word.startswith("exit=")], printed)
         except LookupError as rule:
             self.errors.append(f"$ {command}\nprints no line for {rule}:\n{whole}")
             return expected
@@ -223,7 +226,7 @@ class Page:
         elif part["language"] == "console":
             return f"{part['head']}{self.check_console(part['body'], part['rules'])}```"
         elif part["language"] not in ("sh", "text"):
-            created = [path.read_text(encoding="utf-8") for path in self.directory.glob("*.py")]  # as by `gyre new`
+            created = [path.read_text(encoding="utf-8") for path in self.directory.rglob("*") if path.suffix in (".py", ".toml")]  # as by `gyre new`
             if not any(unindented(part["body"]) in program for program in [*self.programs, *map(unindented, created)]):
                 self.errors.append("No file of the page's directory has these lines:\n" + part["body"])
         return part.group()

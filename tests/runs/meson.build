@@ -3,7 +3,7 @@
 runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 # They take 25 s or more, so they are in the part `long`.
 slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'outages', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
-foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
+foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
     'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'overlap', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
     'container_networks', 'debugger', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'outages', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes', 'verdicts', 'zoo']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,

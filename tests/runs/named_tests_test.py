@@ -64,7 +64,7 @@ class NamedTests(runs.RunsTestCase):
         self.assertLessEqual({"A=2", "B=x,y"}, set(config["env"]))
 
     def test_example_of_the_help(self) -> None:
-        self.write("gyre.toml", "\n".join(re.findall(r"^  .*", self.gyre("help", "gyre.toml", status=0).out, re.M)))
+        self.write("gyre.toml", "\n".join(re.findall(r"^  .*", self.gyre("help", "gyre.toml", status=0).out, re.M)).replace("default", "calm"))
         self.assertIn("--nemesis kill,partition --seeds 1-100 -- --level 3\n", self.gyre("sweep").out)
 
     def test_the_file_of_a_directory_above_is_named(self) -> None:

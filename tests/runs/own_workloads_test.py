@@ -447,8 +447,9 @@ class Libraries(OwnWorkloadTestCase):
     def find_sample_bug(self, language):
         printed = self.gyre("new", language, "workload", status=0).out
         commands = "\n".join(re.findall(r"(?m)^    (.*)", printed))
-        self.assertIn("unexpected-result", self.shell(commands + " --jobs 1", status=1))
-        self.assertIs(json.loads(self.read("workload/store/latest/run.json"))["result"]["valid"], False)
+        self.assertIn("unexpected-result", self.shell(commands + " --jobs 1 --time-budget 600 --shrink-budget 0.1", status=1))
+        self.assertIs(json.loads(self.read("store/latest/run.json"))["result"]["valid"], False)
+        self.assertEqual(len(os.listdir(self.path("seeds"))), 1)
 
     def test_new_python(self):
         self.find_sample_bug("python")

@@ -16,6 +16,7 @@ TEST_CASE("help") {
   std::string text;
   for (const Words& words : {Words{}, Words{"help"}, Words{"--help"}}) CHECK(Transcript(words).find("gyre sweep") > 0);
   text += Transcript({"help"}) + "\n";
+  text += Transcript({"help", "options"}) + "\n";
   text += Transcript({"help", "limits"}) + "\n";
   text += Transcript({"help", "reports"}) + "\n";
   text += Transcript({"help", "sweeps"}) + "\n";

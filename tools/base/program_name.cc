@@ -47,6 +47,13 @@ std::string WithoutDetour(const std::string& called) {
 }  // namespace
 
 void SetProgramName(const std::string& called) {
+  // The launcher of the npm package sets it. It must not reach the environment of a run.
+  constexpr char kVariable[] = "GYRE_CALLED_AS";
+  if (const char* command = std::getenv(kVariable)) {
+    program_name = EscapeForTerminal(command);
+    unsetenv(kVariable);
+    return;
+  }
   if (!called.empty() && !IsOnPath(program_name)) program_name = ShellWord(WithoutDetour(called));
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/spelling.h"
@@ -49,7 +50,13 @@ AnyCommand::AnyCommand(const CommandForm& form) : form_(form) {
 
 std::string AnyCommand::Help() const {
   std::string options;
-  Describe([&](const std::vector<OptionEntry>& entries) { options = CommandOptionsHelp(entries); });
+  Describe([&](const std::vector<OptionEntry>& entries) {
+    for (const absl::string_view name : absl::StrSplit(form_.main_options, ' ', absl::SkipEmpty())) {
+      options += OptionsHelp(entries, std::vector{std::string(name)});
+    }
+    options += options.empty() ? CommandOptionsHelp(entries)
+                               : "\nMore: `gyre help options`, `gyre help faults` and `gyre help gyre.toml`.\n";
+  });
   std::string usage = Concat("gyre ", form_.name, form_.words[0] == '\0' ? "" : " ", form_.words);
   if (!absl::StrContains(usage, "[options]")) usage += " [options]";
   std::string text = Concat("Usage: ", usage, "\n\n", form_.about, "\n\n", options);

@@ -1,5 +1,8 @@
 // `gyre doc`: the requests of each workload and the replies that nodes must give, made of the shapes that check them;
 // and what the anomalies of verdicts are.
+#include <filesystem>
+#include <system_error>
+
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "sim/base/spelling.h"
@@ -27,12 +30,13 @@ std::string Topics() {
   return Concat("`gyre doc NAME` describes one of these.\n\nWorkloads, with their requests and responses:\n",
                 list(WorkloadNames()), "\n\nAnomalies and findings that a result can name:\n", list(AnomalyNames()),
                 "\n\nOther topics:\n  errors    the error codes of responses\n  services  the key-value stores that "
-                "nodes can use\n  all       all workloads, errors and services\n");
+                "nodes can use\n  all       all workloads, errors and services\n"
+                "  manual    the directory of the installed manual\n");
 }
 
 absl::Status NoDocOf(const std::string& word) {
   std::vector<std::string> names = WorkloadNames();
-  names.insert(names.end(), {"errors", "services"});
+  names.insert(names.end(), {"errors", "manual", "services"});
   for (std::string& anomaly : AnomalyNames()) names.push_back(std::move(anomaly));
   const std::vector<std::string> near = NearestNames(word, names);
   return absl::NotFoundError(Concat(
@@ -40,7 +44,23 @@ absl::Status NoDocOf(const std::string& word) {
       near.empty() ? "`gyre doc` lists them." : Concat("did you mean ", absl::StrJoin(near, " or "), "?")));
 }
 
+// The binary is in bin/ of an installation, or in a build directory of a checkout.
+ExitStatus PrintManualDirectory(const Console& console) {
+  std::error_code error;
+  const std::filesystem::path prefix =
+      std::filesystem::read_symlink("/proc/self/exe", error).parent_path().parent_path();
+  for (const char* directory : {"share/doc/gyre/docs", "docs"}) {
+    if (!std::filesystem::exists(prefix / directory / "reference/gyre-toml.md", error)) continue;
+    console.PrintLines(Concat((prefix / directory).string(), "\n"));
+    return ExitStatus::kValid;
+  }
+  console.Complain(Concat("The manual is not in ", EscapeForTerminal((prefix / "share/doc/gyre").string()),
+                          ". Install one of gyre's packages as a whole, or use `gyre help`."));
+  return ExitStatus::kUsage;
+}
+
 ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
+  if (line.positional == Words{"manual"}) return PrintManualDirectory(console);
   const std::string text = line.positional.empty() ? Topics() : DocOf(line.positional[0]);
   if (text.empty()) return Refuse(NoDocOf(line.positional[0]), console);
   console.Print(text);
@@ -49,7 +69,7 @@ ExitStatus Doc(CommandLine<NoOptions>& line, const Console& console) {
 
 const Subcommand<NoOptions> kDoc(
     {.name = "doc",
-     .words = "[WORKLOAD|ANOMALY|errors|services|all]",
+     .words = "[WORKLOAD|ANOMALY|errors|services|all|manual]",
      .summary = "Describe a workload's protocol, or an anomaly",
      .about = "Describes the requests and responses of a workload, or explains an anomaly that a result names. Without "
               "an argument, it lists the topics.",

@@ -1,6 +1,7 @@
 // `gyre help`: the commands, and pages of options that several of them have.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
@@ -18,7 +19,7 @@ struct PageRow {
 };
 constexpr PageRow kPages[] = {
     {"faults", HelpPage::kFaults,
-     "Options for fault injection. The basic ones are in `gyre test --help`: --nemesis, --faults "
+     "Options for fault injection. The basic ones are in `gyre help options`: --nemesis, --faults "
      "and --p-loss."},
     {"limits", HelpPage::kLimits, "Limits of nodes and runs. A run reports each limit that it reaches."},
     {"reports", HelpPage::kReports, "Options for extra output during a run, and for extra files."},
@@ -52,25 +53,28 @@ of options.
   env = { LOG = "debug" }
   node-count = 3
 
-  [calm]
-  time-limit = 10
+  [default]
+  nemesis = ["kill"]
+  time-budget = 60           # for `gyre sweep` only
 
   [crashes]
   nemesis = ["kill", "partition"]
   seeds = "1-100"            # for `gyre sweep` only
 
-`gyre test` lists the tests. `gyre test calm` and `gyre sweep crashes` run one.
-An option on the command line overrides the file. Environment variables from
-both places are combined.
+`gyre test crashes` and `gyre sweep crashes` run one test. Without a name, they
+run the test `default`, or list the tests if there is none. An option on the
+command line overrides the file. Environment variables from both places are
+combined.
 )";
 
-constexpr char kServersHelp[] = R"(gyre's clients write their requests to a node's stdin. A server that speaks HTTP
-or its own protocol needs an adapter. That is a short program that starts the
-server, waits until it is ready, and forwards each request. This command writes
-an adapter and a small sample server:
+constexpr char kServersHelp[] = R"(To test a server that speaks HTTP or its own protocol, write a workload program.
+It sends your operations with your client library, and checks the results. These
+commands write one with a small sample server, and find that server's bug:
 
-  gyre new python lin-kv --server
+  gyre new python workload
+  gyre sweep
 
+--serve runs your server's command on each node, and --compose runs containers.
 Each node behaves like a separate machine:
 
   network      localhost is the node itself, so all servers can use the same
@@ -82,14 +86,9 @@ Each node behaves like a separate machine:
   environment  Nodes do not inherit your environment variables. --env NAME
                passes one on, and --env NAME=VALUE sets one.
 
-Containers with their own tests need no adapter:
+Containers with their own tests need no workload program:
 
   gyre test --compose compose.yaml
-
-Neither does a server with your own operations and your own checks. This command
-writes a workload program for --serve or --compose:
-
-  gyre new python workload
 
 Adapters for etcd, PostgreSQL, Redis and others are installed in
 share/gyre/systems.
@@ -110,6 +109,27 @@ std::string OptionsOf(HelpPage page) {
   return text;
 }
 
+// The options of `gyre test` and `gyre sweep` that no other page has, and the names of the rest.
+std::string RunOptionsPage() {
+  std::set<std::string> names;
+  std::string text;
+  const auto command = [](std::string_view name) {
+    return *std::ranges::find_if(Commands(), [&](const AnyCommand* each) { return each->form().name == name; });
+  };
+  command("test")->Describe([&](const std::vector<OptionEntry>& of_test) {
+    command("sweep")->Describe([&](const std::vector<OptionEntry>& of_sweep) {
+      std::vector<OptionEntry> entries = of_test;
+      entries.insert(entries.end(), of_sweep.begin(), of_sweep.end());
+      std::erase_if(entries, [&](const OptionEntry& each) {
+        return !each.spec.typed || !names.insert(each.spec.name).second;
+      });
+      std::ranges::sort(entries, {}, [](const OptionEntry& each) { return std::string_view(each.spec.name); });
+      text = CommandOptionsHelp(entries);
+    });
+  });
+  return Concat("Options of `gyre test` and `gyre sweep`.\n\n", text);
+}
+
 std::string Overview() {
   std::string text = R"(gyre runs unmodified programs in a deterministic simulation, injects faults, and
 replays any failure from its seed.
@@ -117,7 +137,8 @@ replays any failure from its seed.
 Start with what you have:
   a flaky test      gyre run -- pytest tests/
   a compose file    gyre test --compose compose.yaml --nemesis partition,kill
-  a node or server  gyre test -w echo --bin ./node    (or see gyre help servers)
+  a service         gyre new python workload && gyre sweep
+  a Maelstrom node  gyre test -w echo --bin ./node
 )";
   for (const CommandGroup& group : kGroups) {
     text += Concat("\n", group.heading, ":\n");
@@ -129,7 +150,8 @@ Start with what you have:
     }
   }
   return Concat(text,
-                "\nMore help:\n  gyre COMMAND --help\n  gyre help faults|limits|reports|servers|sweeps|gyre.toml\n\n",
+                "\nMore help:\n  gyre COMMAND --help\n"
+                "  gyre help options|faults|limits|reports|servers|sweeps|gyre.toml\n\n",
                 "Exit statuses:\n", Hanging("  ", kExitStatuses), "\n");
 }
 
@@ -145,6 +167,10 @@ ExitStatus Help(CommandLine<NoOptions>& line, const Console& console) {
     console.Print(text);
     return ExitStatus::kValid;
   }
+  if (topic == "options") {
+    console.Print(RunOptionsPage());
+    return ExitStatus::kValid;
+  }
   if (topic == "man") {
     console.PrintLines(ManPage());
     return ExitStatus::kValid;
@@ -158,8 +184,8 @@ const Subcommand<NoOptions> kHelp(
     {.name = "help",
      .words = "[COMMAND|TOPIC]",
      .summary = "List the commands, or describe one",
-     .about = "Lists the commands, or describes one command or topic. The topics are faults, limits, reports, servers, "
-              "sweeps and gyre.toml. `gyre help man` prints everything as a man page.",
+     .about = "Lists the commands, or describes one command or topic. The topics are options, faults, limits, reports, "
+              "servers, sweeps and gyre.toml. `gyre help man` prints everything as a man page.",
      .example = "gyre help sweep\ngyre help man | man -l -",
      .most = 1,
      .question = "gyre help takes one command or topic, or no argument."},

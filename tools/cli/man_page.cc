@@ -37,7 +37,7 @@ std::string ManPage() {
   constexpr char kDescription[] =
       "gyre runs unmodified programs in a deterministic simulation, injects faults, and replays any failure from its "
       "seed. Start with `gyre run -- COMMAND` for a flaky test, `gyre test --compose FILE` for containers, or "
-      "`gyre new python echo` for a node.";
+      "`gyre new python workload` for a service.";
   std::string page = Concat(".TH GYRE 1 \"\" \"gyre ", kVersion, "\" \"User Commands\"\n.SH NAME\ngyre \\- ",
                             "deterministic simulation testing for distributed systems\n.SH SYNOPSIS\n",
                             "\\fBgyre\\fR COMMAND [options] [\\-\\- ARGS]\n.SH DESCRIPTION\n",

@@ -1,5 +1,6 @@
 text_source = custom_target('text_files', output: 'text_files.cc',
-  input: [files('../../docs/reference/anomalies.md', '../../docs/reference/findings.md'), sdk_files],
+  input: [files('../../docs/reference/anomalies.md', '../../docs/reference/findings.md', '../skills/gyre/SKILL.md'),
+    sdk_files],
   command: [find_program('python3'), files('embed.py'), '@OUTPUT@', '@INPUT@'])
 # A library of its own, so that a new commit recompiles one line.
 commit_lib = static_library('commit', vcs_tag(input: 'commit.cc.in', output: 'commit.cc', fallback: 'unknown',
@@ -10,7 +11,7 @@ cli_lib = static_library('cli',
   'journal.cc', 'look_in.cc', 'man_page.cc', 'merge.cc', 'named_tests.cc', 'new.cc', 'plot.cc', 'replay.cc', 'replay_seeds.cc',
   'run.cc', 'save.cc', 'serve.cc', 'shrink.cc', 'stored_run.cc', 'sweep.cc', 'sweep_engine.cc', 'sweep_queries.cc', 'sweep_subject.cc',
   'test.cc', 'version.cc', 'why_late.cc', 'zoo.cc',
-  'coverage_file.cc', 'debug.cc', 'pack.cc',
+  'coverage_file.cc', 'debug.cc', 'new_files.cc', 'pack.cc', 'sweep_steps.cc',
   text_source, override_options: cold_code,
   include_directories: root, dependencies: [web, pack, debugger])
 # Whole, as each command registers itself.

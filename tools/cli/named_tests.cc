@@ -14,6 +14,7 @@
 #include "sim/base/text_file.h"
 #include "tools/base/program_name.h"
 #include "tools/base/test_file.h"
+#include "tools/resolve/user_command.h"
 
 namespace gyre {
 namespace {
@@ -68,7 +69,7 @@ absl::Status CheckSetting(const TestSetting& setting) {
   if (meant.empty() && !nearest.empty()) meant = nearest[0];
   return TestFileError(setting.line,
                        Concat("unknown option '", setting.key, "'; ",
-                              meant.empty() ? "a test is a [NAME] line followed by options from `gyre sweep --help`"
+                              meant.empty() ? "a test is a [NAME] line followed by options from `gyre help options`"
                                             : Concat("the closest match is ", meant)));
 }
 
@@ -81,7 +82,7 @@ absl::StatusOr<std::vector<NamedTest>> ReadNamedTests() {
   if (!tests.ok()) return tests;
   if (tests->empty()) {
     return absl::InvalidArgumentError(
-        Concat(kTestFile, " defines no test. Begin a test with a line such as [partitions]."));
+        Concat(kTestFile, " defines no test. Begin a test with a line such as [default]."));
   }
   for (const NamedTest& test : *tests) {
     for (const TestSetting& setting : test.settings) {
@@ -143,6 +144,13 @@ Words WithoutTestName(Words typed, const std::string& name, const OptionSpecs& s
   return typed;
 }
 
+std::optional<NamedTest> DefaultTest() {
+  const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
+  if (!tests.ok()) return std::nullopt;
+  const auto found = std::ranges::find(*tests, kDefaultTest, &NamedTest::name);
+  return found == tests->end() ? std::nullopt : std::optional(*found);
+}
+
 // The nearest one; empty if there is none.
 std::string DirectoryAboveWithTests() {
   std::error_code error;
@@ -179,14 +187,15 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
   const OptionSpecs specs = SpecsOf(command);
   std::vector<std::string> names;
   for (const NamedTest& test : *tests) {
-    if (test.name == name) {
+    if (test.name == name || (words.positional.empty() && test.name == kDefaultTest)) {
       const auto is_seeds = [](const TestSetting& setting) { return setting.key == "seeds"; };
       const bool has_seed = std::find(words.given.begin(), words.given.end(), "seed") != words.given.end();
       if (!specs.contains("seeds") && !has_seed && std::any_of(test.settings.begin(), test.settings.end(), is_seeds)) {
         notes->push_back(Concat("`gyre test` runs one seed, and ignores `seeds` in ", kTestFile,
-                                ". To run them all: ", ProgramName(), " sweep ", ShellWord(name)));
+                                ". To run them all: ", ProgramName(), " sweep ", ShellWord(test.name)));
       }
-      return AppendOptions(CommandLineOf(test, specs, words), WithoutTestName(words.typed, name, specs));
+      return AppendOptions(CommandLineOf(test, specs, words),
+                           words.positional.empty() ? words.typed : WithoutTestName(words.typed, name, specs));
     }
     names.push_back(EscapeForTerminal(test.name));
   }
@@ -194,7 +203,52 @@ absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWord
                                     absl::StrJoin(names, ", "), "."));
 }
 
+bool HasDefaultTest() { return DefaultTest().has_value(); }
+
+std::string PrepareCommandOfDefaultTest() {
+  const NamedTest test = DefaultTest().value_or(NamedTest());
+  const auto setting = std::ranges::find(test.settings, "prepare", &TestSetting::key);
+  return setting == test.settings.end() ? "" : setting->values.back();
+}
+
+absl::Status RunPrepareCommand(const std::string& command) {
+  UserCommandOptions options;
+  options.prepare = command;
+  return Prepare(options);
+}
+
+Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped) {
+  const OptionSpecs of_sweep = SpecsOf("sweep");
+  const OptionSpecs of_test = SpecsOf("test");
+  Words kept;
+  auto word = words.begin();
+  while (word != words.end() && *word != "--") {
+    const bool is_long = word->starts_with("--");
+    const std::string option = word->substr(0, is_long ? word->find('=') : 2);
+    const auto spec = std::ranges::find_if(of_sweep, [&](const auto& each) {
+      return option == (is_long ? Concat("--", each.first) : std::string{'-', each.second.letter});
+    });
+    const bool is_known = spec != of_sweep.end();
+    const bool takes_next = is_known && spec->second.takes != nullptr && option == *word && word + 1 != words.end();
+    const auto next = word + (takes_next ? 2 : 1);
+    if (!is_known || (of_test.contains(spec->first) && std::ranges::count(dropped, spec->first) == 0)) {
+      kept.insert(kept.end(), word, next);
+    }
+    word = next;
+  }
+  kept.insert(kept.end(), word, words.end());
+  return kept;
+}
+
 ExitStatus ListNamedTests(std::string_view command, const Console& console) {
+  if (!Exists(kTestFile)) {
+    const std::string above = DirectoryAboveWithTests();
+    const std::string advice =
+        above.empty() ? "`gyre new python workload` writes one, or name a program with --serve, --compose or --bin."
+                      : Concat("run the command in ", EscapeForTerminal(above), ", which has one.");
+    console.Complain(Concat("This directory has no ", kTestFile, "; ", advice));
+    return ExitStatus::kUsage;
+  }
   const absl::StatusOr<std::vector<NamedTest>> tests = ReadNamedTests();
   if (!tests.ok()) return Refuse(tests.status(), console);
   size_t width = 0;

@@ -12,6 +12,8 @@
 
 namespace gyre {
 
+inline constexpr char kDefaultTest[] = "default";
+
 // Whether the words leave it to gyre.toml what to run.
 bool AsksForNamedTest(const OtherWords& words);
 
@@ -20,14 +22,26 @@ bool AsksForNamedTest(const OtherWords& words);
 absl::StatusOr<Words> WordsOfNamedTest(std::string_view command, const OtherWords& words,
                                        std::vector<std::string>* notes);
 
+// Whether gyre.toml is valid, and has the test that runs if none is named.
+bool HasDefaultTest();
+
+// The --prepare command of that test, or the empty text.
+std::string PrepareCommandOfDefaultTest();
+// Does nothing if `command` is empty.
+absl::Status RunPrepareCommand(const std::string& command);
+
+// The words of a sweep without the options that `gyre test` lacks, and without the options in `dropped`.
+// REQUIRES: `words` name no test.
+Words WordsOfTest(const Words& words, const std::vector<std::string>& dropped);
+
 // Prints each test with the options that it has for this command.
 ExitStatus ListNamedTests(std::string_view command, const Console& console);
 
 // Makes `*line` that of the test which it names, if any. Returns a status if the command ends with this.
 template <typename Options>
 std::optional<ExitStatus> TakeNamedTest(std::string_view command, CommandLine<Options>* line, const Console& console) {
-  if (!AsksForNamedTest(*line)) return std::nullopt;
-  if (line->typed.empty()) return ListNamedTests(command, console);
+  if (!line->typed.empty() && !AsksForNamedTest(*line)) return std::nullopt;
+  if (line->typed.empty() && !HasDefaultTest()) return ListNamedTests(command, console);
   std::vector<std::string> notes;
   const absl::StatusOr<Words> words = WordsOfNamedTest(command, *line, &notes);
   if (!words.ok()) return Refuse(words.status(), console);

@@ -1,5 +1,7 @@
-// `gyre new`: a node to start from, and the library of its language.
+// `gyre new`: a workload program, a node, a gyre.toml or a skill to start from.
+#include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -11,15 +13,22 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/program_name.h"
+#include "tools/base/test_file.h"
 #include "tools/cli/command.h"
 #include "tools/cli/first_program.h"
-#include "tools/cli/text_files.h"
+#include "tools/cli/named_tests.h"
+#include "tools/cli/new_files.h"
 #include "workloads/registry.h"
 
 namespace gyre {
 namespace {
 
+constexpr char kNewQuestion[] = "Which language, and which workload? gyre new python workload";
+
 struct NewOptions {
+  std::string project = Option(&project, "", {.name = "compose",
+                                              .takes = "FILE",
+                                              .help = "Test the services of this compose file"});
   bool server = Option(&server, false, {.name = "server",
                                         .help = "Write an adapter for a server (HTTP or similar)"});
 };
@@ -30,18 +39,19 @@ absl::Status NoneOf(std::string_view what, const std::string& name, const std::v
 }
 
 // Writes what is not there yet. A file that is there with another text is an error, and nothing is written.
-absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::vector<NewFile>& files) {
+absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::vector<NewFile>& files,
+                           std::string_view advice = "choose another directory") {
   for (const NewFile& file : files) {
-    const std::string path = directory / file.name;
+    const std::string path = (directory / file.name).lexically_normal();
     const absl::StatusOr<std::string> there = ReadFile(path);
     if (there.ok() ? *there != file.text : !absl::IsNotFound(there.status())) {
-      return absl::AlreadyExistsError(Concat(EscapeForTerminal(path), " already exists: choose another directory."));
+      return absl::AlreadyExistsError(Concat(EscapeForTerminal(path), " already exists: ", advice, "."));
     }
   }
   std::error_code ignored;  // What cannot be made cannot be written to.
-  std::filesystem::create_directories(directory, ignored);
   for (const NewFile& file : files) {
     const std::filesystem::path path = directory / file.name;
+    std::filesystem::create_directories(path.parent_path(), ignored);
     if (const absl::Status status = WriteFileAtomically(path, file.text); !status.ok()) return status;
     if (!absl::StartsWith(file.text, "#!")) continue;
     constexpr std::filesystem::perms kAll = std::filesystem::perms::owner_exec | std::filesystem::perms::group_exec |
@@ -55,7 +65,7 @@ absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::ve
 std::string LanguageOf(const std::string& word) {
   static constexpr std::pair<std::string_view, std::string_view> kOtherNames[] = {
       {"c++", "cpp"}, {"golang", "go"}, {"js", "javascript"}, {"node", "javascript"},
-      {"py", "python"}, {"python3", "python"}, {"rs", "rust"}};
+      {"py", "python"}, {"python3", "python"}, {"rs", "rust"}, {"ts", "typescript"}};
   const std::string name = absl::AsciiStrToLower(word);
   for (const auto& [other, language] : kOtherNames) {
     if (name == other) return std::string(language);
@@ -63,42 +73,108 @@ std::string LanguageOf(const std::string& word) {
   return name;
 }
 
-struct WorkloadSample {
-  const char* language;
-  const char* extension;
-  const char* build;  // a shell command, with its newline; may be empty
-  const char* program;
-};
-constexpr WorkloadSample kWorkloadSamples[] = {{"go", ".go", "go build -o seats seats.go gyre.go\n    ", "./seats"},
-                                               {"javascript", ".js", "", "./seats.js"},
-                                               {"python", ".py", "", "./seats.py"}};
+std::string TestFileWith(const std::string& keys) {
+  return Concat("# `gyre sweep` runs this test. The keys are the names of options: see `gyre help options`.\n[",
+                kDefaultTest, "]\n", keys);
+}
 
-// `gyre new LANGUAGE workload`: a workload program, its library, and a server with a bug.
-ExitStatus NewWorkload(const std::string& language, const std::string& directory, const Console& console) {
-  const auto is_this = [&](const WorkloadSample& sample) { return sample.language == language; };
-  const WorkloadSample* sample = std::find_if(std::begin(kWorkloadSamples), std::end(kWorkloadSamples), is_this);
-  if (sample == std::end(kWorkloadSamples)) {
-    return Refuse(NoneOf("workload library for", language, {"go", "javascript", "python"}), console);
+// "a, b and c"
+std::string NamesOf(const std::vector<NewFile>& files) {
+  std::string names;
+  for (const NewFile& file : files) {
+    names += Concat(names.empty() ? "" : &file == &files.back() ? " and " : ", ", file.name);
   }
-  std::vector<NewFile> files;
-  const std::string extension = sample->extension;
-  for (const std::string& name : {"seats" + extension, "gyre" + extension, std::string("seatd.py")}) {
-    files.push_back({name, std::string(TextOf(Concat("workload/", name)))});
+  return names;
+}
+
+bool HasComposeFile() {
+  constexpr const char* kNames[] = {"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"};
+  return std::ranges::any_of(kNames, [](const char* name) { return Exists(name); });
+}
+
+// `gyre new [--compose FILE]`: a gyre.toml for the project.
+ExitStatus NewComposeTest(const std::string& path, const Console& console) {
+  const absl::StatusOr<ComposeOutline> project = ReadComposeOutline(path);
+  if (!project.ok()) return Refuse(project.status(), console);
+  const absl::Status status = WriteNewFiles(".", {{kTestFile, TestFileWith(ComposeTestKeys(*project))}},
+                                            "add a test to it, as `gyre help gyre.toml` shows");
+  if (!status.ok()) return Refuse(status, console);
+  console.Print(Concat("Wrote ", kTestFile, " for ", EscapeForTerminal(project->files[0]),
+                       ". To check that the services start, survive faults and pass their test commands:\n\n    ",
+                       ProgramName(), " sweep\n"));
+  return ExitStatus::kValid;
+}
+
+// `gyre new LANGUAGE workload [DIR]`. gyre.toml goes where the user will run gyre: into DIR, or into this directory.
+ExitStatus NewWorkload(const std::string& language, const CommandLine<NewOptions>& line, const Console& console) {
+  if (std::ranges::count(WorkloadLanguages(), language) == 0) {
+    return Refuse(NoneOf("workload library for", language, WorkloadLanguages()), console);
   }
-  if (const absl::Status status = WriteNewFiles(directory, files); !status.ok()) return Refuse(status, console);
-  console.Print(Concat("Wrote the workload ", files[0].name, ", its library ", files[1].name,
-                       " and the sample server seatd.py. To find the server's bug:\n\n    cd ",
-                       ShellWord(directory[0] == '-' ? Concat("./", directory) : directory), "\n    ", sample->build,
-                       ProgramName(), " sweep -w ", sample->program,
-                       " --serve './seatd.py 8000' --nemesis kill \\\n"
-                       "      --time-limit 10 --seeds 1-100 --stop-after 1\n"));
+  const std::filesystem::path root = line.positional.size() > 2 ? line.positional[2] : ".";
+  const std::string inner = line.positional.size() > 2 ? "." : "workload";
+  std::optional<ComposeOutline> project;
+  if (!line.options.project.empty()) {
+    absl::StatusOr<ComposeOutline> read = ReadComposeOutline(line.options.project);
+    if (!read.ok()) return Refuse(read.status(), console);
+    project = *std::move(read);
+    std::error_code ignored;
+    const std::filesystem::path base = std::filesystem::absolute(root, ignored);
+    for (std::string& file : project->files) file = std::filesystem::proximate(file, base, ignored);
+  }
+  const WorkloadSample sample = MakeWorkloadSample(language, inner, project.has_value() ? &*project : nullptr);
+  std::vector<NewFile> files = sample.files;
+  for (NewFile& file : files) file.name = (std::filesystem::path(inner) / file.name).lexically_normal();
+  const NewFile test{kTestFile, TestFileWith(sample.test_keys)};
+  const std::string test_path = root / kTestFile;
+  const bool has_other_tests = Exists(test_path) && ReadFile(test_path).value_or("") != test.text;
+  if (!has_other_tests) files.push_back(test);
+  if (const absl::Status status = WriteNewFiles(root, files); !status.ok()) return Refuse(status, console);
+
+  console.Print(Concat("Wrote ", NamesOf(files), ".\n\n"));
+  if (has_other_tests) {
+    console.Print(Concat(kTestFile, " already exists. Add this test to it:\n\n"));
+    console.PrintLines(Concat("[seats]\n", EscapeLines(sample.test_keys), "\n"));
+  }
+  const std::string enter = root == "." ? "" : Concat("    cd ", ShellWord(("." / root).string()), "\n");
+  console.Print(Concat(project.has_value()
+                           ? Concat("Replace the sample's operations in ", files[0].name, " with yours. Then run:")
+                           : Concat(files[0].name, " tests the sample server seatd.py. To find that server's bug:"),
+                       "\n\n", enter, "    ", ProgramName(), has_other_tests ? " sweep seats --shrink\n" : " sweep\n"));
+  if (!project.has_value() && HasComposeFile()) {
+    console.Print("\nTo start from this directory's compose file instead, delete these files and add `--compose .`\n");
+  }
+  return ExitStatus::kValid;
+}
+
+// `gyre new skill [DIR]`
+ExitStatus NewSkill(const std::string& skills, const Console& console) {
+  const std::filesystem::path directory = std::filesystem::path(skills) / "gyre";
+  const NewFile skill = MakeSkill();
+  const absl::Status status = WriteNewFiles(directory, {skill}, "delete it first, to get this version of the skill");
+  if (!status.ok()) return Refuse(status, console);
+  console.Print(Concat("Wrote ", EscapeForTerminal((directory / skill.name).string()),
+                       ". If your coding agent reads skills from another directory, run `gyre new skill DIR`.\n"));
   return ExitStatus::kValid;
 }
 
 ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   const Words& words = line.positional;
+  const std::string& project = line.options.project;
+  if (words.empty() && (!project.empty() || HasComposeFile())) {
+    return NewComposeTest(project.empty() ? "." : project, console);
+  }
+  if (words.size() > 1 && words[0] != "skill" && words[1] == "workload") {
+    return NewWorkload(LanguageOf(words[0]), line, console);
+  }
+  if (!project.empty()) {
+    console.Complain("--compose applies only to `gyre new` and to `gyre new LANGUAGE workload`.");
+    return ExitStatus::kUsage;
+  }
+  if (!words.empty() && words.size() <= 2 && words[0] == "skill") {
+    return NewSkill(words.size() == 2 ? words[1] : ".agents/skills", console);
+  }
+  if (words.size() < 2) return Refuse(absl::InvalidArgumentError(kNewQuestion), console);
   const std::string language = LanguageOf(words[0]);
-  if (words[1] == "workload") return NewWorkload(language, words.size() > 2 ? words[2] : words[1], console);
   const std::vector<std::string> languages = ProgramLanguages();
   if (std::find(languages.begin(), languages.end(), language) == languages.end()) {
     return Refuse(NoneOf("library for", words[0], languages), console);
@@ -134,13 +210,15 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
 const Subcommand<NewOptions> kNewCommand(
     {.name = "new",
      .words = "LANGUAGE WORKLOAD [DIR]",
-     .summary = "Create a starter node and the library for its language",
-     .about = "Creates a directory with a starter program and its library, and prints the command that runs it. The "
-              "program serves every request of the workload from its own memory. Existing files are never overwritten.",
-     .example = "gyre new python lin-kv\ngyre new python lin-kv --server\ngyre new python workload",
-     .least = 2,
+     .summary = "Create a starter workload or node, gyre.toml, or a skill for agents",
+     .about = "`gyre new LANGUAGE workload` writes a workload program, its library, a sample server with a bug, and a "
+              "gyre.toml for `gyre sweep`. It also takes the language typescript, but not cpp. With the name of a "
+              "built-in workload, it writes a node that serves the workload from its own memory.\n\n"
+              "`gyre new` alone writes a gyre.toml for the compose file in this directory. `gyre new skill [DIR]` "
+              "writes instructions for coding agents. Existing files are never overwritten.",
+     .example = "gyre new python workload\ngyre new go workload --compose compose.yaml\ngyre new python lin-kv",
      .most = 3,
-     .question = "Which language, and which workload? gyre new python echo",
+     .question = kNewQuestion,
      .more = [] {
        return Concat("Languages: ", absl::StrJoin(ProgramLanguages(), ", "), ". Workloads: ",
                      absl::StrJoin(ProgramWorkloads(), ", "), ".");

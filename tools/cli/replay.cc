@@ -14,6 +14,7 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/look_in.h"
+#include "tools/cli/named_tests.h"
 #include "tools/cli/replay_seeds.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
@@ -405,10 +406,17 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
 }
 
 ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {
-  CatchInterrupts();
   const std::string& place = line.positional[0];
-  if (IsDirectory(place) && !HasRunRecord(place)) return ReplayAll(line, console);
-  return Replay(line, console).RunAll();
+  const bool is_many = IsDirectory(place) && !HasRunRecord(place);
+  // A regression test must not run an outdated build.
+  if ((is_many || IsSeedFile(place)) && line.options.bin.empty()) {
+    if (const absl::Status status = RunPrepareCommand(PrepareCommandOfDefaultTest()); !status.ok()) {
+      console.Complain(status);
+      return line.options.bisect ? ExitStatus::kSkip : ExitStatus::kUsage;
+    }
+  }
+  CatchInterrupts();
+  return is_many ? ReplayAll(line, console) : Replay(line, console).RunAll();
 }
 
 const Subcommand<ReplayOptions> kReplayCommand(

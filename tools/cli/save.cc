@@ -16,6 +16,8 @@ struct SaveOptions {
                                           .takes = "TEXT",
                                           .help = "Description to save with the run"});
   bool update = Option(&update, false, {.name = "update", .help = "Replace the run in FILE, which must exist"});
+  bool regression = Option(&regression, false, {.name = "regression",
+                                                .help = "Expect a valid run, as after a fix"});
 };
 
 // The story that was given, or that of the file before, or else what the run itself says.
@@ -48,7 +50,8 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   }
   if (status.ok()) {
     SeedFile seed;
-    seed.expect = ExpectationOf(record->result);
+    seed.expect = line.options.regression ? SeedExpectation{Validity::kValid, ""} : ExpectationOf(record->result);
+    const bool awaits_fix = !(seed.expect == ExpectationOf(record->result));
     seed.story = StoryOf(line.options, before, *record);
     seed.record = *std::move(record);
     std::error_code ignored;  // what cannot be made cannot be written to
@@ -56,9 +59,11 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
     status = WriteFileAtomically(path, ToText(seed, path));
     if (status.ok()) {
       const bool changed = line.options.update && !(before.expect == seed.expect);
-      console.Print(Concat("Saved as ", EscapeForTerminal(path), ", expected ", ToString(seed.expect),
-                           changed ? Concat(", no longer ", ToString(before.expect)) : "", ". Replay: ",
-                           ProgramName(), " replay ", ShellWord(path), "\n"));
+      const std::string expected = Concat(", expected ", ToString(seed.expect),
+                                          changed ? Concat(", no longer ", ToString(before.expect)) : "", ". ");
+      console.Print(Concat("Saved as ", EscapeForTerminal(path),
+                           awaits_fix ? ", a regression test that fails until you fix the bug.\n" : expected,
+                           "Replay: ", ProgramName(), " replay ", ShellWord(path), "\n"));
       return ExitStatus::kValid;
     }
   }

@@ -27,6 +27,7 @@ struct ShrinkOptions {
   SnapshotOptions snapshots;
   StoreOptions place;
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
+  bool no_timeline = Option(&no_timeline, false, {.name = "no-timeline", .help = "Omit the timeline and next steps"});
 };
 
 const char* StageName(ShrinkStage::Kind kind) {
@@ -205,10 +206,14 @@ class ShrinkRun {
     if (!given.empty()) PointToSmaller(given, *path, shrinker.size());
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
-    console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n",
-                          ThresholdLines(shrinker.thresholds()), "Stored in ",
-                          ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
-                          "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
+    if (line_.options.no_timeline) {
+      console_.Print(Concat("\n", ThresholdLines(shrinker.thresholds())));
+    } else {
+      console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n",
+                            ThresholdLines(shrinker.thresholds()), "Stored in ",
+                            ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
+                            "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
+    }
     PrintJson(*path, RunSizeToJson(shrinker.original_size()), RunSizeToJson(shrinker.size()), shrinker.thresholds());
     return ExitStatus::kInvalid;
   }

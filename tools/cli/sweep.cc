@@ -26,12 +26,12 @@
 #include "tools/cli/stored_run.h"
 #include "tools/cli/sweep_engine.h"
 #include "tools/cli/sweep_queries.h"
+#include "tools/cli/sweep_steps.h"
 #include "tools/cli/sweep_subject.h"
 #include "tools/explain/hints.h"
 #include "tools/explain/results.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/resolve/old_version.h"
-#include "tools/resolve/stack.h"
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/store/store.h"
@@ -74,11 +74,8 @@ class Sweep {
     report_.coverage().Expect(options.run.config);
   }
 
-  ExitStatus RunAll() {
-    if (const absl::Status opened = OpenAll(); !opened.ok()) {
-      console_.Complain(opened);
-      return ExitStatus::kUsage;
-    }
+  SweepEnd RunAll() {
+    if (const absl::Status opened = OpenAll(); !opened.ok()) return {.status = Refuse(opened, console_)};
     uint64_t next = options_.seeds->first;
     bool more = true;
     absl::Status failure;
@@ -108,7 +105,9 @@ class Sweep {
     lacks_time_ = lacks_time_ || (pool_.idle() && !places_.empty() && TimeIsOver());
     if (Interrupted() || EnoughFailures()) lacks_time_ = false;
     if (const absl::Status changed = ProgramsUnchanged(); is_cut_short && !changed.ok()) failure = changed;
-    return End(failure);
+    end_.status = End(failure);
+    end_.exercised = report_.coverage().ToJson();
+    return end_;
   }
 
  private:
@@ -142,6 +141,7 @@ class Sweep {
       outcome.summary.is_varied = runs_.varies();  // earlier releases did not record it
       if (IsFailure(outcome)) outcome.command = RelativeShellCommand(runs_.At(outcome.seed));
       report_.Add(outcome);
+      if (IsNewFailure(outcome)) end_.AddFailure(outcome);
       Record(outcome);
       WriteOut(outcome);
     });
@@ -395,15 +395,19 @@ class Sweep {
         db_ = nullptr;
       }
     }
-    if (IsNewFailure(outcome)) console_.Print(FormatFailure(outcome));
+    if (IsNewFailure(outcome)) {
+      end_.AddFailure(outcome);
+      console_.Print(FormatFailure(outcome));
+    }
     WriteOut(outcome);
     ShowProgress();
   }
 
   void ShowProgress() {
-    progress_.ShowOrLog(absl::StrFormat("%d of %d seeds, %.0f per hour, %s", report_.count(),
-                                   options_.seeds->last - options_.seeds->first + 1, SeedsAnHour(),
-                                   report_.Progress()));
+    const SeedRange& seeds = *options_.seeds;
+    const std::string of_all = seeds.last == kLastOfEndlessSweep ? "" : Concat(" of ", seeds.last - seeds.first + 1);
+    progress_.ShowOrLog(
+        absl::StrFormat("%d%s seeds, %.0f per hour, %s", report_.count(), of_all, SeedsAnHour(), report_.Progress()));
   }
 
   void WriteOut(const SweepOutcome& outcome) {
@@ -423,7 +427,8 @@ class Sweep {
   void PointToFirstFailure() {
     const std::string& store = options_.place.store;
     if (!first_stored_.has_value() || options_.batch.has_value()) return;
-    if (!PointLatest(store, first_stored_->second).ok()) return;
+    if (!first_stored_->first.first) end_.first_invalid = first_stored_->second;
+    if (!PointLatest(store, first_stored_->second).ok() || (options_.shrink && !end_.first_invalid.empty())) return;
     const std::string named = store == StoreOptions().store ? "" : Concat(" ", ShellWord(LatestIn(store)));
     const std::string seed = ToString(Seed{first_stored_->first.second, runs_.varies()});
     console_.Print(Concat("\nExplain seed ", seed, ": ", ProgramName(), " explain", named, "\n"));
@@ -499,6 +504,7 @@ class Sweep {
   std::unique_ptr<SweepRecord> record_;
   std::set<uint64_t> known_;  // seeds that had ended before
   SweepReport report_;
+  SweepEnd end_;
   LineReport lines_{!options_.coverage.empty()};
   // The first failure: whether it is not invalid, its seed, and its directory.
   std::optional<std::pair<std::pair<bool, uint64_t>, std::string>> first_stored_;
@@ -517,62 +523,38 @@ class Sweep {
   WorkerPool pool_;
 };
 
-// The seeds of this job, of an array of jobs.
-absl::Status TakePart(SweepOptions* options) {
-  if (!options->batch.has_value() || options->engine != "local") return absl::OkStatus();
-  const absl::StatusOr<SeedRange> part = PartOf(*options->seeds, *options->batch);
-  if (part.ok()) options->seeds = *part;
-  return part.status();
-}
-
-absl::StatusOr<std::optional<OldVersion>> OldVersionOf(const SweepOptions& options, std::vector<std::string>* notes) {
-  if (!options.against.has_value()) return std::nullopt;
-  const RunConfig& config = options.run.config;
-  absl::StatusOr<OldVersion> old = OldVersion::Of("--against", *options.against, config);
-  if (!old.ok()) return old.status();
-  if (HasContainers(config.nodes) && ChangesOfStack(old->In(config), config).empty()) {
-    notes->emplace_back("--against: both versions have the same images and services. If the new build replaced the old "
-                        "images, save those first with `docker save`, and add the archive: --against DIR,old.tar");
-  }
-  return *std::move(old);
-}
-
 ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   // A query names a file; without one its word may be the name of a test.
   if (!line.positional.empty() && IsQuery(line.positional[0]) &&
       (line.positional.size() > 1 || !WordsOfNamedTest("sweep", line, &line.notes).ok())) {
     return QueryResults(line.positional, console);
   }
+  const bool is_unnamed = line.positional.empty() && AsksForNamedTest(line);
   if (const std::optional<ExitStatus> end = TakeNamedTest("sweep", &line, console)) return *end;
   SweepOptions& options = line.options;
-  absl::Status status = ResolveRun(&line, &options.run, options.place.store);
-  if (options.seed.has_value() && options.seeds.has_value()) {
-    status.Update(absl::InvalidArgumentError("Give --seed or --seeds, not both."));
-  }
-  if (!options.coverage.empty() && (!options.db.empty() || options.engine != "local")) {
-    status.Update(absl::InvalidArgumentError("--coverage needs all seeds to run here; omit --db and --engine."));
-  }
-  status.Update(ResolveSharedStarts(&options, &line.notes));
-  status.Update(CheckCoveragePath(options.coverage));
-  if (options.seed.has_value()) options.seeds = {options.seed->number, options.seed->number};
-  if (status.ok() && !options.seeds.has_value()) {
-    status = absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");
-  }
-  if (!status.ok()) return Refuse(status, console);
+  const bool takes_all_steps = is_unnamed && options.is_whole();
+  options.shrink = options.shrink || takes_all_steps;
+  if (const absl::Status status = ResolveSweep(&line); !status.ok()) return Refuse(status, console);
   const absl::StatusOr<VariedRuns> runs = VariedRuns::Of("sweep", line);
   if (!runs.ok()) return Refuse(runs.status(), console);
-  const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(options, &line.notes);
+  const absl::StatusOr<std::optional<OldVersion>> old = OldVersionOf(&line);
   if (!old.ok()) return Refuse(old.status(), console);
-  if (status = TakePart(&options); !status.ok()) return Refuse(status, console);
   for (const std::string& note : line.notes) console.Complain(note);
   CatchInterrupts();
   if (options.engine != "local") {
-    // Jobs that start in different hours must agree on --date now.
+    // Jobs that start in different hours must agree on --date now, and must not rebuild a program that others run.
     const std::optional<Date>& date = options.run.config.date;
-    const Words words = date ? AppendOptions(line.typed, {"--date", ShowOption({}, *date).AsString()}) : line.typed;
-    if (status = SweepElsewhere(options, words, console); !status.ok()) return Refuse(status, console);
+    Words words = date ? AppendOptions(line.typed, {"--date", ShowOption({}, *date).AsString()}) : line.typed;
+    if (!options.build.prepare.empty()) words = AppendOptions(words, {"--prepare", "true"});
+    const absl::Status status = SweepElsewhere(options, words, console);
+    if (!status.ok()) return Refuse(status, console);
   }
-  return Sweep(options, line.typed, *runs, *old, console).RunAll();
+  SweepEnd end = takes_all_steps ? RunWithoutFaults(line, console) : SweepEnd();
+  if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, *old, console).RunAll();
+  if (options.shrink) ShrinkAndExplain(options, console, &end);
+  if (takes_all_steps) SaveAsRegressionTest(console, &end);
+  if (options.json) console.PrintLines(end.JsonLine());
+  return end.status;
 }
 
 std::string OtherHelp(const CommandLine<SweepOptions>& line) {
@@ -582,12 +564,16 @@ std::string OtherHelp(const CommandLine<SweepOptions>& line) {
 
 const Subcommand<SweepOptions> kSweepCommand(
     {.name = "sweep",
-     .words = "-w WORKLOAD --bin PROGRAM --seeds A-B [options] [-- ARGS]",
+     .words = "[NAME] [options] [-- ARGS]",
      .summary = "Test many seeds in parallel",
-     .about = "Tests many seeds, one simulation per core, and prints and stores each failure at once. "
-              "`gyre sweep NAME` takes the options from a test in gyre.toml (`gyre help gyre.toml`).",
-     .example = "gyre sweep -w broadcast --bin ./flood --seeds 1-1000 --jobs 4",
-     .checks_words = false},
+     .about = "Tests many seeds, one simulation per core, and stores each failure. The options come from the command "
+              "line, or from the test NAME in gyre.toml.\n\n"
+              "Without a NAME or a program, it takes the test `default` through all steps: it runs once without "
+              "faults, sweeps until the first failure, shrinks and explains that failure, and saves it in seeds/.",
+     .example = "gyre new python workload && gyre sweep\n"
+                "gyre sweep --compose compose.yaml --nemesis partition --seeds 1-100",
+     .checks_words = false,
+     .main_options = "workload serve compose bin client node-count nemesis time-limit seeds time-budget shrink json"},
     RunSweep, OtherHelp);
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include "tools/run/fault_schedule.h"
 #include "tools/run/store/store.h"
 #include "tools/search/sweep/record.h"
+#include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
 #include "tools/web/plot/plots.h"
 
@@ -28,6 +29,7 @@ namespace {
 
 struct TestOptions {
   RunOptions run;
+  BuildOptions build;
   StoreOptions place;
   ReportOptions report;
   VariationOptions variation;
@@ -242,7 +244,8 @@ ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
   const std::vector<std::string> typed = line.given;
   if (const std::optional<ExitStatus> end = TakeNamedTest("test", &line, console)) return *end;
   TestOptions& options = line.options;
-  const absl::Status resolved = ResolveRun(&line, &options.run, options.place.store);
+  absl::Status resolved = RunPrepareCommand(options.build.prepare);
+  if (resolved.ok()) resolved = ResolveRun(&line, &options.run, options.place.store);
   if (!resolved.ok()) return Refuse(resolved, console);
   options.run.config.seed = options.seed.has_value() ? options.seed->number : DrawSeed();
   std::optional<VariedRuns> varied;
@@ -260,13 +263,15 @@ ExitStatus Test(CommandLine<TestOptions>& line, const Console& console) {
 
 const Subcommand<TestOptions> kTestCommand(
     {.name = "test",
-     .words = "-w WORKLOAD --bin PROGRAM [options] [-- ARGS]",
+     .words = "[NAME] [options] [-- ARGS]",
      .summary = "Run a program as the nodes of a distributed system, and check it",
-     .about = "Runs PROGRAM as the nodes of a distributed system in virtual time, and checks the clients' history. "
-              "Times take the unit shown, or a suffix: 50us, 10ms, 2s. `gyre test NAME` runs a test from gyre.toml "
-              "(`gyre help gyre.toml`).",
-     .example = "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
-     .checks_words = false},
+     .about = "Runs one seed of a distributed system in virtual time, and checks what its clients saw. The options "
+              "come from the command line, or from the test NAME in gyre.toml. Times take the unit shown, or a "
+              "suffix: 50us, 10ms, 2s.",
+     .example = "gyre test -w ./seats.py --serve './seatd.py 8000' --nemesis kill\n"
+                "gyre test -w broadcast --bin ./flood --node-count 25 --latency 10",
+     .checks_words = false,
+     .main_options = "workload serve compose bin client node-count nemesis time-limit rate latency seed json"},
     Test, [](const CommandLine<TestOptions>& line) {
       const bool has_workload = std::ranges::count(line.given, "workload") > 0;
       return has_workload ? WorkloadHelp("test", line.options.run.config.workload) : "";

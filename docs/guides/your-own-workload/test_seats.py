@@ -3,9 +3,9 @@
 import gyre
 
 
-def test_release_survives_a_crash() -> None:
-    gyre.replay("seeds/release.json")
+def test_saved_failures() -> None:
+    gyre.replay("seeds")
 
 
-def test_seats_without_faults() -> None:
-    gyre.sweep("-w", "./seats.py", "--serve", "./seatd.py 8000", "--time-limit", 2, "--seeds", "1-3")
+def test_a_short_sweep() -> None:
+    gyre.sweep("default", "--seeds", "1-1", "--time-limit", 1)

@@ -16,8 +16,19 @@
 
 namespace gyre {
 
+// The option of `gyre test` and `gyre sweep` that builds the programs. It is not a part of a run.
+struct BuildOptions {
+  std::string prepare = Option(&prepare, "", {.name = "prepare",
+                                              .takes = "COMMAND",
+                                              .help = "Shell command to run first, outside the simulation"});
+};
+
 struct SweepOptions {
+  // Whether this process runs all seeds of the sweep.
+  bool is_whole() const { return engine == "local" && !batch.has_value(); }
+
   RunOptions run;
+  BuildOptions build;
   JobOptions pool;
   StoreOptions place;
   ReportOptions report;
@@ -29,6 +40,12 @@ struct SweepOptions {
   std::optional<SeedRange> seeds = Option(&seeds, {}, {.name = "seeds",
                                                        .takes = "A-B",
                                                        .help = "Range of seeds to run (inclusive)"});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
+  bool shrink = Option(&shrink, false, {.name = "shrink", .help = "Shrink and explain the first failure"});
+  Duration shrink_budget = Option(&shrink_budget, Seconds(60), {.name = "shrink-budget",
+                                                                .takes = "SECONDS",
+                                                                .help = "Real-time limit for --shrink",
+                                                                .page = HelpPage::kSweeps});
   std::optional<std::string> against =
       Option(&against, {}, {.name = "against",
                             .takes = "OLD",

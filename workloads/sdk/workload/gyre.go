@@ -1,5 +1,5 @@
-// The library for workload programs: your own operations and your own checks. Copy it next to your workload, fill in a
-// Workload, and call its Main. Operations, results and states are JSON values. A panic is a mistake in the workload.
+// The library for workload programs: your own operations and your own checks. Fill in a Workload, and call its
+// Main. Operations, results and states are JSON values. A panic is a mistake in the workload.
 // docs/reference/workload-programs.md describes all functions.
 
 package main
@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	osexec "os/exec" // A copy of this file shares its package with the workload, which may define `exec`.
 	"path/filepath"
 	"reflect"
 	"runtime"
@@ -127,6 +128,46 @@ func (w Workload[S]) Main() {
 	fromGyre, toGyre = json.NewDecoder(os.Stdin), os.Stdout
 	os.Stdout = os.Stderr // Prints must not interleave with messages.
 	w.serveDriver()
+}
+
+// GoTest is the part of *testing.T that RunSweep and RunReplay use.
+type GoTest interface {
+	Helper()
+	Fatal(...any)
+}
+
+// RunSweep runs `gyre sweep OPTIONS`, and fails the test with the shrunk report of the first bad seed.
+func RunSweep(t GoTest, options ...string) {
+	t.Helper()
+	runGyreCommand(t, append([]string{"sweep", "--shrink"}, options...))
+}
+
+// RunReplay replays a seed file or a directory of them, and fails the test with the report unless gyre exits with 0.
+func RunReplay(t GoTest, path string, options ...string) {
+	t.Helper()
+	runGyreCommand(t, append([]string{"replay", path}, options...))
+}
+
+func runGyreCommand(t GoTest, words []string) {
+	t.Helper()
+	program := os.Getenv("GYRE")
+	if program == "" {
+		program = "gyre"
+	}
+	command := osexec.Command(program, words...)
+	for at, _ := os.Getwd(); command.Dir == "" && len(at) > 1; at = filepath.Dir(at) {
+		if _, err := os.Stat(filepath.Join(at, "gyre.toml")); err == nil {
+			command.Dir = at
+		}
+	}
+	report, err := command.CombinedOutput()
+	if command.ProcessState == nil {
+		t.Fatal("Cannot run gyre. Put it on PATH, or set GYRE to its path: ", err)
+	} else if bytes.Contains(report, []byte("has no option --shrink")) {
+		t.Fatal("This library is newer than gyre. Update gyre.")
+	} else if err != nil {
+		t.Fatal("\n", string(report))
+	}
 }
 
 var (

@@ -1,4 +1,4 @@
-// The library for workload programs: your own operations and your own checks. Copy it next to your workload.
+// The library for workload programs: your own operations and your own checks.
 //
 //   class Counter extends gyre.Workload {
 //     generate(draw) { return { f: 'add', n: draw.integer(1, 5) }; }  // the next operation
@@ -276,8 +276,34 @@ function main(WorkloadClass) {
   }
 }
 
-const gyre = { ANY, Fail, Unavailable, Violation, Workload, main };
-if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Violation, Workload, main };
+function runGyre(words) {
+  // The npm package has the binary next to this file.
+  const packaged = typeof module === 'object' && path.basename(__dirname) === 'gyre-sim' ? `${__dirname}/bin/gyre` : 'gyre';
+  let cwd = process.cwd();
+  while (cwd !== '/' && !fs.existsSync(`${cwd}/gyre.toml`)) cwd = path.dirname(cwd);
+  // NODE_TEST_CONTEXT would become part of the run's environment, and of its seed file.
+  const options = { cwd: cwd === '/' ? '.' : cwd, env: { ...process.env, NODE_TEST_CONTEXT: undefined }, maxBuffer: Infinity };
+  return new Promise((resolve, reject) => {
+    load('node:child_process').execFile(process.env.GYRE ?? packaged, words.map(String), options, (error, out, err) => {
+      if (!error) resolve();
+      else if (error.syscall) reject(new Error('Cannot run gyre. Put it on PATH, or set GYRE to its path.', { cause: error }));
+      else reject(new Error(err.includes('has no option --shrink') ? 'This library is newer than gyre. Update gyre.' : out + err));
+    });
+  });
+}
+
+// For test runners: runs `gyre sweep OPTIONS`, and rejects with the shrunk report of the first bad seed.
+function sweep(...options) {
+  return runGyre(['sweep', '--shrink', ...options]);
+}
+
+// For test runners: replays a seed file or a directory of them, and rejects with the report unless gyre exits with 0.
+function replay(file, ...options) {
+  return runGyre(['replay', file, ...options]);
+}
+
+const gyre = { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep };
+if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep };
 
 // In a package with "type": "module", Node.js loads this file as an ES module, which needs import and export statements.
 // CommonJS rejects those statements, so the next line hides them. In CommonJS, `await` is a name: a division and a
@@ -285,5 +311,5 @@ if (typeof module === 'object') module.exports = { ANY, Fail, Unavailable, Viola
 // The spread makes Node.js's scanner for CommonJS exports see a comment too.
 if (!gyre) void [...await /1/* 0];
 import { createRequire } from 'node:module';
-export { ANY, Fail, Unavailable, Violation, Workload, main, gyre as default };
+export { ANY, Fail, Unavailable, Violation, Workload, main, replay, sweep, gyre as default };
 // */ ];

@@ -1,4 +1,4 @@
-"""The library for workload programs: your own operations and your own checks. Copy it next to your workload.
+"""The library for workload programs: your own operations and your own checks.
 
     class Counter(gyre.Workload):
         def generate(self, draw):       # Returns the next operation.
@@ -130,35 +130,31 @@ def main(workload: Callable[[], Any]) -> None:
 def sweep(*options: object) -> None:
     """For pytest and unittest: runs `gyre sweep OPTIONS`, and fails with the shrunk report of the first bad seed."""
     __tracebackhide__ = True
-    import tempfile
-
-    with tempfile.TemporaryDirectory() as scratch:
-        status, report = _gyre("sweep", "--stop-after", 1, "--out", f"{scratch}/seeds", *options)
-        if status == 1:
-            with open(f"{scratch}/seeds", encoding="utf-8") as seeds:
-                stored = [seed["store"] for seed in map(json.loads, seeds) if seed["valid"] is False and seed["store"]]
-            for run in stored[:1]:
-                report += _gyre("shrink", run, "--store", os.path.dirname(os.path.dirname(run)))[1]
-    if status != 0:
-        raise AssertionError(report)
+    _run_gyre("sweep", "--shrink", *options)
 
 
 def replay(path: object, *options: object) -> None:
-    """For pytest and unittest: replays a seed file, and fails with the report unless the run is valid."""
+    """For pytest and unittest: replays a seed file or a directory of them, and fails unless gyre exits with 0."""
     __tracebackhide__ = True
-    status, report = _gyre("replay", path, *options)
-    if status != 0:
-        raise AssertionError(report)
+    _run_gyre("replay", path, *options)
 
 
-def _gyre(*words: object) -> tuple[int, str]:
+def _run_gyre(*words: object) -> None:
+    __tracebackhide__ = True
     import subprocess
 
     # PYTEST_CURRENT_TEST would become part of the run's environment, and of its seed file.
     env = {name: value for name, value in os.environ.items() if name != "PYTEST_CURRENT_TEST"}
-    done = subprocess.run([os.environ.get("GYRE", "gyre"), *map(str, words)], env=env, text=True, errors="replace",
+    # The wheel's virtual environment may not be activated. gyre and the workload's interpreter are both in it.
+    scripts = os.path.dirname(sys.executable)
+    if __package__ == "gyre" and os.path.exists(f"{scripts}/gyre"):
+        env["PATH"] = os.pathsep.join(dict.fromkeys([scripts, *os.get_exec_path()]))
+    done = subprocess.run([env.get("GYRE", "gyre"), *map(str, words)], env=env, text=True, errors="replace",
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-    return done.returncode, done.stdout
+    if "has no option --shrink" in done.stdout:
+        raise AssertionError("This library is newer than gyre. Update gyre.")
+    if done.returncode != 0:
+        raise AssertionError(done.stdout)
 
 
 def _exit_with(error: BaseException, note: str = "", after: str = "") -> NoReturn:

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""`gyre sweep` without a name, --prepare, and the files that `gyre new` writes for a project."""
+
+import json
+import os
+import pathlib
+import re
+import tomllib
+import unittest
+
+import runs
+
+# A counter that is in memory repeats its ids after a restart. NEXT stands for the next id.
+NODE = r"""#!/bin/bash
+while read -r line; do
+  [[ $line =~ \"src\":\"([a-z0-9]+)\".*\"type\":\"([a-z]+)\".*\"msg_id\":([0-9]+) ]]
+  echo "{\"src\":\"n0\",\"dest\":\"${BASH_REMATCH[1]}\",\"body\":{\"type\":\"${BASH_REMATCH[2]}_ok\",\"in_reply_to\":${BASH_REMATCH[3]},\"id\":\"NEXT\"}}"
+done
+"""
+FORGETFUL, CORRECT, CONSTANT = "$((++count))", "$EPOCHREALTIME", "1"
+TESTS = """prepare = "cp source node && echo >>builds"
+workload = "unique-ids"
+bin = "./node"
+node-count = 1
+rate = 5
+time-limit = 5
+
+[default]
+nemesis = ["kill"]
+time-budget = 600
+shrink-budget = 1
+jobs = 1
+"""
+COMPOSE = """services:
+  db: {image: postgres, ports: ["5432:5432"]}
+  api: {image: shop, ports: ["80:8080"], depends_on: [db]}
+  tests: {image: shop, depends_on: [api]}
+"""
+
+
+class BareSweep(runs.RunsTestCase):
+    def project(self, next_id):
+        self.write("gyre.toml", TESTS)
+        self.write("source", NODE.replace("NEXT", next_id), 0o755)
+
+    def test_from_a_bug_to_a_regression_test(self):
+        self.project(FORGETFUL)
+        result = self.gyre("sweep", "--json", status=1).json()
+        self.assertEqual((result["status"], result["stage"], self.read("builds")), (1, "sweep", "\n"))
+        [failure] = result["failures"]
+        self.assertEqual((failure["group"], failure["count"]), ("duplicated", 1))
+        self.assertEqual(os.path.realpath(self.path("store/latest")), os.path.realpath(self.path(result["shrunk"])))
+        self.assertNotEqual(result["shrunk"], failure["store"])
+        self.assertEqual(json.loads(self.read(result["seed_file"]))["expect"], {"valid": True, "anomaly": None})
+
+        edited = self.read(result["seed_file"]).replace('"story": "', '"story": "Edited. ')
+        self.write(result["seed_file"], edited)
+        self.assertEqual(self.gyre("sweep", "--json", "--shrink-budget", 0.1, status=1).json()["seed_file"], result["seed_file"])
+        self.assertEqual((len(os.listdir(self.path("seeds"))), self.read(result["seed_file"])), (1, edited))
+
+        self.gyre("replay", "seeds", status=4)
+        self.project(CORRECT)
+        self.gyre("replay", "seeds", status=0)
+        result = self.gyre("sweep", "--json", "--seeds", "1-2", status=0).json()
+        self.assertEqual((result["failures"], result["seed_file"], result["exercised"]["seeds"]), ([], None, 2))
+
+    def test_it_stops_at_a_failure_without_faults(self):
+        self.project(CONSTANT)
+        result = self.gyre("sweep", "--json", "-j1", "--p-loss=0.5", "--stop-after", 2, status=1).json()
+        self.assertEqual((result["stage"], result["failures"][0]["group"], result["exercised"]), ("without-faults", "duplicated", None))
+        config = json.loads(self.read("store/latest/run.json"))["config"]
+        self.assertEqual((config["nemesis"], config["p-loss"], config["rate"]), ("", "0", "5"))
+        self.assertFalse(os.path.exists(self.path("seeds")))
+
+    def test_a_named_sweep_takes_no_other_steps(self):
+        self.project(CONSTANT)
+        result = self.gyre("sweep", "default", "--json", "--seeds", "1-2", "--nemesis", "clock", "--fixed", status=1).json()
+        self.assertEqual((result["stage"], result["failures"][0]["count"], result["shrunk"]), ("sweep", 2, None))
+        self.gyre("test", "--seed", 1, status=1)
+        self.assertFalse(os.path.exists(self.path("seeds")))
+
+    def test_a_time_budget_needs_no_seeds(self):
+        self.project(CORRECT)
+        self.assertGreater(self.gyre("sweep", "default", "--json", "--time-budget", 1, status=0).json()["exercised"]["seeds"], 0)
+        self.assertIn("--seeds", self.gyre("sweep", "default", "--batch", 2, status=254).err)
+        self.assertIn("--shrink", self.gyre("sweep", "--shrink", "--batch", 2, "--seeds", "1-2", status=254).err)
+
+    def test_a_failed_build_runs_nothing(self):
+        self.project(CORRECT)
+        self.gyre("test", "--seed", 1, status=0)
+        self.gyre("save", "store/latest", "seeds/a.json", status=0)
+        os.remove(self.path("source"))
+        for words in ["sweep"], ["test"], ["replay", "seeds"], ["replay", "seeds/a.json"]:
+            self.assertIn("--prepare", self.gyre(*words, status=254).err)
+        self.gyre("replay", "seeds/a.json", "--bisect", status=125)
+        self.gyre("replay", "store/latest", status=0)
+
+
+class NewProject(runs.RunsTestCase):
+    def default_test(self, path="gyre.toml"):
+        return tomllib.loads(self.read(path))["default"]
+
+    def test_an_existing_gyre_toml_is_kept(self):
+        self.write("gyre.toml", "[mine]\n")
+        printed = self.gyre("new", "go", "workload", status=0).out
+        self.assertEqual(self.read("gyre.toml"), "[mine]\n")
+        self.assertEqual(tomllib.loads(re.search(r"(?s)\[seats\].*?\n\n", printed)[0])["seats"]["workload"], "workload/seats")
+        self.write("compose.yaml", COMPOSE)
+        self.assertIn("gyre.toml", self.gyre("new", status=254).err)
+        self.assertEqual(self.read("gyre.toml"), "[mine]\n")
+
+    def test_compose_file(self):
+        self.gyre("new", status=254)
+        self.write("compose.yaml", "services: 5\n")
+        self.assertIn("compose.yaml", self.gyre("new", status=254).err)
+        self.write("compose.yaml", COMPOSE)
+        self.write("compose.override.yaml", "services: {api: {user: nobody}}\n")
+        self.gyre("new", status=0)
+        self.assertEqual(self.default_test()["compose"], ["compose.yaml", "compose.override.yaml"])
+        for language in "go", "java", "javascript", "python", "rust", "typescript":
+            self.gyre("new", language, "workload", language, "--compose", "compose.yaml", status=0)
+            test = self.default_test(f"{language}/gyre.toml")
+            self.assertEqual((test["compose"], "serve" in test), (["../compose.yaml"], False))
+            [workload] = pathlib.Path(self.path(language)).glob("[sS]eats.*")
+            self.assertRegex(workload.read_text(), r'(?i)nodes.*"api"[])}]')
+            self.assertIn("8080", workload.read_text())
+        self.gyre("new", "python", "echo", "--compose", "compose.yaml", status=254)
+
+    def test_skill(self):
+        self.gyre("new", "skill", status=0)
+        skill = self.read(".agents/skills/gyre/SKILL.md")
+        fields = dict(line.split(": ", 1) for line in re.match(r"(?s)---\n(.*?)\n---\n", skill)[1].splitlines())
+        self.assertEqual(fields["name"], "gyre")
+        self.assertLessEqual(len(fields["description"]), 1024)
+        self.assertNotRegex("\n".join(fields.values()), ": | #")  # Either would end a plain value of YAML.
+        self.assertNotIn("<!--", skill)
+        pages = re.findall(r"`([\w/-]+\.md)`", skill)
+        self.assertGreater(len(pages), 3)
+        self.assertEqual([page for page in pages if not os.path.exists(f"{runs.HERE}/../../docs/{page}")], [])
+        self.write(".agents/skills/gyre/SKILL.md", "mine")
+        self.gyre("new", "skill", status=254)
+        self.gyre("new", "skill", "elsewhere", status=0)
+        self.assertEqual((self.read(".agents/skills/gyre/SKILL.md"), self.read("elsewhere/gyre/SKILL.md")), ("mine", skill))
+
+    def test_a_library_of_another_protocol_version(self):
+        self.gyre("new", "python", "workload", status=0)
+        library = self.read("workload/gyre.py")
+        for version, advice in (2, "Update gyre"), (0, "Update the library"):
+            self.write("workload/gyre.py", library.replace('"version": 1', f'"version": {version}'))
+            self.assertIn(advice, self.gyre("sweep", status=254).err)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,214 @@
+#!/usr/bin/env python3
+"""Every workload library gives the same responses to the same requests. See README.md."""
+
+import json
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
+
+VALUE = {"text": "\"\\/\b\f\n\r\t\x01 é \U0001f600", "numbers": [0, -1, 2**53 - 1, 0.25, -1.5e-7], "more": [None, True, {}, []]}
+STATE = {"n": 1}
+
+
+def step(**op):
+    return {"type": "step", "state": STATE, "op": op}
+
+
+def result(value):
+    return {"next": {"state": STATE, "result": value}}
+
+
+def check(*ops):
+    history = [{"index": index, "outcome": "ok", "final": op["f"] == "total", **op} for index, op in enumerate(ops)]
+    return {"type": "check", "history": history}
+
+
+# Pairs of a line from gyre and the line that the program must send next.
+MODEL = [
+    ({"type": "generate", "index": 9}, {"draw": 2, "mix": True}),
+    ({"value": 1}, {"draw": 5}),
+    ({"value": 4}, {"earlier": "a"}),
+    ({"value": None}, {"op": {"f": "b", "n": 7, "id": 9, "prior": None}}),
+    ({"type": "generate", "index": 10}, {"draw": 2, "mix": True}),
+    ({"value": 0}, {"draw": 5}),
+    ({"value": 0}, {"earlier": "a"}),
+    ({"value": {"f": "a", "result": 5}}, {"op": {"f": "a", "n": 3, "id": 10, "prior": {"f": "a", "result": 5}}}),
+    (step(f="add", n=2, value=VALUE), {"next": {"state": {"n": 3}, "result": VALUE}}),
+    (step(f="add", n=0, value=None), result(None)),
+    (step(f="add", n=0, value="x" * 200_000), result("x" * 200_000)),
+    (step(f="any"), {"next": {"state": STATE}}),
+    (step(f="pick"), {"draw": 2}),
+    ({"value": 1}, result(20)),
+    (step(f="lease", since=[0, 0.5], time=[2, None]), result(True)),
+    (step(f="lease", since=[0, None], time=[0.25, 0.5]), result(False)),
+    (step(f="lease", since=[0, None], time=[2, 3]), {"draw": 2}),
+    ({"value": 0}, result(False)),
+    (step(f="lease", since=[0, 0.5], time=[0.75, None]), {"draw": 2}),
+    ({"value": 1}, result(True)),
+    (check({"f": "a"}, {"f": "total", "result": 3}, {"f": "total", "outcome": "unknown"}), {"violation": None}),
+]
+
+# The client, the node, the operation, and fields of the response. An error only has to contain the given text.
+DRIVER = [
+    ("c1", "up", {"f": "count"}, {"outcome": "ok", "result": 1}),
+    ("c1", "up", {"f": "count"}, {"outcome": "ok", "result": 2}),
+    ("c2", "up", {"f": "count"}, {"outcome": "ok", "result": 1}),
+    ("c2", "up", {"f": "echo", "values": [VALUE]}, {"outcome": "ok", "result": VALUE}),
+    ("c1", "up", {"f": "fail"}, {"outcome": "fail", "error": "sold out", "unreachable": False}),
+    ("c1", "up", {"f": "unavailable"}, {"outcome": "fail", "error": "503", "unreachable": True}),
+    ("c1", "up", {"f": "refused"}, {"outcome": "fail", "error": "refused", "unreachable": True}),
+    ("c1", "up", {"f": "count"}, {"outcome": "ok", "result": 3}),
+    ("c1", "up", {"f": "lost"}, {"outcome": "unknown", "error": "lost"}),
+    ("c3", "down", {"f": "count"}, {"outcome": "fail", "error": "no greeting", "unreachable": True}),
+    ("c3", "up", {"f": "count"}, {"outcome": "ok", "result": 1}),
+]
+
+
+class Conformance:
+    """A subclass has `tool`, `build` and `command`."""
+
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        if not shutil.which(cls.tool):
+            raise unittest.SkipTest(f"{cls.tool} is not installed")
+        cls.scratch = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="libraries-")))
+        for directory in HERE, ROOT / "workloads/sdk/workload", ROOT / "docs/guides/sweeps-and-ci":
+            shutil.copytree(directory, cls.scratch, dirs_exist_ok=True)
+        subprocess.run(["bash", "-ec", cls.build], cwd=cls.scratch, check=True)
+
+    def start(self, **options):
+        signal.alarm(120)  # A program that does not respond must not block the test.
+        self.addCleanup(signal.alarm, 0)
+        program = self.enterContext(subprocess.Popen(self.command.split(), cwd=self.scratch, stderr=subprocess.PIPE,
+                                                     encoding="utf-8", **options))
+        self.addCleanup(program.kill)
+        return program
+
+    def start_model(self):
+        ours, its = map(self.enterContext, socket.socketpair())
+        program = self.start(stdin=subprocess.DEVNULL, pass_fds=[its.fileno()],
+                             env={**os.environ, "GYRE_WORKLOAD_FD": str(its.fileno())})
+        its.close()
+        stream = self.enterContext(ours.makefile("rw", encoding="utf-8"))
+
+        def ask(message, ensure_ascii=True):
+            print(json.dumps(message, ensure_ascii=ensure_ascii), file=stream, flush=True)
+            return json.loads(stream.readline() or "null")
+        return program, ask
+
+    def start_driver(self):
+        program = self.start(stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+        def send(client, **body):
+            print(json.dumps({"src": client, "dest": "workload", "body": {"msg_id": 7, **body}}), file=program.stdin, flush=True)
+
+        send("c0", type="init", node_id="workload", node_ids=["up"])
+        self.assertEqual(json.loads(program.stdout.readline()),
+                         {"src": "workload", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 7}})
+        self.assertRegex(program.stderr.readline(), "Waiting for up: .*not yet")
+        return program, send
+
+    def test_description(self):
+        description = self.start_model()[1]({"type": "describe"})["workload"]
+        self.assertEqual(set(description.pop("methods")) - {"model_lines"}, {"generate", "invoke", "step", "check", "check_final"})
+        self.assertEqual(description, {"version": 1, "initial": {"n": 0}, "timed": True, "final": [{"f": "total"}],
+                                       "nodes": ["up"], "checker": "set", "checker_options": {"strict": True}})
+
+    def test_model(self):
+        program, ask = self.start_model()
+        for ensure_ascii in True, False:
+            for request, response in MODEL:
+                self.assertEqual(ask(request, ensure_ascii), response)
+        for request, message, ops in (check({"f": "bad"}), "bad", [0]), (check({"f": "a"}, {"f": "total", "result": 0}), "wrong total", [1]):
+            violation = ask(request)["violation"]
+            self.assertEqual((violation["message"], violation["ops"]), (message, ops))
+            self.assertRegex(violation["where"], r"(?i)^\w*probe\.\w+:\d+$")
+        self.assertIsNone(ask(step(f="lease", since=None, time=None)))
+        self.assertNotEqual(program.wait(), 0)
+
+    def test_driver(self):
+        program, send = self.start_driver()
+        send("c9", type="invoke", node="up", op={"f": "hang"})
+        for number, (client, node, op, expected) in enumerate(DRIVER):
+            send(client, type="invoke", node=node, op=op, **({"replaces": "c9"} if number == 2 else {}))
+            message = json.loads(program.stdout.readline())
+            body = message["body"]
+            self.assertEqual((message["dest"], body["type"], body["in_reply_to"]), (client, "invoke_ok", 7))
+            self.assertIn(expected.get("error", ""), body.get("error", ""))
+            self.assertEqual({name: body[name] for name in expected} | {"error": ""}, expected | {"error": ""})
+
+    def test_a_mistake_in_invoke_ends_the_program(self):
+        program, send = self.start_driver()
+        send("c1", type="invoke", node="up", op={"f": "echo"})
+        self.assertEqual(program.stdout.readline(), "")
+        self.assertNotEqual(program.wait(), 0)
+
+    def call(self, *words, gyre=GYRE):
+        done = subprocess.run([*self.command.split(), *words], cwd=self.scratch, env={**os.environ, "GYRE": gyre}, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        return done.returncode != 0, done.stdout
+
+    def test_functions_for_test_runners(self):
+        sweep = "sweep ci --seeds 1-1 --node-count 2 --time-limit 0.1 --rate 1000 --shrink-budget 0.1 --doublecheck-ratio 0".split()
+        has_failed, report = self.call(*sweep)
+        self.assertTrue(has_failed)
+        self.assertIn("duplicated", report)
+        subprocess.run([GYRE, "save", "store/latest", "bug.json"], cwd=self.scratch, check=True, stdout=subprocess.DEVNULL)
+        self.assertTrue(self.call("replay", "bug.json")[0])
+        self.assertEqual(self.call("replay", "bug.json", "--bin", "./fixed.py"), (False, ""))
+
+    def test_an_older_gyre_is_named(self):
+        # Releases without --shrink print this message.
+        old = self.scratch / "old-gyre"
+        old.write_text("#!/bin/sh\necho 'gyre: gyre sweep has no option --shrink; `gyre sweep --help` lists its options.' >&2\nexit 254\n")
+        old.chmod(0o755)
+        has_failed, report = self.call("sweep", "ci", gyre=str(old))
+        self.assertTrue(has_failed)
+        self.assertIn("Update gyre", report)
+
+
+class Python(Conformance, unittest.TestCase):
+    tool, build, command = sys.executable, "", f"{sys.executable} workload_probe.py"
+
+
+class Go(Conformance, unittest.TestCase):
+    tool, build, command = "go", "GOCACHE=$PWD/cache go build -o probe probe.go gyre.go", "./probe"
+
+
+class Java(Conformance, unittest.TestCase):
+    tool, build = "javac", "javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -d classes Gyre.java Probe.java Seats.java"
+    command = "java -XX:TieredStopAtLevel=1 -cp classes Probe"
+
+
+class Rust(Conformance, unittest.TestCase):
+    tool, command = "rustc", "./probe"
+    build = """rustc --edition 2021 -D warnings --crate-type lib gyre.rs
+               rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib probe.rs
+               rustc --edition 2021 -D warnings --extern gyre=libgyre.rlib --emit metadata seats.rs"""
+
+
+TSC = "tsc --strict --target es2022 --module nodenext --typeRoots none --skipDefaultLibCheck probe.ts seats.ts"
+
+
+class CommonJs(Conformance, unittest.TestCase):
+    tool, build, command = "tsc", f"""echo '{{"type": "commonjs"}}' >package.json; {TSC}""", "node probe.js"
+
+
+class EsModule(Conformance, unittest.TestCase):
+    tool, build, command = "tsc", f"""echo '{{"type": "module"}}' >package.json; {TSC}""", "node probe.js"
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

@@ -1,0 +1,191 @@
+#include "tools/cli/sweep_steps.h"
+
+#include <cstdio>
+#include <cstdlib>
+#include <utility>
+
+#include "sim/base/check.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/program_name.h"
+#include "tools/cli/command.h"
+#include "tools/cli/coverage_file.h"
+#include "tools/cli/named_tests.h"
+#include "tools/cli/sweep_engine.h"
+#include "tools/resolve/stack.h"
+#include "tools/run/store/run_record.h"
+#include "tools/search/sweep/shared_starts.h"
+
+namespace gyre {
+namespace {
+
+Json TextOrNull(const std::string& text) { return text.empty() ? Json() : Json(text); }
+
+absl::Status ResolveSeeds(SweepOptions* options) {
+  if (options->seed.has_value() && options->seeds.has_value()) {
+    return absl::InvalidArgumentError("Give --seed or --seeds, not both.");
+  }
+  if (options->seed.has_value()) options->seeds = {options->seed->number, options->seed->number};
+  if (!options->seeds.has_value() && options->time_budget.has_value() && options->is_whole()) {
+    options->seeds = {1, kLastOfEndlessSweep};
+  }
+  if (options->seeds.has_value()) return absl::OkStatus();
+  return absl::InvalidArgumentError("Which seeds? Give a range with --seeds, for example --seeds 1-1000.");
+}
+
+// The seeds of this job, of an array of jobs.
+absl::Status TakePart(SweepOptions* options) {
+  if (!options->batch.has_value() || options->engine != "local") return absl::OkStatus();
+  const absl::StatusOr<SeedRange> part = PartOf(*options->seeds, *options->batch);
+  if (part.ok()) options->seeds = *part;
+  return part.status();
+}
+
+// Runs in a child process, because a run pins its process to one CPU. Returns the status and the output, as JSON.
+std::string RunCaptured(const Words& words, Console console) {
+  char* bytes = nullptr;
+  size_t size = 0;
+  console.out = console.err = open_memstream(&bytes, &size);
+  CHECK(console.out != nullptr);
+  console.terminal = false;
+  const ExitStatus status = RunCommand(words, console);
+  CHECK(std::fflush(console.out) == 0);
+  return Json::ObjectOf({{"status", static_cast<int>(status)}, {"output", std::string(bytes, size)}}).Dump();
+}
+
+void AddLatestFailure(const std::string& store, SweepEnd* end) {
+  const std::string run = BehindLink(LatestIn(store));
+  const absl::StatusOr<RunRecord> record = ReadRecord(run);
+  if (!record.ok()) return;
+  SweepOutcome outcome;
+  outcome.seed = record->config.seed;
+  outcome.status = end->status;
+  outcome.summary = record->result;
+  outcome.summary.store = run;
+  outcome.text = record->result.text;
+  end->AddFailure(outcome);
+}
+
+}  // namespace
+
+void SweepEnd::AddFailure(const SweepOutcome& outcome) {
+  const std::string group = GroupOf(outcome);
+  const Json* known = failures.Find(group);
+  Json failure = known != nullptr ? *known
+                                  : Json::ObjectOf({{"group", group},
+                                                    {"count", 0},
+                                                    {"seed", ToString(SeedOf(outcome))},
+                                                    {"status", static_cast<int>(outcome.status)},
+                                                    {"text", outcome.text},
+                                                    {"store", TextOrNull(outcome.summary.store)}});
+  failure.Set("count", failure.Find("count")->AsInt() + 1);
+  failures.Set(group, std::move(failure));
+}
+
+std::string SweepEnd::JsonLine() const {
+  Json::Array groups;
+  for (const auto& [group, failure] : failures.AsObject()) groups.push_back(failure);
+  const Json json = Json::ObjectOf({{"status", static_cast<int>(status)},
+                                    {"stage", stage},
+                                    {"failures", std::move(groups)},
+                                    {"shrunk", TextOrNull(shrunk)},
+                                    {"seed_file", TextOrNull(seed_file)},
+                                    {"exercised", exercised}});
+  return Concat(json.Dump(), "\n");
+}
+
+absl::Status ResolveSweep(CommandLine<SweepOptions>* line) {
+  SweepOptions& options = line->options;
+  if (absl::Status status = RunPrepareCommand(options.build.prepare); !status.ok()) return status;
+  absl::Status status = ResolveRun(line, &options.run, options.place.store);
+  if (!options.coverage.empty() && (!options.db.empty() || options.engine != "local")) {
+    status.Update(absl::InvalidArgumentError("--coverage needs all seeds to run here; omit --db and --engine."));
+  }
+  if (options.shrink && !options.is_whole()) {
+    status.Update(absl::InvalidArgumentError("--shrink needs all seeds to run here; omit --batch and --engine."));
+  }
+  if (options.shrink && !options.stop_after.has_value()) options.stop_after = 1;
+  status.Update(ResolveSharedStarts(&options, &line->notes));
+  status.Update(CheckCoveragePath(options.coverage));
+  status.Update(ResolveSeeds(&options));
+  return status.ok() ? TakePart(&options) : status;
+}
+
+absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>* line) {
+  if (!line->options.against.has_value()) return std::nullopt;
+  const RunConfig& config = line->options.run.config;
+  absl::StatusOr<OldVersion> old = OldVersion::Of("--against", *line->options.against, config);
+  if (!old.ok()) return old.status();
+  if (HasContainers(config.nodes) && ChangesOfStack(old->In(config), config).empty()) {
+    line->notes.emplace_back(
+        "--against: both versions have the same images and services. If the new build replaced the old "
+        "images, save those first with `docker save`, and add the archive: --against DIR,old.tar");
+  }
+  return *std::move(old);
+}
+
+SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console) {
+  Words test = AppendOptions(
+      WordsOfTest(line.typed, {"faults", "json", "longest-outage", "nemesis", "p-duplicate", "p-loss", "prepare",
+                               "reorder", "repeat-client", "seed", "seeds-per-start", "upgrade-from"}),
+      {"--seed", "1"});
+  test.insert(test.begin(), "test");
+  WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) { return RunCaptured(test, console); });
+  SweepEnd end{.status = ExitStatus::kInterrupted, .stage = "without-faults"};
+  if (const absl::Status started = pool.Start(0); !started.ok()) end.status = Refuse(started, console);
+  WorkerPool::Ended ended;
+  while (!pool.idle() && !Interrupted()) pool.WaitOne(&ended);
+  if (end.status == ExitStatus::kUsage || Interrupted()) return end;
+  const absl::StatusOr<Json> result = ParseJson(ended.line);
+  end.status = result.ok() ? static_cast<ExitStatus>(result->Find("status")->AsInt()) : ExitStatus::kBug;
+  if (end.status == ExitStatus::kValid) {
+    console.Print("A run without faults is valid. Starting the sweep.\n\n");
+    return end;
+  }
+  Console report = console;
+  if (end.status == ExitStatus::kUsage) report.out = console.err;
+  if (result.ok()) report.PrintRaw(result->Find("output")->AsString());
+  if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
+    AddLatestFailure(line.options.place.store, &end);
+  }
+  if (end.status == ExitStatus::kInvalid) {
+    console.Print(
+        Concat("\nThis run had no faults, so the sweep did not start. Check that the test describes your "
+               "system correctly. If it does, this is a bug: `",
+               ProgramName(), " shrink` finds a smaller run.\n"));
+  } else if (end.status == ExitStatus::kUnknown) {
+    console.Print("\nThis run had no faults and proved nothing, so the sweep did not start.\n");
+  }
+  return end;
+}
+
+void ShrinkAndExplain(const SweepOptions& options, const Console& console, SweepEnd* end) {
+  if (end->status != ExitStatus::kInvalid || end->first_invalid.empty()) return;
+  console.Print("\n");
+  end->status = RunCommand({"shrink", end->first_invalid, "--no-timeline", "--store", options.place.store, "--jobs",
+                            Concat(options.pool.count()), "--time-budget", Concat(options.shrink_budget.ns(), "ns")},
+                           console);
+  if (end->status != ExitStatus::kInvalid) return;
+  end->shrunk = BehindLink(LatestIn(options.place.store));
+  RunCommand({"explain", end->shrunk}, console);
+}
+
+void SaveAsRegressionTest(const Console& console, SweepEnd* end) {
+  if (end->shrunk.empty()) return;
+  const absl::StatusOr<RunRecord> found = ReadRecord(end->first_invalid);
+  if (!found.ok()) return console.Complain(found.status());
+  // The digest is that of the run before shrinking, which does not depend on the speed of the machine.
+  constexpr size_t kDigestCharacters = 8;
+  const std::string path =
+      Concat("seeds/", found->result.anomaly, "-", found->result.digest.substr(0, kDigestCharacters), ".json");
+  console.Print("\n");
+  if (Exists(path)) {
+    console.Print(Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n"));
+  } else if (RunCommand({"save", end->shrunk, path, "--regression"}, console) != ExitStatus::kValid) {
+    return;
+  }
+  end->seed_file = path;
+}
+
+}  // namespace gyre

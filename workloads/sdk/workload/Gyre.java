@@ -1,0 +1,506 @@
+package gyre;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.math.BigInteger;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+
+/**
+ * The library for workload programs: your own operations and your own checks. Extend {@link Workload}, and pass its
+ * constructor to {@link #run}. docs/reference/workload-programs.md describes all methods.
+ *
+ * <p>Operations, results and states are JSON values: a Map, List, String, Boolean, number or null. A number from gyre
+ * is a Long, a BigInteger if it is larger, or a Double if it has a fraction.
+ */
+public final class Gyre {
+    private Gyre() {}
+
+    /** As the expected result of a step: every result is allowed. */
+    public static final Object ANY = new Object();
+
+    /** Throw it in invoke if the operation did not take effect and never will. */
+    @SuppressWarnings("serial")
+    public static class Fail extends RuntimeException {
+        public Fail(String message) { super(message); }
+    }
+
+    /** A Fail that means that the system is down, such as HTTP 503. The recovery check does not accept it. */
+    @SuppressWarnings("serial")
+    public static class Unavailable extends Fail {
+        public Unavailable(String message) { super(message); }
+    }
+
+    /** Throw it in check or checkFinal, with the operations of the history that prove the violation. */
+    @SuppressWarnings("serial")
+    public static class Violation extends AssertionError {
+        private final List<Op> ops;
+
+        public Violation(String message, Op... ops) {
+            super(message);
+            this.ops = List.of(ops);
+        }
+    }
+
+    /** An operation: "f", its arguments, and the fields that gyre adds. */
+    @SuppressWarnings("serial")
+    public static final class Op extends LinkedHashMap<String, Object> {
+        /** For example, {@code Op.of("add", "key", 1, "n", 5)}. */
+        public static Op of(String f, Object... namesAndValues) { return object("f", f).with(namesAndValues); }
+
+        public String f() { return string("f"); }
+
+        public String string(String field) { return (String) get(field); }
+
+        public long integer(String field) { return ((Number) get(field)).longValue(); }
+
+        private Op with(Object... namesAndValues) {
+            for (int i = 0; i < namesAndValues.length; i += 2) put((String) namesAndValues[i], namesAndValues[i + 1]);
+            return this;
+        }
+    }
+
+    /** The next state of the model, and the expected result. */
+    public record Step<S>(S state, Object result) {}
+
+    /** The only source of randomness for generate. Shrinking moves each draw towards its first possible value. */
+    public static final class Draw {
+        /** Unique for each operation, and unchanged by shrinking. */
+        public final long index;
+
+        private Draw(long index) { this.index = index; }
+
+        /** Includes both bounds. */
+        public long integer(long low, long high) { return low + (Long) ask("draw", high - low + 1); }
+
+        /** Half of all seeds prefer some options to others. */
+        @SafeVarargs
+        public final <T> T choice(T... options) {
+            return options[((Long) ask("draw", options.length, "mix", true)).intValue()];
+        }
+
+        /** An earlier successful operation with that f, including its "result". Null if there is none yet. */
+        public Op earlier(String f) { return (Op) ask("earlier", f); }
+    }
+
+    /**
+     * Override generate, invoke, and any of the other methods. Set the fields in the constructor, which also runs
+     * outside the simulation. S is the type of the model's state.
+     */
+    public abstract static class Workload<S> {
+        /** The model's first state, for each key. */
+        protected S initial;
+        /** Whether step gets the field "time", for elapsed. */
+        protected boolean timed;
+        /** Operations to invoke on each node after the system has recovered. */
+        protected List<Op> finalOps = List.of();
+        /** The name of a built-in checker. */
+        protected String checker;
+        protected Map<String, Object> checkerOptions;
+        /** The nodes that clients use. Inside the simulation, gyre fills it in if it is empty. */
+        protected List<String> nodes = List.of();
+        /** Exceptions of invoke, or their causes, that count as Fail. */
+        protected List<Class<? extends Throwable>> definite = List.of();
+
+        protected Op generate(Draw draw) { throw new UnsupportedOperationException(); }
+
+        protected Object invoke(String node, Op op) throws Exception { throw new UnsupportedOperationException(); }
+
+        protected Step<S> step(S state, Op op) { throw new UnsupportedOperationException(); }
+
+        protected void check(List<Op> history) {}
+
+        protected void checkFinal(List<Op> history, Op op) {}
+
+        protected void setup(String node) throws Exception {}
+
+        protected void connect(String node) throws Exception {}
+
+        protected void closeClient() throws Exception {}
+
+        /** For step, if the system is free to pick any of the options. gyre tries all of them. */
+        @SafeVarargs
+        protected final <T> T choose(T... options) { return options[((Long) ask("draw", options.length)).intValue()]; }
+
+        /** For step: whether the seconds have passed between two "time" fields. gyre tries both if both are possible. */
+        protected final boolean elapsed(Object since, Object now, double seconds) {
+            List<?> from = (List<?>) since;
+            List<?> to = (List<?>) now;
+            if (from.get(1) != null && real(to.get(0)) - real(from.get(1)) > seconds) return true;
+            if (to.get(1) != null && real(to.get(1)) - real(from.get(0)) < seconds) return false;
+            return choose(false, true);
+        }
+    }
+
+    /** Serves gyre's requests, and does not return. Call it from main: {@code Gyre.run(Seats::new)}. */
+    public static void run(Supplier<? extends Workload<?>> workload) {
+        System.setOut(System.err); // Prints must not interleave with messages.
+        try {
+            String number = System.getenv("GYRE_WORKLOAD_FD");
+            FileDescriptor socket = number == null ? null : descriptorOf(Integer.parseInt(number));
+            FileInputStream bytes = new FileInputStream(socket == null ? FileDescriptor.in : socket);
+            input = new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8));
+            output = new FileOutputStream(socket == null ? FileDescriptor.out : socket);
+            if (socket != null) serveModel(workload.get());
+            serveDriver(workload);
+        } catch (Throwable error) {
+            exitWith(error);
+        }
+    }
+
+    /** For JUnit: runs {@code gyre sweep OPTIONS}, and fails with the shrunk report of the first bad seed. */
+    public static void sweep(Object... options) { runGyre(List.of("sweep", "--shrink"), options); }
+
+    /** For JUnit: replays a seed file or a directory of them, and fails with the report unless gyre exits with 0. */
+    public static void replay(Object path, Object... options) { runGyre(List.of("replay", path.toString()), options); }
+
+    private static void runGyre(List<String> words, Object[] options) {
+        List<String> command = new ArrayList<>(words);
+        command.add(0, System.getenv().getOrDefault("GYRE", "gyre"));
+        for (Object option : options) command.add(option.toString());
+        File project = new File("").getAbsoluteFile();
+        while (project != null && !new File(project, "gyre.toml").exists()) project = project.getParentFile();
+        try {
+            Process gyre = new ProcessBuilder(command).directory(project).redirectErrorStream(true).start();
+            String report = new String(gyre.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (report.contains("has no option --shrink")) report = "This library is newer than gyre. Update gyre.";
+            if (gyre.onExit().join().exitValue() != 0) throw new AssertionError(report);
+        } catch (IOException error) {
+            throw new UncheckedIOException("Cannot run gyre. Put it on PATH, or set GYRE to its path.", error);
+        }
+    }
+
+    private static BufferedReader input;
+    private static OutputStream output;
+
+    /** Java has no public way to use an inherited file descriptor, and Linux cannot reopen a socket through /proc. */
+    private static FileDescriptor descriptorOf(int number) throws ReflectiveOperationException {
+        FileDescriptor descriptor = new FileDescriptor();
+        Field field = FileDescriptor.class.getDeclaredField("fd");
+        if (field.trySetAccessible()) {
+            field.setInt(descriptor, number);
+            return descriptor;
+        }
+        try {
+            Class<?> type = Class.forName("sun.misc.Unsafe");
+            Field instance = type.getDeclaredField("theUnsafe");
+            instance.setAccessible(true);
+            Object unsafe = instance.get(null);
+            Object offset = type.getMethod("objectFieldOffset", Field.class).invoke(unsafe, field);
+            type.getMethod("putInt", Object.class, long.class, int.class).invoke(unsafe, descriptor, offset, number);
+            return descriptor;
+        } catch (ReflectiveOperationException error) {
+            throw new IllegalStateException("start java with --add-opens java.base/java.io=ALL-UNNAMED", error);
+        }
+    }
+
+    /** Reports a mistake in the workload, from any thread. */
+    private static void exitWith(Throwable error) {
+        error.printStackTrace();
+        Runtime.getRuntime().halt(1);
+    }
+
+    private static Op object(Object... namesAndValues) { return new Op().with(namesAndValues); }
+
+    private static double real(Object number) { return ((Number) number).doubleValue(); }
+
+    private static Op receive() {
+        try {
+            String line = input.readLine();
+            if (line == null) Runtime.getRuntime().halt(0);
+            return (Op) new Parser(line).value();
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    private static synchronized void send(Op message) {
+        try {
+            output.write(encode(message, new StringBuilder()).append('\n').toString().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+    }
+
+    private static Object ask(Object... question) {
+        send(object(question));
+        return receive().get("value");
+    }
+
+    private static Op describe(Workload<?> workload) {
+        List<String> methods = new ArrayList<>();
+        for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
+            for (Method method : type.getDeclaredMethods()) {
+                String name = method.getName();
+                if (name.equals("check_final") || name.equals("close_client") || name.equals("setUp")) {
+                    throw new IllegalStateException("gyre does not use " + name + ": its methods are called checkFinal, "
+                            + "closeClient and setup");
+                }
+                if (List.of("generate", "invoke", "step", "check").contains(name)) methods.add(name);
+                if (name.equals("checkFinal")) methods.add("check_final");
+            }
+        }
+        return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
+                "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
+                "nodes", workload.nodes);
+    }
+
+    private static Op violationIn(Workload<?> workload, List<Op> history) {
+        Op checked = null;
+        try {
+            workload.check(history);
+            for (Op op : history) {
+                checked = op;
+                if (op.get("final").equals(true) && op.get("outcome").equals("ok")) workload.checkFinal(history, op);
+            }
+            return null;
+        } catch (AssertionError error) {
+            List<Long> ops = new ArrayList<>();
+            if (error instanceof Violation violation) for (Op op : violation.ops) ops.add(op.integer("index"));
+            if (checked != null) ops.add(checked.integer("index"));
+            String where = "";
+            for (StackTraceElement frame : error.getStackTrace()) {
+                if (where.isEmpty() && isOwn(frame, workload)) where = frame.getFileName() + ":" + frame.getLineNumber();
+            }
+            return object("message", error.getMessage() == null ? "an assertion failed" : error.getMessage(),
+                    "ops", ops, "where", where);
+        }
+    }
+
+    /** The workload outside the simulation. */
+    @SuppressWarnings("unchecked")
+    private static <S> void serveModel(Workload<S> workload) {
+        while (true) {
+            Op request = receive();
+            switch (request.string("type")) {
+                case "describe" -> send(object("workload", describe(workload)));
+                case "generate" -> send(object("op", workload.generate(new Draw(request.integer("index")))));
+                case "step" -> {
+                    Step<S> step = workload.step((S) request.get("state"), (Op) request.get("op"));
+                    Op next = object("state", step.state());
+                    send(object("next", step.result() == ANY ? next : next.with("result", step.result())));
+                }
+                case "check" -> send(object("violation", violationIn(workload, (List<Op>) request.get("history"))));
+                default -> throw new IllegalStateException("gyre is newer than this library. Update the library.");
+            }
+        }
+    }
+
+    private static boolean isOwn(StackTraceElement frame, Workload<?> workload) {
+        String name = frame.getClassName();
+        return name.substring(0, Math.max(0, name.lastIndexOf('.'))).equals(workload.getClass().getPackageName());
+    }
+
+    /** Whether the workload's code is wrong. A client library may throw almost anything when its connection breaks. */
+    private static boolean isMistake(Throwable error, Workload<?> workload) {
+        if (error instanceof Error) return true;
+        boolean isBug = error instanceof ArithmeticException || error instanceof ClassCastException
+                || error instanceof IndexOutOfBoundsException || error instanceof NullPointerException;
+        for (StackTraceElement frame : error.getStackTrace()) {
+            String name = frame.getClassName();
+            if (name.startsWith("java.util.") || name.startsWith("jdk.internal.util.") || name.startsWith("gyre.")) continue;
+            return isBug && isOwn(frame, workload);
+        }
+        return isBug;
+    }
+
+    private static String summaryOf(Throwable error) {
+        while (!(error instanceof Fail) && error.getCause() != null) error = error.getCause();
+        String text = error instanceof Fail ? String.valueOf(error.getMessage()) : error.toString();
+        return text.substring(0, Math.min(text.length(), 200));
+    }
+
+    private static Op failureOf(Throwable error, Workload<?> workload, boolean isConnected) {
+        boolean isDefinite = !isConnected;
+        boolean isUnreachable = !isConnected;
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            isDefinite |= cause instanceof Fail;
+            for (Class<?> type : workload.definite) isDefinite |= type.isInstance(cause);
+            isUnreachable |= cause instanceof Unavailable || cause instanceof SocketException
+                    || cause instanceof UnknownHostException || cause.getClass().getName().contains("Timeout");
+        }
+        return object("outcome", isDefinite ? "fail" : "unknown", "error", summaryOf(error), "unreachable", isUnreachable);
+    }
+
+    private static void reply(Op request, Op fields) {
+        Op body = (Op) request.get("body");
+        fields.with("type", body.string("type").concat("_ok"), "in_reply_to", body.get("msg_id"));
+        send(object("src", request.get("dest"), "dest", request.get("src"), "body", fields));
+    }
+
+    private static void setUp(Workload<?> workload, String node) throws Throwable {
+        for (String last = ""; ; Thread.sleep(100)) {
+            try {
+                workload.setup(node);
+                return;
+            } catch (Exception | AssertionError error) {
+                if (error instanceof Exception && isMistake(error, workload)) throw error;
+                if (!last.equals(last = summaryOf(error))) System.err.println("Waiting for " + node + ": " + last);
+            }
+        }
+    }
+
+    /** Ends after an unknown outcome, since gyre then replaces the client. An empty message says that it did so. */
+    private static void runClient(Workload<?> workload, BlockingQueue<Op> requests) throws Exception {
+        boolean isConnected = false;
+        for (Op message = requests.take(); !message.isEmpty(); message = requests.take()) {
+            Op body = (Op) message.get("body");
+            Op response;
+            try {
+                if (!isConnected) workload.connect(body.string("node"));
+                isConnected = true;
+                response = object("outcome", "ok", "result", workload.invoke(body.string("node"), (Op) body.get("op")));
+            } catch (Exception error) {
+                if (isMistake(error, workload)) throw error;
+                response = failureOf(error, workload, isConnected);
+            }
+            reply(message, response);
+            if (response.get("outcome").equals("unknown")) break;
+        }
+        try {
+            if (isConnected) workload.closeClient();
+        } catch (Exception error) { // Closing a broken connection often fails.
+            if (isMistake(error, workload)) throw error;
+        }
+    }
+
+    /** The workload inside the simulation. Each client has its own thread and its own instance of the workload. */
+    @SuppressWarnings("unchecked")
+    private static void serveDriver(Supplier<? extends Workload<?>> make) throws Throwable {
+        Map<Object, BlockingQueue<Op>> clients = new HashMap<>();
+        Op init = receive();
+        List<String> nodes = (List<String>) ((Op) init.get("body")).get("node_ids");
+        Workload<?> first = make.get();
+        first.nodes = nodes;
+        for (String node : nodes) setUp(first, node);
+        reply(init, object());
+        while (true) {
+            Op message = receive();
+            BlockingQueue<Op> replaced = clients.remove(((Op) message.get("body")).get("replaces"));
+            if (replaced != null) replaced.add(object());
+            if (!clients.containsKey(message.get("src"))) {
+                BlockingQueue<Op> requests = new LinkedBlockingQueue<>();
+                clients.put(message.get("src"), requests);
+                new Thread(() -> {
+                    try {
+                        Workload<?> workload = make.get();
+                        workload.nodes = nodes;
+                        runClient(workload, requests);
+                    } catch (Throwable error) {
+                        exitWith(error);
+                    }
+                }).start();
+            }
+            clients.get(message.get("src")).add(message);
+        }
+    }
+
+    private static StringBuilder encode(Object value, StringBuilder out) {
+        String separator = "";
+        if (value instanceof Map<?, ?> map) {
+            out.append('{');
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                if (!(entry.getKey() instanceof String)) throw notJson("the key " + entry.getKey());
+                encode(entry.getValue(), encode(entry.getKey(), out.append(separator)).append(':'));
+                separator = ",";
+            }
+            return out.append('}');
+        }
+        if (value instanceof List<?> list) {
+            out.append('[');
+            for (Object element : list) {
+                encode(element, out.append(separator));
+                separator = ",";
+            }
+            return out.append(']');
+        }
+        if (value instanceof String text) {
+            out.append('"');
+            for (char c : text.toCharArray()) {
+                if (c == '"' || c == '\\') out.append('\\');
+                if (c < ' ') out.append(c < 16 ? "\\u000" : "\\u00").append(Integer.toHexString(c));
+                else out.append(c);
+            }
+            return out.append('"');
+        }
+        if (value == null || value instanceof Boolean || (value instanceof Number && Double.isFinite(real(value)))) {
+            return out.append(value);
+        }
+        throw notJson(value + " (" + value.getClass().getName() + ")");
+    }
+
+    private static IllegalArgumentException notJson(String what) {
+        return new IllegalArgumentException(what + " is not JSON: use a List, a Map with String keys, or a plain value");
+    }
+
+    /** Reads the JSON that gyre sends, which is always valid. Each object becomes an Op. */
+    private static final class Parser {
+        private final String text;
+        private int at;
+
+        Parser(String text) { this.text = text; }
+
+        /** Skips separators too. */
+        private char peek() {
+            while (" ,:".indexOf(text.charAt(at)) >= 0) at++;
+            return text.charAt(at);
+        }
+
+        Object value() {
+            char first = peek();
+            int start = at++;
+            if (first == '"') return string();
+            if (first == '{') {
+                Op object = new Op();
+                while (peek() != '}') object.put((String) value(), value());
+                at++;
+                return object;
+            }
+            if (first == '[') {
+                List<Object> list = new ArrayList<>();
+                while (peek() != ']') list.add(value());
+                at++;
+                return list;
+            }
+            while (" ,]}".indexOf(text.charAt(at)) < 0) at++;
+            String word = text.substring(start, at);
+            if (first == 'n') return null;
+            if (first == 't' || first == 'f') return first == 't';
+            if (word.contains(".") || word.contains("e") || word.contains("E")) return Double.valueOf(word);
+            BigInteger integer = new BigInteger(word);
+            return integer.bitLength() < Long.SIZE ? (Object) integer.longValue() : integer;
+        }
+
+        private String string() {
+            StringBuilder out = new StringBuilder();
+            for (char c = text.charAt(at++); c != '"'; c = text.charAt(at++)) {
+                if (c == '\\') {
+                    c = text.charAt(at++);
+                    int letter = "bfnrt".indexOf(c);
+                    if (c == 'u') c = (char) Integer.parseInt(text.substring(at, at += 4), 16);
+                    else if (letter >= 0) c = "\b\f\n\r\t".charAt(letter);
+                }
+                out.append(c);
+            }
+            return out.toString();
+        }
+    }
+}

@@ -1,4 +1,4 @@
-# Builds the archives and Debian packages of a tag, tries each archive on Ubuntu, and attaches all to a release.
+# Builds the packages of a tag, tries those with a static binary on Ubuntu, and attaches all to a release.
 name: release
 on:
   push:
@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: Build on Debian 12
-        run: docker run --rm --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/package /source/dist'
+        run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/package /source/dist'
       - name: Allow user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Try the archive, without root
@@ -28,10 +28,26 @@ jobs:
           bin/gyre test -w lin-kv --bin lin-kv/lin-kv-adapter.py --node-count 1 --time-limit 10 --seed 1 --doublecheck
           bin/gyre check share/doc/gyre/docs/guides/checking-histories/history.edn --consistency-models snapshot-isolation
           bin/gyre test -w echo --bin share/gyre/guide/01-echo/echo.py --time-limit 10 --seed 1
+      - name: Try the wheel and the npm package
+        working-directory: ${{ runner.temp }}
+        run: |
+          mkdir with-pip with-npm
+          cd with-pip
+          python3 -m venv ../venv
+          ../venv/bin/pip install --no-index "$GITHUB_WORKSPACE"/dist/*.whl
+          (PATH=$RUNNER_TEMP/venv/bin:$PATH && gyre new python workload && gyre sweep --shrink-budget 5) || [ $? -eq 1 ]
+          ls seeds/*.json
+          cd ../with-npm
+          npm init --yes
+          npm install "$GITHUB_WORKSPACE"/dist/*.tgz
+          (npx gyre new javascript workload && npx gyre sweep --shrink-budget 5) || [ $? -eq 1 ]
+          ls seeds/*.json
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}
-          path: dist
+          path: |
+            dist/*.tar.gz
+            dist/*.deb
   release:
     if: github.ref_type == 'tag'
     needs: package
@@ -39,10 +55,15 @@ jobs:
     permissions:
       contents: write
     steps:
+      - uses: actions/checkout@v4
       - uses: actions/download-artifact@v4
         with:
           merge-multiple: true
-      - env:
+          path: dist
+      - name: Make the other packages, from the archives of both CPUs
+        run: tools/packages/repackage.py dist "${GITHUB_REF_NAME#v}"
+      - working-directory: dist
+        env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |

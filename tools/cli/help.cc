@@ -109,7 +109,7 @@ std::string OptionsOf(HelpPage page) {
   return text;
 }
 
-// The options of `gyre test` and `gyre sweep` that no other page has, and the names of the rest.
+// The options of `gyre test` and `gyre sweep` that no other page has.
 std::string RunOptionsPage() {
   std::set<std::string> names;
   std::string text;
@@ -124,10 +124,12 @@ std::string RunOptionsPage() {
         return !each.spec.typed || !names.insert(each.spec.name).second;
       });
       std::ranges::sort(entries, {}, [](const OptionEntry& each) { return std::string_view(each.spec.name); });
-      text = CommandOptionsHelp(entries);
+      text = OptionsHelp(entries, HelpPage::kCommand);
     });
   });
-  return Concat("Options of `gyre test` and `gyre sweep`.\n\n", text);
+  return Concat("Options of `gyre test` and `gyre sweep`.\n\n", text,
+                "\nMore: `gyre help faults|limits|reports|sweeps`, and `gyre test -w NAME --help` for the options of a "
+                "built-in workload.\n");
 }
 
 std::string Overview() {

@@ -162,10 +162,9 @@ absl::Status WorkloadProgram::Describe() {
   };
   if (const Json version = field("version", {}); version != Json(kWorkloadProtocolVersion)) {
     if (!version.is_int()) return BadDescription("protocol version", Concat(kWorkloadProtocolVersion), version);
-    return absl::InvalidArgumentError(
-        Concat("The workload's library uses protocol version ", version.Dump(), ", but this gyre uses version ",
-               kWorkloadProtocolVersion, ". Update ",
-               version.AsInt() > kWorkloadProtocolVersion ? "gyre." : "the library."));
+    return absl::InvalidArgumentError(Concat("The workload's library uses protocol version ", version.Dump(),
+                                             ", but this gyre uses version ", kWorkloadProtocolVersion, ". Update ",
+                                             version.AsInt() > kWorkloadProtocolVersion ? "gyre." : "the library."));
   }
   const Json methods = field("methods", Json::Array());
   const Json nodes = field("nodes", Json::Array());

@@ -61,6 +61,18 @@ doctest = declare_dependency()
 # Used as headers alone, which its file for pkg-config would turn off.
 cpp.check_header('toml++/toml.h', required: true)
 threads = dependency('threads')
+http_parser = dependency('libllhttp', include_type: 'system', required: false)
+if not http_parser.found()
+  # Debian 12 has llhttp only as C sources, in node-llhttp. The C++ compiler builds them, also for another architecture.
+  llhttp_objects = []
+  foreach name : ['api', 'http', 'llhttp']
+    llhttp_objects += custom_target(input: '/usr/share/llhttp' / name + '.c', output: 'llhttp_' + name + '.o',
+      command: [cpp.cmd_array(), get_option('cpp_args'), '-x', 'c', '-O1', '-fPIC', '-w', '-I/usr/share/include/llhttp',
+        '-c', '@INPUT@', '-o', '@OUTPUT@'])
+  endforeach
+  http_parser = declare_dependency(compile_args: '-isystem/usr/share/include/llhttp',
+    link_with: static_library('llhttp', llhttp_objects, link_language: 'cpp'))
+endif
 
 # Most of a file's compile time goes into the headers of the standard library and abseil, so they are compiled once for
 # all (Meson's own cpp_pch does it for each target). Whatever depends on `base` includes them.

@@ -4,8 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "tests/wire/sample_conversations.h"
 #include "tools/wire/credentials.h"
+#include "tools/wire/postgresql_values.h"
 
 namespace gyre {
 namespace {
@@ -33,6 +35,28 @@ TEST_CASE("the output is bounded") {
   CHECK(DecodeTurns(nested + "+x\r\n").empty());
   const std::string lines = DecodeTurns(many);
   CHECK(static_cast<size_t>(std::count(lines.begin(), lines.end(), '\n')) == kMaxWireMessages);
+}
+
+TEST_CASE("PostgreSQL's binary values read as the server prints them, or as bytes") {
+  const struct {
+    uint64_t type;
+    const char* hex;
+    const char* text;
+  } rows[] = {
+      {23, "ffffffff", "-1"},
+      {23, "ffff", "0xffff"},
+      {701, "3fd3333333333334", "0.30000000000000004"},
+      {1082, "000022b7", "2024-05-01"},
+      {1082, "7fffffff", "0x7fffffff"},
+      {1114, "fffffffffff48e50", "1999-12-31 23:59:59.25"},
+      {1700, "0000000000000002", "0.00"},
+      {1700, "0003000140000003000109291a7c", "-12345.678"},
+      {1700, "0001fffe0000000503e8", "0.00001"},
+      {3802, "017b7d", "{}"},
+      {1007, "0000000100000001000000170000000200000001ffffffff0000000400000007", "{NULL,7}"},
+      {1007, "000000010000000000000017ffffffff00000001", "(20 bytes)"},
+  };
+  for (const auto& row : rows) CHECK(PgBinaryText(row.type, absl::HexStringToBytes(row.hex)) == row.text);
 }
 
 TEST_CASE("a name is a credential by its words") {

@@ -16,8 +16,8 @@ struct SampleConversation {
 
 std::vector<SampleConversation> SampleConversations();
 
-// Returns the protocol, and a line "request|body => response|body" for each exchange, with "!" after an error. CHECKs
-// what must hold for any input.
+// Returns the protocol, and a line "request|body => response|body" for each exchange, with "!" after an error, and
+// "?" where the decoder has stopped. CHECKs what must hold for any input.
 std::string DecodeTurns(std::string_view turns);
 
 }  // namespace gyre

@@ -58,15 +58,13 @@ class TcpStreams {
       return calls->push_back(FailedConnect());
     }
     DecodedConversation decoded = DecodeConversation(conversation_);
-    size_t decoded_bytes = 0;  // of the server
-    for (const WireExchange& each : decoded.exchanges) decoded_bytes = std::max(decoded_bytes, each.response.end);
     for (WireExchange& exchange : decoded.exchanges) {
-      // A response that could not be decoded is not a missing response. HTTP/2 also has frames outside of responses.
-      const size_t known = std::max(decoded_bytes, conversation_.ServerBytesBefore(exchange.request.begin));
-      const bool has_more = is_truncated_ || (decoded.protocol != "http2" && known < conversation_.server().size());
-      if (has_more && !exchange.response.exists() && !exchange.is_one_way) continue;
+      // A response that gyre did not keep is not a missing response.
+      const bool is_awaited = !exchange.is_one_way && (!exchange.response.exists() || !exchange.response.is_complete);
+      const bool is_last = exchange.is_undecoded |= is_truncated_ && is_awaited;
       calls->push_back(CallOf(std::move(exchange)));
       calls->back().protocol = decoded.protocol;
+      if (is_last) break;
     }
   }
 
@@ -85,7 +83,7 @@ class TcpStreams {
     call.sent = At(client_.open).sent;
     call.packets = {client_.open};
     if (server_.open != kNoMessageNumber) call.packets.push_back(server_.open);
-    EndWithoutResponse(client_.open, &call);
+    EndWithoutResponse(client_.open, AbandonedAt(client_.open), &call);
     if (call.outcome == Outcome::kClosed && server_.open == kNoMessageNumber) call.outcome = Outcome::kRefused;
     SetDropped(&call);
     return call;
@@ -95,7 +93,7 @@ class TcpStreams {
     const bool is_push = !exchange.request.exists();
     if (is_push) std::swap(exchange.request, exchange.response);
     const std::vector<uint32_t> asked = (is_push ? server_ : client_).Carrying(exchange.request);
-    const std::vector<uint32_t> answer = server_.Carrying(exchange.response);
+    const std::vector<uint32_t> answer = server_.Carrying(exchange.is_undecoded ? WireMessage() : exchange.response);
     ServiceCall call{At(asked[0]).from, At(asked[0]).to, port_};
     call.request = std::move(exchange.request.head);
     call.request_body = std::move(exchange.request.body);
@@ -107,47 +105,55 @@ class TcpStreams {
     }
     call.sent = At(call.packets[0]).sent;
     if (DeliveryOf(asked[0]) != INT64_MAX) call.received = DeliveryOf(asked[0]);
-    if (!answer.empty()) {
-      AddResponse(std::move(exchange.response), asked.back(), answer, &call);
+    const std::vector<uint32_t> cancel = client_.Carrying(exchange.cancel);
+    const int64_t cancelled = cancel.empty() ? INT64_MAX : At(cancel.back()).sent;
+    const int64_t abandoned = std::min(AbandonedAt(asked.back(), exchange.response, answer), cancelled);
+    if (exchange.is_undecoded) {
+      call.outcome = Outcome::kUndecoded;
+      call.ended = At(asked.back()).sent;
     } else if (is_push || exchange.is_one_way) {
       call.outcome = call.received == ServiceCall::kNever ? Outcome::kLost : Outcome::kOneWay;
       call.ended = At(asked.back()).ended;
-    } else if (exchange.request.is_error) {  // the client reset its HTTP/2 stream
-      call.outcome = Outcome::kAbandoned;
-      call.ended = At(asked.back()).sent;
-    } else {
-      EndWithoutResponse(asked.back(), &call);
+    } else if (answer.empty() || !AddResponse(std::move(exchange.response), answer, abandoned, &call)) {
+      EndWithoutResponse(asked.back(), abandoned, &call);
     }
+    call.is_cancelled = call.outcome == Outcome::kAbandoned && call.ended == cancelled;
     SetDropped(&call);
     return call;
   }
 
-  void AddResponse(WireMessage response, uint32_t request, const std::vector<uint32_t>& packets,
+  // Returns whether the client received the whole response.
+  bool AddResponse(WireMessage response, const std::vector<uint32_t>& packets, int64_t abandoned,
                    ServiceCall* call) const {
     call->response = std::move(response.head);
     call->response_body = std::move(response.body);
+    call->is_unfinished = !response.is_complete;
     // A server may send more on an idle connection, such as a TLS alert, and a stream has no last packet.
     auto last = response.is_complete ? packets.end() - 1 : packets.begin();
-    while (last != packets.begin() && *last > client_.close && AbandonedAt(request) != INT64_MAX) --last;
+    while (last != packets.begin() && *last > client_.close && abandoned != INT64_MAX) --last;
     call->answered = At(*last).sent;
     call->ended = DeliveryOf(*last);
-    call->outcome = response.is_error ? Outcome::kError : response.is_complete ? Outcome::kOk : Outcome::kStreaming;
-    if (call->ended == INT64_MAX || call->ended > AbandonedAt(request)) EndWithoutResponse(request, call);
+    call->outcome = !response.is_complete ? Outcome::kStreaming : response.is_error ? Outcome::kError : Outcome::kOk;
+    if (call->ended == INT64_MAX || call->ended > abandoned) return false;
+    return response.is_complete || (abandoned == INT64_MAX && DeliveryOf(server_.close) == INT64_MAX);
   }
 
-  int64_t AbandonedAt(uint32_t request) const {
+  // When the client closed the connection, unless it only shut down its own direction.
+  int64_t AbandonedAt(uint32_t request, const WireMessage& response = {},
+                      const std::vector<uint32_t>& answer = {}) const {
     const int64_t closed = SendingOf(client_.close);
-    return closed - At(request).sent > kHalfCloseWithin.ns() ? closed : INT64_MAX;
+    const bool has_seen_part = !response.is_complete && !answer.empty() && DeliveryOf(answer[0]) <= closed;
+    return has_seen_part || closed - At(request).sent > kHalfCloseWithin.ns() ? closed : INT64_MAX;
   }
 
-  void EndWithoutResponse(uint32_t request, ServiceCall* call) const {
+  void EndWithoutResponse(uint32_t request, int64_t abandoned, ServiceCall* call) const {
     const int64_t closed = std::max(DeliveryOf(server_.close), At(request).sent);
     const int64_t lost = At(request).fate == Fate::kLost ? At(request).ended : INT64_MAX;
-    call->ended = std::min({closed, AbandonedAt(request), lost, trace_.end});
-    call->outcome = call->ended == closed                 ? Outcome::kClosed
-                    : call->ended == AbandonedAt(request) ? Outcome::kAbandoned
-                    : call->ended == lost                 ? Outcome::kLost
-                                                          : Outcome::kNoResponse;
+    call->ended = std::min({closed, abandoned, lost, trace_.end});
+    call->outcome = call->ended == closed      ? Outcome::kClosed
+                    : call->ended == abandoned ? Outcome::kAbandoned
+                    : call->ended == lost      ? Outcome::kLost
+                                               : Outcome::kNoResponse;
     if (call->ended == closed && server_.close > call->packets.back()) call->packets.push_back(server_.close);
   }
 

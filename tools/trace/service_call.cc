@@ -14,8 +14,11 @@ namespace {
 constexpr std::string_view kRequestsHeader = "{\"format\":1}\n";
 
 // In the order of ServiceCall::Outcome.
-constexpr std::string_view kCallOutcomes[] = {"ok",     "error",     "one-way", "streaming",  "refused",
-                                              "closed", "abandoned", "lost",    "no-response"};
+constexpr std::string_view kCallOutcomes[] = {"ok",      "error",  "one-way",   "streaming", "undecoded",
+                                              "refused", "closed", "abandoned", "lost",      "no-response"};
+// These fields are written only if they are true.
+constexpr std::pair<const char*, bool ServiceCall::*> kCallFlags[] = {{"cancelled", &ServiceCall::is_cancelled},
+                                                                      {"unfinished", &ServiceCall::is_unfinished}};
 constexpr std::pair<const char*, std::string ServiceCall::*> kCallTexts[] = {
     {"protocol", &ServiceCall::protocol},           {"request", &ServiceCall::request},
     {"request_body", &ServiceCall::request_body},   {"response", &ServiceCall::response},
@@ -36,6 +39,7 @@ std::optional<ServiceCall> ServiceCallFromJson(const Json& json, const Trace& tr
   ServiceCall call{trace.EndpointOf(field("from", "").AsString()), trace.EndpointOf(field("to", "").AsString())};
   for (const auto& [name, member] : kCallTexts) call.*member = field(name, "").AsString();
   for (const auto& [name, member] : kCallNumbers) call.*member = field(name, 0).AsInt();
+  for (const auto& [name, member] : kCallFlags) call.*member = json.Find(name) && field(name, false).AsBool();
   call.has_credentials = field("masked", false).AsBool();
   const auto* outcome = std::find(std::begin(kCallOutcomes), std::end(kCallOutcomes), field("outcome", "").AsString());
   call.outcome = static_cast<ServiceCall::Outcome>(outcome - std::begin(kCallOutcomes));
@@ -58,6 +62,9 @@ Json ToJson(const ServiceCall& call, const Trace& trace) {
                               {"masked", call.has_credentials}});
   for (const auto& [name, member] : kCallTexts) json.Set(name, call.*member);
   for (const auto& [name, member] : kCallNumbers) json.Set(name, call.*member);
+  for (const auto& [name, member] : kCallFlags) {
+    if (call.*member) json.Set(name, true);
+  }
   return json;
 }
 

@@ -20,10 +20,11 @@ struct ServiceCall {
     kOk,
     kError,      // the response reports a failure
     kOneWay,     // delivered, and the protocol has no response
-    kStreaming,  // the response never ended
+    kStreaming,  // the response had not ended when the run did
+    kUndecoded,  // the decoder lost its place, and the rest of the connection has no calls
     kRefused,
-    kClosed,     // by the server, without a response
-    kAbandoned,  // the client closed the connection before the response arrived
+    kClosed,     // by the server, before the response was complete
+    kAbandoned,  // the client closed the connection, or cancelled the request, before the response was complete
     kLost,       // the request never arrived
     kNoResponse,
   };
@@ -41,6 +42,8 @@ struct ServiceCall {
   Outcome outcome = Outcome::kOk;
   std::string dropped = {};  // why a packet was dropped, even if TCP delivered it later: "partition"
   bool has_credentials = false;
+  bool is_unfinished = false;  // the server sent only the start of the response
+  bool is_cancelled = false;   // the client abandoned this request, but not its connection
   // In ns of the journal's time. `sent` includes the time to connect.
   int64_t sent = 0;
   int64_t received = kNever;
@@ -49,7 +52,7 @@ struct ServiceCall {
   std::vector<uint32_t> packets = {};  // numbers in the trace, ascending; never empty
 
   bool has_failed() const { return outcome == Outcome::kError || outcome >= Outcome::kRefused; }
-  bool is_opaque() const { return protocol == "tls" || protocol == "tcp"; }
+  bool is_opaque() const { return protocol == "tls" || protocol == "tcp" || request.empty(); }
 };
 
 Json ToJson(const ServiceCall& call, const Trace& trace);

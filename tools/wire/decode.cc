@@ -11,14 +11,18 @@ DecodedConversation DecodeConversation(const Conversation& conversation) {
       {"http", DecodeHttp1},  {"http2", DecodeHttp2}, {"mysql", DecodeMysql}, {"postgresql", DecodePostgresql},
       {"redis", DecodeRedis}, {"tls", DecodeTls}};
   for (const auto& [protocol, decode] : kDecoders) {
-    std::vector<WireExchange> exchanges = decode(conversation);
-    for (WireExchange& exchange : exchanges) {
+    WireExchanges exchanges;
+    for (WireExchange& exchange : decode(conversation)) {
+      // A response that began before its request was sent belongs to another request.
+      exchange.is_undecoded |= exchange.request.exists() && exchange.response.exists() &&
+                               exchange.response.begin < conversation.ServerBytesBefore(exchange.request.begin);
       for (WireMessage* message : {&exchange.request, &exchange.response}) {
         message->has_credentials |= MaskCredentials(&message->head);
         message->has_credentials |= MaskCredentials(&message->body);
       }
+      exchanges.Add(std::move(exchange));
     }
-    if (!exchanges.empty()) return {protocol, std::move(exchanges)};
+    if (std::vector<WireExchange> all = exchanges.Take(); !all.empty()) return {protocol, std::move(all)};
   }
   return {};
 }

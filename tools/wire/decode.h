@@ -1,5 +1,5 @@
 // Decodes a TCP connection into requests and responses. The protocol is recognized by the first bytes, never by the
-// port. A decoder stops at the first malformed request, and the rest stays undecoded. Pure functions, any thread.
+// port. A decoder that loses its place marks that exchange as undecoded, and stops. Pure functions, any thread.
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,7 @@
 #include "tools/wire/exchange.h"
 
 #include <algorithm>
+#include <charconv>
 #include <iterator>
 
 #include "absl/strings/escaping.h"
@@ -20,19 +21,17 @@ size_t Conversation::ServerBytesBefore(size_t offset) const {
   return std::prev(std::upper_bound(turns_.begin(), turns_.end(), std::pair(offset, SIZE_MAX)))->second;
 }
 
-void WireMessages::Add(WireMessage message) {
+void WireExchanges::Add(WireExchange exchange) {
   if (is_full()) return;
-  bytes_ += message.head.size() + message.body.size();
-  all_.push_back(std::move(message));
+  for (const WireMessage* message : {&exchange.request, &exchange.response}) {
+    bytes_ += message->head.size() + message->body.size();
+  }
+  exchange.is_undecoded |= all_.size() + 1 == kMaxWireMessages || bytes_ >= kMaxWireOutput;
+  all_.push_back(std::move(exchange));
 }
 
-std::vector<WireExchange> PairInOrder(WireMessages requests, WireMessages responses) {
-  std::vector<WireExchange> exchanges(requests.all().size());
-  for (size_t i = 0; i < exchanges.size(); ++i) {
-    exchanges[i].request = std::move(requests.all()[i]);
-    if (i < responses.all().size()) exchanges[i].response = std::move(responses.all()[i]);
-  }
-  return exchanges;
+void WireExchanges::StopAt(size_t offset, const Conversation& conversation) {
+  if (offset < conversation.client().size()) Add({.request = {offset, offset + 1}, .is_undecoded = true});
 }
 
 void AppendPart(std::string_view separator, std::string_view part, std::string* text) {
@@ -55,11 +54,24 @@ bool IsPlainText(std::string_view bytes) {
   return std::none_of(bytes.begin(), bytes.end(), is_control) && FirstInvalidUtf8(bytes) == bytes.size();
 }
 
-std::string TextOrSize(std::string_view bytes) {
+std::string BytesText(std::string_view bytes) {
   constexpr size_t kMaxHexBytes = 16;
-  if (IsPlainText(bytes)) return std::string(bytes.substr(0, kMaxWireText + 1));
   if (bytes.size() <= kMaxHexBytes) return Concat("0x", absl::BytesToHexString(ToAbsl(bytes)));
   return Concat("(", bytes.size(), " bytes)");
+}
+
+std::string TextOrSize(std::string_view bytes) {
+  return IsPlainText(bytes) ? std::string(bytes.substr(0, kMaxWireText + 1)) : BytesText(bytes);
+}
+
+std::string FloatText(float value) {
+  char text[32];
+  return {text, std::to_chars(text, std::end(text), value).ptr};
+}
+
+std::string FloatText(double value) {
+  char text[32];
+  return {text, std::to_chars(text, std::end(text), value).ptr};
 }
 
 }  // namespace gyre

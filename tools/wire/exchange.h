@@ -12,8 +12,8 @@ namespace gyre {
 
 // These limits bound the memory that a decoder needs in addition to its input.
 inline constexpr size_t kMaxWireText = 8 << 10;      // bytes of one decoded head or body
-inline constexpr size_t kMaxWireMessages = 100'000;  // in one direction of a connection
-inline constexpr size_t kMaxWireOutput = 32 << 20;   // bytes of decoded text in one direction
+inline constexpr size_t kMaxWireMessages = 100'000;  // exchanges of one connection
+inline constexpr size_t kMaxWireOutput = 32 << 20;   // bytes of decoded text of one connection
 
 // Both directions of a connection. The client is the side that connected.
 class Conversation {
@@ -40,7 +40,7 @@ struct WireMessage {
   std::string head = {};  // "POST /orders", "200 OK", an SQL statement, a Redis command
   std::string body = {};  // with the headers that the application chose
   bool is_error = false;
-  bool is_complete = true;
+  bool is_complete = true;       // false if its stream ends before it does
   bool has_credentials = false;  // its bytes have a secret that its texts lack
 
   bool exists() const { return end > begin; }
@@ -50,23 +50,24 @@ struct WireMessage {
 struct WireExchange {
   WireMessage request = {};
   WireMessage response = {};
-  bool is_one_way = false;  // the protocol has no response to this request
+  bool is_one_way = false;    // the protocol has no response to this request
+  bool is_undecoded = false;  // the decoder lost its place here; a request without a head is the place itself
+  WireMessage cancel = {};    // with which the client gave up this request alone, as in HTTP/2
 };
 
-// The messages of one direction, within the limits above.
-class WireMessages {
+// The exchanges of one connection. The list ends with its first undecoded exchange, and adds one at the limits above.
+class WireExchanges {
  public:
-  void Add(WireMessage message);
-  bool is_full() const { return all_.size() >= kMaxWireMessages || bytes_ >= kMaxWireOutput; }
-  std::vector<WireMessage>& all() { return all_; }
+  void Add(WireExchange exchange);
+  // Marks the client's bytes from `offset` on as undecoded, if there are any.
+  void StopAt(size_t offset, const Conversation& conversation);
+  bool is_full() const { return !all_.empty() && all_.back().is_undecoded; }
+  std::vector<WireExchange> Take() { return std::move(all_); }
 
  private:
-  std::vector<WireMessage> all_;
+  std::vector<WireExchange> all_;
   size_t bytes_ = 0;
 };
-
-// Pairs the nth request with the nth response.
-std::vector<WireExchange> PairInOrder(WireMessages requests, WireMessages responses);
 
 // Appends `part`, after `separator` if the text is not empty. Truncates the text at kMaxWireText, and marks the cut.
 void AppendPart(std::string_view separator, std::string_view part, std::string* text);
@@ -77,7 +78,12 @@ void AppendValue(std::string_view name, std::string_view value, std::string* tex
 
 // Whether the bytes are UTF-8 without control characters other than white space.
 bool IsPlainText(std::string_view bytes);
-// Returns text as it is, short binary data in hexadecimal, and only the size of other data.
+// Returns short data in hexadecimal, and only the size of other data.
+std::string BytesText(std::string_view bytes);
+// Returns text as it is, and other data as BytesText does.
 std::string TextOrSize(std::string_view bytes);
+// The shortest decimal that reads back as the same number.
+std::string FloatText(float value);
+std::string FloatText(double value);
 
 }  // namespace gyre

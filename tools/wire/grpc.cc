@@ -3,7 +3,10 @@
 #include <optional>
 
 #include "absl/status/status.h"
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/wire/exchange.h"
 #include "tools/wire/wire_reader.h"
@@ -41,8 +44,9 @@ std::optional<std::string> ProtobufText(std::string_view bytes, int depth) {
     const uint64_t type = tag & 7;
     std::string value;
     if (type == kProtobufVarint) value = Concat(ReadVarint(&reader));
-    if (type == kProtobufFixed64) value = Concat(reader.LittleEndian(8));
-    if (type == kProtobufFixed32) value = Concat(reader.LittleEndian(4));
+    // These are integers or floating-point numbers, and only the schema says which.
+    if (type == kProtobufFixed64) value = absl::StrFormat("0x%016x", reader.LittleEndian(8));
+    if (type == kProtobufFixed32) value = absl::StrFormat("0x%08x", reader.LittleEndian(4));
     if (type == kProtobufBytes) value = ProtobufBytesText(reader.Take(ReadVarint(&reader)), depth + 1);
     if (value.empty() || tag >> 3 == 0 || !reader.ok()) return std::nullopt;
     AppendPart(", ", Concat(tag >> 3, ": ", value), &text);
@@ -59,6 +63,19 @@ std::string GrpcStatusName(std::string_view code) {
     return absl::StatusCodeToString(static_cast<absl::StatusCode>(number));
   }
   return "UNKNOWN";
+}
+
+std::string GrpcStatusMessage(std::string_view encoded) {
+  const auto is_hex = [&](size_t i) {
+    return i < encoded.size() && absl::ascii_isxdigit(static_cast<unsigned char>(encoded[i]));
+  };
+  std::string text;
+  for (size_t i = 0; i < encoded.size(); ++i) {
+    const bool is_escape = encoded[i] == '%' && is_hex(i + 1) && is_hex(i + 2);
+    text += is_escape ? absl::HexStringToBytes(ToAbsl(encoded.substr(i + 1, 2))) : std::string(1, encoded[i]);
+    i += is_escape ? 2 : 0;
+  }
+  return TextOrSize(text);
 }
 
 std::string GrpcMessagesText(std::string_view bytes) {

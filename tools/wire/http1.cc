@@ -1,6 +1,7 @@
-// HTTP/1.0 and HTTP/1.1 (RFC 9112), parsed by http-parser.
-#include <http_parser.h>
+// HTTP/1.0 and HTTP/1.1 (RFC 9112), parsed by llhttp.
+#include <llhttp.h>
 
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -14,69 +15,81 @@ namespace {
 // Parses one message. The parser is paused at its end, which gives the offset of the next message.
 class Http1Parser {
  public:
-  // A response to HEAD has no body, whatever its headers say.
-  Http1Parser(http_parser_type type, bool is_for_head) : is_for_head_(is_for_head) {
-    http_parser_init(&parser_, type);
+  // `request` is the head of the request that a response belongs to.
+  explicit Http1Parser(llhttp_type_t type, std::string_view request = "") : request_(request) {
+    llhttp_init(&parser_, type, &settings_);
     parser_.data = this;
+    // The two ends have already accepted each other's messages. CGI scripts, for example, end lines without CR.
+    llhttp_set_lenient_headers(&parser_, 1);
+    llhttp_set_lenient_chunked_length(&parser_, 1);
+#if LLHTTP_VERSION_MAJOR * 100 + LLHTTP_VERSION_MINOR >= 901
+    llhttp_set_lenient_optional_cr_before_lf(&parser_, 1);
+#endif
   }
 
-  // The result does not exist if the message is malformed, or ends within its headers.
-  WireMessage Parse(std::string_view stream, size_t begin) {
-    const http_parser_settings settings = Settings();
-    const size_t size = http_parser_execute(&parser_, &settings, stream.data() + begin, stream.size() - begin);
-    if (parser_.http_errno != HPE_OK && parser_.http_errno != HPE_PAUSED) return {};
-    // A body without a length ends with the connection.
-    if (!message_.is_complete) http_parser_execute(&parser_, &settings, nullptr, 0);
-    // Any line such as "GET /key" is a request of HTTP/0.9.
-    if (!has_headers_ || parser_.http_major != 1) return {};
+  // Returns nullopt if the message is malformed. A message that ends within its headers has no head.
+  std::optional<WireMessage> Parse(std::string_view stream, size_t begin) {
+    const llhttp_errno_t error = llhttp_execute(&parser_, stream.data() + begin, stream.size() - begin);
+    if (error != HPE_OK && !message_.is_complete) return std::nullopt;
     message_.begin = begin;
-    message_.end = begin + size;
+    message_.end =
+        error == HPE_OK ? stream.size() : static_cast<size_t>(llhttp_get_error_pos(&parser_) - stream.data());
+    if (!has_headers_) return WireMessage{.begin = begin, .end = message_.end, .is_complete = false};
+    // Any line such as "GET /key" is a request of HTTP/0.9.
+    if (parser_.http_major != 1) return std::nullopt;
+    // A body without a length ends with the connection.
+    if (!message_.is_complete) llhttp_finish(&parser_);
     const bool is_request = parser_.type == HTTP_REQUEST;
-    message_.head = is_request ? http_method_str(static_cast<http_method>(parser_.method)) : Concat(status());
-    message_.is_error = status() >= HTTP_STATUS_INTERNAL_SERVER_ERROR;
+    message_.head = is_request ? llhttp_method_name(static_cast<llhttp_method_t>(parser_.method)) : Concat(status());
+    message_.is_error = status() >= 500;
     AppendPart(" ", target_, &message_.head);
     AppendPart("\n", TextOrSize(content_), &message_.body);
     return std::move(message_);
   }
 
-  unsigned status() const { return parser_.status_code; }
+  int status() const { return parser_.status_code; }
+  // Whether another protocol follows this response.
+  bool is_switching() const { return status() == 101 || (request_.starts_with("CONNECT ") && status() / 100 == 2); }
 
  private:
-  static Http1Parser& Of(http_parser* parser) { return *static_cast<Http1Parser*>(parser->data); }
+  static Http1Parser& Of(llhttp_t* parser) { return *static_cast<Http1Parser*>(parser->data); }
 
   // The whole stream is in one buffer, so only a body comes in several parts.
-  static http_parser_settings Settings() {
-    http_parser_settings settings{};
-    settings.on_url = settings.on_status = [](http_parser* parser, const char* at, size_t size) {
+  static llhttp_settings_t Settings() {
+    llhttp_settings_t settings{};
+    settings.on_url = settings.on_status = [](llhttp_t* parser, const char* at, size_t size) {
       Of(parser).target_ = {at, size};
       return 0;
     };
-    settings.on_header_field = [](http_parser* parser, const char* at, size_t size) {
+    settings.on_header_field = [](llhttp_t* parser, const char* at, size_t size) {
       Of(parser).header_ = {at, size};
       return 0;
     };
-    settings.on_header_value = [](http_parser* parser, const char* at, size_t size) {
+    settings.on_header_value = [](llhttp_t* parser, const char* at, size_t size) {
       AddHttpHeader(Of(parser).header_, {at, size}, &Of(parser).message_);
       return 0;
     };
-    settings.on_headers_complete = [](http_parser* parser) {
-      Of(parser).has_headers_ = true;
-      return Of(parser).is_for_head_ || parser->status_code == HTTP_STATUS_NOT_MODIFIED ? 1 : 0;
+    // The result 1 means that the message has no body, whatever its headers say.
+    settings.on_headers_complete = [](llhttp_t* parser) {
+      Http1Parser& self = Of(parser);
+      self.has_headers_ = true;
+      const bool has_none = self.status() / 100 == 1 || self.status() == 204 || self.status() == 304;
+      return has_none || self.request_.starts_with("HEAD ") || self.is_switching() ? 1 : 0;
     };
-    settings.on_body = [](http_parser* parser, const char* at, size_t size) {
+    settings.on_body = [](llhttp_t* parser, const char* at, size_t size) {
       Of(parser).content_.append(at, size);
       return 0;
     };
-    settings.on_message_complete = [](http_parser* parser) {
+    settings.on_message_complete = [](llhttp_t* parser) -> int {
       Of(parser).message_.is_complete = true;
-      http_parser_pause(parser, 1);
-      return 0;
+      return HPE_PAUSED;
     };
     return settings;
   }
 
-  const bool is_for_head_;
-  http_parser parser_{};
+  const std::string_view request_;
+  const llhttp_settings_t settings_ = Settings();
+  llhttp_t parser_{};
   WireMessage message_{.is_complete = false};
   std::string_view target_;  // or the reason phrase
   std::string_view header_;
@@ -84,26 +97,38 @@ class Http1Parser {
   bool has_headers_ = false;
 };
 
+// Reads the response at `*at`, after any interim ones. Returns whether HTTP continues.
+bool ReadHttp1Response(std::string_view stream, size_t* at, WireExchange* exchange) {
+  while (*at < stream.size()) {
+    Http1Parser parser(HTTP_RESPONSE, exchange->request.head);
+    std::optional<WireMessage> response = parser.Parse(stream, *at);
+    exchange->is_undecoded = !response.has_value();
+    if (!response.has_value()) return false;
+    *at = response->end;
+    if (response->is_complete && parser.status() < 200 && !parser.is_switching()) continue;
+    exchange->response = *std::move(response);
+    return !parser.is_switching();
+  }
+  return true;
+}
+
 }  // namespace
 
 std::vector<WireExchange> DecodeHttp1(const Conversation& conversation) {
-  WireMessages requests;
-  for (size_t at = 0; at < conversation.client().size() && !requests.is_full();) {
-    WireMessage request = Http1Parser(HTTP_REQUEST, false).Parse(conversation.client(), at);
-    if (!request.exists()) break;
-    at = request.end;
-    requests.Add(std::move(request));
+  WireExchanges exchanges;
+  size_t client = 0;
+  size_t server = 0;
+  for (bool is_http = true; is_http && client < conversation.client().size() && !exchanges.is_full();) {
+    std::optional<WireMessage> request = Http1Parser(HTTP_REQUEST).Parse(conversation.client(), client);
+    if (!request.has_value() || request->head.empty()) break;
+    client = request->end;
+    WireExchange exchange{*std::move(request)};
+    is_http = ReadHttp1Response(conversation.server(), &server, &exchange);
+    exchanges.Add(std::move(exchange));
   }
-  WireMessages responses;
-  for (size_t at = 0; at < conversation.server().size() && responses.all().size() < requests.all().size();) {
-    Http1Parser parser(HTTP_RESPONSE, requests.all()[responses.all().size()].head.starts_with("HEAD "));
-    WireMessage response = parser.Parse(conversation.server(), at);
-    if (!response.exists()) break;
-    at = response.end;
-    const bool is_interim = parser.status() < HTTP_STATUS_OK && parser.status() != HTTP_STATUS_SWITCHING_PROTOCOLS;
-    if (!is_interim) responses.Add(std::move(response));
-  }
-  return PairInOrder(std::move(requests), std::move(responses));
+  // Some clients send an empty line after a body.
+  if (client > 0) exchanges.StopAt(conversation.client().find_first_not_of("\r\n", client), conversation);
+  return exchanges.Take();
 }
 
 }  // namespace gyre

@@ -24,6 +24,7 @@ constexpr size_t kMaxHeaderTable = 1 << 20;  // bytes; the peer's settings may a
 // One direction of a stream.
 struct Http2Half {
   WireMessage message{.is_complete = false};
+  WireMessage reset = {};  // its RST_STREAM, with the error as the head
   std::string path;
   std::string grpc_message;
   std::string content;
@@ -46,32 +47,37 @@ class Http2Reader {
     std::map<uint64_t, Http2Half> streams;
     WireReader reader(bytes);
     reader.Take(preface);
-    while (reader.has_more() && streams.size() < kMaxWireMessages) {
+    while (reader.has_more()) {
       const size_t begin = reader.offset();
       const uint64_t size = reader.BigEndian(3);
       const uint8_t type = reader.Byte();
       const uint8_t flags = reader.Byte();
       const uint64_t id = reader.BigEndian(4) & INT32_MAX;
-      const std::string_view payload = reader.Take(size);
-      if (!reader.ok() || type == NGHTTP2_PUSH_PROMISE) break;
-      if (type > NGHTTP2_HEADERS && type != NGHTTP2_RST_STREAM && type != NGHTTP2_CONTINUATION) continue;
-      Http2Half& half = streams[id];
-      if (type == NGHTTP2_RST_STREAM && half.message.is_complete) continue;
-      if (!ReadFrame(type, flags, WireReader(payload), &half)) break;
-      if (!half.message.exists()) half.message.begin = begin;
-      half.message.end = reader.offset();
+      WireReader payload(reader.Take(size));
+      if (!reader.ok()) break;
+      if (type == NGHTTP2_RST_STREAM && !streams[id].reset.exists()) {
+        const char* const error = nghttp2_http2_strerror(static_cast<uint32_t>(payload.BigEndian(4)));
+        streams[id].reset = {begin, reader.offset(), error};
+      }
+      const bool has_content = type <= NGHTTP2_HEADERS || type == NGHTTP2_CONTINUATION;
+      if (type == NGHTTP2_PUSH_PROMISE || streams.size() >= kMaxWireMessages ||
+          (has_content && !ReadFrame(type, flags, payload, &streams[id]))) {
+        stop_ = begin;
+        break;
+      }
+      if (!has_content) continue;
+      WireMessage& message = streams[id].message;
+      if (!message.exists()) message.begin = begin;
+      message.end = reader.offset();
     }
     return streams;
   }
 
+  // The offset of the frame at which Read stopped, or SIZE_MAX.
+  size_t stop() const { return stop_; }
+
  private:
   bool ReadFrame(uint8_t type, uint8_t flags, WireReader payload, Http2Half* half) {
-    if (type == NGHTTP2_RST_STREAM) {
-      const char* const error = nghttp2_http2_strerror(static_cast<uint32_t>(payload.BigEndian(4)));
-      AppendPart("\n", Concat("stream reset: ", error), &half->message.body);
-      half->message.is_error = half->message.is_complete = true;
-      return true;
-    }
     const size_t padding = (flags & NGHTTP2_FLAG_PADDED) != 0 ? payload.Byte() : 0;
     if (type == NGHTTP2_HEADERS && (flags & NGHTTP2_FLAG_PRIORITY) != 0) payload.Take(5);
     const std::string_view content = payload.Take(payload.rest().size() - padding);
@@ -108,7 +114,7 @@ class Http2Reader {
     if (name == ":status") message.is_error = value.starts_with('5');
     if (name == ":path") half->path = value;
     if (name == "content-type") half->is_grpc = value.starts_with("application/grpc");
-    if (name == "grpc-message") half->grpc_message = value;
+    if (name == "grpc-message") half->grpc_message = GrpcStatusMessage(value);
     if (name == "grpc-status") {
       message.head = GrpcStatusName(value);
       message.is_error = value != "0";
@@ -118,6 +124,7 @@ class Http2Reader {
 
   nghttp2_hd_inflater* inflater_ = nullptr;
   size_t inflated_ = 0;  // bytes
+  size_t stop_ = SIZE_MAX;
 };
 
 // Protobuf fields have no names on the wire, so only the method shows that they hold a password.
@@ -128,8 +135,8 @@ bool IsLoginMethod(const std::string& path) {
   return std::ranges::find_first_of(words, kWords) != words.end();
 }
 
-WireMessage MessageOfHalf(Http2Half half, bool is_login) {
-  WireMessage message = std::move(half.message);
+WireMessage MessageOfHalf(const Http2Half& half, bool is_login) {
+  WireMessage message = half.message;
   if (half.is_grpc && !half.path.empty()) message.head = "gRPC";
   AppendPart(" ", half.path, &message.head);
   AppendPart(": ", half.grpc_message, &message.head);
@@ -143,15 +150,26 @@ WireMessage MessageOfHalf(Http2Half half, bool is_login) {
 
 std::vector<WireExchange> DecodeHttp2(const Conversation& conversation) {
   if (!conversation.client().starts_with(NGHTTP2_CLIENT_MAGIC)) return {};
-  std::map<uint64_t, Http2Half> responses = Http2Reader().Read(conversation.server(), 0);
-  std::vector<WireExchange> exchanges;
-  for (auto& [id, request] : Http2Reader().Read(conversation.client(), NGHTTP2_CLIENT_MAGIC_LEN)) {
+  Http2Reader client;
+  Http2Reader server;
+  std::map<uint64_t, Http2Half> responses = server.Read(conversation.server(), 0);
+  WireExchanges exchanges;
+  for (const auto& [id, request] : client.Read(conversation.client(), NGHTTP2_CLIENT_MAGIC_LEN)) {
     if (!request.message.exists() || request.message.head.empty()) continue;
     const bool is_login = request.is_grpc && IsLoginMethod(request.path);
-    exchanges.push_back(
-        {MessageOfHalf(std::move(request), is_login), MessageOfHalf(std::move(responses[id]), is_login)});
+    const Http2Half& answer = responses[id];
+    WireMessage response = MessageOfHalf(answer, is_login);
+    if (!response.is_complete && answer.reset.exists()) {
+      if (!response.exists()) response.begin = answer.reset.begin;
+      response.end = std::max(response.end, answer.reset.end);
+      AppendPart("\n", Concat("stream reset: ", answer.reset.head), &response.body);
+      response.is_error = response.is_complete = true;
+    }
+    const bool is_undecoded = !response.is_complete && server.stop() != SIZE_MAX;
+    exchanges.Add({MessageOfHalf(request, is_login), std::move(response), false, is_undecoded, request.reset});
   }
-  return exchanges;
+  exchanges.StopAt(client.stop(), conversation);
+  return exchanges.Take();
 }
 
 }  // namespace gyre

@@ -20,6 +20,9 @@ constexpr uint64_t kMysqlSsl = 1 << 11;
 constexpr uint64_t kMysqlDeprecateEof = 1 << 24;
 constexpr uint64_t kMysqlQueryAttributes = 1 << 27;
 constexpr uint64_t kMaxMysqlColumns = 4096;
+// Bits of the server's status.
+constexpr uint64_t kMysqlMoreResults = 1 << 3;
+constexpr uint64_t kMysqlHasCursor = 1 << 6;
 
 enum MysqlCommand {
   kComQuit = 1,
@@ -30,7 +33,8 @@ enum MysqlCommand {
   kComPrepare = 22,
   kComExecute = 23,
   kComLongData = 24,
-  kComClose = 25
+  kComClose = 25,
+  kComFetch = 28
 };
 enum MysqlType {
   kMysqlTiny = 1,
@@ -42,8 +46,10 @@ enum MysqlType {
   kMysqlLongLong = 8,
   kMysqlInt24 = 9,
   kMysqlDate = 10,
+  kMysqlTime = 11,
   kMysqlDateTime = 12,
-  kMysqlYear = 13
+  kMysqlYear = 13,
+  kMysqlBit = 16
 };
 
 struct MysqlColumn {
@@ -57,6 +63,7 @@ struct MysqlStatement {
   uint64_t parameter_count = 0;
   std::vector<MysqlColumn> parameters = {};
   std::vector<MysqlColumn> columns = {};
+  std::map<uint64_t, std::string> long_data = {};  // parameters that the client sent ahead, by position
 };
 
 WireReader ReadMysqlPacket(WireReader* stream) { return WireReader(stream->Take(stream->LittleEndian(4) & 0xffffff)); }
@@ -66,16 +73,35 @@ uint64_t ReadMysqlLength(WireReader* reader) {
   return first < 0xfc ? first : reader->LittleEndian(first == 0xfc ? 2 : first == 0xfd ? 3 : 8);
 }
 
-std::string ReadMysqlString(WireReader* reader) {
+std::string ReadMysqlString(WireReader* reader, uint8_t type = 0) {
   if (reader->rest().starts_with('\xfb')) {
     reader->Byte();
     return "NULL";
   }
   const std::string_view value = reader->Take(ReadMysqlLength(reader));
-  return value.empty() ? "''" : TextOrSize(value);
+  return type == kMysqlBit ? BytesText(value) : value.empty() ? "''" : TextOrSize(value);
 }
 
-std::string ReadMysqlBinary(MysqlColumn column, WireReader* reader) {
+// The fields that a value lacks are zero.
+std::string ReadMysqlTime(uint8_t type, WireReader value) {
+  std::string text;
+  uint64_t days = 0;
+  if (type == kMysqlTime) {
+    text = value.Byte() == 0 ? "" : "-";
+    days = value.LittleEndian(4);
+  } else {
+    text = absl::StrFormat("%04d", value.LittleEndian(2));
+    for (int i = 0; i < 2; ++i) absl::StrAppendFormat(&text, "-%02d", value.Byte());
+    if (type == kMysqlDate) return text;
+    text += ' ';
+  }
+  absl::StrAppendFormat(&text, "%02d", 24 * days + value.Byte());
+  for (int i = 0; i < 2; ++i) absl::StrAppendFormat(&text, ":%02d", value.Byte());
+  if (const uint64_t micros = value.LittleEndian(4)) absl::StrAppendFormat(&text, ".%06d", micros);
+  return text;
+}
+
+std::string ReadMysqlBinary(const MysqlColumn& column, WireReader* reader) {
   const auto integer = [&](size_t size) {
     const uint64_t value = reader->LittleEndian(size);
     const size_t unused = 64 - 8 * size;
@@ -93,30 +119,30 @@ std::string ReadMysqlBinary(MysqlColumn column, WireReader* reader) {
     case kMysqlLongLong:
       return integer(8);
     case kMysqlFloat:
-      return Concat(std::bit_cast<float>(static_cast<uint32_t>(reader->LittleEndian(4))));
+      return FloatText(std::bit_cast<float>(static_cast<uint32_t>(reader->LittleEndian(4))));
     case kMysqlDouble:
-      return absl::StrFormat("%.15g", std::bit_cast<double>(reader->LittleEndian(8)));
+      return FloatText(std::bit_cast<double>(reader->LittleEndian(8)));
     case kMysqlDate:
     case kMysqlDateTime:
-    case kMysqlTimestamp: {
-      WireReader date(reader->Take(reader->Byte()));
-      std::string text = Concat(date.LittleEndian(2));
-      for (const char separator : std::string_view("-- ::"))
-        absl::StrAppendFormat(&text, "%c%02d", separator, date.Byte());
-      return text;
-    }
+    case kMysqlTime:
+    case kMysqlTimestamp:
+      return ReadMysqlTime(column.type, WireReader(reader->Take(reader->Byte())));
     default:
-      return ReadMysqlString(reader);
+      return ReadMysqlString(reader, column.type);
   }
 }
 
-// `nulls` has a bit for each column, from `first_bit` on.
+// `nulls` has a bit for each column, from `first_bit` on. The row lacks the values in `sent_ahead`.
 std::string ReadMysqlBinaryRow(const std::vector<MysqlColumn>& columns, std::string_view nulls, size_t first_bit,
-                               WireReader* reader, WireMessage* message) {
+                               WireReader* reader, WireMessage* message,
+                               const std::map<uint64_t, std::string>& sent_ahead = {}) {
   std::string text;
   for (size_t i = 0, bit = first_bit; i < columns.size() && bit / 8 < nulls.size() && reader->ok(); ++i, ++bit) {
     const bool is_null = (static_cast<uint8_t>(nulls[bit / 8]) >> (bit % 8) & 1) != 0;
-    AppendValue(columns[i].credential, is_null ? "NULL" : ReadMysqlBinary(columns[i], reader), &text, message);
+    const std::string value = sent_ahead.contains(i) ? TextOrSize(sent_ahead.at(i))
+                              : is_null              ? "NULL"
+                                                     : ReadMysqlBinary(columns[i], reader);
+    AppendValue(columns[i].credential, value, &text, message);
   }
   return text;
 }
@@ -130,21 +156,32 @@ std::string_view CredentialOfColumn(WireReader definition) {
   return "";
 }
 
-// Reads an OK or an ERR packet. Returns false for any other packet.
-bool ReadMysqlStatus(WireReader packet, WireMessage* response) {
+// Reads an OK or an ERR packet, and sets the server's `status`. Returns false for any other packet.
+bool ReadMysqlStatus(WireReader packet, WireMessage* response, uint64_t* status) {
   const std::string_view first = packet.Take(1);
+  *status = 0;
   if (first == "\xff") {
-    response->head = Concat("ERROR ", packet.LittleEndian(2));
+    AppendPart("; ", Concat("ERROR ", packet.LittleEndian(2)), &response->head);
     if (packet.rest().starts_with('#')) packet.Take(6);  // the SQL state
     AppendPart(": ", packet.rest(), &response->head);
     response->is_error = true;
     return true;
   }
   if (!first.starts_with('\0')) return false;
-  response->head = "OK";
-  if (const uint64_t rows = ReadMysqlLength(&packet)) response->head += Concat(", ", rows, " affected");
-  if (const uint64_t id = ReadMysqlLength(&packet)) response->head += Concat(", id ", id);
+  AppendPart("; ", "OK", &response->head);
+  if (const uint64_t rows = ReadMysqlLength(&packet)) AppendPart(", ", Concat(rows, " affected"), &response->head);
+  if (const uint64_t id = ReadMysqlLength(&packet)) AppendPart(", ", Concat("id ", id), &response->head);
+  *status = packet.LittleEndian(2);
   return true;
+}
+
+// Skips MariaDB's progress reports, which look like errors, and its request for a local file.
+WireReader ReadMysqlResult(WireReader* reply) {
+  WireReader packet = ReadMysqlPacket(reply);
+  while (packet.rest().starts_with("\xff\xff\xff") || packet.rest().starts_with('\xfb')) {
+    packet = ReadMysqlPacket(reply);
+  }
+  return packet;
 }
 
 // Decodes the commands after the login.
@@ -152,59 +189,85 @@ class MysqlSession {
  public:
   explicit MysqlSession(uint64_t capabilities) : capabilities_(capabilities) {}
 
-  void Decode(WireReader packet, WireReader reply, WireMessage* request, WireMessage* response) {
+  void AddLongData(WireReader packet) {
+    packet.Byte();
+    MysqlStatement& statement = statements_[packet.LittleEndian(4)];
+    std::string& value = statement.long_data[packet.LittleEndian(2)];
+    value += packet.rest();
+  }
+
+  void Decode(WireReader packet, WireReader reply, WireExchange* exchange) {
+    WireMessage& request = exchange->request;
+    WireMessage& response = exchange->response;
     const uint8_t command = packet.Byte();
     MysqlStatement unprepared;
     MysqlStatement* statement = &unprepared;
     if (command == kComQuery) {
-      if ((capabilities_ & kMysqlQueryAttributes) != 0) packet.Take(2);  // an empty list of attributes
-      AppendPart("", packet.rest(), &request->head);
+      const bool has_attributes = (capabilities_ & kMysqlQueryAttributes) != 0 && packet.LittleEndian(2) != 0x100;
+      AppendPart("", has_attributes ? "query with attributes" : packet.rest(), &request.head);
     } else if (command == kComPrepare || command == kComInitDb) {
-      request->head = command == kComPrepare ? "prepare" : "USE";
-      AppendPart(" ", packet.rest(), &request->head);
-    } else if (command == kComExecute) {
+      request.head = command == kComPrepare ? "prepare" : "USE";
+      AppendPart(" ", packet.rest(), &request.head);
+    } else if (command == kComExecute || command == kComFetch) {
       statement = &statements_[packet.LittleEndian(4)];
-      AppendPart("", statement->text.empty() ? "execute" : statement->text, &request->head);
-      if (statement->parameter_count > 0) request->body = Concat("(", ReadParameters(packet, statement, request), ")");
+      request.head = command == kComFetch ? "fetch" : "";
+      AppendPart(" ", statement->text.empty() ? "execute" : statement->text, &request.head);
+      if (command == kComExecute && statement->parameter_count > 0) {
+        request.body = Concat("(", ReadParameters(packet, statement, &request), ")");
+      }
     } else {
-      request->head = command == kComPing ? "ping" : Concat("command ", int{command});
-      request->has_credentials = command == kComChangeUser;
+      request.head = command == kComPing ? "ping" : Concat("command ", int{command});
+      request.has_credentials = command == kComChangeUser;
     }
-    request->has_credentials |= MaskSqlLiterals(&request->head);
-    const WireReader first = ReadMysqlPacket(&reply);
-    if (command == kComPrepare && first.rest().starts_with('\0')) {
-      Prepare(packet.rest(), first, reply);
-      response->head = "OK";
-    } else if (!ReadMysqlStatus(first, response) && (command == kComQuery || command == kComExecute)) {
-      ReadRows(first, reply, command == kComExecute, statement, response);
+    request.has_credentials |= MaskSqlLiterals(&request.head);
+    if (command == kComFetch) {
+      ReadRows(&reply, true, *statement, &response);
+    } else if (command == kComQuery || command == kComExecute) {
+      ReadResults(&reply, command == kComExecute, statement, &response);
+      // The rest is the response to a command that the client has pipelined.
+      exchange->is_undecoded = reply.has_more();
+    } else if (const WireReader first = ReadMysqlPacket(&reply);
+               command == kComPrepare && first.rest().starts_with('\0')) {
+      Prepare(packet.rest(), first, &reply);
+      response.head = "OK";
+    } else if (uint64_t status = 0; !ReadMysqlStatus(first, &response, &status) && reply.ok()) {
+      response.head = Concat("(", response.end - response.begin, " bytes)");
     }
+    response.is_complete = reply.ok();
   }
 
  private:
-  std::vector<MysqlColumn> ReadColumns(uint64_t count, WireReader* reply) const {
+  bool HasEof() const { return (capabilities_ & kMysqlDeprecateEof) == 0; }
+
+  static std::vector<MysqlColumn> ReadColumns(uint64_t count, WireReader* reply) {
     std::vector<MysqlColumn> columns;
-    while (columns.size() < std::min(count, kMaxMysqlColumns) && reply->has_more()) {
+    while (columns.size() < std::min(count, kMaxMysqlColumns) && reply->ok()) {
       // A definition ends with the type, two bytes of flags, the decimals and two bytes of padding.
       WireReader definition = ReadMysqlPacket(reply);
       const std::string_view credential = CredentialOfColumn(definition);
       definition.Take(definition.rest().size() - 6);
       columns.push_back({definition.Byte(), (definition.Byte() & 0x20) != 0, credential});
     }
-    if (count > 0) SkipEof(reply);
     return columns;
   }
 
-  void SkipEof(WireReader* reply) const {
-    if ((capabilities_ & kMysqlDeprecateEof) == 0) ReadMysqlPacket(reply);
+  // The server's status in the packet that ends a list.
+  uint64_t StatusAtEnd(WireReader packet) const {
+    packet.Byte();
+    if (HasEof()) packet.Take(2);  // the warnings
+    for (int i = 0; i < 2 && !HasEof(); ++i) ReadMysqlLength(&packet);
+    return packet.LittleEndian(2);
   }
 
-  void Prepare(std::string_view text, WireReader first, WireReader reply) {
+  void Prepare(std::string_view text, WireReader first, WireReader* reply) {
     first.Byte();
     MysqlStatement& statement = statements_[first.LittleEndian(4)];
     const uint64_t columns = first.LittleEndian(2);
     statement = {text, first.LittleEndian(2)};
-    ReadColumns(statement.parameter_count, &reply);
-    statement.columns = ReadColumns(columns, &reply);
+    for (const uint64_t count : {statement.parameter_count, columns}) {
+      statement.columns = ReadColumns(count, reply);
+      if (count > 0 && HasEof()) ReadMysqlPacket(reply);
+    }
   }
 
   std::string ReadParameters(WireReader packet, MysqlStatement* statement, WireMessage* request) const {
@@ -220,32 +283,46 @@ class MysqlSession {
         if (has_names) ReadMysqlString(&packet);
       }
     }
-    return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request);
+    return ReadMysqlBinaryRow(statement->parameters, nulls, 0, &packet, request,
+                              std::exchange(statement->long_data, {}));
   }
 
-  void ReadRows(WireReader first, WireReader reply, bool is_binary, MysqlStatement* statement, WireMessage* response) {
-    const uint64_t count = ReadMysqlLength(&first);
-    if (first.rest().starts_with('\0')) {  // MariaDB omits definitions that the client has cached
-      SkipEof(&reply);
-    } else {
-      statement->columns = ReadColumns(count, &reply);
+  // Several statements in one query, and a stored procedure, have several results.
+  void ReadResults(WireReader* reply, bool is_binary, MysqlStatement* statement, WireMessage* response) const {
+    for (uint64_t status = kMysqlMoreResults; (status & kMysqlMoreResults) != 0;) {
+      WireReader first = ReadMysqlResult(reply);
+      if (!reply->ok()) return;
+      if (ReadMysqlStatus(first, response, &status)) continue;
+      const uint64_t count = ReadMysqlLength(&first);
+      // MariaDB omits definitions that the client has cached.
+      if (!first.rest().starts_with('\0')) statement->columns = ReadColumns(count, reply);
+      if (HasEof() && (StatusAtEnd(ReadMysqlPacket(reply)) & kMysqlHasCursor) != 0) {
+        return AppendPart("; ", "cursor", &response->head);
+      }
+      status = ReadRows(reply, is_binary, *statement, response);
     }
+  }
+
+  // Returns the server's status.
+  uint64_t ReadRows(WireReader* reply, bool is_binary, const MysqlStatement& statement, WireMessage* response) const {
+    const std::vector<MysqlColumn>& columns = statement.columns;
     uint64_t rows = 0;
-    WireReader row = ReadMysqlPacket(&reply);
-    for (; row.has_more() && static_cast<uint8_t>(row.rest()[0]) < 0xfe; row = ReadMysqlPacket(&reply), ++rows) {
+    WireReader row = ReadMysqlPacket(reply);
+    for (; row.has_more() && static_cast<uint8_t>(row.rest()[0]) < 0xfe; row = ReadMysqlPacket(reply), ++rows) {
       std::string text;
       if (is_binary) {
         row.Byte();
-        text = ReadMysqlBinaryRow(statement->columns, row.Take((count + 9) / 8), 2, &row, response);
+        text = ReadMysqlBinaryRow(columns, row.Take((columns.size() + 9) / 8), 2, &row, response);
       }
-      for (size_t i = 0; !is_binary && row.has_more(); ++i) {
-        const std::string_view name = i < statement->columns.size() ? statement->columns[i].credential : "";
-        AppendValue(name, ReadMysqlString(&row), &text, response);
+      for (size_t i = 0; !is_binary && row.has_more() && i < columns.size(); ++i) {
+        AppendValue(columns[i].credential, ReadMysqlString(&row, columns[i].type), &text, response);
       }
       AppendPart(" ", Concat("(", text, ")"), &response->body);
     }
-    response->is_complete = reply.ok();
-    if (!ReadMysqlStatus(row, response)) response->head = Concat(rows, rows == 1 ? " row" : " rows");
+    if (uint64_t status = 0; !reply->ok() || ReadMysqlStatus(row, response, &status)) return 0;
+    const bool is_open = rows == 0 && (StatusAtEnd(row) & kMysqlHasCursor) != 0;
+    AppendPart("; ", is_open ? "cursor" : Concat(rows, rows == 1 ? " row" : " rows"), &response->head);
+    return StatusAtEnd(row);
   }
 
   const uint64_t capabilities_;
@@ -281,28 +358,29 @@ std::vector<WireExchange> DecodeMysql(const Conversation& conversation) {
   const uint64_t capabilities = ReadMysqlHandshake(ReadMysqlPacket(&greeting), &packet);
   if ((capabilities & (kMysqlProtocol41 | kMysqlSsl | kMysqlCompress)) != kMysqlProtocol41) return {};
   MysqlSession session(capabilities);
-  WireMessages requests;
-  WireMessages responses;
-  for (size_t begin = 0; client.ok() && !requests.is_full() && !responses.is_full();
+  WireExchanges exchanges;
+  for (size_t begin = 0; client.ok() && !exchanges.is_full();
        begin = client.offset(), packet = ReadMysqlCommand(&client)) {
-    WireMessage request{begin, client.offset()};
-    WireMessage response{conversation.ServerBytesBefore(begin), conversation.ServerBytesBefore(request.end)};
+    WireExchange exchange{{begin, client.offset()},
+                          {conversation.ServerBytesBefore(begin), conversation.ServerBytesBefore(client.offset())}};
+    WireMessage& response = exchange.response;
     WireReader reply(conversation.server().substr(response.begin, response.end - response.begin));
+    const uint8_t command = WireReader(packet).Byte();
     if (begin == 0) {
-      AppendPart("", Concat("log in as ", packet.CString()), &request.head);
-      request.has_credentials = true;
-      while (reply.has_more()) ReadMysqlStatus(ReadMysqlPacket(&reply), &response);
+      AppendPart("", Concat("log in as ", packet.CString()), &exchange.request.head);
+      exchange.request.has_credentials = true;
+      for (uint64_t status = 0; reply.has_more();) ReadMysqlStatus(ReadMysqlPacket(&reply), &response, &status);
+    } else if (command == kComQuit || command == kComClose || command == kComLongData) {
+      if (command == kComLongData) session.AddLongData(packet);
+      continue;  // these get no response
     } else {
-      const uint8_t command = WireReader(packet).Byte();
-      if (command == kComQuit || command == kComClose || command == kComLongData) continue;  // these get no response
+      session.Decode(packet, reply, &exchange);
       // The responses to pipelined commands cannot be separated by time.
-      if (!response.exists() && response.end < conversation.server().size()) break;
-      session.Decode(packet, reply, &request, &response);
+      exchange.is_undecoded |= !response.is_complete && response.end < conversation.server().size();
     }
-    requests.Add(std::move(request));
-    responses.Add(std::move(response));
+    exchanges.Add(std::move(exchange));
   }
-  return PairInOrder(std::move(requests), std::move(responses));
+  return exchanges.Take();
 }
 
 }  // namespace gyre

@@ -1,8 +1,10 @@
-// PostgreSQL's protocol, version 3. A request is the login, a simple query, or all messages up to a Sync. The server
-// ends its response to each of these with ReadyForQuery.
+// PostgreSQL's protocol, version 3. Responses have no IDs, and their number depends on the server's state: it skips to
+// the next Sync after an error, and ignores a Sync during COPY. So the decoder steps through both directions together,
+// as the server does. Each message of the client allows only certain responses, and any other one stops the decoder.
+//
+// An exchange is the login, a simple query, or all messages up to a Sync or a Flush.
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +12,7 @@
 #include "sim/base/concat.h"
 #include "tools/wire/credentials.h"
 #include "tools/wire/decode.h"
+#include "tools/wire/postgresql_values.h"
 #include "tools/wire/wire_reader.h"
 
 namespace gyre {
@@ -18,30 +21,106 @@ namespace {
 constexpr uint64_t kPgSslRequest = 80877103;
 constexpr uint64_t kPgGssRequest = 80877104;
 
-using PgNames = std::vector<std::string_view>;  // of columns; empty for a column that is not a credential
+// A parameter or a column.
+struct PgField {
+  uint64_t type = 0;                 // an OID; 0 if unknown
+  std::string_view credential = {};  // the name by which its values are masked, or empty
+};
 
-// Appends a counted list of parameters or columns to the body: "(7, paid, NULL)". The last name applies to the rest.
-void ReadPgValues(WireReader* reader, const PgNames& names, WireMessage* message) {
+// Parameters, or the columns of a result.
+struct PgFields {
+  std::vector<PgField> all = {};
+  std::vector<bool> is_binary = {};  // none: all are text; one: it applies to all
+};
+
+struct PgStatement {
+  std::string_view text;
+  std::vector<PgField> parameters = {};
+  std::vector<PgField> columns = {};  // empty until the client asks for a description
+};
+
+struct PgPortal {
+  std::string_view statement;        // its name
+  std::vector<bool> is_binary = {};  // of the result
+};
+
+struct PgFrame {
+  char type = 0;  // 0 at the end of the stream
+  WireReader content{""};
+};
+
+// The client's messages, each with the server's messages that end its response, and those that may come before them.
+struct PgRule {
+  char request;
+  std::string_view last;
+  std::string_view before;
+};
+constexpr PgRule kPgRules[] = {
+    {'B', "2E", ""},           // Bind
+    {'C', "3E", ""},           // Close
+    {'D', "TnE", "t"},         // Describe
+    {'E', "CIsE", "DGHcd"},    // Execute
+    {'F', "Z", "VE"},          // FunctionCall
+    {'H', "", ""},             // Flush
+    {'P', "1E", ""},           // Parse
+    {'Q', "ZW", "TDCIEGHcd"},  // Query
+    {'S', "Z", "E"},           // Sync
+};
+constexpr PgRule kPgLogin = {0, "Z", "RKvE"};
+
+bool IsPgOneOf(char type, std::string_view types) { return types.find(type) != std::string_view::npos; }
+
+PgFrame ReadPgFrame(WireReader* stream) {
+  const auto type = static_cast<char>(stream->Byte());
+  const WireReader content(stream->Take(stream->BigEndian(4) - 4));
+  return stream->ok() ? PgFrame{type, content} : PgFrame{};
+}
+
+std::vector<bool> ReadPgFormats(WireReader* reader) {
+  std::vector<bool> is_binary;
+  for (uint64_t count = reader->BigEndian(2); count > 0 && reader->ok(); --count) {
+    is_binary.push_back(reader->BigEndian(2) != 0);
+  }
+  return is_binary;
+}
+
+std::vector<PgField> ReadPgTypes(WireReader reader, std::string_view statement) {
+  const std::string_view credential = CredentialInSql(statement);
+  std::vector<PgField> fields;
+  for (uint64_t count = reader.BigEndian(2); count > 0 && reader.ok(); --count) {
+    fields.push_back({reader.BigEndian(4), credential});
+  }
+  return fields;
+}
+
+PgFields ReadPgColumns(WireReader reader) {
+  PgFields columns;
+  for (uint64_t count = reader.BigEndian(2); count > 0 && reader.ok(); --count) {
+    const std::string_view name = reader.CString();
+    reader.Take(6);  // the table and the column's number
+    columns.all.push_back({reader.BigEndian(4), IsCredentialName(name) ? name : ""});
+    reader.Take(6);  // the size and the modifier
+    columns.is_binary.push_back(reader.BigEndian(2) != 0);
+  }
+  return columns;
+}
+
+// Appends a counted list of values to the body: "(7, paid, NULL)". `unknown` stands for a field without a description.
+void ReadPgValues(WireReader* reader, const std::vector<PgField>& fields, const std::vector<bool>& is_binary,
+                  PgField unknown, WireMessage* message) {
   std::string text;
   for (uint64_t i = 0, count = reader->BigEndian(2); i < count && reader->ok(); ++i) {
     const uint64_t size = reader->BigEndian(4);
-    const std::string_view value = size == UINT32_MAX ? "NULL" : size == 0 ? "''" : reader->Take(size);
-    // Text has no zero byte, so this is the binary format of a small integer.
-    const bool is_integer = value.starts_with('\0') && (size == 2 || size == 4 || size == 8);
-    const std::string_view name = names.empty() ? "" : names[std::min<size_t>(i, names.size() - 1)];
-    AppendValue(name, is_integer ? Concat(WireReader(value).BigEndian(size)) : TextOrSize(value), &text, message);
+    const PgField& field = i < fields.size() ? fields[i] : unknown;
+    std::string value = "NULL";
+    if (size != UINT32_MAX) {
+      const std::string_view bytes = reader->Take(size);
+      const bool is_text = is_binary.empty() || !is_binary[std::min<size_t>(i, is_binary.size() - 1)];
+      value = is_text ? TextOrSize(bytes) : PgBinaryText(field.type, bytes);
+    }
+    AppendValue(field.credential, value.empty() ? "''" : value, &text, message);
   }
   if (!text.empty()) AppendPart(" ", Concat("(", text, ")"), &message->body);
-}
-
-PgNames ReadPgDescription(WireReader reader) {
-  constexpr size_t kBytesAfterName = 18;
-  PgNames names;
-  for (uint64_t count = reader.BigEndian(2); count > 0 && reader.ok(); --count, reader.Take(kBytesAfterName)) {
-    const std::string_view name = reader.CString();
-    names.push_back(IsCredentialName(name) ? name : "");
-  }
-  return names;
 }
 
 std::string ReadPgError(WireReader fields) {
@@ -56,74 +135,167 @@ std::string ReadPgError(WireReader fields) {
   return text;
 }
 
-// REQUIRES: `requests` has the login.
-void ReadPgRequests(WireReader reader, WireMessages* requests) {
-  std::map<std::string_view, std::string_view> statements;  // by name
-  std::string_view parsed;
-  WireMessage request;
-  while (reader.has_more() && !requests->is_full() && statements.size() < kMaxWireMessages) {
-    if (!request.exists()) request.begin = reader.offset();
-    const auto type = static_cast<char>(reader.Byte());
-    WireReader content(reader.Take(reader.BigEndian(4) - 4));
-    if (!reader.ok() || std::string_view("BCDEFHPQScdfp").find(type) == std::string_view::npos) return;
-    if (type == 'p' && requests->all().size() == 1) requests->all().back().end = reader.offset();
-    if (type >= 'a') continue;  // a password, or the data of COPY
-    request.end = reader.offset();
-    if (type == 'Q') AppendPart("; ", content.CString(), &request.head);
-    if (type == 'P') {
-      const std::string_view name = content.CString();
-      statements[name] = parsed = content.CString();
-    }
-    if (type == 'B') {
-      content.CString();  // the portal
-      const std::string_view statement = statements[content.CString()].substr(0, kMaxWireText + 1);
-      AppendPart("; ", statement, &request.head);
-      content.Take(2 * content.BigEndian(2));  // the formats
-      ReadPgValues(&content, {CredentialInSql(statement)}, &request);
-    }
-    if (type != 'Q' && type != 'S' && type != 'F') continue;
-    if (request.head.empty()) {
-      request.head = !parsed.empty() ? "prepare" : type == 'F' ? "function call" : "sync";
-      AppendPart(" ", parsed, &request.head);
-    }
-    parsed = {};
-    request.has_credentials |= MaskSqlLiterals(&request.head);
-    requests->Add(std::exchange(request, {}));
-  }
-}
+class PgSession {
+ public:
+  // Both readers are behind the startup message.
+  PgSession(const Conversation& conversation, WireReader client, WireReader server)
+      : conversation_(conversation), client_(client), server_(server) {}
 
-WireMessages ReadPgResponses(WireReader reader) {
-  WireMessages responses;
-  WireMessage response{reader.offset()};
-  std::optional<PgNames> columns;  // of the current result
-  // A prepared statement is described only once. Its rows get the credential columns of all descriptions of their
-  // width.
-  std::map<size_t, PgNames> by_width;
-  while (reader.has_more() && !responses.is_full()) {
-    const auto type = static_cast<char>(reader.Byte());
-    WireReader content(reader.Take(reader.BigEndian(4) - 4));
-    if (!reader.ok()) break;
-    response.end = reader.offset();
-    response.has_credentials |= type == 'R';
-    response.is_error |= type == 'E';
-    if (type == 'C') AppendPart("; ", content.CString(), &response.head);
-    if (type == 'C' || type == 'Z') columns.reset();
-    if (type == 'T') {
-      columns = ReadPgDescription(content);
-      PgNames& all = by_width.try_emplace(columns->size(), *columns).first->second;
-      for (size_t i = 0; i < all.size(); ++i) all[i] = all[i].empty() ? (*columns)[i] : all[i];
+  std::vector<WireExchange> Decode(WireMessage login) {
+    exchange_.request = std::move(login);
+    while (client_.rest().starts_with('p') && ReadPgFrame(&client_).type != 0) exchange_.request.end = client_.offset();
+    ReadResponse(kPgLogin);
+    EndExchange();
+    while (client_.has_more() && !is_lost_ && !exchanges_.is_full() && !is_replicating_) {
+      const size_t begin = client_.offset();
+      const PgFrame frame = ReadPgFrame(&client_);
+      if (frame.type == 'X') break;
+      if (IsPgOneOf(frame.type, "cdf")) continue;  // the rest of a COPY that has failed
+      const auto* rule = std::ranges::find(kPgRules, frame.type, &PgRule::request);
+      if (rule == std::end(kPgRules) || statements_.size() + portals_.size() > kMaxWireMessages) {
+        EndExchange();
+        exchanges_.StopAt(begin, conversation_);
+        break;
+      }
+      if (!exchange_.request.exists()) exchange_.request.begin = begin;
+      exchange_.request.end = client_.offset();
+      Step(*rule, frame.content);
     }
-    if (type == 'D') ReadPgValues(&content, columns ? *columns : by_width[WireReader(content).BigEndian(2)], &response);
-    if (type == 'E') AppendPart("; ", ReadPgError(content), &response.head);
-    if (type != 'Z' && type != 'W') continue;
-    if (response.head.empty()) response.head = "OK";
-    responses.Add(std::exchange(response, {reader.offset()}));
-    if (type == 'W') break;  // a replication stream follows
+    EndExchange();
+    return exchanges_.Take();
   }
-  response.is_complete = response.is_error;  // a fatal error ends the connection
-  if (response.exists()) responses.Add(std::move(response));
-  return responses;
-}
+
+ private:
+  void Step(const PgRule& rule, WireReader content) {
+    WireMessage& request = exchange_.request;
+    has_failed_ &= rule.request != 'S';
+    if (rule.request == 'Q') {
+      *(statement_ = &statements_[""]) = {content.CString()};
+      AppendPart("; ", statement_->text, &request.head);
+    }
+    if (rule.request == 'P') Parse(content);
+    if (rule.request == 'B') Bind(content);
+    if (rule.request == 'D' && content.Byte() == 'S') {
+      statement_ = &statements_[content.CString()];
+    } else if (rule.request == 'D' || rule.request == 'E') {
+      const PgPortal& portal = portals_[content.CString()];
+      statement_ = &statements_[portal.statement];
+      is_binary_ = portal.is_binary;
+    }
+    if (rule.request == 'E' && request.head.empty()) AppendPart("", statement_->text, &request.head);
+    if (rule.request == 'F') request.head = "function call";
+    if (!has_failed_ && !rule.last.empty()) ReadResponse(rule);
+    if (IsPgOneOf(rule.request, "FHQS")) EndExchange();
+  }
+
+  void Parse(WireReader content) {
+    const std::string_view name = content.CString();
+    parsed_ = content.CString().substr(0, kMaxWireText + 1);
+    // The server rejects a second statement with the same name, unless the first one was closed or deallocated.
+    replaced_ = {name, std::exchange(statements_[name], {parsed_, ReadPgTypes(content, parsed_)})};
+  }
+
+  void Bind(WireReader content) {
+    PgPortal& portal = portals_[content.CString()];
+    portal.statement = content.CString();
+    const PgStatement& statement = statements_[portal.statement];
+    const std::string_view text = statement.text.substr(0, kMaxWireText + 1);
+    AppendPart("; ", text.empty() ? Concat("execute ", portal.statement) : text, &exchange_.request.head);
+    const std::vector<bool> is_binary = ReadPgFormats(&content);
+    ReadPgValues(&content, statement.parameters, is_binary, {0, CredentialInSql(text)}, &exchange_.request);
+    portal.is_binary = ReadPgFormats(&content);
+  }
+
+  void ReadResponse(const PgRule& rule) {
+    WireMessage& response = exchange_.response;
+    response.is_complete = false;
+    for (bool is_first = true; server_.has_more();) {
+      const size_t begin = server_.offset();
+      const PgFrame frame = ReadPgFrame(&server_);
+      if (IsPgOneOf(frame.type, "ANS")) continue;  // notifications, notices and settings come at any time
+      // If a COPY fails before it reads anything, the server does respond to the Sync before the data.
+      if (frame.type == 'Z' && is_first && rule.request != 'S' && std::exchange(has_copied_, false)) continue;
+      is_first = false;
+      if (!response.exists()) response.begin = begin;
+      response.end = server_.offset();
+      if (!server_.ok()) return;
+      is_lost_ = !IsPgOneOf(frame.type, rule.last) && !IsPgOneOf(frame.type, rule.before);
+      if (is_lost_) return;
+      Add(frame, rule);
+      response.is_complete = IsPgOneOf(frame.type, rule.last);
+      if (response.is_complete) return;
+    }
+  }
+
+  void Add(PgFrame frame, const PgRule& rule) {
+    WireMessage& response = exchange_.response;
+    response.has_credentials |= frame.type == 'R';
+    is_replicating_ |= frame.type == 'W';
+    if (frame.type == 'C') AppendPart("; ", frame.content.CString(), &response.head);
+    if (frame.type == 'G') SkipCopyData();
+    if (frame.type == 't') statement_->parameters = ReadPgTypes(frame.content, statement_->text);
+    if (frame.type == 'T') {
+      PgFields columns = ReadPgColumns(frame.content);
+      statement_->columns = std::move(columns.all);
+      is_binary_ = std::move(columns.is_binary);
+    }
+    if (frame.type == 'D') {
+      const std::string_view credential = statement_->columns.empty() ? CredentialInSql(statement_->text) : "";
+      ReadPgValues(&frame.content, statement_->columns, is_binary_, {0, credential}, &response);
+    }
+    if (frame.type != 'E') return;
+    AppendPart("; ", ReadPgError(frame.content), &response.head);
+    response.is_error = true;
+    has_failed_ = IsPgOneOf('E', rule.last);
+    if (rule.request == 'P' && !replaced_.first.empty()) statements_[replaced_.first] = replaced_.second;
+  }
+
+  // Up to CopyDone or CopyFail. The server ignores Flush and Sync until then.
+  void SkipCopyData() {
+    has_copied_ = true;
+    while (client_.has_more() && IsPgOneOf(client_.rest()[0], "HScdf")) {
+      const char type = ReadPgFrame(&client_).type;
+      exchange_.request.end = client_.offset();
+      if (type == 'c' || type == 'f') return;
+    }
+  }
+
+  void EndExchange() {
+    WireMessage& request = exchange_.request;
+    WireMessage& response = exchange_.response;
+    // A lone Flush has no response, and neither has a message that the server skips after an error.
+    exchange_.is_one_way = !response.exists() && response.is_complete;
+    if (request.exists() && (!exchange_.is_one_way || !request.head.empty())) {
+      if (request.head.empty()) {
+        request.head = parsed_.empty() ? "sync" : "prepare";
+        AppendPart(" ", parsed_, &request.head);
+      }
+      request.has_credentials |= MaskSqlLiterals(&request.head);
+      response.is_complete |= response.is_error;  // a fatal error ends the connection
+      if (response.exists() && response.is_complete && response.head.empty()) response.head = "OK";
+      exchange_.is_undecoded = is_lost_;
+      exchanges_.Add(std::move(exchange_));
+    }
+    exchange_ = {};
+    parsed_ = {};
+  }
+
+  const Conversation& conversation_;
+  WireReader client_;
+  WireReader server_;
+  WireExchanges exchanges_;
+  WireExchange exchange_;                               // the current one
+  std::map<std::string_view, PgStatement> statements_;  // by name
+  std::map<std::string_view, PgPortal> portals_;        // by name
+  PgStatement* statement_ = &statements_[""];           // that the current response is about
+  std::vector<bool> is_binary_;                         // of its rows
+  std::string_view parsed_;                             // the last statement that the current exchange prepared
+  std::pair<std::string_view, PgStatement> replaced_;   // by the last Parse
+  bool has_failed_ = false;                             // the server skips all messages up to a Sync
+  bool has_copied_ = false;
+  bool is_replicating_ = false;
+  bool is_lost_ = false;
+};
 
 }  // namespace
 
@@ -144,10 +316,7 @@ std::vector<WireExchange> DecodePostgresql(const Conversation& conversation) {
     if (name == "user") AppendPart(" ", Concat("log in as ", value), &login.head);
   }
   if (login.head.empty()) return {};
-  WireMessages requests;
-  requests.Add(std::move(login));
-  ReadPgRequests(client, &requests);
-  return PairInOrder(std::move(requests), ReadPgResponses(server));
+  return PgSession(conversation, client, server).Decode(std::move(login));
 }
 
 }  // namespace gyre

@@ -1,5 +1,7 @@
-// RESP2 and RESP3, including subscriptions and the stream of commands from a primary to its replica.
+// RESP2 and RESP3. Responses have no IDs, and most commands get exactly one. The exceptions follow from the commands
+// that the client has sent: subscriptions, MONITOR, CLIENT REPLY, and the stream from a primary to its replica.
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -35,13 +37,21 @@ bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMe
     return true;
   }
   int32_t size = 0;
-  if (!is_one_of("$=!*~>%") || !absl::SimpleAtoi(ToAbsl(line), &size)) return false;
+  if (!is_one_of("$=!*~>%|") || !absl::SimpleAtoi(ToAbsl(line), &size)) return false;
+  if (type == '|') {  // attributes, which precede the value
+    WireMessage ignored;
+    for (int64_t left = 2 * int64_t{size}; left > 0; --left) {
+      if (!ReadRespValue(reader, depth + 1, last, &ignored)) return false;
+    }
+    return !reader->rest().starts_with('|') && ReadRespValue(reader, depth, last, message);
+  }
   if (size < 0 || (size == 0 && is_one_of("*~>%"))) {
     add(size < 0 ? "(nil)" : "(empty)");
     return true;
   }
   if (is_one_of("$=!")) {
-    const std::string_view value = reader->Take(static_cast<uint64_t>(size));
+    std::string_view value = reader->Take(static_cast<uint64_t>(size));
+    if (type == '=') value.remove_prefix(std::min<size_t>(value.size(), 4));  // its format, "txt:"
     const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
     message->has_credentials |= is_secret;
     add(is_secret ? std::string(kMasked) : TextOrSize(value));
@@ -82,22 +92,6 @@ void MaskRedisLogin(WireMessage* message) {
   }
 }
 
-std::vector<WireMessage> ReadRespStream(std::string_view bytes) {
-  WireMessages messages;
-  bool is_snapshot = false;
-  for (WireReader reader(bytes); reader.has_more() && !messages.is_full();) {
-    while (reader.rest().starts_with('\n')) reader.Byte();  // keepalives during replication
-    WireMessage message{reader.offset()};
-    std::string_view last;
-    if (!(is_snapshot ? ReadRespSnapshot(&reader, &message) : ReadRespValue(&reader, 0, &last, &message))) break;
-    is_snapshot = bytes.substr(message.begin).starts_with("+FULLRESYNC ");
-    message.end = reader.offset();
-    if (!message.is_error) MaskRedisLogin(&message);
-    messages.Add(std::move(message));
-  }
-  return std::move(messages.all());
-}
-
 // Masks the response of a command that reads a credential, such as HGET user password.
 void MaskRedisRead(const WireMessage& request, WireMessage* response) {
   const std::string_view head = request.head;
@@ -110,43 +104,154 @@ void MaskRedisRead(const WireMessage& request, WireMessage* response) {
   }
 }
 
-// Whether the server sent `reply` on its own, although `request` was waiting for a response.
-bool IsRedisPush(const WireMessage& reply, const WireMessage& request, const Conversation& conversation) {
-  if (reply.begin < conversation.ServerBytesBefore(request.begin)) return true;
-  const char type = conversation.server()[reply.begin];
-  const std::string kind = reply.head.substr(0, reply.head.find(' ') + 1);
-  if (kind.ends_with("subscribe ") && type != '$') return !absl::StartsWithIgnoreCase(request.head + " ", kind);
-  return type == '>';
+std::string RedisWord(std::string_view head) { return absl::AsciiStrToLower(ToAbsl(head.substr(0, head.find(' ')))); }
+
+// "p" for PSUBSCRIBE and PUNSUBSCRIBE, "s" for shard channels, "" for plain ones, and nullptr for any other command.
+const char* SubscriptionFamily(std::string_view word) {
+  for (const char* const family : {"", "p", "s"}) {
+    if (word == Concat(family, "subscribe") || word == Concat(family, "unsubscribe")) return family;
+  }
+  return nullptr;
 }
+
+class RedisSession {
+ public:
+  explicit RedisSession(const Conversation& conversation)
+      : conversation_(conversation), client_(conversation.client()), server_(conversation.server()) {}
+
+  std::vector<WireExchange> Decode() {
+    ReadReply();
+    while (client_.has_more() && !exchanges_.is_full()) {
+      WireMessage request{client_.offset()};
+      std::string_view last;
+      if (!client_.rest().starts_with('*') || !ReadRespValue(&client_, 0, &last, &request)) {
+        if (request.begin == 0) return {};
+        exchanges_.StopAt(request.begin, conversation_);
+        break;
+      }
+      request.end = client_.offset();
+      AddPushes(request);
+      Answer({std::move(request)});
+    }
+    AddPushes({conversation_.client().size()});
+    return exchanges_.Take();
+  }
+
+ private:
+  // Reads `reply_`, which does not exist at the end of the stream.
+  void ReadReply(bool is_snapshot = false) {
+    while (server_.rest().starts_with('\n')) server_.Byte();  // keepalives during replication
+    reply_ = {server_.offset()};
+    if (!server_.has_more()) return;
+    std::string_view last;
+    const bool is_read = is_snapshot ? ReadRespSnapshot(&server_, &reply_) : ReadRespValue(&server_, 0, &last, &reply_);
+    is_malformed_ = !is_read && server_.ok();
+    if (!is_read) reply_ = {.begin = reply_.begin, .is_complete = false};
+    reply_.end = server_.offset();
+  }
+
+  WireMessage TakeReply() {
+    WireMessage reply = std::move(reply_);
+    ReadReply(conversation_.server().substr(reply.begin).starts_with("+FULLRESYNC "));
+    if (!reply.is_error) MaskRedisLogin(&reply);
+    return reply;
+  }
+
+  char ReplyType() const { return reply_.exists() ? conversation_.server()[reply_.begin] : '\0'; }
+  bool IsSubscribed() const {
+    return std::ranges::any_of(subscriptions_, [](const auto& family) { return family.second > 0; });
+  }
+  bool Confirms(std::string_view command) const {
+    return (ReplyType() == '*' || ReplyType() == '>') && SubscriptionFamily(command) != nullptr &&
+           RedisWord(reply_.head) == command;
+  }
+
+  // Whether the server sent `reply_` on its own, although `request` is the next to be answered.
+  bool IsPush(const WireMessage& request) const {
+    if (Confirms(RedisWord(request.head))) return false;
+    if (is_replica_ || ReplyType() == '>') return true;
+    if (is_monitor_ && ReplyType() == '+') return absl::ascii_isdigit(static_cast<unsigned char>(reply_.head[0]));
+    // In RESP2, a subscriber can only send PING, whose response is the only other list.
+    if (IsSubscribed() && !has_push_type_ && ReplyType() == '*') return RedisWord(reply_.head) != "pong";
+    // A server rejects a connection without waiting for a command.
+    return reply_.is_error && reply_.begin < conversation_.ServerBytesBefore(request.begin);
+  }
+
+  void AddPushes(const WireMessage& request) {
+    while (reply_.exists() && reply_.is_complete && !exchanges_.is_full() && IsPush(request)) {
+      exchanges_.Add({.response = TakeReply()});
+    }
+  }
+
+  // A confirmation ends with the number of subscriptions that are left. Channels and patterns count together.
+  void CountSubscriptions(const std::string& family) {
+    int64_t count = 0;
+    if (!absl::SimpleAtoi(reply_.head.substr(reply_.head.rfind(' ') + 1), &count) || count < 0) count = 0;
+    const int64_t others = family == "s" ? 0 : subscriptions_[family.empty() ? "p" : ""];
+    subscriptions_[family] = std::clamp<int64_t>(count - others, 0, INT32_MAX);
+    has_push_type_ = ReplyType() == '>';
+  }
+
+  // Each channel gets its own confirmation. Without arguments, the command applies to all of its family.
+  void AddConfirmations(const std::string& command, WireExchange* exchange) {
+    const std::string family = SubscriptionFamily(command);
+    int64_t words = 0;
+    const std::string_view line = WireReader(conversation_.client().substr(exchange->request.begin + 1)).Until("\r");
+    if (!absl::SimpleAtoi(ToAbsl(line), &words)) words = 1;
+    exchange->response.begin = reply_.begin;
+    for (int64_t left = words > 1 ? words - 1 : std::max<int64_t>(subscriptions_[family], 1);
+         left > 0 && Confirms(command); --left) {
+      CountSubscriptions(family);
+      const WireMessage reply = TakeReply();
+      AppendPart("; ", reply.head, &exchange->response.head);
+      exchange->response.end = reply.end;
+      exchange->response.has_credentials |= reply.has_credentials;
+    }
+  }
+
+  void Answer(WireExchange exchange) {
+    const std::string all = absl::AsciiStrToLower(exchange.request.head);
+    const std::string command = RedisWord(all);
+    MaskRedisLogin(&exchange.request);
+    const bool is_skipped = std::exchange(skips_next_, all == "client reply skip");
+    is_silent_ = all == "client reply off" || (is_silent_ && all != "client reply on" && command != "reset");
+    if (Confirms(command)) {
+      AddConfirmations(command, &exchange);
+    } else if (is_replica_ || is_silent_ || is_skipped || skips_next_) {
+      exchange.is_one_way = true;
+    } else if (reply_.exists()) {
+      exchange.is_undecoded = is_malformed_;
+      exchange.response = TakeReply();
+      MaskRedisRead(exchange.request, &exchange.response);
+      // A subscription inside a transaction takes effect later, at a place that the decoder does not follow.
+      exchange.is_undecoded |= SubscriptionFamily(command) != nullptr && exchange.response.head == "QUEUED";
+      const bool is_done = !exchange.response.is_error;
+      is_replica_ = is_done && command == "psync";
+      if (is_done && (command == "monitor" || command == "reset")) is_monitor_ = command == "monitor";
+      if (is_done && command == "reset") subscriptions_.clear();
+    }
+    exchanges_.Add(std::move(exchange));
+  }
+
+  const Conversation& conversation_;
+  WireReader client_;
+  WireReader server_;
+  WireExchanges exchanges_;
+  WireMessage reply_;                             // the next one
+  bool is_malformed_ = false;                     // of `reply_`
+  std::map<std::string, int64_t> subscriptions_;  // by family
+  bool has_push_type_ = false;                    // the connection speaks RESP3
+  bool is_replica_ = false;
+  bool is_monitor_ = false;
+  bool is_silent_ = false;
+  bool skips_next_ = false;
+};
 
 }  // namespace
 
 std::vector<WireExchange> DecodeRedis(const Conversation& conversation) {
   if (!conversation.client().starts_with('*')) return {};
-  std::vector<WireMessage> replies = ReadRespStream(conversation.server());
-  auto reply = replies.begin();
-  std::vector<WireExchange> exchanges;
-  bool is_replica = false;
-  bool is_subscriber = false;
-  for (WireMessage& request : ReadRespStream(conversation.client())) {
-    for (; reply != replies.end(); ++reply) {
-      const bool is_published = reply->head.starts_with("message ") || reply->head.starts_with("pmessage ");
-      if (!(is_subscriber && is_published) && !IsRedisPush(*reply, request, conversation)) break;
-      exchanges.push_back({.response = std::move(*reply)});
-    }
-    WireExchange& exchange =
-        exchanges.emplace_back(WireExchange{.request = std::move(request), .is_one_way = is_replica});
-    if (is_replica || reply == replies.end()) continue;
-    exchange.response = std::move(*reply++);
-    MaskRedisRead(exchange.request, &exchange.response);
-    const std::string command = absl::AsciiStrToUpper(exchange.request.head.substr(0, exchange.request.head.find(' ')));
-    is_replica = command == "PSYNC" && !exchange.response.is_error;
-    is_subscriber |= command.ends_with("SUBSCRIBE");
-  }
-  for (; reply != replies.end() && (is_replica || is_subscriber); ++reply) {
-    exchanges.push_back({.response = std::move(*reply)});
-  }
-  return exchanges;
+  return RedisSession(conversation).Decode();
 }
 
 }  // namespace gyre

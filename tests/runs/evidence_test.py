@@ -67,6 +67,46 @@ class Evidence(StackTestCase):
         self.assertNotIn("pause", printed)
         self.assertEqual([fault["without"] for fault in self.report()["cause"]["faults"]], ["fails", "passes"])
 
+    def test_a_fault_that_hit_another_value_is_not_named(self):
+        self.stack("lost-order")
+        self.write("compose.yaml", self.read("compose.yaml").replace(', "/tmp"]', "]\n    tmpfs: /tmp"))
+        self.write("faults.jsonl", '{"at":"1.4s","f":"kill","nodes":["store"]}\n{"at":"1.5s","f":"start","files":"kept"}\n'
+                   '{"at":"3.6s","f":"pause","nodes":["front"]}\n{"at":"5.6s","f":"resume"}\n')
+        self.write("test.sh", self.read("test.sh").replace("seq 20", "seq 6"), 0o755)
+        self.sh(f"{COMPOSE} --client ./test.sh --faults faults.jsonl", status=1)
+        report = self.report()
+        self.assertIn("order-1 ", report["headline"])
+        summary = " ".join([report["summary"], *(moment["text"] for moment in report["moments"])])
+        self.assertEqual(set(re.findall(r"(?i)order-\d+|pause|kill", summary)), {"order-1"})
+        self.assertEqual(report["requests"][0]["title"], "GET /cgi-bin/order?order-1")
+        self.assertIn("kill: store", [event["body"] for event in report["events"]])
+        self.assertIn("gyre shrink", report["faults_note"])
+
+        printed = self.sh("gyre shrink", status=1)
+        self.assertRegex(printed, r"(?s)faults +2 -> 1\n.*, 1 fault,.*shrunk from .*, 2 faults,")
+        self.assertIn("Kill: store.", [moment["text"] for moment in self.report()["moments"]])
+
+    def test_a_missing_element_is_followed_from_its_write(self):
+        self.nodes("skips-appends.py", "-w txn-list-append --node-count 2 --rate 30 --time-limit 2 --jitter 0 "
+                   "--consistency-models serializable --seed 1")
+        number = [failure["kind"] for failure in self.report()["failures"]].index("incompatible-order") + 1
+        report = json.loads(self.sh(f"gyre explain --json --failure {number}"))
+        key, *reads = re.search(r"(\d+) .*?(\[.*?\]).*?(\[.*?\])", report["headline"]).groups()
+        shorter, longer = sorted(map(json.loads, reads), key=max)
+        (missing,) = set(shorter) - set(longer)
+        self.assertIn(f"appends {missing} to key {key}", report["moments"][0]["text"])
+        self.assertRegex(report["moments"][1]["text"], rf"^n1 \D+ {missing} \D+ n0")
+        self.assertIn({"type": "follow", "key": int(key), "value": missing},
+                      [json.loads(event["body"]) for event in report["events"] if event["text"] == "n0 -> n1"])
+
+    def test_a_workload_program_has_only_its_own_messages(self):
+        shutil.copy(f"{runs.HERE}/../../workloads/sdk/workload/gyre.py", self.scratch)
+        shutil.copy(f"{PROGRAMS}/reads-a-page.py", self.scratch)
+        printed = self.sh("gyre test -w ./reads-a-page.py --serve 'busybox httpd -f -p 8000' --time-limit 1 --seed 1", status=1)
+        self.assertNotRegex(printed, r"between nodes|\binfo\b|\.\d{7}")
+        self.assertEqual({node for event in self.report()["events"] if " -> " in event["text"] for node in event["text"].split(" -> ")},
+                         {"workload", "n0"})
+
     def test_looking_into_a_container(self):
         self.stack("lost-order")
         self.sh(f"{COMPOSE} --client ./test.sh --faults faults.jsonl", status=1)

@@ -27,6 +27,8 @@ foreach name : ['evidence', 'requests', 'snapshots']
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
     suite: name == 'requests' ? 'runs' : ['runs', 'long'], timeout: 900)
 endforeach
+test('servers_protocols', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'real_clients'],
+  env: runs_env, depends: gyre, suite: ['runs', 'servers'], timeout: 900)
 test('servers_tshark', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'tshark'], env: runs_env, depends: gyre,
   suite: ['runs', 'servers'], timeout: 900)
 test('servers_snapshots', as_user, args: ['python3', files('snapshots_test.py'), '--all', '-k', 'AnyStep'], env: runs_env,

@@ -3,6 +3,7 @@
 
 import json
 import os
+import shutil
 import struct
 import unittest
 
@@ -84,6 +85,34 @@ class Requests(runs.RunsTestCase):
         os.remove(self.path("store/latest/requests.jsonl"))
         self.assertEqual(self.gyre("explain", "--json", status=0).json()["requests"], [])
         self.assertIn("--store", self.gyre("journal", "--requests", status=254).err)
+
+    def test_a_list_that_is_named_like_a_subscription(self):
+        script = "#!/bin/sh\nprintf 'rpush jobs:unsubscribe a\\nblpop jobs:unsubscribe 1\\nset a A\\nget a\\n' | redis-cli -h n0; exit 1"
+        calls = self.fail_with(script, "--serve", "redis-server --protected-mode no")
+        self.assertEqual([call["response"] for call in calls[-4:]], ["1", "jobs:unsubscribe a", "OK", "A"])
+
+    def test_responses_that_do_not_finish(self):
+        shutil.copy(f"{runs.HERE}/evidence/cut-responses.py", self.scratch)
+        calls = self.fail_with("#!/bin/sh\nexec python3 -S cut-responses.py", "--serve", "python3 -S cut-responses.py serve")
+        self.assertEqual([(call["outcome"], round((call["ended"] - call["sent"]) / 1e9, 1), call["response_body"],
+                           call.get("unfinished"), call.get("cancelled")) for call in calls],
+                         [("closed", 1.0, "half", True, None), ("undecoded", 0.0, "", None, None),
+                          ("abandoned", 0.5, "", None, True), ("abandoned", 0.3, "half", True, None)])
+        self.assertIn(r"\<Order> but was: \<null> in \_\_init\_\_", self.gyre("explain", status=0).out.splitlines()[0])
+
+    @runs.wide
+    def test_real_clients_get_what_is_decoded(self):
+        shutil.copytree(f"{runs.HERE}/protocols", self.scratch, dirs_exist_ok=True)
+        nodes = [f"--node=n{i}=./start-server.sh {name}" for i, name in enumerate(("mysql", "redis", "http"), 1)]
+        calls = self.fail_with("#!/bin/sh\nexec ./real_clients.py", "--serve", "./start-server.sh postgresql", "--node-count", "4", *nodes)
+        *lines, last = self.read("store/latest/node-logs/test.log").splitlines()
+        self.assertEqual(last, "done", lines[-20:])
+        # The libraries do not show their logins, the preparation of statements, and the settings that they make.
+        calls = [call for call in calls if not call["request"].startswith(("log in as", "prepare ", "SET ", "DEALLOCATE"))]
+        self.maxDiff = None
+        self.assertEqual([[call["protocol"], call["request"], call["response"], call["response_body"]] for call in calls],
+                         [json.loads(line) for line in lines])
+        print(f"the clients agree on {len(calls)} responses")
 
     def compare_with_tshark(self):
         self.gyre("replay", "--pcap", "run.pcapng", status=1, timeout=600)

@@ -71,7 +71,7 @@ class Done:
 
     def report(self):
         """What is said between the verdict and the figures, paragraphs without indentation removed."""
-        return re.search(r"\n\n(?:VALID|INVALID|UNKNOWN)  [\w-]+\n\n?(.*?)\n*  operations ", self.out, re.S).group(1)
+        return re.search(r"\n\n(?:VALID|INVALID|UNKNOWN)  [\w-]+\n\n?(.*?)\n*  operations  ", self.out, re.S).group(1)
 
 
 def timeless(text):

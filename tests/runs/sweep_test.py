@@ -156,8 +156,7 @@ class Sweep(runs.RunsTestCase):
         self.assertEqual(tables, tables[:1] * 3)
         statuses = [self.gyre("sweep", "status", name).out for name in ("whole.db", "part.db", "all.db")]
         line = statuses[0].splitlines()[2]
-        kinds = {name: len(re.findall(f"fault: {name} ", tables[0])) for name in ("kill", "partition")}
-        self.assertEqual(line, Message("faults-kill-kinds-loss", **kinds))
+        self.assertEqual(line, Message("faults-kill-kinds-loss"))
         for text in (*statuses, resumed.out):
             self.assertIn(f"\n{line}\n", text)
         # The parts of another sweep are refused.

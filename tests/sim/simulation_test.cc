@@ -180,7 +180,7 @@ TEST_CASE("a bad line is a finding, and the rest goes on") {
   CHECK(first.kind == "bad-line");
   CHECK(first.node == "n1");
   CHECK(first.invalidates);
-  CHECK(InWords(first) == GoldenExcerpt("@wrote-line-no-message", {{"time", ToString(first.time)}}));
+  CHECK(InWords(first) == GoldenExcerpt("@wrote-line-no-message"));
   CHECK(result.findings.back().kind == "more-findings");
   CHECK(InWords(result.findings.back()) == Golden("@found-fault-times-bad"));
   CHECK(run.logs.substr(0, 26) == "n1: got it!n1: \nn1: got it");
@@ -249,7 +249,7 @@ TEST_CASE("a node that dies is noticed at once; its clients time out, the rest g
   REQUIRE(result.findings.size() == 1);
   const RunFinding& death = result.findings[0];
   CHECK(death.kind == "signal");
-  CHECK(InWords(death) == Golden("@ended-signal-sigsegv-node", {{"time", ToString(death.time)}}));
+  CHECK(InWords(death) == Golden("@ended-signal-sigsegv-node"));
   CHECK(run.journal.find(" death n1 signal 11 (SIGSEGV)\n") != std::string::npos);
   CHECK(run.journal.find(" drop n1 c1 3:1 node-down\n") != std::string::npos);
   // The third operation is for n1: it times out after 5 s, and its process retires.

@@ -1,5 +1,5 @@
 // Every anomaly that a judge can report has a picture if it is about operations, and the picture names each operation
-// that the words name.
+// that the words name. Its story has the write of the element that was damaged.
 #include <doctest/doctest.h>
 
 #include <algorithm>
@@ -12,6 +12,7 @@
 #include "sim/base/concat.h"
 #include "tests/checkers/notation.h"
 #include "tests/checkers/txn_notation.h"
+#include "tools/explain/story/damage.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/web/plot/cycle_picture.h"
 #include "tools/web/plot/witness_picture.h"
@@ -190,6 +191,59 @@ TEST_CASE("the picture of each kind of anomaly names the operations that its wor
     // Exceptions are reported and never wrong. A workload brings a history of its own.
     const bool has_own = std::string_view(judge.kind) == "exceptions" || FindWorkload(judge.kind) != nullptr;
     CHECK_MESSAGE((has_own || judges.contains(judge.kind)), judge.kind);
+  }
+}
+
+TEST_CASE("the story of each kind of anomaly has the write of its damaged element") {
+  // These are about a sum, a state or a whole operation. Their stories have the operations of the witness.
+  const std::set<std::string> without_element = {
+      "lost-update", "negative-value", "nil-balance", "no-success", "nonlinearizable", "not-empty", "old-token",
+      "stale-write", "trailing-nil",   "two-holders", "wrong-echo", "wrong-final-read", "wrong-read", "wrong-total"};
+  const std::set<std::string> never_written = {"never-sent", "unexpected", "unwritten-read"};
+  for (const Row& row : kRows) {
+    CAPTURE(row.history);
+    const Judge* judge = FindJudge(row.judge);
+    const History history = HistoryOf(row);
+    const Json opts = row.kinds == "stale" ? Json::ObjectOf({{"linearizable?", true}}) : Json();
+    RunConfig config;
+    config.workload = row.judge;
+    config.nodes = ServersNamed({"n1", "n2"});
+    config.concurrency = 10;
+    const Evidence evidence(config, history, nullptr, "");
+    const absl::StatusOr<Verdict> verdict = judge->judge(*judge, history, {}, opts);
+    for (const Anomaly& anomaly : verdict->anomalies) {
+      CAPTURE(anomaly.kind);
+      const std::string witness = anomaly.witness.Dump();
+      CAPTURE(witness);
+      Story story = TellAnomaly(anomaly, "", evidence);
+      AddDamage(evidence, &story);
+      if (without_element.contains(anomaly.kind) || anomaly.kind.ends_with("-cycle-exists")) continue;
+      const std::vector<DamagedValue> values = DamagedValuesOf(anomaly.witness);
+      CHECK(!values.empty());
+      if (values.empty() || never_written.contains(anomaly.kind) || row.judge == "unique-ids") continue;
+      CHECK(!story.moments.empty());
+      if (story.moments.empty()) continue;
+      const std::optional<uint32_t> writer = WriterOf(values[0].tokens, story, evidence);
+      CHECK((writer.has_value() && std::count(story.operations.begin(), story.operations.end(), *writer) == 1));
+    }
+  }
+}
+
+TEST_CASE("the damaged element is the one that is missing, repeated or out of place") {
+  const struct {
+    const char* witness;
+    const char* element;
+  } kWitnesses[] = {
+      {"{'key':8,'values':[[1,2,4],[1,2,3,4]]}", "3"},
+      {"{'key':8,'values':[[1,2,3,4],[1,2,4]]}", "3"},
+      {"{'mop':['r',8,[1,2,2]],'repeated':[[2,2]]}", "2"},
+      {"{'mop':['r',8,[1]],'expected':[1,5]}", "5"},
+      {"{'steps':[{'type':'wr','key':1,'value':6},{'type':'rw','key':2,'value':4,'value\\u0027':7}]}", "7"},
+      {"{'key':'x','value':1,'value2':3,'skipped':2}", "2"},
+  };
+  for (const auto& row : kWitnesses) {
+    CAPTURE(row.witness);
+    CHECK(DamagedValuesOf(FromJson(row.witness)).at(0).words == row.element);
   }
 }
 

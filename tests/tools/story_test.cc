@@ -228,6 +228,16 @@ TEST_CASE("what a key could hold") {
   }
 }
 
+TEST_CASE("only markup is escaped for Markdown") {
+  const std::pair<const char*, const char*> kRows[] = {
+      {"was: <null> in __init__", R"(was: \<null> in \_\_init\_\_)"},
+      {"*a* `b` ~c~ [d](e) &amp; \\* #", R"(\*a\* \`b\` \~c\~ [d\](e) \&amp; \\\* \#)"},
+      {"- a", R"(\- a)"},
+      {R"(init_ok, 1 < 2 * 3, [1,2], /a?b=1&c=2, \x1b)", R"(init_ok, 1 < 2 * 3, [1,2], /a?b=1&c=2, \x1b)"},
+  };
+  for (const auto& [text, escaped] : kRows) CHECK(EscapeForMarkdown(text) == escaped);
+}
+
 TEST_CASE("one of several values") {
   CHECK(OneOf({"4"}) == "4");
   CHECK(OneOf({"absent", "10", "4"}) == Golden("@absent"));

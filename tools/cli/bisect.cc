@@ -16,6 +16,7 @@
 #include "tools/explain/story/flip_words.h"
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/told_run.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
 #include "tools/search/bisector.h"
@@ -65,8 +66,8 @@ class BisectRun {
         bisector.FindCause(same_rules ? &recorded->record.result : nullptr, SweptBeside(recorded->store));
     progress_.Clear();
     if (absl::IsAborted(status)) {
-      console_.Complain(Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ",
-                               ShellWord(line_.positional[0])));
+      console_.Complain(
+          Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ", ShellWord(line_.positional[0])));
       return ExitStatus::kNotReproduced;
     }
     if (!status.ok()) return Refuse(status);
@@ -132,7 +133,7 @@ class BisectRun {
       const Op& op = (*history)[*seen];
       console_.Print(Concat("Visible from     ", ToString(op.time),
                             " on: ", ClientOf(op.process, CheckOptionsOf(config)), " ", op.f.text(), " ",
-                            EscapeForTerminal(Shortened(op.value.Dump(), 30)), " ", ToString(op.type), "\n"));
+                            EscapeForTerminal(Shortened(op.value.Dump(), 30)), " ", OutcomeInWords(op.type), "\n"));
       return;
     }
     const FirstFailure& finding = bisector.location();
@@ -186,8 +187,8 @@ class BisectRun {
     const bool is_clean = !cause.blame.has_value() || !cause.blame->others_remain;
     if (!is_given) console_.Print(Concat("Failing run: ", ShellWord(*failing), "\n"));
     console_.Print(Concat(is_clean ? "Passing run: " : "Run without this failure: ", ShellWord(*passing),
-                          "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ",
-                          ShellWord(*passing), "\n"));
+                          "\n\nCompare: ", ProgramName(), " diff ", ShellWord(*failing), " ", ShellWord(*passing),
+                          "\n"));
     if (flip->cut_short) cause.cut_short.reset();
     cause.is_elsewhere = false;
     if (!is_given && flip->away == 0 && Keep(cause, *failing) && explained.empty()) explained = *failing;

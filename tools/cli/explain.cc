@@ -73,7 +73,7 @@ ExitStatus Explain(CommandLine<ExplainOptions>& line, const Console& console) {
     console.Print(Concat("\n## Other failures of this run\n\n"));
     for (size_t i = 0; i < stories.size(); ++i) {
       if (i + 1 == line.options.failure) continue;
-      console.Print(Concat("- `--failure ", i + 1, "`: ", stories[i].headline.text, "\n"));
+      console.Print(Concat("- `--failure ", i + 1, "`: ", EscapeForMarkdown(stories[i].headline.text), "\n"));
     }
   }
   return ExitStatus::kValid;

@@ -13,6 +13,7 @@
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/timeline.h"
+#include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
@@ -200,6 +201,10 @@ class ShrinkRun {
           "The smaller run did not fail again, so it depends on something outside the simulation. Try "
           "`gyre test --doublecheck`.");
       return ExitStatus::kNotReproduced;
+    }
+    if (shrinker.has_minimal_faults()) {
+      const absl::Status marked = WriteFileAtomically(Concat(entry->path(), "/", kShrunkFile), "");
+      if (!marked.ok()) return Refuse(marked);
     }
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status());

@@ -6,6 +6,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/journal_text.h"
 #include "tools/trace/connections.h"
 
@@ -43,8 +44,8 @@ ConnectionRow RowOf(const Roster& roster, const TraceConnection& connection) {
     end = Concat(connection.datagrams, connection.datagrams == 1 ? " datagram" : " datagrams");
     if (connection.lost > 0) end += Concat(", ", connection.lost, " lost");
   }
-  return {ToString(connection.began),
-          end == "open" ? "" : ToString(connection.ended),
+  return {TimeInList(connection.began),
+          end == "open" ? "" : TimeInList(connection.ended),
           connection.protocol,
           NameOfPort(roster, connection.from),
           NameOfPort(roster, connection.to),

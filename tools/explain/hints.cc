@@ -9,6 +9,7 @@
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
 #include "tools/base/program_name.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/command_hints.h"
 #include "tools/explain/words/missed.h"
 #include "tools/run/containers.h"
@@ -105,8 +106,8 @@ std::string HintOfLateSetup(const RunConfig& config, const SimulationResult& sim
   const std::vector<Op>& ops = simulation.history.ops();
   const std::optional<Instant> complete = simulation.setup_complete_at;
   if (!HasContainers(config.nodes) || ops.empty() || !complete.has_value() || *complete <= ops[0].time) return "";
-  return Concat("Hint: the test began at ", ToString(ops[0].time), ", but setup-complete was not reported until ",
-                ToString(*complete), ". With --setup-timeout 300, gyre waits for it.\n");
+  return Concat("Hint: the test began at ", TimeInWords(ops[0].time), ", but setup-complete was not reported until ",
+                TimeInWords(*complete), ". With --setup-timeout 300, gyre waits for it.\n");
 }
 
 // A valid run whose finally_ command did not run was not fully checked.

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/store.h"
@@ -30,7 +31,7 @@ absl::Status PrintRequests(const std::string& directory, const JournalFilter& fi
     if (node != kNoEndpoint && call.from != node && call.to != node) continue;
     if (!filter.type.empty() && filter.type != call.protocol) continue;
     print(filter.json ? ToJson(call, trace).Dump()
-                      : absl::StrFormat("%14s  %s -> %s:%d  %s  => %s", ToString(Instant(call.sent)),
+                      : absl::StrFormat("%11s  %s -> %s:%d  %s  => %s", TimeInList(Instant(call.sent)),
                                         trace.endpoints[call.from].name, trace.endpoints[call.to].name, call.port,
                                         RequestInWords(call), ResponseInWords(call)));
   }

@@ -13,6 +13,7 @@
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
 #include "tools/base/program_name.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
@@ -132,7 +133,7 @@ std::string WhatNodesDid(const RunConfig& config, const std::vector<FindingGroup
   for (size_t i = 0; i < std::min(kFindingsShown, groups.size()); ++i) {
     const FindingGroup& group = groups[i];
     const RunFinding* finding = group.first;
-    out += Concat("  ", ToString(finding->time), " ", finding->node, finding->node.empty() ? "" : " ", finding->kind,
+    out += Concat("  ", TimeInWords(finding->time), " ", finding->node, finding->node.empty() ? "" : " ", finding->kind,
                   IsCause(*finding) ? ": " : " (not counted as an error): ",
                   Indented(DeedInWords(*finding, WordingOf(config))), "\n");
     if (group.more == 0) continue;
@@ -183,20 +184,20 @@ std::string Exceptions(const RunResult& result) {
     const Json* message = exception == nullptr ? nullptr : exception->Find("message");
     const int64_t more = group.Find("count")->AsInt() - 1;
     const Instant time(example->Find("time")->AsInt());
-    out += Concat("  ", ToString(time), " ",
+    out += Concat("  ", TimeInWords(time), " ",
                   message == nullptr ? group.Find("class")->Dump() : Indented(message->AsString()), "\n");
     if (more > 0) out += Concat("    and ", more, " more like it later\n");
   }
   return out.empty() ? out : "\nResponses that clients could not parse:\n" + out;
 }
 
-// "996 (990 ok, 2 fail, 4 info)", from the history itself.
+// "996 (990 ok, 2 fail, 4 unknown)", from the history itself.
 std::string Operations(const RunResult& result, const RunSummary& summary) {
   size_t counts[4] = {};
   for (const Op& op : result.simulation.history.ops()) {
     if (op.process != kNemesis) ++counts[static_cast<size_t>(op.type)];
   }
-  return absl::StrFormat("%d (%d ok, %d fail, %d info)", summary.operations, counts[1], counts[2], counts[3]);
+  return absl::StrFormat("%d (%d ok, %d fail, %d unknown)", summary.operations, counts[1], counts[2], counts[3]);
 }
 
 // The numbers of the workload's own checker: "attempt-count 998, lost-count 0, ...".
@@ -230,16 +231,22 @@ std::string AssertionsText(const RunResult& result) {
   return all.empty() ? "" : Concat(all.size(), EscapeForTerminal(unmet));
 }
 
+// " (2.50 per operation)"
+std::string PerOperation(uint64_t count, const RunSummary& summary) {
+  if (summary.operations == 0) return "";
+  return absl::StrFormat(" (%.2f per operation)", static_cast<double>(count) / static_cast<double>(summary.operations));
+}
+
+// Empty for nodes that use only sockets. Their messages are those between gyre and its clients.
 std::string Messages(const RunResult& result, const RunSummary& summary) {
-  std::string out =
-      absl::StrFormat("%d in total, %d between nodes", summary.messages, result.simulation.net.servers.messages);
-  if (summary.operations > 0) {
-    absl::StrAppendFormat(
-        &out, " (%.2f per operation)",
-        static_cast<double>(result.simulation.net.servers.messages) / static_cast<double>(summary.operations));
-  }
-  if (result.simulation.packets > 0) absl::StrAppendFormat(&out, "; %d packets", result.simulation.packets);
-  return out;
+  const uint64_t between = result.simulation.net.servers.messages;
+  if (between == 0 && result.simulation.packets > 0) return "";
+  return Concat(summary.messages, " in total, ", between, " between nodes", PerOperation(between, summary));
+}
+
+std::string Packets(const RunResult& result, const RunSummary& summary) {
+  const uint64_t packets = result.simulation.packets;
+  return packets == 0 ? "" : Concat(packets, PerOperation(packets, summary));
 }
 
 // "injected: 3 partition, 1 kill", and whether any of them changed the run.
@@ -338,15 +345,15 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
                   EscapeForTerminal(TextOf(*doubt, history, CheckOptionsOf(config))), ".\n");
   }
   if (!result.simulation.end_facts.is_null()) {
-    out += Concat("\nThe run ended early, at ", ToString(result.simulation.end), " (", summary.reason,
+    out += Concat("\nThe run ended early, at ", TimeInWords(result.simulation.end), " (", summary.reason,
                   "): ", Indented(EndInWords(result.simulation.end_facts, WordingOf(config))), "\n");
   }
   out += Concat(WhyUnknown(result), WhatWentWrong(config, result, colour), Exceptions(result), "\n");
   for (const auto& [label, text] :
        {std::pair("operations", Operations(result, summary)), std::pair("checker", Checker(result)),
         std::pair("stable", StableLatencies(result)), std::pair("assertions", AssertionsText(result)),
-        std::pair("messages", Messages(result, summary)), std::pair("faults", FaultCounts(config, result.simulation)),
-        std::pair("time", Time(summary))}) {
+        std::pair("messages", Messages(result, summary)), std::pair("packets", Packets(result, summary)),
+        std::pair("faults", FaultCounts(config, result.simulation)), std::pair("time", Time(summary))}) {
     if (!text.empty()) out += Concat(Hanging(absl::StrFormat("  %-12s", label), text), "\n");
   }
   out += Concat("  determinism ", Grade(summary), "\n\n");

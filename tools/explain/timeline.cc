@@ -10,9 +10,11 @@
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/run/summary.h"
 
 namespace gyre {
@@ -70,7 +72,7 @@ std::vector<ShownMessage> MessagesIn(const std::string& path) {
     const TraceMessage& m = trace.messages[i];
     if (m.is_packet || trace.IsClient(m.from) || trace.IsClient(m.to)) continue;
     const std::string_view body = bodies.Read(i).value_or("");
-    const std::string end = m.fate == Fate::kTaken  ? Concat("  arrives ", ToString(Instant(m.ended)))
+    const std::string end = m.fate == Fate::kTaken  ? Concat("  arrives ", TimeInList(Instant(m.ended)))
                             : m.fate == Fate::kLost ? Concat("  dropped: ", EscapeForTerminal(trace.reasons[m.lost]))
                                                     : "";
     messages.push_back({m.id, Instant(m.sent),
@@ -149,7 +151,7 @@ std::string RestOfOperations(const History& history, const std::vector<uint32_t>
 }
 
 std::string OperationLine(const Operation& operation, const History& history) {
-  const std::string at = Concat(" at ", ToString(operation.to));
+  const std::string at = Concat(" at ", TimeInList(operation.to));
   if (!operation.command.empty()) {
     return Concat(operation.node, " runs ", operation.command,
                   operation.end == OpType::kOk ? Concat("  status ", operation.status, at) : "  never exits");
@@ -158,7 +160,7 @@ std::string OperationLine(const Operation& operation, const History& history) {
   const std::string text = Concat(operation.Who(), "  ", operation.f, " ", brief(*operation.asked));
   if (operation.completion == History::kNone) return text + "  never completes";
   const Json& error = history[operation.completion].error;
-  return Concat(text, "  ", ToString(operation.end),
+  return Concat(text, "  ", OutcomeInWords(operation.end),
                 *operation.value == *operation.asked ? "" : Concat(" ", brief(*operation.value)),
                 operation.end != OpType::kOk && !error.is_null() ? Concat(" ", error.Dump()) : "", at);
 }
@@ -203,8 +205,10 @@ std::string StoryTeller::Tell(const RunResult& result, const std::string& journa
   std::stable_sort(lines.begin(), lines.end(), [](const TimedLine& a, const TimedLine& b) { return a.time < b.time; });
   std::string text;
   int width = 0;
-  for (const TimedLine& line : lines) width = std::max(width, static_cast<int>(ToString(line.time).size()));
-  for (const TimedLine& line : lines) absl::StrAppendFormat(&text, "%*s  %s\n", width, ToString(line.time), line.text);
+  for (const TimedLine& line : lines) width = std::max(width, static_cast<int>(TimeInList(line.time).size()));
+  for (const TimedLine& line : lines) {
+    absl::StrAppendFormat(&text, "%*s  %s\n", width, TimeInList(line.time), line.text);
+  }
   text += RestOfOperations(result.simulation.history, operations);
   text += RestOfMessages(messages, chosen);
   if (std::any_of(chosen.begin(), chosen.end(), [&](const ShownMessage& sent) { return singled_.contains(sent.id); })) {

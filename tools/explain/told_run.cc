@@ -10,6 +10,8 @@
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
 #include "tools/explain/story/cause_story.h"
+#include "tools/explain/story/damage.h"
+#include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/request_story.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/story/tellers.h"
@@ -133,6 +135,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
     if (stories.size() == kMostStories - (has_finding ? 1 : 0)) break;
     stories.push_back(TellAnomaly(AnomalyIn(anomaly), TextIn(anomaly, "text"), *told->evidence));
     TellWhyNoSuccess(findings, *told->evidence, &stories.back());
+    AddDamage(*told->evidence, &stories.back());
   }
   for (const RunFinding& finding : findings) {
     if (finding.invalidates && stories.size() < kMostStories) {
@@ -155,7 +158,11 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   if (cause.ok()) PutCauseFirst(*cause, told.get());
   std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
-  for (Story& story : stories) AddRequests(*told->evidence, &story);
+  const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));
+  for (Story& story : stories) {
+    AddRequests(*told->evidence, &story);
+    AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.anomaly, &story);
+  }
   return told;
 }
 

@@ -13,6 +13,9 @@
 
 namespace gyre {
 
+// An empty file in a run from which `gyre shrink` could remove no more faults.
+inline constexpr char kShrunkFile[] = "shrunk";
+
 struct ToldRun {
   RunRecord record;
   History history;                      // if it was not given

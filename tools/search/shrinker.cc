@@ -262,7 +262,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   if (recorded != nullptr) {
     if (absl::Status same = CheckFailsAsRecorded(*recorded, trial_.summary); !same.ok()) return same;
   }
-  original_ = size_;
+  original_ = reported_ = size_;
   failure_ = trial_.summary;
   if (failure_.valid != Validity::kInvalid) {
     return absl::FailedPreconditionError(
@@ -286,7 +286,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   trials_->BeginPhase(0.5);
   ShrinkFaultSizes();
   trials_->BeginPhase(0.5);
-  if (size_.operations + size_.faults > kFew) {
+  if (size_.operations + best_.faults.size() > kFew) {
     ShrinkFaults(kVariations);
     ShrinkOperations(kVariations);
   }
@@ -302,6 +302,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   ShrinkDelays();
   if (!trials_->stopped()) {
     ShrinkFaults(1);
+    has_minimal_faults_ = !trials_->stopped();
     ShrinkOperations(1);
     ShrinkNodes();
   }
@@ -310,6 +311,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
     ShrinkArguments();
   }
   if (!trials_->stopped()) ShrinkFaultSizes();
+  ReportCounts();
   best_.max_messages = max_messages;
   return absl::OkStatus();
 }
@@ -321,7 +323,7 @@ absl::Status Shrinker::Measure() {
   trial_ = *std::move(trial);
   size_ = RunSize();
   size_.operations = trial_.summary.operations;
-  size_.faults = best_.faults.size();
+  size_.faults = static_cast<size_t>(std::ranges::count_if(best_.faults, IsBeginning));
   size_.nodes = ServerNames(best_.nodes).size();
   size_.time = best_.time_limit;
   size_.losses = ItemsOf(best_, trial_, "loss").size();
@@ -343,6 +345,12 @@ bool Shrinker::Take(size_t count, const std::function<RunConfig(size_t)>& make) 
 
 void Shrinker::Report(ShrinkStage::Kind kind, size_t before, size_t after) const {
   if (before != after) listener_.shrank({kind, static_cast<int64_t>(before), static_cast<int64_t>(after)});
+}
+
+void Shrinker::ReportCounts() {
+  Report(ShrinkStage::kFaults, reported_.faults, size_.faults);
+  Report(ShrinkStage::kOperations, reported_.operations, size_.operations);
+  reported_ = size_;
 }
 
 void Shrinker::ShortenTime() {
@@ -407,7 +415,7 @@ void Shrinker::ShrinkFaults(size_t variations) {
     config.faults = FaultsAt(before, kept);
     return config;
   });
-  Report(ShrinkStage::kFaults, before.faults.size(), best_.faults.size());
+  ReportCounts();
 }
 
 void Shrinker::ShrinkFaultSizes() {
@@ -443,8 +451,6 @@ void Shrinker::ShrinkFaultSize(FaultSize fault) {
 
 // Each guess without faults and with them, over and over with other chance, as long as one of them fails.
 void Shrinker::GuessOperations(bool thoroughly) {
-  const size_t before = size_.operations;
-  const size_t faults_before = size_.faults;
   while (!trials_->stopped()) {
     const std::vector<std::vector<Decision>> guesses =
         Guesses(trial_, ItemsOf(best_, trial_, kOperation), thoroughly ? kLast : 0);
@@ -472,16 +478,14 @@ void Shrinker::GuessOperations(bool thoroughly) {
     drawn_anew_ += variations;
     thoroughly = false;
   }
-  Report(ShrinkStage::kFaults, faults_before, size_.faults);
-  Report(ShrinkStage::kOperations, before, size_.operations);
+  ReportCounts();
 }
 
 void Shrinker::ShrinkOperations(size_t variations) {
-  const size_t before = size_.operations;
   std::vector<Decision> decisions;
   for (const TakenDecision& each : ItemsOf(best_, trial_, kOperation)) decisions.push_back(each.decision);
   MinimizeItems({kOperation, ShrinkStage::kOperations, 0}, decisions, variations);
-  Report(ShrinkStage::kOperations, before, size_.operations);
+  ReportCounts();
 }
 
 void Shrinker::MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations) {

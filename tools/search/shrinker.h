@@ -16,7 +16,7 @@ namespace gyre {
 // What there is of a run that can be taken away.
 struct RunSize {
   size_t operations = 0;
-  size_t faults = 0;
+  size_t faults = 0;  // a fault and its end count as one
   size_t nodes = 0;
   size_t losses = 0;    // messages lost by chance
   size_t duplicates = 0;  // that arrive twice
@@ -68,6 +68,8 @@ class Shrinker {
   const RunSummary& last() const { return trial_.summary; }
   const RunSize& original_size() const { return original_; }
   const RunSize& size() const { return size_; }
+  // Whether the search tried to remove each remaining fault before its time ran out.
+  bool has_minimal_faults() const { return has_minimal_faults_; }
   // One threshold for each long outage or clock jump that the failure needs.
   const std::vector<Threshold>& thresholds() const { return thresholds_; }
 
@@ -99,6 +101,8 @@ class Shrinker {
   // All decisions of the kind `otherwise`, but as few of `items` as it takes.
   void MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations);
   void Report(ShrinkStage::Kind kind, size_t before, size_t after) const;
+  // Reports the faults and operations that have gone since the last report. Any stage may remove some.
+  void ReportCounts();
 
   RunConfig best_;
   Trials* const trials_;
@@ -107,6 +111,8 @@ class Shrinker {
   Trial trial_;  // of best_
   RunSize original_;
   RunSize size_;
+  RunSize reported_;
+  bool has_minimal_faults_ = false;
   std::vector<Threshold> thresholds_;
   uint64_t drawn_anew_ = 0;  // numbers of reseeds that were tried
 };

@@ -22,6 +22,16 @@ void EndPauseByDeaths(const Trace& trace, FaultSpan* span) {
   }
 }
 
+bool MentionsNode(const Json& json, const std::string& node) {
+  if (json.is_array()) {
+    return std::ranges::any_of(json.AsArray(), [&](const Json& each) { return MentionsNode(each, node); });
+  }
+  if (!json.is_object()) return json.is_string() && json.AsString() == node;
+  return std::ranges::any_of(json.AsObject(), [&](const Json::Member& member) {
+    return member.first == node || MentionsNode(member.second, node);
+  });
+}
+
 // The id of a request that has none. As an end, it ends all faults of its nemesis.
 constexpr char kRequestId[] = "\n";
 
@@ -127,6 +137,44 @@ std::vector<FaultSpan> FaultSpansOf(const std::vector<Fault>& plan, const Histor
     if (trace != nullptr && span.fault.f == act_name::kPause) EndPauseByDeaths(*trace, &span);
   }
   return spans;
+}
+
+bool Targets(const FaultSpan& span, const std::string& node) { return MentionsNode(span.fault.details, node); }
+
+std::vector<DeathByFault> DeathsOf(const std::vector<FaultSpan>& faults, const Trace& trace) {
+  std::vector<DeathByFault> deaths;
+  for (const TraceEvent& event : trace.events) {
+    if (event.kind != TraceEvent::Kind::kDeath || event.node >= trace.endpoints.size()) continue;
+    // An earlier fault, such as a pause, may still be in force.
+    for (size_t i = faults.size(); i-- > 0;) {
+      const FaultSpan& span = faults[i];
+      if (span.from > event.time || span.to < event.time || span.fault.details.Find(kNodes) == nullptr) continue;
+      if (!Targets(span, trace.endpoints[event.node].name)) continue;
+      deaths.push_back({event.time.ns(), event.node, i});
+      break;
+    }
+  }
+  return deaths;
+}
+
+std::optional<size_t> FaultThatDropped(const TraceMessage& message, const std::vector<FaultSpan>& faults,
+                                       const Trace& trace) {
+  if (message.fate != Fate::kLost && !message.sent_again) return std::nullopt;
+  const std::string& reason = trace.reasons[message.lost];
+  std::optional<size_t> found;
+  if (reason.starts_with("node-")) {  // it is down, or has restarted
+    for (const DeathByFault& death : DeathsOf(faults, trace)) {
+      if (death.node == message.to && death.time <= message.ended) found = death.fault;
+    }
+  }
+  // A packet is held from about its sending on, and any other message is dropped at once.
+  const int64_t time = message.sent_again ? message.sent : message.ended;
+  for (size_t i = 0; i < faults.size() && !found.has_value(); ++i) {
+    const bool is_between =
+        Targets(faults[i], trace.endpoints[message.from].name) && Targets(faults[i], trace.endpoints[message.to].name);
+    if (reason.starts_with(faults[i].name) && faults[i].to.ns() > time && is_between) found = i;
+  }
+  return found;
 }
 
 }  // namespace gyre

@@ -126,7 +126,7 @@ void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   }
   const Blame& blame = *cause.blame;
   const Instant end = story->moments.back().time;
-  // The last fault and the rarest line were guesses.
+  // The experiment replaces the lost message and the rarest line.
   std::erase_if(story->moments, [](const Moment& moment) {
     return moment.kind == Moment::Kind::kFault || moment.kind == Moment::Kind::kLog;
   });

@@ -10,6 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/faults/nemesis.h"
 #include "tools/base/console.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/words/findings.h"
@@ -304,7 +305,7 @@ std::string EvidenceOf(const Cause& cause, const std::string& remedy) {
 std::string GapInWords(const DeliveryGap& gap) {
   switch (gap.kind) {
     case DeliveryGap::Kind::kLost:
-      return Concat("A message with it from ", gap.from, " to ", gap.to, " was dropped at ", ToString(gap.time),
+      return Concat("A message with it from ", gap.from, " to ", gap.to, " was dropped at ", TimeInWords(gap.time),
                     " (cause: ", gap.reason == "loss" ? "random loss" : gap.reason, "). Does ", gap.from,
                     " retry until ", gap.to, " acknowledges it?");
     case DeliveryGap::Kind::kNeverSent:

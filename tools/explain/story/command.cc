@@ -6,8 +6,10 @@
 #include "sim/base/concat.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
+#include "tools/explain/story/follow_requests.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/tellers.h"
+#include "tools/trace/tokens.h"
 
 namespace gyre {
 namespace {
@@ -23,20 +25,24 @@ Moment AnswerOf(const Evidence& evidence, const CommandRequest& request) {
   return {time, Moment::Kind::kOperation, Concat(NameOf(evidence, request), " answers ", request.words, ".")};
 }
 
-// Describes a partition that could have kept the first request from propagating. A block in either direction is
-// enough, because it prevents a connection.
+// Describes a partition that dropped a call which the first request made to the other node, or that kept the two nodes
+// apart until the last response.
 std::string CutOff(const Evidence& evidence, const CommandRequest& first, const CommandRequest& last, Story* story) {
   const Trace& trace = *evidence.trace();
-  const int64_t answered = trace.messages[last.answer].sent;
-  for (uint32_t i = first.asked; i < trace.messages.size() && trace.messages[i].sent < answered; ++i) {
-    const TraceMessage& m = trace.messages[i];
-    if (!m.is_packet || (m.to != last.to && (m.from != last.to || m.to != first.to))) continue;
-    if ((m.fate != Fate::kLost && !m.sent_again) || !trace.reasons[m.lost].starts_with("partition")) continue;
-    story->messages.push_back(i);
-    return Concat(" Meanwhile, a partition blocked traffic from ", trace.endpoints[m.from].name, " to ",
-                  trace.endpoints[m.to].name, ".");
+  const auto blocked = [&](uint32_t from, uint32_t to) {
+    return Concat(" Meanwhile, a partition blocked traffic from ", trace.endpoints[from].name, " to ",
+                  trace.endpoints[to].name, ".");
+  };
+  const CallGraph& graph = evidence.calls();
+  const uint32_t call = graph.CallOf(first.asked);
+  for (const uint32_t child : call == kNoCall ? std::vector<uint32_t>() : graph.links[call].children) {
+    const ServiceCall& copy = graph.calls[child];
+    if (copy.to == last.to && copy.dropped.starts_with("partition")) return blocked(copy.from, copy.to);
   }
-  return "";
+  const Separation apart = AddSeparation({first.to}, {last.to}, trace.messages[first.asked].ended,
+                                         trace.messages[last.answer].sent, evidence, story);
+  if (apart.has_arrived || !apart.is_partition) return "";
+  return blocked(trace.messages[apart.lost].from, trace.messages[apart.lost].to);
 }
 
 // Explains why `first`, which another node handled, may not have propagated to the node that handled `last`.
@@ -48,6 +54,7 @@ std::string NewsInWords(const Evidence& evidence, const CommandRequest& first, c
   const std::string& node = NameOf(evidence, last);
   if (news.late == kNoMessageNumber) return CutOff(evidence, first, last, story);
   story->messages.push_back(news.late);
+  AddCrossing(news.late, evidence, story);
   const TraceMessage& m = trace.messages[news.late];
   const bool is_lost = m.fate == Fate::kLost || m.sent_again;
   const char* const what = news.arrived ? "Some updates" : "The updates";
@@ -72,16 +79,25 @@ std::string FailureInWords(const Evidence& evidence, const CommandRequest& reque
                 is_lost ? reason : "", ".");
 }
 
-// Compares the last response with the latest earlier response from a different node.
+// Compares the last response with the latest earlier response from a different node. If the failure names a value, both
+// requests must be about that value. A request without any value of its own, such as a listing, is about all values.
 void TellRequests(const std::vector<CommandRequest>& requests, const Evidence& evidence, Story* story) {
   if (requests.empty()) return;
   if (requests.back().end != End::kAnswered) story->why = FailureInWords(evidence, requests.back());
   const auto is_answered = [](const CommandRequest& each) { return each.end == End::kAnswered; };
   const auto last = std::find_if(requests.rbegin(), requests.rend(), is_answered);
   if (last == requests.rend()) return;
-  const auto first = std::find_if(std::next(last), requests.rend(),
-                                  [&](const CommandRequest& each) { return is_answered(each) && each.to != last->to; });
-  if (first == requests.rend()) return;
+  const std::optional<AssertedValue> value = AssertedValueOf(*story, evidence);
+  const auto has_value = [&](const CommandRequest& each) {
+    const uint32_t call = evidence.calls().CallOf(each.asked);
+    return !value.has_value() || (call != kNoCall && HasAssertedValue(evidence.calls().calls[call], *value));
+  };
+  const auto first = std::find_if(std::next(last), requests.rend(), [&](const CommandRequest& each) {
+    return is_answered(each) && each.to != last->to && has_value(each);
+  });
+  const uint32_t read = evidence.calls().CallOf(last->asked);
+  const bool is_of_other = !has_value(*last) && (read == kNoCall || HasDigit(evidence.calls().calls[read].request));
+  if (first == requests.rend() || is_of_other) return;
   story->moments.push_back(AnswerOf(evidence, *first));
   story->moments.push_back(AnswerOf(evidence, *last));
   if (!story->why.empty()) return;

@@ -49,6 +49,7 @@ std::string WhyUnheard(const Evidence& evidence, const Operation& added, const s
   const std::vector<uint32_t> lost = LostNews(trace, chain, there);
   if (lost.empty() || (known.empty() && trace.messages[lost.front()].to != there)) return known;
   story->messages.insert(story->messages.end(), lost.begin(), lost.end());
+  for (const uint32_t number : lost) AddCrossing(number, evidence, story);
   const TraceMessage& first = trace.messages[lost.front()];
   const std::string cut = trace.reasons[first.lost].starts_with("partition") ? " in a partition" : "";
   const std::string what = Concat("The message carrying it from ", trace.endpoints[first.from].name, " to ",

@@ -87,6 +87,15 @@ std::optional<std::string> Evidence::DecodedTextOf(uint32_t packet) const {
   return is_whole ? std::optional(ResponseInWords(call)) : std::nullopt;
 }
 
+bool Evidence::IsInternal(uint32_t message) const {
+  const NodeConfig* driver = WorkloadNodeOf(config_);
+  const TraceMessage& m = trace_->messages[message];
+  const auto is_between = [&](uint32_t node, uint32_t client) {
+    return trace_->endpoints[node].name == driver->name && client >= config_.nodes.size() && trace_->IsClient(client);
+  };
+  return driver != nullptr && !m.is_packet && (is_between(m.from, m.to) || is_between(m.to, m.from));
+}
+
 bool Evidence::RepeatsMessage(const LogLine& line) const {
   if (trace_ == nullptr) return false;
   constexpr size_t kMaxSent = 64;

@@ -38,6 +38,8 @@ class Evidence {
   std::string BodyOf(uint32_t message) const;
   // The request or the response that a packet is part of, if it was decoded.
   std::optional<std::string> DecodedTextOf(uint32_t packet) const;
+  // Whether gyre itself sent or received the message, to run an operation of a workload program.
+  bool IsInternal(uint32_t message) const;
   // Whether the line only repeats a message or a request that its node had just sent or received.
   bool RepeatsMessage(const LogLine& line) const;
 

@@ -14,6 +14,7 @@
 
 #include "absl/strings/match.h"
 #include "sim/base/digest.h"
+#include "tools/explain/story/fault_moments.h"
 #include "tools/trace/tokens.h"
 
 namespace gyre {
@@ -34,6 +35,18 @@ constexpr double kScoreForFailure = 0.3;
 constexpr double kScoreForFault = 0.3;
 constexpr double kScoreForPartialEffect = 0.3;
 
+// In "order 13", the word before a short number says where the number counts. A word without digits may be a name,
+// but is more often part of the sentence.
+double MatchOf(const ServiceCall& call, std::string_view word, std::string_view token) {
+  constexpr double kWeakMatch = 0.25;
+  const std::vector<std::string_view> tokens = TokensOf(call);
+  if (!std::binary_search(tokens.begin(), tokens.end(), token)) return 0;
+  if (token.size() >= kDistinctiveBytes) return HasDigit(token) ? 1 : kWeakMatch;
+  if (!HasDigit(token)) return 0;
+  const auto is_word = [&](std::string_view each) { return absl::StartsWithIgnoreCase(ToAbsl(each), ToAbsl(word)); };
+  return word.size() >= kDistinctiveBytes && std::any_of(tokens.begin(), tokens.end(), is_word) ? 1 : kWeakMatch;
+}
+
 class RequestSelector {
  public:
   RequestSelector(const Story& story, const Evidence& evidence)
@@ -44,10 +57,17 @@ class RequestSelector {
     ScoreNamedValues();
     ScoreOwnRequests();
     ScoreRelatives();
+    MarkPath();
     for (Candidate& each : all_) ScoreFailure(&each);
     std::vector<size_t> chosen = Choose();
     if (chosen.empty()) return {};
-    const auto rank = [&](size_t i) { return std::pair(all_[i].is_hit, all_[i].score); };
+    // Among several faults, most hit requests that have nothing to do with the failure.
+    const bool has_suspect = HasNeededFault() || evidence_.faults().size() == 1;
+    const auto rank = [&](size_t i) {
+      const bool is_on_path = all_[i].request.is_on_path;
+      const bool is_suspect = all_[i].is_hit && (is_on_path || has_suspect);
+      return std::tuple(is_suspect, is_on_path && !is_suspect, all_[i].score);
+    };
     std::sort(chosen.begin(), chosen.end());
     const auto first =
         std::max_element(chosen.begin(), chosen.end(), [&](size_t a, size_t b) { return rank(a) < rank(b); });
@@ -147,26 +167,11 @@ class RequestSelector {
   }
 
   bool MayBeNeeded(const FaultSpan& fault) const {
-    if (!story_.cause.has_value() || !story_.cause->needs_a_fault()) return true;
-    const std::vector<FaultNeed>& needs = story_.cause->faults;
-    return std::none_of(needs.begin(), needs.end(), [&](const FaultNeed& need) {
-      return need.at == fault.from && need.without == FaultNeed::kFails;
-    });
+    return !HasNeededFault() || ResultWithout(fault, story_) != FaultNeed::kFails;
   }
+  bool HasNeededFault() const { return story_.cause.has_value() && story_.cause->needs_a_fault(); }
 
   double RarityOf(std::string_view token) const { return 1 / std::sqrt(static_cast<double>(frequency_.at(token))); }
-
-  // In "order 13", the word before a short number says where the number counts. A word without digits may be a name,
-  // but is more often part of the sentence.
-  static double MatchOf(const ServiceCall& call, std::string_view word, std::string_view token) {
-    constexpr double kWeakMatch = 0.25;
-    const std::vector<std::string_view> tokens = TokensOf(call);
-    if (!std::binary_search(tokens.begin(), tokens.end(), token)) return 0;
-    if (token.size() >= kDistinctiveBytes) return HasDigit(token) ? 1 : kWeakMatch;
-    if (!HasDigit(token)) return 0;
-    const auto is_word = [&](std::string_view each) { return absl::StartsWithIgnoreCase(ToAbsl(each), ToAbsl(word)); };
-    return word.size() >= kDistinctiveBytes && std::any_of(tokens.begin(), tokens.end(), is_word) ? 1 : kWeakMatch;
-  }
 
   void ScoreNamedValues() {
     const std::vector<std::string_view> named = TokensOf(story_.assertion);
@@ -221,6 +226,7 @@ class RequestSelector {
       }
     }
     for (Candidate& each : all_) {
+      if (each.request.to < evidence_.trace()->main_start.ns()) continue;  // the setup
       double shared = 0;
       for (const std::string_view token : each.tokens) {
         if (token.size() >= kDistinctiveBytes && identifiers.contains(token))
@@ -237,6 +243,7 @@ class RequestSelector {
   // A request that fails after some of its calls took effect leaves more damage than one that is refused at once.
   void ScoreFailure(Candidate* candidate) const {
     if (candidate->request.from < evidence_.trace()->main_start.ns()) return;
+    if (write_.has_value() && candidate->tokens.empty()) return;  // a failed connect has no part in a value's fate
     const std::vector<CallSpan>& spans = candidate->request.spans;
     const bool has_effect = std::any_of(spans.begin(), spans.end(), [&](const CallSpan& span) {
       return span.depth > 0 && !CallOf(span).response.empty() && CallOf(span).outcome != ServiceCall::Outcome::kError;
@@ -246,15 +253,60 @@ class RequestSelector {
     if ((candidate->has_failed || candidate->is_hit) && has_effect) candidate->score += kScoreForPartialEffect;
   }
 
+  bool IsSameRequest(const ServiceCall& call, size_t candidate) const {
+    const ServiceCall& other = MainCallOf(all_[candidate].request, evidence_);
+    return other.from == call.from && other.request == call.request && other.request_body == call.request_body;
+  }
+
   std::optional<size_t> RetryOf(size_t failed) const {
     const ServiceCall& call = MainCallOf(all_[failed].request, evidence_);
     for (size_t i = failed + 1; i < all_.size() && all_[failed].has_failed; ++i) {
-      const ServiceCall& again = MainCallOf(all_[i].request, evidence_);
-      if (!all_[i].has_failed && again.from == call.from && again.request == call.request &&
-          again.request_body == call.request_body)
-        return i;
+      if (!all_[i].has_failed && IsSameRequest(call, i)) return i;
     }
     return std::nullopt;
+  }
+
+  // Whether the call hands the value on, as a job or in a request of a server. A test's later requests only read it.
+  bool PassesOn(const CallSpan& span, const AssertedValue& value) const {
+    if (graph_.links[span.call].takes_job) return HasAssertedValue(CallOf(span), value);
+    const ServiceCall& call = CallOf(span);
+    const ServiceCall request{.protocol = call.protocol, .request = call.request, .request_body = call.request_body};
+    return span.depth == 0 && evidence_.trace()->IsServer(call.from) && !IsTester(call.from) &&
+           HasAssertedValue(request, value);
+  }
+
+  bool IsTester(uint32_t node) const {
+    return last_own_.has_value() && CallOf(all_[*last_own_].request.spans[0]).from == node;
+  }
+
+  // The path of a value is the first request that has it, the other attempts of that request, and the requests that
+  // pass it on. The response that was wrong ends the path.
+  void MarkPath() {
+    for (Candidate& each : all_) each.request.is_on_path = each.is_own && !IsOfTest();
+    if (last_own_.has_value() && MainCallOf(all_[*last_own_].request, evidence_).has_failed()) {
+      all_[*last_own_].request.is_on_path = true;
+    }
+    const std::optional<AssertedValue> value = AssertedValueOf(story_, evidence_);
+    for (size_t i = 0; i < all_.size() && value.has_value(); ++i) {
+      if (!all_[i].tokens.contains(value->token)) continue;
+      for (const CallSpan& span : all_[i].request.spans) {
+        if (write_.has_value() ? !PassesOn(span, *value) : !HasAssertedValue(CallOf(span), *value)) continue;
+        all_[i].request.is_on_path = true;
+        write_ = write_.value_or(i);
+      }
+    }
+    if (!write_.has_value()) return;
+    // Equal requests are attempts of one write as long as they fail.
+    const ServiceCall& call = MainCallOf(all_[*write_].request, evidence_);
+    const auto has_failed = [&](size_t i) { return MainCallOf(all_[i].request, evidence_).has_failed(); };
+    for (size_t i = *write_; i-- > 0 && (!IsSameRequest(call, i) || has_failed(i));) {
+      all_[i].request.is_on_path |= IsSameRequest(call, i);
+    }
+    for (size_t i = *write_; i < all_.size(); ++i) {
+      if (!IsSameRequest(call, i)) continue;
+      all_[i].request.is_on_path = true;
+      if (!has_failed(i)) break;
+    }
   }
 
   std::vector<size_t> Choose() const {
@@ -270,9 +322,16 @@ class RequestSelector {
       ++of_shape[all_[i].shape];
       chosen.push_back(i);
     };
+    const auto add_path = [&] {
+      if (write_.has_value() && fits(*write_)) add(*write_);
+      for (size_t i = all_.size(); i-- > 0 && chosen.size() < kMaxShownRequests / 2;) {
+        if (all_[i].request.is_on_path && of_shape[all_[i].shape] == 0 && fits(i)) add(i);
+      }
+    };
     if (last_own_.has_value()) add(*last_own_);
-    // The best request that a fault hit comes next, so that it fits together with its retry.
+    // The best request that a fault hit comes next, so that it fits together with its retry. Then the path follows.
     for (size_t round = 0; chosen.size() < kMaxShownRequests; ++round) {
+      if (round == 1) add_path();
       const bool wants_hit =
           round == 0 && std::none_of(chosen.begin(), chosen.end(), [&](size_t i) { return all_[i].is_hit; });
       std::optional<size_t> best;
@@ -285,7 +344,7 @@ class RequestSelector {
         best = i;
         best_score = score;
       }
-      if (!best.has_value() && wants_hit) continue;
+      if (!best.has_value() && round == 0) continue;
       if (!best.has_value()) break;
       add(*best);
       if (const std::optional<size_t> retry = RetryOf(*best); retry.has_value() && fits(*retry)) add(*retry);
@@ -311,11 +370,30 @@ class RequestSelector {
   const Evidence& evidence_;
   const CallGraph& graph_;
   std::optional<size_t> last_own_;
+  std::optional<size_t> write_;                   // the first candidate with the value that the failure names
   std::vector<Candidate> all_;                    // in the order in which they started
   std::map<std::string_view, size_t> frequency_;  // the number of candidates with each token
 };
 
 }  // namespace
+
+bool HasAssertedValue(const ServiceCall& call, const AssertedValue& value) {
+  const auto has = [&](const std::string* text) { return text->find(value.token) != std::string::npos; };
+  const auto texts = {&call.request, &call.request_body, &call.response, &call.response_body};
+  return std::ranges::any_of(texts, has) && MatchOf(call, value.word, value.token) == 1;
+}
+
+std::optional<AssertedValue> AssertedValueOf(const Story& story, const Evidence& evidence) {
+  constexpr size_t kMaxTokens = 100;
+  const std::vector<std::string_view> tokens = TokensOf(story.assertion);
+  for (size_t i = 0; i < std::min(tokens.size(), kMaxTokens) && !evidence.calls().calls.empty(); ++i) {
+    if (!HasDigit(tokens[i]) || evidence.trace()->EndpointOf(tokens[i]) != kNoEndpoint) continue;
+    const AssertedValue value{i == 0 ? "" : tokens[i - 1], tokens[i]};
+    const auto has_value = [&](const ServiceCall& call) { return HasAssertedValue(call, value); };
+    if (std::ranges::any_of(evidence.calls().calls, has_value)) return value;
+  }
+  return std::nullopt;
+}
 
 std::vector<RequestTrace> FollowRequests(const Story& story, const Evidence& evidence) {
   if (evidence.calls().calls.empty() || story.moments.empty()) return {};

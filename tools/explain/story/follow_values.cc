@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "sim/history/packet_text.h"
+#include "tools/explain/story/damage.h"
 #include "tools/trace/delivery_order.h"
 #include "tools/trace/tokens.h"
 
@@ -21,13 +22,10 @@ namespace {
 
 constexpr size_t kTrailEvents = 52;  // leaves room for faults in a report of 60 events
 constexpr size_t kMinTrailEvents = 6;
-constexpr size_t kMaxNamedValues = 4;
 constexpr size_t kMaxWriters = 3;
 constexpr size_t kMaxProbes = 12;
-constexpr size_t kMaxProbeTokens = 4;
 constexpr size_t kMaxScannedMessages = 20'000;  // after each write, and before the failure
 constexpr size_t kMaxScannedBytes = 64 << 20;
-constexpr std::ptrdiff_t kNearTokens = 6;
 
 // The first message that carries a value on a link has a score of 1.
 constexpr double kMinTrailScore = 0.2;
@@ -41,73 +39,6 @@ struct ValueProbe {
   Instant since;
   double weight = 1;
 };
-
-void AddScalarTokens(const Json& json, std::vector<std::string>* tokens) {
-  if (json.is_array()) {
-    // The first element of ["append", 3, 7] is not data.
-    const Json::Array& list = json.AsArray();
-    for (size_t i = list.size() > 1 && list[0].is_string() && !HasDigit(list[0].AsString()) ? 1 : 0; i < list.size();
-         ++i)
-      AddScalarTokens(list[i], tokens);
-  } else if (json.is_object()) {
-    for (const auto& [name, value] : json.AsObject()) AddScalarTokens(value, tokens);
-  } else if (json.is_number() || json.is_string()) {
-    const std::string text = json.is_string() ? json.AsString() : json.Dump();
-    for (const std::string_view token : TokensOf(text)) tokens->emplace_back(token);
-  }
-}
-
-// The arguments of each step of a transaction, or those of a plain operation.
-std::vector<std::vector<std::string>> ArgumentsOf(const Json& request) {
-  const bool has_steps = request.is_array() && !request.AsArray().empty() && request.AsArray()[0].is_array();
-  std::vector<std::vector<std::string>> steps;
-  for (const Json& step : has_steps ? request.AsArray() : Json::Array{request})
-    AddScalarTokens(step, &steps.emplace_back());
-  std::erase_if(steps, [](const auto& tokens) { return tokens.empty() || tokens.size() > kMaxProbeTokens; });
-  return steps;
-}
-
-// Collects the values in a witness, each after the key that it belongs to.
-void AddWitnessValues(const Json& witness, const Json* key, std::vector<std::vector<std::string>>* values) {
-  constexpr std::string_view kFields[] = {"element", "id", "skipped", "token", "value", "value2"};
-  if (witness.is_array()) {
-    for (const Json& each : witness.AsArray()) AddWitnessValues(each, key, values);
-  }
-  if (!witness.is_object()) return;
-  if (const Json* own = witness.Find("key")) key = own;
-  for (const auto& [name, value] : witness.AsObject()) {
-    AddWitnessValues(value, key, values);
-    if ((!value.is_number() && !value.is_string()) || std::count(std::begin(kFields), std::end(kFields), name) == 0)
-      continue;
-    std::vector<std::string> tokens;
-    if (key != nullptr) AddScalarTokens(*key, &tokens);
-    AddScalarTokens(value, &tokens);
-    if (tokens.empty() || values->size() == kMaxNamedValues) continue;
-    if (std::count(values->begin(), values->end(), tokens) == 0) values->push_back(std::move(tokens));
-  }
-}
-
-// Returns 1 if the text has the probe's tokens close together, less if they are far apart, and 0 if one is missing.
-double CarryingOf(const std::vector<std::string_view>& text, const ValueProbe& probe) {
-  const auto has_all = [&](auto begin, auto end) {
-    return std::all_of(probe.tokens.begin(), probe.tokens.end(), [&](const std::string& token) {
-      return std::count(begin, end, token) >= std::count(probe.tokens.begin(), probe.tokens.end(), token);
-    });
-  };
-  if (!has_all(text.begin(), text.end())) return 0;
-  for (auto at = text.begin(); (at = std::find(at, text.end(), probe.tokens.back())) != text.end(); ++at) {
-    if (has_all(at - std::min(kNearTokens, at - text.begin()), at + std::min(kNearTokens, text.end() - at))) return 1;
-  }
-  return 0.5;
-}
-
-std::vector<std::string_view> TokensWithoutIds(std::string_view text) {
-  std::vector<std::string_view> tokens = TokensOf(text);
-  for (size_t i = 1; i < tokens.size(); ++i) {
-    if (tokens[i - 1] == "msg_id" || tokens[i - 1] == "in_reply_to") tokens[i] = "";
-  }
-  return tokens;
-}
 
 class ValueFollower {
  public:
@@ -140,7 +71,7 @@ class ValueFollower {
     return !m.is_packet && (trace_.IsClient(m.from) || trace_.IsClient(m.to));
   }
   void Raise(uint32_t number, double score) {
-    if (number != kNoMessageNumber && trace_.messages[number].sent <= end_.ns())
+    if (number != kNoMessageNumber && trace_.messages[number].sent <= end_.ns() && !evidence_.IsInternal(number))
       messages_[number] = std::max(messages_[number], score);
   }
 
@@ -153,31 +84,11 @@ class ValueFollower {
     probes_.push_back(std::move(probe));
   }
 
-  // Prefers one of the story's operations, because a register gets the same value many times.
-  std::optional<uint32_t> WriterOf(const std::vector<std::string>& value) const {
-    const History& history = evidence_.history();
-    const auto writes = [&](uint32_t i) {
-      if (history[i].type != OpType::kInvoke || history[i].process == kNemesis || history[i].time > end_) return false;
-      const std::vector<std::vector<std::string>> steps = ArgumentsOf(history[i].value);
-      return std::any_of(steps.begin(), steps.end(), [&](const std::vector<std::string>& step) {
-        return step.size() >= value.size() && step.front() == value.front() && step.back() == value.back();
-      });
-    };
-    const auto known = std::find_if(story_.operations.begin(), story_.operations.end(), writes);
-    if (known != story_.operations.end()) return *known;
-    for (auto i = static_cast<uint32_t>(history.size()); i-- > 0;) {
-      if (writes(i)) return i;
-    }
-    return std::nullopt;
-  }
-
   void AddProbes() {
-    std::vector<std::vector<std::string>> values;
-    AddWitnessValues(story_.witness, nullptr, &values);
     std::vector<uint32_t>& operations = trail_.operations;
-    for (std::vector<std::string>& value : values) {
-      const std::optional<uint32_t> writer = WriterOf(value);
-      AddProbe({std::move(value), writer.has_value() ? evidence_.history()[*writer].time : Instant()});
+    for (DamagedValue& value : DamagedValuesOf(story_.witness)) {
+      const std::optional<uint32_t> writer = WriterOf(value.tokens, story_, evidence_);
+      AddProbe({std::move(value.tokens), writer.has_value() ? evidence_.history()[*writer].time : Instant()});
       const bool is_new = writer.has_value() && std::count(operations.begin(), operations.end(), *writer) == 0;
       if (is_new && operations.size() < story_.operations.size() + kMaxWriters) operations.push_back(*writer);
     }
@@ -186,8 +97,8 @@ class ValueFollower {
       if (HasDigit(token) && trace_.EndpointOf(token) == kNoEndpoint) AddProbe({{std::string(token)}, Instant()});
     }
     if (operations.empty() || !evidence_.OperationAt(operations[0]).command.empty()) return;
-    std::vector<std::string> keys;
-    for (const Json& key : story_.keys) AddScalarTokens(key, &keys);
+    ValueTokens keys;
+    for (const Json& key : story_.keys) std::ranges::copy(ValueTokensOf(key), std::back_inserter(keys));
     for (const std::string& key : keys)
       AddProbe({{"key", key}, evidence_.history()[operations[0]].time, kScoreForKeyOnly});
     for (const uint32_t invoke : operations) {
@@ -232,7 +143,7 @@ class ValueFollower {
         bytes += text.size();
         const std::vector<std::string_view> tokens = TokensWithoutIds(text);
         for (size_t i = 0; i < probes_.size(); ++i) {
-          const double carrying = applies(probes_[i]) ? CarryingOf(tokens, probes_[i]) : 0;
+          const double carrying = applies(probes_[i]) ? CarryingOf(tokens, probes_[i].tokens) : 0;
           if (carrying == 0) continue;
           const double repetition = ++earlier[{i, LinkOf(number)}];
           const double score =
@@ -298,7 +209,7 @@ class ValueFollower {
     for (uint32_t i = 0; i < log.size() && log[i].time < end_ && story_.requests.empty(); ++i) {
       const std::vector<std::string_view> tokens = TokensWithoutIds(log[i].text);
       for (size_t probe = 0; probe < probes_.size(); ++probe) {
-        if (log[i].time < probes_[probe].since || CarryingOf(tokens, probes_[probe]) < 1) continue;
+        if (log[i].time < probes_[probe].since || CarryingOf(tokens, probes_[probe].tokens) < 1) continue;
         const double score = kScoreForStory * probes_[probe].weight / ++earlier[{probe, log[i].node, log[i].alike}];
         if (score >= kMinTrailScore && !evidence_.RepeatsMessage(log[i])) lines_[i] += score;
       }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
@@ -73,23 +74,64 @@ std::string Indented(std::string_view text) {
   return Concat("    ", absl::StrReplaceAll(EscapeLines(text), {{"\n", "\n    "}}), "\n");
 }
 
+// Whether CommonMark or GitHub may read the character at `i` as markup.
+bool IsMarkup(std::string_view text, size_t i) {
+  const auto at = [&](size_t place) { return static_cast<unsigned char>(place < text.size() ? text[place] : ' '); };
+  const bool is_spaced = at(i - 1) == ' ' && at(i + 1) == ' ';
+  if (i == 0 && std::string_view("#+-=>[*").find(text[0]) != std::string_view::npos) return true;
+  switch (text[i]) {
+    case '`':
+      return true;
+    case '*':
+    case '~':
+    case '<':
+      return !is_spaced;
+    case '_': {
+      const size_t before = text.find_last_not_of('_', i);
+      const size_t after = text.find_first_not_of('_', i);
+      return !is_spaced && !(absl::ascii_isalnum(at(before)) && absl::ascii_isalnum(at(after)));
+    }
+    case '\\':
+      return absl::ascii_ispunct(at(i + 1));
+    case '&':
+      return at(text.find_first_of(" &;=", i + 1)) == ';';
+    case ']':
+      return at(i + 1) == '(';
+    case '#':
+      return i + 1 == text.size();
+    default:
+      return false;
+  }
+}
+
 }  // namespace
+
+std::string EscapeForMarkdown(std::string_view text) {
+  std::string escaped;
+  for (size_t i = 0; i < text.size(); ++i) escaped.append(IsMarkup(text, i) ? "\\" : "").push_back(text[i]);
+  return escaped;
+}
 
 std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string_view directory) {
   const RunConfig& config = evidence.config();
-  std::string text = Concat("# ", story.headline.text, "\n\n");
+  std::string text = Concat("# ", EscapeForMarkdown(story.headline.text), "\n\n");
   if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
   const CauseWords cause = CauseWordsOf(story);
-  if (ShowsSummary(story)) text += Concat(story.why, "\n\n");
+  if (ShowsSummary(story)) text += Concat(EscapeForMarkdown(story.why), "\n\n");
   if (story.cause.has_value()) text += NeededFaultsInWords(*story.cause);
-  if (!cause.label.empty()) text += Concat("**", cause.label, ":** ", cause.why, "\n\n", cause.evidence, "\n\n");
+  if (!cause.label.empty()) {
+    text += Concat("**", cause.label, ":** ", EscapeForMarkdown(cause.why), "\n\n", EscapeForMarkdown(cause.evidence),
+                   "\n\n");
+  }
   const size_t servers = ServerNames(config.nodes).size();
   text += Concat("Workload ", config.workload, ", ", servers, servers == 1 ? " node" : " nodes",
                  ", seed ", ToString(SeedOf(config)), ": ", story.kind, ".\n\n");
   for (size_t i = 0; i < story.moments.size() && story.moments.size() > 1; ++i) {
     const Moment& moment = story.moments[i];
-    text += absl::StrFormat("%d. **%.3f s**  %s\n", i + 1, static_cast<double>(moment.time.ns()) / 1e9, moment.text);
+    text += absl::StrFormat("%d. **%.3f s**  %s\n", i + 1, static_cast<double>(moment.time.ns()) / 1e9,
+                            EscapeForMarkdown(moment.text));
   }
+  if (!story.faults_note.empty()) text += Concat(story.moments.size() > 1 ? "\n" : "", story.faults_note, "\n");
   if (const std::string timeline = Timeline(story, evidence); !timeline.empty()) {
     text += Concat("\n## What happened\n\n", timeline, story.blamed.empty() ? "" : "\n`*` marks the cause.\n",
                    OtherTraffic(story, evidence));

@@ -9,6 +9,9 @@
 
 namespace gyre {
 
+// Puts a backslash before each character that would be markup. Others stay as they are, for a reader in a terminal.
+std::string EscapeForMarkdown(std::string_view text);
+
 // `directory`: where the run is stored.
 std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string_view directory);
 

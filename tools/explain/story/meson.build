@@ -4,7 +4,7 @@ story_lib = static_library('story',
   'possible_values.cc', 'story.cc', 'story_json.cc', 'tellers.cc', 'transaction.cc',
   'call_words.cc', 'follow_requests.cc', 'follow_values.cc', 'report_events.cc', 'report_json.cc', 'request_story.cc',
   'request_trace.cc',
-  'race_table.cc',
+  'damage.cc', 'fault_moments.cc', 'race_table.cc',
   override_options: cold_code,
   include_directories: root, dependencies: [cause, words])
 story = declare_dependency(link_with: story_lib, dependencies: [cause, words])

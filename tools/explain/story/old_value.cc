@@ -152,27 +152,14 @@ std::string WhyApart(const Evidence& evidence, const Operation& before, const Op
   if (std::any_of(answered.begin(), answered.end(), [&](uint32_t node) { return in(knew, node); })) {
     return "";
   }
-  const Trace& trace = *evidence.trace();
-  const TraceMessage* lost = nullptr;
-  bool heard = false;
-  for (size_t i = trace.FirstSent(before.from.ns()); i < trace.messages.size(); ++i) {
-    const TraceMessage& m = trace.messages[i];
-    if (m.sent > wrong.to.ns()) break;
-    if (!in(knew, m.from) || !in(answered, m.to)) continue;
-    heard = heard || (m.fate == Fate::kTaken && m.ended <= wrong.to.ns());
-    const bool is_lost = m.is_packet ? m.sent_again : m.fate == Fate::kLost;
-    if (!is_lost || lost != nullptr) continue;
-    lost = &m;
-    story->messages.push_back(static_cast<uint32_t>(i));
-  }
+  const Separation apart = AddSeparation(knew, answered, before.from.ns(), wrong.to.ns(), evidence, story);
   const bool is_read = before.f == "read";
   const std::string first = Concat(before.node, is_read ? " served the first read" : " acknowledged the write");
   const std::string late = LateAnswer(evidence, wrong);
-  if (heard) return late.empty() ? "" : late.substr(1);  // who answered is no reason
-  if (lost != nullptr) {
-    const bool is_partition = trace.reasons[lost->lost].starts_with("partition");
-    return Concat(first, is_partition ? ". A partition blocked messages to " : ". Messages were lost on the way to ",
-                  who, ", which served the later request.", late);
+  if (apart.has_arrived) return late.empty() ? "" : late.substr(1);  // who answered is no reason
+  if (apart.lost != kNoMessageNumber) {
+    const char* const how = apart.is_partition ? ". A partition blocked messages" : ". Messages were lost on the way";
+    return Concat(first, how, " to ", who, ", which served the later request.", late);
   }
   return Concat(first, ". Since then, no message from ", NodesInWords(evidence, knew), " had reached ", who,
                 ", which served the later request.", late);

@@ -22,14 +22,6 @@ std::vector<uint32_t> OperationsAround(const RunFinding& finding, Instant served
   return found;
 }
 
-// The first fault that was still in effect after `served`, or else the last fault.
-const FaultSpan* FaultAfter(std::optional<Instant> served, const Evidence& evidence) {
-  const std::vector<FaultSpan>& faults = evidence.faults();
-  const auto is_after = [&](const FaultSpan& span) { return served.has_value() && span.to > *served; };
-  const auto found = std::find_if(faults.begin(), faults.end(), is_after);
-  return found != faults.end() ? &*found : faults.empty() ? nullptr : &faults.back();
-}
-
 }  // namespace
 
 void TellOutage(const RunFinding& finding, const Evidence& evidence, Story* story) {
@@ -41,9 +33,9 @@ void TellOutage(const RunFinding& finding, const Evidence& evidence, Story* stor
   for (const uint32_t invoke : story->operations) {
     story->moments.push_back(MomentOf(evidence, evidence.OperationAt(invoke)));
   }
-  if (const FaultSpan* fault = FaultAfter(served, evidence)) {
-    story->moments.push_back({fault->from, Moment::Kind::kFault, AsSentence(InWords(*fault))});
-    story->moments.push_back({fault->to, Moment::Kind::kFault, "That fault ends."});
+  // The faults that were in force after the last success. Any of them may have prevented the recovery.
+  for (size_t i = 0; i < evidence.faults().size(); ++i) {
+    if (evidence.faults()[i].to > served.value_or(Instant())) story->crossed.insert(i);
   }
   std::stable_sort(story->moments.begin(), story->moments.end(),
                    [](const Moment& a, const Moment& b) { return a.time < b.time; });

@@ -9,6 +9,8 @@
 #include "sim/history/packet_text.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
+#include "tools/explain/story/fault_moments.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/trace/delivery_order.h"
 #include "tools/trace/traffic.h"
 #include "tools/wire/exchange.h"
@@ -17,7 +19,8 @@ namespace gyre {
 namespace {
 
 constexpr size_t kOperationValueColumns = 55;  // if a message has the whole value
-constexpr size_t kMaxUnrelatedFaults = 4;
+constexpr size_t kMinUnrelatedFaults = 4;
+constexpr size_t kEventsForAllFaults = 40;  // a shorter timeline has room for more faults
 
 std::string WholeText(std::string_view text) { return Shortened(EscapeForTerminal(text), kMaxWireText); }
 
@@ -35,7 +38,8 @@ void AddOperationEvents(const Operation& operation, size_t columns, const Eviden
   if (operation.completion == History::kNone) return;
   const Op& op = evidence.history()[operation.completion];
   const Json& result = op.type == OpType::kOk || op.error.is_null() ? op.value : op.error;
-  events->push_back({operation.to.ns(), Kind::kCompletion, Concat(operation.Who(), " completes: ", ToString(op.type)),
+  events->push_back({operation.to.ns(), Kind::kCompletion,
+                     Concat(operation.Who(), " completes: ", OutcomeInWords(op.type)),
                      Shortened(EscapeForTerminal(result.Dump()), columns)});
 }
 
@@ -93,16 +97,17 @@ void AddFaultEvents(std::set<size_t> shown, const Story& story, const Evidence& 
   for (const ReportEvent& event : *events) times.insert(event.time);
   if (times.empty()) return;
   size_t unrelated = 0;
+  const size_t room = (kEventsForAllFaults - std::min(events->size(), kEventsForAllFaults)) / 2;
+  const size_t max_unrelated = std::max(room, kMinUnrelatedFaults);
   for (size_t i = 0; i < evidence.faults().size(); ++i) {
     const FaultSpan& fault = evidence.faults()[i];
-    const auto is_this = [&](const FaultNeed& need) {
-      return need.at == fault.from && need.without == FaultNeed::kPasses;
-    };
-    if (story.cause.has_value() && std::any_of(story.cause->faults.begin(), story.cause->faults.end(), is_this))
-      shown.insert(i);
+    const bool is_named = std::ranges::any_of(story.moments, [&](const Moment& moment) {
+      return moment.kind == Moment::Kind::kFault && moment.time == fault.from;
+    });
+    if (is_named || ResultWithout(fault, story) == FaultNeed::kPasses) shown.insert(i);
     const auto next = times.lower_bound(fault.from.ns());
     const bool is_within = next != times.end() && fault.to.ns() >= *times.begin();
-    if (!shown.contains(i) && (!is_within || (*next > fault.to.ns() && ++unrelated > kMaxUnrelatedFaults))) continue;
+    if (!shown.contains(i) && (!is_within || (*next > fault.to.ns() && ++unrelated > max_unrelated))) continue;
     events->push_back({fault.from.ns(), ReportEvent::Kind::kFault, "fault begins:", InWords(fault)});
     if (fault.to.ns() <= *times.rbegin())
       events->push_back({fault.to.ns(), ReportEvent::Kind::kFault, "fault ends:", InWords(fault)});
@@ -132,7 +137,8 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
   const ValueTrail trail = FollowValues(story, evidence);
   std::vector<ReportEvent> events;
   for (const uint32_t invoke : trail.operations) {
-    const bool has_messages = std::count(story.operations.begin(), story.operations.end(), invoke) > 0;
+    const bool has_messages = WorkloadNodeOf(evidence.config()) == nullptr &&
+                              std::count(story.operations.begin(), story.operations.end(), invoke) > 0;
     AddOperationEvents(evidence.OperationAt(invoke), has_messages ? kOperationValueColumns : kMaxWireText, evidence,
                        &events);
   }

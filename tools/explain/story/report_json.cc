@@ -32,6 +32,7 @@ Json ReportToJson(const Story& story, const Evidence& evidence, const std::strin
                          {"headline", story.headline.text},
                          {"output", story.printed},
                          {"summary", story.why},
+                         {"faults_note", story.faults_note},
                          {"checker", story.reason},
                          {"workload", config.workload},
                          {"seed", ToString(SeedOf(config))},

@@ -1,11 +1,13 @@
 #include "tools/explain/story/request_story.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
+#include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/follow_requests.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/trace/tokens.h"
@@ -16,38 +18,80 @@ namespace {
 constexpr size_t kCallColumnsInMoment = 60;
 constexpr size_t kMaxLinesOfRequests = 8;
 
-// Adds the innermost call that a fault hit, and that fault.
-void AddFaultMoments(const RequestTrace& request, const Evidence& evidence, Story* story) {
-  const CallSpan* hit = nullptr;
-  for (const CallSpan& span : request.spans) {
-    if (span.fault.has_value() && (hit == nullptr || span.depth > hit->depth)) hit = &span;
+// Whether a fault made the call fail or disappear. A delay alone damages no value.
+bool IsBroken(const CallSpan& span, const CallGraph& graph) {
+  const ServiceCall& call = graph.calls[span.call];
+  const bool is_lost_job = graph.links[span.call].takes_job && call.dropped.empty();
+  return span.fault.has_value() && (call.has_failed() || span.skipped != kNoEndpoint || is_lost_job);
+}
+
+// Notes the faults that broke a call on the path. If there is any, the death of a node on the path is a rival.
+void AddCrossedFaults(const Evidence& evidence, Story* story) {
+  std::map<uint32_t, int64_t> reached;  // when each node first got a call
+  for (const RequestTrace& request : story->requests) {
+    for (size_t i = 0; i < request.spans.size() && request.is_on_path; ++i) {
+      const CallSpan& span = request.spans[i];
+      if (IsBroken(span, evidence.calls())) story->crossed.insert(*span.fault);
+      int64_t& first = reached.try_emplace(evidence.calls().calls[span.call].to, request.from).first->second;
+      first = std::min(first, request.from);
+    }
   }
-  if (hit == nullptr) return;
-  std::erase_if(story->moments, [](const Moment& moment) {
-    return moment.kind == Moment::Kind::kFault || moment.kind == Moment::Kind::kLog;
-  });
-  const ServiceCall& call = evidence.calls().calls[hit->call];
+  if (story->crossed.empty()) return;
+  for (const DeathByFault& death : DeathsOf(evidence.faults(), *evidence.trace())) {
+    if (reached.contains(death.node) && reached[death.node] < death.time) story->crossed.insert(death.fault);
+  }
+}
+
+Moment MomentOfCall(const CallSpan& span, const RequestTrace& request, const Evidence& evidence) {
+  const ServiceCall& call = evidence.calls().calls[span.call];
   const ServiceCall& main = MainCallOf(request, evidence);
   const auto brief = [](const std::string& text) {
     return Shortened(EscapeForTerminal(JoinedLines(text)), kCallColumnsInMoment);
   };
+  const std::string during = Concat("During ", brief(main.request), ", ");
+  const Instant time(evidence.calls().StartOf(span.call));
+  if (span.skipped != kNoEndpoint) {
+    return {std::max(time, evidence.faults()[*span.fault].from), Moment::Kind::kOperation,
+            Concat(during, SkippedCallInWords(span, evidence), ".")};
+  }
   const std::vector<TraceEndpoint>& nodes = evidence.trace()->endpoints;
-  const std::string during = &main == &call ? "" : Concat("During ", brief(main.request), ", ");
   const std::string action = call.protocol == "tcp" ? " connects" : Concat(" sends ", brief(call.request));
   const std::string response = ResponseInWords(call);
-  const std::string text = hit->skipped != kNoEndpoint
-                               ? Concat("During ", brief(main.request), ", ", SkippedCallInWords(*hit, evidence), ".")
-                               : Concat(during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
-                                        Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".");
-  const FaultSpan& fault = evidence.faults()[*hit->fault];
-  const Instant end = story->moments.back().time;
-  Instant time(evidence.calls().StartOf(hit->call));
-  if (hit->skipped != kNoEndpoint) time = std::max(time, std::min(fault.from, end));
-  story->moments.insert(story->moments.begin(), {{std::min(fault.from, end), Moment::Kind::kFault,
-                                                  AsSentence(Shortened(InWords(fault), 2 * kCallColumnsInMoment))},
-                                                 {time, Moment::Kind::kOperation, text}});
-  std::stable_sort(story->moments.begin(), story->moments.end(),
-                   [](const Moment& a, const Moment& b) { return a.time < b.time; });
+  return {time, Moment::Kind::kOperation,
+          Concat(&main == &call ? "" : during, nodes[call.from].name, action, " to ", nodes[call.to].name, ": ",
+                 Shortened(response.substr(0, response.find(';')), kCallColumnsInMoment), ".")};
+}
+
+// Tells the innermost call of the first request that a fault broke, and the last call that passed on the failing value.
+void AddPathMoments(const Evidence& evidence, Story* story) {
+  const CallGraph& graph = evidence.calls();
+  const RequestTrace& first = story->requests[0];
+  const CallSpan* broken = nullptr;
+  for (const CallSpan& span : first.spans) {
+    const bool is_needed = span.fault && ResultWithout(evidence.faults()[*span.fault], *story) == FaultNeed::kPasses;
+    const bool counts = is_needed || (first.is_on_path && IsBroken(span, graph));
+    if (counts && (broken == nullptr || span.depth > broken->depth)) broken = &span;
+  }
+  std::vector<Moment> moments;
+  const std::optional<AssertedValue> value = AssertedValueOf(*story, evidence);
+  const bool has_write = std::ranges::count(story->moments, Moment::Kind::kOperation, &Moment::kind) > 0;
+  bool has_path = broken != nullptr;
+  int64_t latest = broken == nullptr ? -1 : graph.StartOf(broken->call);
+  for (const RequestTrace& request : story->requests) {
+    for (const CallSpan& span : request.spans) {
+      if (!request.is_on_path || !value || !HasAssertedValue(graph.calls[span.call], *value)) continue;
+      has_path = true;
+      if (graph.StartOf(span.call) <= latest || (has_write && span.depth == 0)) continue;
+      latest = graph.StartOf(span.call);
+      moments = {MomentOfCall(span, request, evidence)};
+    }
+  }
+  if (broken != nullptr) moments.insert(moments.begin(), MomentOfCall(*broken, first, evidence));
+  // The rarest line was a guess, and is about any request.
+  if (has_path) std::erase_if(story->moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
+  for (Moment& moment : moments) moment.time = std::min(moment.time, story->moments.back().time);
+  story->moments.insert(story->moments.begin(), moments.begin(), moments.end());
+  std::ranges::stable_sort(story->moments, {}, &Moment::time);
 }
 
 // Selects the lines that nodes logged while they worked on the requests, and lines with a value of the assertion.
@@ -100,10 +144,11 @@ Json FaultsOfRequest(const RequestTrace& request, const Evidence& evidence) {
 void AddRequests(const Evidence& evidence, Story* story) {
   story->requests = FollowRequests(*story, evidence);
   if (story->requests.empty()) return;
+  AddCrossedFaults(evidence, story);
   const CallGraph& graph = evidence.calls();
   const bool is_test = !story->operations.empty() && !evidence.OperationAt(story->operations.back()).command.empty();
   if (is_test || WorkloadNodeOf(evidence.config()) != nullptr) {
-    if (story->blamed.empty()) AddFaultMoments(story->requests[0], evidence, story);
+    if (story->blamed.empty()) AddPathMoments(evidence, story);
     std::erase_if(story->lines, [&](uint32_t i) {
       return std::none_of(story->moments.begin(), story->moments.end(), [&](const Moment& moment) {
         return moment.kind != Moment::Kind::kWrong && moment.time == evidence.log()[i].time;
@@ -120,7 +165,10 @@ void AddRequests(const Evidence& evidence, Story* story) {
   std::set<uint32_t> packets(story->blamed.begin(), story->blamed.end());
   for (const uint32_t number : story->messages) {
     const uint32_t call = graph.CallOf(number);
-    if (call == kNoCall || graph.calls[call].outcome == ServiceCall::Outcome::kStreaming) packets.insert(number);
+    if (call == kNoCall || graph.calls[call].outcome == ServiceCall::Outcome::kStreaming ||
+        graph.calls[call].is_unfinished) {
+      packets.insert(number);
+    }
   }
   for (const RequestTrace& request : story->requests) {
     for (const CallSpan& span : request.spans) {

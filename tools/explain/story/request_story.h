@@ -6,7 +6,7 @@
 
 namespace gyre {
 
-// Sets the story's requests. Their faults, packets and log lines replace those that were only near the failure in time.
+// Sets the story's requests. Their packets and log lines replace those that were only near the failure in time.
 void AddRequests(const Evidence& evidence, Story* story);
 
 // The "requests" of a story in JSON (docs/reference/file-formats.md).

@@ -7,7 +7,6 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
-#include "sim/faults/some_nodes.h"
 #include "tools/trace/tokens.h"
 
 namespace gyre {
@@ -18,17 +17,6 @@ constexpr Duration kSlowCall = Milliseconds(200);
 constexpr Duration kJobAfterLastCall = Seconds(2);  // a worker that dies within this time was still at its job
 constexpr Duration kRestartTime = Seconds(5);       // a server may fail requests this long after its restart
 
-bool MentionsNode(const Json& json, const std::string& node) {
-  if (json.is_array()) {
-    return std::any_of(json.AsArray().begin(), json.AsArray().end(),
-                       [&](const Json& each) { return MentionsNode(each, node); });
-  }
-  if (!json.is_object()) return json.is_string() && json.AsString() == node;
-  return std::any_of(json.AsObject().begin(), json.AsObject().end(), [&](const Json::Member& member) {
-    return member.first == node || MentionsNode(member.second, node);
-  });
-}
-
 // The node that makes the children of a call.
 uint32_t HandlerOf(const CallGraph& graph, uint32_t call) {
   return graph.links[call].takes_job ? graph.calls[call].from : graph.calls[call].to;
@@ -37,14 +25,10 @@ uint32_t HandlerOf(const CallGraph& graph, uint32_t call) {
 class CallFaults {
  public:
   explicit CallFaults(const Evidence& evidence)
-      : graph_(evidence.calls()), trace_(*evidence.trace()), faults_(evidence.faults()) {
-    for (const TraceEvent& event : trace_.events) {
-      if (event.kind != TraceEvent::Kind::kDeath || event.node >= trace_.endpoints.size()) continue;
-      for (size_t i = 0; i < faults_.size(); ++i) {
-        const bool is_during = faults_[i].from <= event.time && event.time <= faults_[i].to;
-        if (is_during && HasNodes(i) && Targets(i, event.node)) deaths_.push_back({event.time.ns(), event.node, i});
-      }
-    }
+      : graph_(evidence.calls()),
+        trace_(*evidence.trace()),
+        faults_(evidence.faults()),
+        deaths_(DeathsOf(faults_, trace_)) {
     if (deaths_.empty() || !HasContainers(evidence.config().nodes)) return;
     for (uint32_t i = 0; i < graph_.calls.size(); ++i) {
       for (const uint32_t child : graph_.links[i].children) callees_.emplace(RouteOf(i), graph_.calls[child].to);
@@ -62,15 +46,21 @@ class CallFaults {
     // The request arrived and was still waiting at the end of the run, as a blocking read does.
     if (call.outcome == ServiceCall::Outcome::kNoResponse && call.dropped.empty() && call.protocol == "redis")
       return std::nullopt;
-    for (size_t i = faults_.size(); i-- > 0;) {
-      if (faults_[i].from.ns() > call.ended || faults_[i].to.ns() < start) continue;
-      const bool may_be_cut = !call.dropped.empty() && Targets(i, call.from) && Targets(i, call.to);
-      if (faults_[i].name == nemesis_name::kPartition && !may_be_cut) continue;
-      if (Targets(i, call.from) || Targets(i, call.to)) return i;
+    for (size_t i = 0; i < call.packets.size() && !call.dropped.empty(); ++i) {
+      if (const auto fault = FaultThatDropped(trace_.messages[call.packets[i]], faults_, trace_)) return fault;
     }
+    // The first fault in force is the one that made the call wait, unless an end died.
+    std::optional<size_t> first;
+    for (size_t i = 0; i < faults_.size() && faults_[i].from.ns() <= call.ended; ++i) {
+      if (faults_[i].to.ns() < start || faults_[i].name == nemesis_name::kPartition) continue;
+      if (!Targets(i, call.from) && !Targets(i, call.to)) continue;
+      if (std::ranges::count(deaths_, i, &DeathByFault::fault) > 0) return i;
+      first = first.value_or(i);
+    }
+    if (first.has_value()) return first;
     // A pooled connection fails at its first use after the server's death, however much later that is.
     for (size_t i = deaths_.size(); call.has_failed() && links.children.empty() && i-- > 0;) {
-      const Death& death = deaths_[i];
+      const DeathByFault& death = deaths_[i];
       const bool is_recent =
           call.outcome <= ServiceCall::Outcome::kRefused && start - kRestartTime.ns() <= faults_[death.fault].to.ns();
       if (death.node == call.to && death.time <= start && (is_recent || call.outcome == ServiceCall::Outcome::kClosed))
@@ -85,7 +75,7 @@ class CallFaults {
     const ServiceCall& call = graph_.calls[span->call];
     if (call.received == ServiceCall::kNever) return;
     const std::vector<uint32_t>& children = graph_.links[span->call].children;
-    for (const Death& death : deaths_) {
+    for (const DeathByFault& death : deaths_) {
       if (death.time > call.ended || faults_[death.fault].to.ns() < graph_.StartOf(span->call)) continue;
       const auto is_to_dead = [&](uint32_t child) { return graph_.calls[child].to == death.node; };
       if (std::any_of(children.begin(), children.end(), is_to_dead)) continue;
@@ -97,12 +87,6 @@ class CallFaults {
   }
 
  private:
-  struct Death {
-    int64_t time = 0;
-    uint32_t node = 0;
-    size_t fault = 0;
-  };
-
   // The handler and the request without its values.
   std::string RouteOf(uint32_t number) const {
     const std::string_view request = graph_.calls[number].request;
@@ -113,17 +97,14 @@ class CallFaults {
     return route;
   }
 
-  bool HasNodes(size_t fault) const { return faults_[fault].fault.details.Find(kNodes) != nullptr; }
-  bool Targets(size_t fault, uint32_t node) const {
-    return MentionsNode(faults_[fault].fault.details, trace_.endpoints[node].name);
-  }
+  bool Targets(size_t fault, uint32_t node) const { return gyre::Targets(faults_[fault], trace_.endpoints[node].name); }
 
   std::optional<size_t> DeathDuringJob(uint32_t number) const {
     if (!graph_.links[number].takes_job) return std::nullopt;
     const std::vector<uint32_t>& children = graph_.links[number].children;
     const uint32_t last = children.empty() ? number : children.back();
     const ServiceCall& call = graph_.calls[last];
-    for (const Death& death : deaths_) {
+    for (const DeathByFault& death : deaths_) {
       if (death.node != call.from || death.time < call.sent || death.time > call.ended + kJobAfterLastCall.ns())
         continue;
       const auto next = std::find_if(graph_.calls.begin() + last + 1, graph_.calls.end(),
@@ -136,7 +117,7 @@ class CallFaults {
   const CallGraph& graph_;
   const Trace& trace_;
   const std::vector<FaultSpan>& faults_;
-  std::vector<Death> deaths_;
+  const std::vector<DeathByFault> deaths_;
   std::set<std::pair<std::string, uint32_t>> callees_;  // each route with the endpoints that its handler called
 };
 

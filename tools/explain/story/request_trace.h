@@ -22,8 +22,9 @@ struct RequestTrace {
   std::vector<CallSpan> spans;  // each parent before its children; never empty
   int64_t from = 0;             // ns
   int64_t to = 0;
-  uint64_t repeats = 0;   // later requests with the same calls and responses
-  uint64_t left_out = 0;  // calls
+  uint64_t repeats = 0;     // later requests with the same calls and responses
+  uint64_t left_out = 0;    // calls
+  bool is_on_path = false;  // it wrote or passed on the failing value, or its response is the one that was wrong
 };
 
 // One trace for each call without a parent that started by `until`, in order. Of a long run, only the last ones.

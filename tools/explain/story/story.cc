@@ -29,7 +29,6 @@ constexpr size_t kMostCauses = 6;
 constexpr size_t kLogColumns = 120;
 constexpr Duration kBefore = Seconds(2);  // that a story looks back from its first operation
 constexpr Duration kMostBefore = Seconds(5);  // from its end
-constexpr size_t kFaultColumns = 100;
 
 struct Stretch {
   Instant from;
@@ -41,24 +40,6 @@ Stretch StretchOf(const Story& story) {
   Stretch stretch{story.moments.front().time - kBefore, story.moments.back().time};
   stretch.from = std::max({stretch.from, stretch.to - kMostBefore, Instant()});
   return stretch;
-}
-
-// The fault that was at work at the end, or else the last one before it.
-void AddFault(const Evidence& evidence, const Stretch& stretch, Story* story) {
-  const FaultSpan* last = nullptr;
-  for (const FaultSpan& fault : evidence.faults()) {
-    if (fault.from >= stretch.to || fault.to <= stretch.from) continue;
-    const auto rank = [&](const FaultSpan& span) { return std::pair(span.to >= stretch.to, span.from); };
-    if (last == nullptr || rank(*last) < rank(fault)) last = &fault;
-  }
-  if (last != nullptr) {
-    std::string text = InWords(*last);
-    if (text.size() > kFaultColumns) {
-      const size_t part = text.rfind("; ", kFaultColumns);  // of who does not hear whom
-      text = part == std::string::npos ? Shortened(text, kFaultColumns) : Concat(text.substr(0, part), "; and so on");
-    }
-    story->moments.push_back({last->from, Moment::Kind::kFault, AsSentence(std::move(text))});
-  }
 }
 
 bool IsRare(const LogLine& line, const Evidence& evidence) {
@@ -134,6 +115,7 @@ void AddMessages(const Evidence& evidence, Story* story) {
     }
   }
   AddKeptBack(evidence, story);
+  if (!story->operations.empty()) std::erase_if(story->messages, [&](uint32_t i) { return evidence.IsInternal(i); });
   std::sort(story->messages.begin(), story->messages.end());
   story->messages.erase(std::unique(story->messages.begin(), story->messages.end()), story->messages.end());
   if (story->messages.size() > kMostMessages) {  // the last ones are nearer to the failure
@@ -156,15 +138,8 @@ void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
   std::stable_sort(story->moments.begin(), story->moments.end(), by_time);
   if (!story->moments.empty()) {
     const Stretch stretch = StretchOf(*story);
-    // Over a long time one of several faults explains little; and what shows in one answer may have begun at any time.
-    const Stretch whole{story->moments.front().time, story->moments.back().time};
-    const bool is_long = whole.to - whole.from >= kMostBefore;
-    const auto overlaps = [&](const FaultSpan& fault) { return fault.from < whole.to && fault.to > whole.from; };
-    if (story->moments.size() > 1 && (!is_long || std::ranges::count_if(evidence.faults(), overlaps) == 1)) {
-      AddFault(evidence, is_long ? whole : stretch, story);
-    }
     AddLog(evidence, stretch, is_finding, story);
-    if (!is_finding) AddDeadThread(evidence, whole.to, story);
+    if (!is_finding) AddDeadThread(evidence, stretch.to, story);
   }
   AddMessages(evidence, story);
   std::stable_sort(story->moments.begin(), story->moments.end(), by_time);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -58,6 +59,8 @@ struct Story {
   Json witness;                        // of an anomaly
   std::string assertion;               // the user's failed assertion or exception, with its values; may be empty
   std::vector<RequestTrace> requests;  // the one to look at first comes first
+  std::set<size_t> crossed;            // of the evidence's faults: those that broke the path of the failing value
+  std::string faults_note;             // Markdown: how to learn which faults are needed; may be empty
 };
 
 // `text`: the anomaly in words, as the run's results have it.

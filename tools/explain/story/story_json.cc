@@ -309,6 +309,7 @@ Json CauseIn(const Story& story) {
 
 Json ToJson(const Story& story, const Evidence& evidence) {
   const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
+  const NodeConfig* driver = WorkloadNodeOf(evidence.config());
   Json::Array blamed;
   for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
   return Json::ObjectOf({{"kind", story.kind},
@@ -320,6 +321,8 @@ Json ToJson(const Story& story, const Evidence& evidence) {
                          {"why", story.why},
                          {"shows_why", ShowsSummary(story)},
                          {"needed_faults", story.cause.has_value() ? NeededFaultsInWords(*story.cause) : ""},
+                         {"faults_note", story.faults_note},
+                         {"driver", driver == nullptr ? "" : driver->name},
                          {"reason", story.reason},
                          {"expected", story.expected},
                          {"values", ValuesOf(story)},

@@ -58,6 +58,42 @@ Moment MomentOf(const Evidence& evidence, const Operation& operation, bool wrong
           evidence.Tell(operation)};
 }
 
+void AddCrossing(uint32_t message, const Evidence& evidence, Story* story) {
+  const Trace& trace = *evidence.trace();
+  if (const auto fault = FaultThatDropped(trace.messages[message], evidence.faults(), trace)) {
+    story->crossed.insert(*fault);
+  }
+}
+
+Separation AddSeparation(const std::vector<uint32_t>& holders, const std::vector<uint32_t>& others, int64_t from,
+                         int64_t to, const Evidence& evidence, Story* story) {
+  constexpr size_t kMaxLookedUp = 200;
+  const Trace& trace = *evidence.trace();
+  const auto goes = [&](uint32_t sender, uint32_t receiver) {
+    return std::ranges::count(holders, sender) > 0 && std::ranges::count(others, receiver) > 0;
+  };
+  Separation separation;
+  std::vector<uint32_t> lost;
+  for (size_t i = trace.FirstUnderWay(from); i < trace.messages.size() && trace.messages[i].sent <= to; ++i) {
+    const TraceMessage& m = trace.messages[i];
+    // Later packets wait behind an earlier one that is still held.
+    if (m.sent < from && (!m.sent_again || m.ended <= to)) continue;
+    const bool has_data = !m.is_packet || m.size > 0;
+    separation.has_arrived |= goes(m.from, m.to) && has_data && m.fate == Fate::kTaken && m.ended <= to;
+    // A connection needs both directions.
+    const bool is_needed = goes(m.from, m.to) || (m.is_packet && !has_data && goes(m.to, m.from));
+    if (is_needed && (m.is_packet ? m.sent_again : m.fate == Fate::kLost)) lost.push_back(static_cast<uint32_t>(i));
+  }
+  if (lost.empty()) return separation;
+  separation.lost = lost[0];
+  separation.is_partition = trace.reasons[trace.messages[lost[0]].lost].starts_with("partition");
+  if (trace.messages[lost[0]].sent >= from) story->messages.push_back(lost[0]);
+  for (size_t i = 0; i < lost.size() && !separation.has_arrived; i += 1 + lost.size() / kMaxLookedUp) {
+    AddCrossing(lost[i], evidence, story);
+  }
+  return separation;
+}
+
 std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& nodes) {
   std::string text;
   for (size_t i = 0; i < nodes.size(); ++i) {
@@ -71,8 +107,8 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   if (const auto words = WordsOf(anomaly, evidence.history(), options, OpPositions::kOmitted)) {
     story->headline = EscapeForTerminal(words->what);
     story->headline.text = AsSentence(std::move(story->headline.text));
-    story->why = AsSentence(EscapeForTerminal(words->how.substr(std::min(words->how.find_first_not_of(". "),
-                                                                         words->how.size()))));
+    story->why = AsSentence(
+        EscapeForTerminal(words->how.substr(std::min(words->how.find_first_not_of(". "), words->how.size()))));
   } else {  // of a run that an earlier gyre stored
     story->headline.text = EscapeForTerminal(story->reason.substr(0, story->reason.find('\n')));
   }
@@ -111,9 +147,9 @@ void TellSetup(const RunFinding& finding, const Evidence& evidence, Story* story
     if (message.from != node && message.to != node) continue;
     story->messages.push_back(static_cast<uint32_t>(i));
     if (message.fate == Fate::kTaken || !story->why.empty()) continue;
-    story->why = Concat("A message from ", NodesInWords(evidence, {message.from}), " to ",
-                        NodesInWords(evidence, {message.to}),
-                        message.fate == Fate::kLost ? " was lost." : " was still in flight.");
+    story->why =
+        Concat("A message from ", NodesInWords(evidence, {message.from}), " to ", NodesInWords(evidence, {message.to}),
+               message.fate == Fate::kLost ? " was lost." : " was still in flight.");
   }
 }
 

@@ -31,6 +31,19 @@ Operation OperationIn(const Evidence& evidence, const Json& witness, std::string
 bool NamesOperation(const Evidence& evidence, const Json& witness, std::string_view member);
 // With a capital, unless it begins with a name, and a full stop.
 std::string AsSentence(std::string text);
+// Notes that the failing value's path crossed the fault that dropped this message, if a fault did.
+void AddCrossing(uint32_t message, const Evidence& evidence, Story* story);
+
+// The traffic from the nodes that held a value to the nodes that lacked it, within a period.
+struct Separation {
+  bool has_arrived = false;          // some data got through
+  uint32_t lost = kNoMessageNumber;  // the first message that was dropped
+  bool is_partition = false;         // a partition dropped that message
+};
+// Adds the lost message to the story, and the faults that blocked the traffic if nothing arrived.
+// REQUIRES: the evidence has a trace.
+Separation AddSeparation(const std::vector<uint32_t>& holders, const std::vector<uint32_t>& others, int64_t from,
+                         int64_t to, const Evidence& evidence, Story* story);
 // "n1 and n3"; the names of endpoints of the index.
 std::string NodesInWords(const Evidence& evidence, const std::vector<uint32_t>& nodes);
 

@@ -5,6 +5,7 @@
 #include "absl/strings/numbers.h"
 #include "checkers/witness.h"
 #include "sim/base/concat.h"
+#include "tools/base/time_words.h"
 
 namespace gyre {
 
@@ -86,12 +87,12 @@ std::string Facts::Who(uint32_t position) const {
 std::string Facts::When(uint32_t position) const {
   if (positions_ == OpPositions::kOmitted || position >= history_.size()) return "";
   const uint32_t pair = history_.pair(position);
-  if (pair == History::kNone) return Concat(" (op ", position, ", ", ToString(history_[position].time), ")");
+  if (pair == History::kNone) return Concat(" (op ", position, ", ", TimeInWords(history_[position].time), ")");
   const uint32_t first = std::min(position, pair);
   const uint32_t last = std::max(position, pair);
   if (history_.ops().back().time == Instant()) return Concat(" (ops ", first, " to ", last, ")");  // it has no times
-  return Concat(" (ops ", first, " to ", last, ", ", ToString(history_[first].time), " to ",
-                ToString(history_[last].time), ")");
+  return Concat(" (ops ", first, " to ", last, ", ", TimeInWords(history_[first].time), " to ",
+                TimeInWords(history_[last].time), ")");
 }
 
 }  // namespace gyre

@@ -8,6 +8,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/words/finding_sentences.h"
 #include "tools/explain/words/template.h"
 
@@ -36,7 +37,7 @@ struct Scene {
     const Json* of = facts.Find("node");
     if (node.empty() && of != nullptr && of->is_string()) node = of->AsString();
   }
-  std::string At() const { return wording->says_when ? Concat(" at ", ToString(time)) : ""; }
+  std::string At() const { return wording->says_when ? Concat(" at ", TimeInWords(time)) : ""; }
 };
 
 MarkedText Text(const Json& facts, const Scene& scene);
@@ -45,7 +46,7 @@ MarkedText SetupInWords(const Json& facts, const Wording& wording);
 // Formats one fact for a sentence.
 std::string ValueInWords(std::string_view name, const Json& value, const Scene& scene) {
   if (value.is_string()) return value.AsString();
-  if (value.is_int() && name.ends_with("_ns")) return FormatSeconds(value.AsInt());
+  if (value.is_int() && name.ends_with("_ns")) return TimeInWords(Instant(value.AsInt()));
   if (value.is_object()) return Text(value, scene).text;
   if (!value.is_array()) return value.Dump();
   std::string list;

@@ -7,6 +7,7 @@
 #include "checkers/witness.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "tools/base/time_words.h"
 #include "tools/explain/words/template.h"
 
 namespace gyre {
@@ -77,7 +78,7 @@ constexpr Blank kBlanks[] = {
     {"set", [](Facts& facts, std::string_view path) { return SetInWords(facts.List(path)); }},
     {"size", [](Facts& facts, std::string_view path) { return Concat(facts.List(path).size()); }},
     {"text", Plain},
-    {"time", [](Facts& facts, std::string_view path) { return ToString(Instant(facts.Number(path))); }},
+    {"time", [](Facts& facts, std::string_view path) { return TimeInWords(Instant(facts.Number(path))); }},
     {"when", [](Facts& facts, std::string_view path) { return facts.When(facts.Operation(path)); }},
     {"who", [](Facts& facts, std::string_view path) { return facts.Who(facts.Operation(path)); }},
 };

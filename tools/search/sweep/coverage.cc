@@ -12,9 +12,6 @@
 namespace gyre {
 namespace {
 
-// Those that have no kinds.
-constexpr const char* kPlain[] = {"duplicate", "loss", "reorder", "wipe"};
-
 // "kill" of "kill one".
 std::string FamilyOf(const std::string& fault) { return fault.substr(0, fault.find(' ')); }
 
@@ -79,29 +76,11 @@ size_t SweepCoverage::NewPairs() const {
   }));
 }
 
-// "kill (2 of its 4 kinds), loss": each family once, those seen first.
+// "kill, loss, partition". `gyre sweep coverage` lists the variants of each.
 std::string SweepCoverage::FaultText() const {
-  struct Family {
-    size_t seen = 0;
-    size_t all = 0;
-  };
-  std::map<std::string, Family> families;
-  for (const auto& [fault, seen] : faults_) ++families[FamilyOf(fault)].seen;
-  for (const std::string& fault : possible_.value_or(std::vector<std::string>())) ++families[FamilyOf(fault)].all;
-  std::vector<std::string> parts;
-  for (const auto& [name, family] : families) {
-    if (family.seen == 0) continue;
-    const bool has_kinds = std::find(std::begin(kPlain), std::end(kPlain), name) == std::end(kPlain);
-    if (!has_kinds) {
-      parts.push_back(name);
-    } else if (possible_.has_value()) {
-      parts.push_back(absl::StrFormat("%s (%d of its %d kinds)", name, family.seen,
-                                      std::max(family.seen, family.all)));
-    } else {
-      parts.push_back(absl::StrFormat("%s (%d %s)", name, family.seen, family.seen == 1 ? "kind" : "kinds"));
-    }
-  }
-  return absl::StrJoin(parts, ", ");
+  std::set<std::string> families;
+  for (const auto& [fault, seen] : faults_) families.insert(FamilyOf(fault));
+  return absl::StrJoin(families, ", ");
 }
 
 std::string SweepCoverage::Text() const {

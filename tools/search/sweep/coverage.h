@@ -33,7 +33,7 @@ class SweepCoverage {
   // Each seed once.
   void Add(uint64_t seed, const Coverage& coverage);
 
-  // "41 orders of messages (2 new in the last 100 seeds), faults: kill (2 of its 4 kinds)"; the orders are the pairs,
+  // "41 orders of messages (2 new in the last 100 seeds), faults: kill, loss"; the orders are the pairs,
   // and say nothing as long as all seeds are among the last. Empty: there is nothing to say.
   std::string Text() const;
   // The possible faults that no run had: "kill all, loss".

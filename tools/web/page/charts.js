@@ -1,6 +1,6 @@
 // Latency and rate over time, by uPlot: they share their time axis and the cursor with the diagram; a drag shows that time in
 // it, a click sets the cursor.
-import {colour, el, replace, visible} from "./dom.js";
+import {colour, el, outcomeText, replace, visible} from "./dom.js";
 
 const HEIGHT = 220;
 const TYPES = [["ok", 1], ["info", 3], ["fail", 2]];
@@ -127,7 +127,7 @@ export class Charts {
     const calls = this.ended();
     const data = [calls.map((call) => this.seconds(call)),
       ...TYPES.map(([, type]) => calls.map((call) => call.type === type ? this.latency(call) : null))];
-    this.plot("latency-raw", "Latency of each operation", data, TYPES.map(([name]) => ({label: `${name}, ms`, stroke: colour(name), paths: () => null,
+    this.plot("latency-raw", "Latency of each operation", data, TYPES.map(([name]) => ({label: `${outcomeText(name)}, ms`, stroke: colour(name), paths: () => null,
       points: {show: true, size: 4, width: 0, fill: colour(name)}})), {distr: 3, range: decades});
   }
 
@@ -172,7 +172,7 @@ export class Charts {
         }
         if (!any) continue;
         data.push(by);
-        series.push({label: `${visible(name)} ${title}, 1/s`, stroke: colour(title), width: 1.5, dash: DASHES[f % DASHES.length], points: {show: false}});
+        series.push({label: `${visible(name)} ${outcomeText(title)}, 1/s`, stroke: colour(title), width: 1.5, dash: DASHES[f % DASHES.length], points: {show: false}});
       }
     });
     this.plot("rate", "Completed operations per second", data, series, {range: (u, least, most) => [0, Math.max(most * 1.05, 1)]});

@@ -1,5 +1,5 @@
 // The message or operation that is selected, in full.
-import {el, replace, seconds, duration, visible} from "./dom.js";
+import {duration, el, outcomeText, replace, seconds, visible} from "./dom.js";
 import {MESSAGE, rows} from "./api.js";
 
 const MOST_CHAIN = 40;
@@ -49,7 +49,7 @@ export class Details {
     const chain = rows(o.chain, MESSAGE);
     const endpoints = this.run.overview.endpoints;
     return el("div", {class: "card", id: "selected-operation"},
-      el("h3", {}, `op ${call.index}: ${visible(call.f)} `, el("span", {class: end ? end.type : "info"}, end ? end.type : "never completed")),
+      el("h3", {}, `op ${call.index}: ${visible(call.f)} `, el("span", {class: end ? end.type : "info"}, end ? outcomeText(end.type) : "never completed")),
       el("p", {}, `client ${o.client ?? this.run.clientOf(call.process)}, ${seconds(call.time)}`, end ? `, took ${duration(end.time - call.time)}` : ""),
       el("p", {class: "body"}, el("b", {}, "request "), visible(JSON.stringify(call.value)).slice(0, 4000)),
       end ? el("p", {class: "body"}, el("b", {}, "result "), visible(JSON.stringify(end.value)).slice(0, 4000),

@@ -216,7 +216,7 @@ export class Diagram {
     };
     if (hit.call) {
       const call = hit.call;
-      replace(this.tip, `op ${call.invoke}: ${visible(this.run.calls.f[call.f])}, ${this.run.clientOf(call.process)}, ${["", "ok", "fail", "info"][call.type]}, ${seconds(call.to - call.from)}`);
+      replace(this.tip, `op ${call.invoke}: ${visible(this.run.calls.f[call.f])}, ${this.run.clientOf(call.process)}, ${["", "ok", "fail", "unknown"][call.type]}, ${seconds(call.to - call.from)}`);
       place();
       return;
     }

@@ -58,6 +58,11 @@ export function seedText(seed, varied) {
   return `${varied ? "s" : ""}${seed}`;
 }
 
+// Histories call an unknown outcome "info".
+export function outcomeText(type) {
+  return type === "info" ? "unknown" : type;
+}
+
 export function verdictOf(valid) {
   return valid === true ? "valid" : valid === false ? "invalid" : "unknown";
 }

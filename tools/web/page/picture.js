@@ -8,6 +8,7 @@ import {operationText} from "./story_events.js";
 
 const GLIDE = 450;    // ms from one spacing to the other
 const NARROW = 620;   // px
+const WIDEST_WORDS = 520;  // px of a line of an operation's words; a longer one would cross more arrows
 const LEFT_OUT = 40;  // messages; of more none is labelled but the answer that was wrong
 const LATE = 2e8;     // ns from which on a packet only waits: the time after which TCP sends again
 const HATCH = "url(#hatch)";
@@ -19,6 +20,14 @@ const ruler = document.createElement("canvas").getContext("2d");
 function widthOf(text, font) {
   ruler.font = `${font} ${getComputedStyle(document.body).fontFamily}`;
   return ruler.measureText(text).width;
+}
+
+// Whether the line [x1, y1, x2, y2] passes through the box [left, top, right, bottom].
+function crosses([x1, y1, x2, y2], [left, top, right, bottom]) {
+  const range = (from, to, low, high) => from === to ? (low <= from && from <= high ? [0, 1] : [1, 0])
+    : [(low - from) / (to - from), (high - from) / (to - from)].sort((a, b) => a - b);
+  const [across, down] = [range(x1, x2, left, right), range(y1, y2, top, bottom)];
+  return Math.max(across[0], down[0], 0) <= Math.min(across[1], down[1], 1);
 }
 
 export function isWrong(story, operation) {
@@ -66,14 +75,19 @@ export class Picture {
     this.width = width;
     this.narrow = width < NARROW;
     this.left = this.narrow ? 44 : 92;
-    const wordsOf = (operation) => operationText(operation) +
-      (isWrong(this.story, operation) && this.story.expected ? EXPECTED + this.story.expected : "");
-    this.layout = lanesOf({...this.story, ...this.cast}, this.nodes, width - this.left - 8, (text) => widthOf(text, WORDS), wordsOf);
-    this.walls = wallsOf(this.story, this.layout);
     const [from, to] = [this.left + 14, width - 14];
     const {scale, bursts} = trueScale(this.spans, this.open, from, to, this.narrow ? 46 : 88, this.narrow ? 40 : 84);
     this.bursts = bursts;
     this.scales = {true: scale, even: evenScale([...this.open, ...this.spans], from, to)};
+    const wordsOf = (operation) => operationText(operation) +
+      (isWrong(this.story, operation) && this.story.expected ? EXPECTED + this.story.expected : "");
+    const extentOf = (operation, wide) => {
+      const starts = Object.values(this.scales).map((each) => this.inside(each.x(operation.from), wide));
+      return [Math.min(...starts), Math.max(...starts) + wide + 12];
+    };
+    this.layout = lanesOf({...this.story, ...this.cast}, this.nodes,
+      {room: Math.min(width - this.left - 8, WIDEST_WORDS), widthOf: (text) => widthOf(text, WORDS), wordsOf, extentOf});
+    this.walls = wallsOf(this.story, this.layout);
     this.draw();
   }
 
@@ -94,6 +108,11 @@ export class Picture {
   }
 
   x(time) { return this.scale.x(time); }
+  inside(x, wide) { return Math.max(Math.min(x, this.width - wide - 4), this.left); }
+  isCrossed(box) { return this.arrows.some((arrow) => arrow && crosses([arrow.x1, arrow.y1, arrow.reach, arrow.y2], box)); }
+  isFree(box) {
+    return !this.isCrossed(box) && !this.taken.some((other) => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3]);
+  }
   later(time) { return this.cursor !== null && time > this.cursor ? " later" : ""; }
   thing(key, time, kind, ...children) {
     return svg("g", {"data-key": key, class: `thing ${kind}${this.later(time)}${this.hot === key ? " hot" : ""}`}, children);
@@ -108,6 +127,7 @@ export class Picture {
     for (const [name, value] of [["width", this.width], ["height", layout.height], ["viewBox", `0 0 ${this.width} ${layout.height}`]]) {
       this.element.setAttribute(name, value);
     }
+    this.arrows = story.messages.map((message) => this.arrow(message));
     const operations = story.operations.map((operation, i) => this.operation(operation, i));  // their words take room first
     const sights = this.sights();
     const values = this.values();
@@ -125,7 +145,7 @@ export class Picture {
 
   // Solid where time runs, dotted where silence is folded away.
   lanes() {
-    const {lanes, rows} = this.layout;
+    const {lanes, clients} = this.layout;
     const lane = (name, more, y, role) => {
       const parts = [svg("text", {x: 0, y: y + 4}, svg("tspan", {class: "name"}, name), more && !this.narrow ? ` ${more}` : "")];
       this.bursts.forEach(([from, to], i) => {
@@ -136,7 +156,7 @@ export class Picture {
       });
       return svg("g", {class: `lane ${role}`}, parts);
     };
-    return [...rows.map(({y, name, client, node}) => lane(name, `${name === client ? "" : client}${node ? ` at ${node}` : ""}`.trim(), y, "client")),
+    return [...clients.map(({y, name, client, node}) => lane(name, `${name === client ? "" : client}${node ? ` at ${node}` : ""}`.trim(), y, "client")),
       ...[...lanes].map(([name, {y, role}]) => lane(name, "", y, role))];
   }
 
@@ -217,7 +237,10 @@ export class Picture {
       const isTold = this.story.moments.some((moment) => moment.time === fault.from);
       const isFolded = !isTold && this.bursts.slice(1).some(([next], i) => fault.from >= this.bursts[i][1] && fault.to <= next);
       if (isFolded || to - from < 2) return null;
-      const words = to - from > widthOf(name, LABEL) + 24 ? svg("text", {class: "halo", x: from + 8, y: y + 4}, name) : null;
+      const wide = widthOf(name, "12px");
+      let x = from + 8;
+      while (x + wide + 8 < to && this.isCrossed([x - 2, y - 7, x + wide + 2, y + 7])) x += 4;
+      const words = x + wide + 8 < to ? svg("text", {class: "halo", x, y: y + 4}, name) : null;
       this.taken.push([from, y - 5, to, y + 5]);
       return this.thing(`fault ${number}`, fault.from, "fault", svg("rect", {x: from, y: y - 5, width: to - from, height: 10, fill: HATCH}), words);
     };
@@ -231,26 +254,32 @@ export class Picture {
   }
 
   operation(operation, i) {
-    const {y, lines} = this.layout.rows[i];
+    const {y, lines, lift} = this.layout.rows[i];
     const wrong = isWrong(this.story, operation);
     const x = this.x(operation.from);
     const width = Math.max(this.x(operation.to) - x, 4);
     const tall = operation.end === "fail" ? 5 : 10;  // not by colour alone
     const wide = Math.max(...lines.map(({text}) => widthOf(text, WORDS)));
-    const at = Math.max(Math.min(x, this.width - wide - 4), this.left);
+    // Above the start of the bar, or as near to it as the arrows leave room.
+    const top = y - 11 - lift - 18 * lines.length;
+    const isFree = (start) => this.isFree([start - 2, top, start + wide + 2, y - 12 - lift]);
+    const starts = Array.from({length: 2 * Math.ceil((wide + width) / 8) + 4}, (_, step) => this.inside(x + (step % 2 ? -4 : 4) * step, wide));
+    const at = starts.filter((start) => start + wide > x - 16 && start < x + width + 16).find(isFree) ?? this.inside(x, wide);
+    // An arrow that cannot be avoided passes behind the words.
+    const backing = isFree(at) ? null : svg("path", {class: "backing", d: `M${at - 2} ${top}h${wide + 4}V${y - 12 - lift}H${at - 2}z`});
     const ownLength = operationText(operation).length;  // behind it comes what it should have shown
     const words = lines.map(({text, begin}, number) => {
-      const top = y - 16 - 18 * (lines.length - 1 - number);
-      this.taken.push([at, top - 13, at + wide, top + 4]);
+      const base = top + 13 + 18 * number;
+      this.taken.push([at, base - 13, at + wide, base + 4]);
       const [own, soft] = [ownLength, ownLength + EXPECTED.length].map((end) => Math.max(end - begin, 0));
       const part = (kind, words) => words ? svg("tspan", {class: kind}, words) : null;
-      return svg("text", {class: "halo", x: at, y: top}, text.slice(0, own), part("soft", text.slice(own, soft)), part("right", text.slice(soft)));
+      return svg("text", {class: "halo", x: at, y: base}, text.slice(0, own), part("soft", text.slice(own, soft)), part("right", text.slice(soft)));
     });
     return this.thing(`operation ${i}`, operation.from, `operation ${operation.end}${wrong ? " wrong" : ""}`,
       svg("rect", {x, y: y - tall, width, height: tall, rx: 2}),
       // It only waited while silence is folded away.
       this.bursts.slice(1).map(([next], number) => [this.bursts[number][1], next]).filter(([from, to]) => operation.from <= from && to <= operation.to)
-        .map(([from, to]) => svg("path", {class: "waits", d: `M${this.x(from)} ${y - tall / 2}H${this.x(to)}`})), words);
+        .map(([from, to]) => svg("path", {class: "waits", d: `M${this.x(from)} ${y - tall / 2}H${this.x(to)}`})), backing, words);
   }
 
   // What operations saw of one another, between their bars. Each has a place of its own on a bar.
@@ -273,22 +302,29 @@ export class Picture {
     }).filter(Boolean);
   }
 
-  message(message, i, blamed) {
-    if (message.sent >= this.end) return null;
+  // The line of a message, from (x1, y1) to (reach, y2). Returns null if the picture does not have the message.
+  arrow(message) {
     const [x1, x2] = [this.x(message.sent), this.x(Math.max(message.ended, message.sent))];
-    const y1 = placeOf(message.from, message.sent, this.story, this.layout);
-    const y2 = placeOf(message.to, message.ended, this.story, this.layout);
+    const y1 = placeOf(message.from, message.to, message.sent, this.story, this.layout);
+    const y2 = placeOf(message.to, message.from, message.ended, this.story, this.layout);
+    if (message.sent >= this.end || y1 === undefined || y2 === undefined) return null;
+    const isLate = message.fate !== "lost" && message.ended > this.end;  // still under way when it had gone wrong
+    const arrived = message.fate === "taken" && !isLate;
+    // What is lost at once has a way to go all the same.
+    const reach = isLate ? this.width + 40 : arrived || x2 - x1 > 8 ? x2 : x1 + 24 * Math.sign(this.width - x1 - 30);
+    return {x1, y1, x2, y2, reach, isLate, arrived};
+  }
+
+  message(message, i, blamed) {
+    if (!this.arrows[i]) return null;
+    const {x1, y1, x2, y2, reach, isLate, arrived} = this.arrows[i];
     const role = (name) => this.layout.lanes.get(name)?.role ?? "client";
     const ofClient = role(message.from) === "client" || role(message.to) === "client";
     const answered = ofClient && this.story.operations.find(({client, to}) => client === message.to && message.ended === to);
     const wrong = answered && isWrong(this.story, answered);
     const says = answered && (message.port || message.news);
-    const isLate = message.fate !== "lost" && message.ended > this.end;  // still under way when it had gone wrong
-    const arrived = message.fate === "taken" && !isLate;
     const wall = this.walls.find(({from, to, y}) => from <= message.ended && message.sent <= to && (y - y1) * (y - y2) < 0);
     const share = arrived ? 1 : wall && message.reason === "partition" ? (wall.y - y1) / (y2 - y1) : 0.6;
-    // What is lost at once has a way to go all the same.
-    const reach = isLate ? this.width + 40 : arrived || x2 - x1 > 8 ? x2 : x1 + 24 * Math.sign(this.width - x1 - 30);
     const [x, y] = [x1 + (reach - x1) * share, y1 + (y2 - y1) * share];
     const angle = Math.atan2(y2 - y1, reach - x1) * 180 / Math.PI;
     const end = arrived ? svg("path", {class: "head", transform: `translate(${x2} ${y2}) rotate(${angle})`, d: "M0 0l-8-3.5v7z"})
@@ -304,15 +340,19 @@ export class Picture {
       labelled && label ? this.label(visible(label), ofClient || blamed, x1, y1, reach, y2) : null);
   }
 
-  // On its arrow, where it covers nothing else; else it is left to the bubble.
+  // Next to its arrow, where it covers nothing and no arrow crosses it; else it is left to the bubble.
   label(text, isBold, x1, y1, x2, y2) {
     const wide = widthOf(text, isBold ? `600 ${LABEL}` : LABEL);
-    const places = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8].map((share) => [x1 + share * (x2 - x1), y1 + share * (y2 - y1)]);
-    for (const by of [wide / 2 + 10, -wide / 2 - 10]) places.push([x1 + by, y1 + 9 * Math.sign(y2 - y1)]);  // or beside its beginning
+    // A flat arrow needs more distance to pass above or below the text.
+    const aside = wide / 2 + 6 + Math.min(8 * Math.abs((x2 - x1) / (y2 - y1 || 1)), 60);
+    const places = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9].flatMap((share) => {
+      const [x, y] = [x1 + share * (x2 - x1), y1 + share * (y2 - y1)];
+      return [[x + aside, y], [x - aside, y], [x, y - 12], [x, y + 12]];
+    });
     for (const [wanted, y] of places) {
       const x = Math.max(Math.min(wanted, this.width - wide / 2 - 2), this.left + wide / 2);
       const box = [x - wide / 2 - 2, y - 7, x + wide / 2 + 2, y + 7];
-      if (this.taken.some((other) => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3])) continue;
+      if (!this.isFree(box)) continue;
       this.taken.push(box);
       return svg("text", {class: "halo label", x, y: y + 4, "text-anchor": "middle"}, text);
     }

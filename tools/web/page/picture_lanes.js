@@ -1,4 +1,4 @@
-// Where everything has its place in the picture of a failure: a row for each operation, a lane for each node and service.
+// Where everything has its place in the picture of a failure: a lane for each client, node and service.
 
 const MOST_NODES = 9;   // that are all shown; of more those that take part
 const LINE = 18;        // px of a line of an operation's words
@@ -38,37 +38,59 @@ function wrapped(words, room, widthOf) {
   });
 }
 
-// {rows: of operations [{y, lines}], lanes: by name {y, role}, height}. `room`: px for an operation's words.
-export function lanesOf(story, nodes, room, widthOf, wordsOf) {
+// One lane for each client, with the words of its operations above it. Words that could overlap go one above the other.
+// `extentOf(operation, width)` is the range of x that words of that width may cover.
+function clientsOf(story, top, {room, widthOf, wordsOf, extentOf}) {
+  const clients = [];
+  const rows = story.operations.map((operation) => {
+    const {name, client, node} = operation;
+    if (!clients.some((other) => other.name === name)) clients.push({name, client, node, rows: []});
+    const lane = clients.find((other) => other.name === name);
+    if (lane.node !== node) lane.node = "";
+    const lines = wrapped(wordsOf(operation), room, widthOf);
+    const [from, to] = extentOf(operation, Math.max(...lines.map(({text}) => widthOf(text))));
+    const lift = Math.max(0, ...lane.rows.filter((row) => row.from < to && from < row.to).map((row) => row.lift + LINE * row.lines.length));
+    lane.rows.push({lines, from, to, lift});
+    return lane.rows.at(-1);
+  });
+  let y = top;
+  clients.forEach((lane, i) => {
+    y += 24 + Math.max(...lane.rows.map((row) => row.lift + LINE * row.lines.length)) + (i && story.sights.length ? SIGHTS : 0);
+    for (const each of [lane, ...lane.rows]) each.y = y;
+  });
+  return {clients, rows, y};
+}
+
+// {clients: [{y, name, client, node}], rows: of operations [{y, lines, lift}], lanes: by name {y, role}, height}.
+// `text` is for clientsOf. Its `room` is in px.
+export function lanesOf(story, nodes, text) {
   const taking = new Set(story.messages.flatMap((message) => [message.from, message.to]));
   for (const {node} of [...story.operations, ...story.lines.filter((line) => line.rare)]) if (node) taking.add(node);
   if (nodes.includes(story.subject)) taking.add(story.subject);
   const named = new Set(story.operations.map((operation) => operation.client));
+  if (story.operations.length) named.add(story.driver);  // it sends the requests of all clients
   const others = nodes.filter((node) => !named.has(node));  // a container with test commands has their rows
   const shown = nodes.length > MOST_NODES || !story.operations.length ? others.filter((node) => taking.has(node)) : others;
-  let y = HEAD + (story.values.length || story.keepsBand ? BAND : -6);
-  const rows = story.operations.map((operation, i) => {
-    const lines = wrapped(wordsOf(operation), room, widthOf);
-    y += 12 + LINE * lines.length + 12 + (i && story.sights.length ? SIGHTS : 0);
-    return {y, lines, name: operation.name, client: operation.client, node: operation.node};
-  });
+  const {clients, rows, y: below} = clientsOf(story, HEAD + (story.values.length || story.keepsBand ? BAND : -6), text);
+  let y = below;
   const lanes = new Map();
   const add = (name, role, gap) => lanes.set(name, {y: y += gap, role});
   const beside = [...taking].filter((name) => !nodes.includes(name) && !named.has(name));
-  const clients = new Set(story.messages.map(({client}) => client));
-  for (const name of beside.filter((other) => clients.has(other))) add(name, "client", 30);
+  const idle = new Set(story.messages.map(({client}) => client));
+  for (const name of beside.filter((other) => idle.has(other))) add(name, "client", 30);
   y += 6;
   for (const node of orderOf(shown, story.faults)) add(node, "node", 42);
-  for (const name of beside.filter((other) => !clients.has(other))) add(name, "service", 42);
-  return {rows, lanes, height: y + 22};
+  for (const name of beside.filter((other) => !idle.has(other))) add(name, "service", 42);
+  return {clients, rows, lanes, height: y + 22};
 }
 
-// Where a message begins or ends: on its node's lane, or at the operation of the client that it belongs to.
-export function placeOf(name, time, story, {rows, lanes}) {
+// Where a message begins or ends: on its node's lane, or on that of the client that it belongs to. The message of a
+// driver belongs to the operation that is open at that time, and has no place if there is none.
+export function placeOf(name, peer, time, {operations, driver}, {rows, lanes}) {
   if (lanes.has(name)) return lanes.get(name).y;
-  const own = story.operations.map((operation, i) => [operation, rows[i]]).filter(([operation]) => operation.client === name);
-  const [, row] = own.find(([operation]) => operation.from <= time && time <= operation.to) ?? own[0];
-  return row.y;
+  if (name !== driver) return rows[operations.findIndex(({client}) => client === name)]?.y;
+  const open = [...operations.keys()].filter((i) => operations[i].from <= time && time <= operations[i].to);
+  return rows[open.find((i) => operations[i].node === peer) ?? open[0]]?.y;
 }
 
 // Walls between neighbours that do not hear each other: [{from, to, y, fault, deaf}].

@@ -27,14 +27,15 @@ export class StoryView {
     this.cause = el("div", {id: "cause"});
     this.why = el("p", {class: "why"});
     this.moments = el("ol", {class: "moments"});
+    this.note = el("p", {class: "quiet", id: "faults-note"});
     this.requests = el("div", {});
     this.stage = el("div", {class: "stage"});
     this.bubble = el("div", {class: "bubble", role: "status", hidden: true});
     this.excerpt = el("div", {});
     this.checker = el("pre", {});
     this.strip = new Strip(answer, (failure) => this.choose(failure));
-    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.moments, this.requests,
-      this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
+    this.element = el("section", {id: "story"}, this.tabs, this.headline, this.printed, this.why, this.cause, this.moments, this.note,
+      this.requests, this.stage, this.excerpt, el("details", {id: "checker"}, el("summary", {}, "Checker output"), this.checker));
     replace(place, this.element);
     this.read();
     this.show();
@@ -75,6 +76,8 @@ export class StoryView {
     replace(this.printed, visible(story.printed ?? ""));
     replace(this.cause, story.needed_faults ? el("p", {class: "words"}, visible(story.needed_faults.trim().replace("\n\n", "\n"))) : null,
       causeElements(story.cause));
+    replace(this.note, (story.faults_note ?? "").split("`").map((part, i) => i % 2 ? el("code", {}, part) : part));
+    this.note.hidden = !story.faults_note;
     replace(this.requests, waterfallElement(story));
     this.element.classList.toggle("has-requests", this.requests.hasChildNodes());
     replace(this.why, story.shows_why ?? !story.cause?.remedy ? visible(story.why) : "");  // one answer

@@ -1,8 +1,8 @@
 // The events of a story one after the other, in words: what the arrow keys step through, and what is said of each thing in
 // the picture.
-import {duration, visible} from "./dom.js";
+import {duration, outcomeText, visible} from "./dom.js";
 
-const ENDS = {ok: "", fail: ", rejected", info: ", no response"};
+const ENDS = {ok: "", fail: ", rejected", info: ", outcome unknown"};
 
 export function secondsText(ns, digits = 3) {
   return `${(ns / 1e9).toFixed(digits)} s`;
@@ -41,7 +41,7 @@ export function eventsOf(story) {
   const add = (time, key, about) => events.push({time, key, about});
   story.operations.forEach((operation, i) => {
     add(operation.from, `operation ${i}`, {...aboutOperation(operation), fate: "begins"});
-    add(operation.to, `operation ${i}`, {...aboutOperation(operation), time: operation.to, fate: `ends: ${operation.end}`});
+    add(operation.to, `operation ${i}`, {...aboutOperation(operation), time: operation.to, fate: `ends: ${outcomeText(operation.end)}`});
   });
   story.messages.forEach((message, i) => add(message.sent, `message ${i}`, aboutMessage(message)));
   story.lines.forEach((line, i) => { if (line.rare) add(line.time, `line ${i}`, aboutLine(line)); });

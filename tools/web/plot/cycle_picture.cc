@@ -9,6 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/web/plot/svg.h"
 
 // Boxes are rows, so an arrow never needs to cross a box: it leaves its cell towards the row it goes to, has a track
@@ -268,7 +269,8 @@ class Picture {
     std::string out = Concat("<rect class=\"box\" x=\"", kMargin, "\" y=\"", box.y, "\" width=\"", box.right - kMargin,
                              "\" height=\"", kBox, "\" rx=\"8\"/>\n");
     out += Text("name", kMargin + kPadding, box.y + 26, box.name);
-    out += Text("dim", kMargin + kPadding, box.y + 45, Concat("process ", op.process.value(), ", ", ToString(op.type)));
+    out += Text("dim", kMargin + kPadding, box.y + 45,
+                Concat("process ", op.process.value(), ", ", OutcomeInWords(op.type)));
     out += Text("dim", kMargin + kPadding, box.y + 62, ops);
     for (const Cell& cell : box.cells) {
       out += Concat("<rect class=\"cell\" x=\"", cell.x, "\" y=\"", box.y + (kBox - kCell) / 2, "\" width=\"",

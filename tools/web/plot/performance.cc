@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/web/plot/calls.h"
 #include "tools/web/plot/chart.h"
 
@@ -61,14 +62,14 @@ using Legend = std::vector<std::pair<std::string, std::string>>;
 std::string LatencyRaw(const History& history) {
   const std::vector<Operation> calls = OperationsIn(history);
   const size_t step = std::max<size_t>((calls.size() + kMostPoints - 1) / kMostPoints, 1);
-  Legend legend = {{"ok", "ok"}, {"info", "info"}, {"fail", "fail"}};
+  Legend legend = {{"ok", "ok"}, {"info", "unknown"}, {"fail", "fail"}};
   if (step > 1) legend.emplace_back("none", Concat("1 of ", step, " is drawn"));
   Chart chart("latency-raw", EndOf(history), LatencyAxis(calls), FaultWindowsOf(history), legend,
               Concat(kStyle, ".none { fill: none; }\n"));
   for (size_t i = 0; i < calls.size(); i += step) {
     const Operation& call = calls[i];
     const std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.name(), ", ",
-                                   ToString(call.end), ", ", ToString(call.to - call.from));
+                                   OutcomeInWords(call.end), ", ", ToString(call.to - call.from));
     chart.svg().Dot(ToString(call.end), chart.X(call.from), chart.Y(Milliseconds(call)), 2,
                     calls.size() <= kMostPoints / 4 ? tip : "");
   }
@@ -137,7 +138,7 @@ std::string Rate(const History& history) {
   Legend legend;
   for (const auto& [key, line] : counts) {
     legend.emplace_back(Shape(ToString(key.second), function_of(key.first)),
-                        Concat(key.first, " ", ToString(key.second)));
+                        Concat(key.first, " ", OutcomeInWords(key.second)));
     for (const uint64_t count : line) most = std::max(most, static_cast<double>(count) / width);
   }
   Chart chart("rate", EndOf(history), {"completions per second", Scale::kLinear, 0, RoundUp(std::max(most, 1.0))},

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/base/concat.h"
+#include "tools/explain/words/outcome.h"
 #include "tools/web/plot/calls.h"
 #include "tools/web/plot/svg.h"
 
@@ -35,7 +36,7 @@ constexpr std::string_view kHead =
     ".fault { left: 0; background: var(--fault); opacity: 0.16; }\n"
     ".name { left: 4px; color: var(--fault); white-space: nowrap; }\n"
     "p { margin: 8px; }\n</style></head><body>\n"
-    "<p>Time goes down, with a row per history entry and a column per thread. Blue: ok. Orange: info, may\n"
+    "<p>Time goes down, with a row per history entry and a column per thread. Blue: ok. Orange: unknown, may\n"
     "have happened. Pink: fail, did not happen. Red: a fault. Hover over a call for details.</p>\n";
 
 // A process stays in the column it began in; one that follows a process that crashed takes over its column.
@@ -78,8 +79,8 @@ std::string Box(const History& history, const Operation& call, size_t column, ui
   const std::string value = Cut(op.value.Dump(), kText);
   std::string tip = Concat("op ", call.invoke, ", process ", call.process.value(), ": ", call.name(), " ",
                            Cut(history[call.invoke].value.Dump(), kText), "\n", ToString(call.from), " to ",
-                           ToString(call.to), ", took ", ToString(call.to - call.from), "\n", ToString(call.end), " ",
-                           value);
+                           ToString(call.to), ", took ", ToString(call.to - call.from), "\n",
+                           OutcomeInWords(call.end), " ", value);
   if (!op.error.is_null()) tip += Concat("\nerror ", Cut(op.error.Dump(), kText));
   std::string escaped;
   for (size_t begin = 0; begin <= tip.size();) {  // line feeds are meant in a tip, and in no value

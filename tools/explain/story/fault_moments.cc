@@ -1,0 +1,87 @@
+// Most faults of a run do no harm, so being near the failure in time is not evidence. Neither is crossing the value's
+// path if another fault crossed it too. The timeline still has all of these faults.
+#include "tools/explain/story/fault_moments.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "tools/base/console.h"
+#include "tools/base/program_name.h"
+#include "tools/explain/story/tellers.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMaxFaultMoments = 3;
+constexpr size_t kFaultColumns = 100;
+
+Moment MomentOfFault(const FaultSpan& fault) {
+  std::string text = InWords(fault);
+  if (text.size() > kFaultColumns) {
+    const size_t part = text.rfind("; ", kFaultColumns);  // between the blocked links of a partition
+    text = part == std::string::npos ? Shortened(text, kFaultColumns) : Concat(text.substr(0, part), "; and so on");
+  }
+  return {fault.from, Moment::Kind::kFault, AsSentence(std::move(text))};
+}
+
+// A value that was written before all servers died, and read afterward, has crossed that fault wherever it was.
+void CrossTotalOutages(const Evidence& evidence, Story* story) {
+  if (evidence.trace() == nullptr || story->operations.size() < 2) return;
+  Instant written = Instant::Max();
+  Instant read;
+  for (const uint32_t invoke : story->operations) {
+    written = std::min(written, evidence.OperationAt(invoke).to);
+    read = std::max(read, evidence.OperationAt(invoke).from);
+  }
+  std::map<size_t, std::set<uint32_t>> dead;  // by fault
+  for (const DeathByFault& death : DeathsOf(evidence.faults(), *evidence.trace())) {
+    if (written.ns() <= death.time && death.time <= read.ns()) dead[death.fault].insert(death.node);
+  }
+  for (const auto& [fault, nodes] : dead) {
+    if (nodes.size() >= ServerNames(evidence.config().nodes).size()) story->crossed.insert(fault);
+  }
+}
+
+std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk) {
+  const std::string faults = count == 1 ? "1 fault" : Concat(count, " faults");
+  const std::string shrink = Concat("`", ProgramName(), " shrink`");
+  if (is_shrunk) return Concat(faults, " began before the failure. ", shrink, " could remove no more.");
+  return Concat(faults, " began before the failure", is_crossed ? ", and this one crossed its path. " : ". ", shrink,
+                " will tell ", count == 1 ? "whether it is needed." : "which are needed.");
+}
+
+}  // namespace
+
+std::string_view ResultWithout(const FaultSpan& fault, const Story& story) {
+  if (!story.cause.has_value()) return FaultNeed::kUntested;
+  const auto need = std::ranges::find(story.cause->faults, fault.from, &FaultNeed::at);
+  return need == story.cause->faults.end() ? std::string_view(FaultNeed::kUntested) : need->without;
+}
+
+void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
+  // A cause has its own moments.
+  if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
+  CrossTotalOutages(evidence, story);
+  std::vector<const FaultSpan*> needed;
+  std::vector<const FaultSpan*> crossed;
+  size_t count = 0;
+  bool is_tested = false;
+  for (size_t i = 0; i < evidence.faults().size(); ++i) {
+    const FaultSpan& fault = evidence.faults()[i];
+    if (fault.from > story->moments.back().time) break;
+    ++count;
+    const std::string_view without = ResultWithout(fault, *story);
+    is_tested |= without != FaultNeed::kUntested;
+    if (is_shrunk || without == FaultNeed::kPasses) needed.push_back(&fault);
+    if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
+  }
+  if (count > 0 && !is_tested) story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk);
+  if (needed.empty() && crossed.size() == 1) needed = crossed;
+  if (needed.size() > kMaxFaultMoments) return;
+  for (const FaultSpan* fault : needed) story->moments.insert(story->moments.begin(), MomentOfFault(*fault));
+  std::ranges::stable_sort(story->moments, {}, &Moment::time);
+}
+
+}  // namespace gyre

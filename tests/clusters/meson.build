@@ -4,5 +4,5 @@ clusters_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root
 test('clusters', as_user, args: ['python3', clusters_test], env: clusters_env, depends: gyre, suite: 'runs', timeout: 300)
 foreach cluster : ['etcd', 'nats', 'node', 'postgresql', 'rabbitmq', 'redis', 'static', 'web', 'zookeeper']
   test('clusters_' + cluster, as_user, args: ['python3', clusters_test, cluster], env: clusters_env, depends: gyre,
-    suite: ['runs', cluster in ['etcd', 'web'] ? 'servers-short' : 'servers'], timeout: 3600)
+    suite: ['runs', cluster == 'etcd' ? 'servers-short' : 'servers'], timeout: 3600)
 endforeach

@@ -1,6 +1,6 @@
 #include "tools/containers/engine/http_server.h"
 
-#include <http_parser.h>
+#include <llhttp.h>
 
 #include <algorithm>
 #include <utility>
@@ -33,7 +33,13 @@ std::string PercentDecoded(absl::string_view text, bool plus_is_space) {
 }
 
 std::string StatusLineOf(int status) {
-  return Concat("HTTP/1.1 ", status, " ", http_status_str(static_cast<http_status>(status)), "\r\n");
+  // llhttp has NOT_FOUND for "Not Found", which clients print in their errors.
+  std::string reason = llhttp_status_name(static_cast<llhttp_status_t>(status));
+  std::ranges::replace(reason, '_', ' ');
+  for (size_t i = 1; i < reason.size() && status != HTTP_STATUS_OK; ++i) {
+    if (reason[i - 1] != ' ') reason[i] = absl::ascii_tolower(reason[i]);
+  }
+  return Concat("HTTP/1.1 ", status, " ", reason, "\r\n");
 }
 
 }  // namespace
@@ -41,7 +47,7 @@ std::string StatusLineOf(int status) {
 class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
  public:
   HttpConnection(const Packet& syn, const HttpHooks* hooks) : syn_(syn), hooks_(hooks) {
-    http_parser_init(&parser_, HTTP_REQUEST);
+    llhttp_init(&parser_, HTTP_REQUEST, &Settings());
     parser_.data = this;
   }
 
@@ -52,15 +58,15 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   bool is_over() const { return has_fin_ && is_closed_; }
 
  private:
-  static HttpConnection& Of(http_parser* parser) { return *static_cast<HttpConnection*>(parser->data); }
-  static const http_parser_settings& Settings();
+  static HttpConnection& Of(llhttp_t* parser) { return *static_cast<HttpConnection*>(parser->data); }
+  static const llhttp_settings_t& Settings();
   void OnRequestEnd();
   void Parse();
   void Close();
 
   const Packet syn_;
   const HttpHooks* hooks_;
-  http_parser parser_ = {};
+  llhttp_t parser_ = {};
   std::string unparsed_;
   std::string target_;
   CallPtr reading_;
@@ -70,28 +76,27 @@ class HttpConnection : public std::enable_shared_from_this<HttpConnection> {
   bool is_closed_ = false;
 };
 
-const http_parser_settings& HttpConnection::Settings() {
-  static const http_parser_settings kSettings = [] {
-    http_parser_settings settings = {};
-    settings.on_message_begin = [](http_parser* parser) {
+const llhttp_settings_t& HttpConnection::Settings() {
+  static const llhttp_settings_t kSettings = [] {
+    llhttp_settings_t settings = {};
+    settings.on_message_begin = [](llhttp_t* parser) {
       Of(parser).reading_ = std::make_shared<HttpCall>(Of(parser).weak_from_this());
       Of(parser).target_.clear();
       return 0;
     };
-    settings.on_url = [](http_parser* parser, const char* bytes, size_t size) {
+    settings.on_url = [](llhttp_t* parser, const char* bytes, size_t size) {
       Of(parser).target_.append(bytes, size);
       return 0;
     };
-    settings.on_body = [](http_parser* parser, const char* bytes, size_t size) {
+    settings.on_body = [](llhttp_t* parser, const char* bytes, size_t size) {
       HttpCall& call = *Of(parser).reading_;
       call.is_too_large = call.is_too_large || call.body.size() + size > kMaxBodyBytes;
       if (!call.is_too_large) call.body.append(bytes, size);
       return 0;
     };
-    settings.on_message_complete = [](http_parser* parser) {
+    settings.on_message_complete = [](llhttp_t* parser) -> int {
       Of(parser).OnRequestEnd();
-      http_parser_pause(parser, 1);
-      return 0;
+      return HPE_PAUSED;
     };
     return settings;
   }();
@@ -102,9 +107,9 @@ void HttpConnection::OnRequestEnd() {
   responding_ = std::move(reading_);
   HttpCall& call = *responding_;
   call.client_port = syn_.src_port;
-  call.method = http_method_str(static_cast<http_method>(parser_.method));
+  call.method = llhttp_method_name(static_cast<llhttp_method_t>(parser_.method));
   call.wants_upgrade = parser_.upgrade != 0;
-  call.closes = http_should_keep_alive(&parser_) == 0;
+  call.closes = llhttp_should_keep_alive(&parser_) == 0;
   const std::pair<absl::string_view, absl::string_view> parts = absl::StrSplit(target_, absl::MaxSplits('?', 1));
   call.path = PercentDecoded(parts.first, false);
   for (const absl::string_view each : absl::StrSplit(parts.second, '&', absl::SkipEmpty())) {
@@ -115,11 +120,12 @@ void HttpConnection::OnRequestEnd() {
 
 void HttpConnection::Parse() {
   if (responding_ == nullptr && !unparsed_.empty() && !is_closed_) {
-    unparsed_.erase(0, http_parser_execute(&parser_, &Settings(), unparsed_.data(), unparsed_.size()));
+    const llhttp_errno_t error = llhttp_execute(&parser_, unparsed_.data(), unparsed_.size());
+    unparsed_.erase(0, error == HPE_PAUSED ? llhttp_get_error_pos(&parser_) - unparsed_.data() : unparsed_.size());
     if (responding_ != nullptr) {
-      http_parser_init(&parser_, HTTP_REQUEST);
+      llhttp_reset(&parser_);
       hooks_->handle(CallPtr(responding_));
-    } else if (parser_.http_errno != HPE_OK) {
+    } else if (error != HPE_OK) {
       Send(Concat(StatusLineOf(HTTP_STATUS_BAD_REQUEST), "Connection: close\r\n\r\n"));
       Close();
     }

@@ -3,5 +3,5 @@ engine_lib = static_library('engine',
   'engine_state.cc', 'health.cc', 'http_server.cc', 'inspect.cc', 'lifecycle.cc', 'network_routes.cc', 'stream_routes.cc',
   'system_routes.cc', 'tar.cc', 'volume_routes.cc', 'wiring.cc',
   override_options: cold_code,
-  include_directories: root, dependencies: [tools_base, sim, compose, images, cpp.find_library('http_parser')])
+  include_directories: root, dependencies: [tools_base, sim, compose, images, http_parser])
 engine = declare_dependency(link_with: engine_lib, dependencies: [compose, images])

@@ -73,7 +73,8 @@ absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words,
   if (!description.has_model && !description.checks && !description.checks_final && description.checker.empty()) {
     words->notes.emplace_back(
         "The workload has no model, check or checker. Only a crash or an assertion can fail a run.");
-  } else if (!description.final_ops.empty() && !description.checks_final && !description.checks) {
+  } else if (!description.final_ops.empty() && !description.checks_final && !description.checks &&
+             !description.has_model) {
     words->notes.emplace_back("The workload has final operations, but no final check. Check that method's name.");
   }
   return absl::OkStatus();

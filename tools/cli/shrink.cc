@@ -59,7 +59,7 @@ std::string StageRow(const ShrinkStage& stage) {
 
 Json RunSizeToJson(const RunSize& size) {
   return Json::ObjectOf(
-      {{"operations", size.operations}, {"faults", size.faults}, {"nodes", size.nodes}, {"time", size.time.ns()}});
+      {{"operations", size.operations}, {"faults", size.fault_acts}, {"nodes", size.nodes}, {"time", size.time.ns()}});
 }
 
 std::string ThresholdLines(const std::vector<Threshold>& thresholds) {

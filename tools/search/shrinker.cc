@@ -286,7 +286,7 @@ absl::Status Shrinker::Shrink(const RunSummary* recorded) {
   trials_->BeginPhase(0.5);
   ShrinkFaultSizes();
   trials_->BeginPhase(0.5);
-  if (size_.operations + best_.faults.size() > kFew) {
+  if (size_.operations + size_.fault_acts > kFew) {
     ShrinkFaults(kVariations);
     ShrinkOperations(kVariations);
   }
@@ -324,6 +324,7 @@ absl::Status Shrinker::Measure() {
   size_ = RunSize();
   size_.operations = trial_.summary.operations;
   size_.faults = static_cast<size_t>(std::ranges::count_if(best_.faults, IsBeginning));
+  size_.fault_acts = best_.faults.size();
   size_.nodes = ServerNames(best_.nodes).size();
   size_.time = best_.time_limit;
   size_.losses = ItemsOf(best_, trial_, "loss").size();

@@ -16,7 +16,8 @@ namespace gyre {
 // What there is of a run that can be taken away.
 struct RunSize {
   size_t operations = 0;
-  size_t faults = 0;  // a fault and its end count as one
+  size_t faults = 0;      // a fault and its end count as one
+  size_t fault_acts = 0;  // beginnings and ends
   size_t nodes = 0;
   size_t losses = 0;    // messages lost by chance
   size_t duplicates = 0;  // that arrive twice

@@ -18,7 +18,7 @@ constexpr int64_t kNsPerSecond = 1'000'000'000;
 }  // namespace
 
 const Json& Field(const Json& object, std::string_view name) {
-  static const Json kNull;
+  static const Json kNull = {};
   if (!object.is_object()) return kNull;
   for (const auto& [key, value] : object.AsObject()) {
     if (absl::EqualsIgnoreCase(key, ToAbsl(name)) && !value.is_null()) return value;

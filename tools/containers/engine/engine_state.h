@@ -4,6 +4,7 @@
 // because clients match it. "Unimplemented" and "resource exhausted" are refusals by gyre, which the report repeats.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -99,7 +100,7 @@ struct DockerContainer {
 
   std::deque<OutputLine> log;
   size_t log_bytes = 0;
-  std::string partial_lines[2];
+  std::array<std::string, 2> partial_lines;
   std::vector<OutputReader> followers;  // get whole lines
   std::vector<OutputReader> attached;   // get bytes as they come
   std::vector<WordList> early_input;    // requests for the init, which wait for the start

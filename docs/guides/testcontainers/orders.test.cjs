@@ -1,26 +1,25 @@
 const assert = require("node:assert");
 const { test } = require("node:test");
 const { setTimeout: sleep } = require("node:timers/promises");
-const { PostgreSqlContainer } = require("@testcontainers/postgresql");
-const { Pool } = require("pg");
+const { RedisContainer } = require("@testcontainers/redis");
+const { createClient } = require("redis");
 
-async function pay(pool, id) {
-  await pool.query("update orders set paid = true where id = $1", [id]);
+async function pay(redis, id) {
+  await redis.set(`order:${id}`, "paid");
   // Not awaited, so that the customer does not wait for it.
-  pool.query("insert into audit values ($1)", [id]);
+  redis.rPush("audit", id);
 }
 
 test("a payment is audited", async () => {
-  const container = await new PostgreSqlContainer("postgres:15").start();
-  const pool = new Pool({ connectionString: container.getConnectionUri() });
+  const container = await new RedisContainer("redis:7").start();
+  const shop = await createClient({ url: container.getConnectionUrl() }).connect();
+  const auditor = await shop.duplicate().connect();
   try {
-    await pool.query("create table orders (id int, paid bool); create table audit (id int)");
-    await pay(pool, 1);
-    await sleep(5);
-    const { rows } = await pool.query("select id from audit");
-    assert.equal(rows.length, 1, "the payment has no audit record");
+    await pay(shop, "1");
+    await sleep(2);
+    assert.equal(await auditor.lLen("audit"), 1, "the payment has no audit record");
   } finally {
-    await pool.end();
+    await Promise.all([shop.close(), auditor.close()]);
     await container.stop();
   }
 });

@@ -175,8 +175,8 @@ class Project:
         printed = self.sh(f"gyre bisect {self.run} {SEARCH} --json")
         self.case.assertIs(self.record(json.loads(printed.splitlines()[-1])["failing_run"])["result"]["valid"], False)
         if self.is_command:
-            cause = "fails-if-delayed" if "--docker" in self.kind.options else "fails-only-if-late"
-            return Message(cause).assert_in(printed)
+            cause = Message("fails-if-delayed") if "--docker" in self.kind.options else Message("fails-only-if-late")
+            return cause.assert_in(printed)
         self.assert_names_failure(printed.splitlines()[0])
         passing = re.search(r" diff \S+ (\S+)\n", printed).group(1)
         return self.case.assertIsNot(self.record(passing)["result"]["valid"], False)

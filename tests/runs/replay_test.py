@@ -308,12 +308,14 @@ class Journal(runs.RunsTestCase):
         done = self.gyre("test", "-w", "unique-ids", "--seed", "1", "--time-limit", "2", "--rate", "20", "--bin",
                          runs.node("python/unique-ids-wrong.py"), status=1)
         place, begin, end = re.search(r"(n\d)\s+\(\D+\d+\D+\d+,\s+(\S+)\s+to\s+(\S+)\)", done.out).groups()
-        # As they are printed.
-        lines = self.gyre("journal", "store/latest", "--from", begin, "--to", end, status=0).out.splitlines()
-        self.assertRegex("\n".join(lines), rf'(?m)^ *{begin}  send      c\d+ -> {place}  #\d+  \{{"type":"generate"')
-        self.assertRegex("\n".join(lines), rf'(?m)^ *{end}  receive   {place} -> c\d+  #\d+$')
-        times = {operation["time"] for operation in self.history()}
-        self.assertIn(round(float(begin[:-1]) * 1e9), times)
+        # The verdict rounds times to milliseconds. The journal has all digits.
+        begin, end = float(begin[:-1]), float(end[:-1])
+        lines = self.gyre("journal", "store/latest", "--from", f"{max(begin - 0.0005, 0):.4f}", "--to", f"{end + 0.0005:.4f}",
+                          status=0).out
+        sent = re.findall(rf'(?m)^ *([\d.]+)s  send      c\d+ -> {place}  #\d+  \{{"type":"generate"', lines)[0]
+        received = re.findall(rf'(?m)^ *([\d.]+)s  receive   {place} -> c\d+  #\d+$', lines)[0]
+        self.assertEqual((round(float(sent), 3), round(float(received), 3)), (begin, end))
+        self.assertIn(round(float(sent) * 1e9), {operation["time"] for operation in self.history()})
 
     def test_closed_pipe(self):
         self.gyre(*FLOOD, "--bin", runs.built("cpp-broadcast"), status=0)

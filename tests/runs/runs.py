@@ -93,7 +93,7 @@ class RunsTestCase(unittest.TestCase):
     def setUp(self):
         if not ALL and hasattr(getattr(self, self._testMethodName), "is_long") != LONG:
             self.skipTest("runs without --long" if LONG else "long: with --long")
-        self.scratch = tempfile.mkdtemp(prefix="runs-test-")
+        self.scratch = tempfile.mkdtemp(prefix="runs-test", suffix="x")  # reports escape a "_" at either end
         self.addCleanup(shutil.rmtree, self.scratch, ignore_errors=True)
 
     def gyre(self, *words, status=None, timeout=120, env=None):

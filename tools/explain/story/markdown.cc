@@ -104,6 +104,15 @@ bool IsMarkup(std::string_view text, size_t i) {
   }
 }
 
+// The summary of a test that always fails ends with a command (pause_story.cc). Escapes would break pasting it.
+std::string SummaryInMarkdown(std::string_view summary) {
+  constexpr std::string_view kBeforeCommand = "Run it without gyre:";
+  const size_t at = summary.find(Concat(kBeforeCommand, "  "));
+  if (at == std::string_view::npos) return Concat(EscapeForMarkdown(summary), "\n");
+  const size_t end = at + kBeforeCommand.size();
+  return Concat(EscapeForMarkdown(summary.substr(0, end)), "\n\n", Indented(summary.substr(end + 2)));
+}
+
 }  // namespace
 
 std::string EscapeForMarkdown(std::string_view text) {
@@ -117,7 +126,7 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   std::string text = Concat("# ", EscapeForMarkdown(story.headline.text), "\n\n");
   if (!story.printed.empty()) text += Concat(Indented(story.printed), "\n");
   const CauseWords cause = CauseWordsOf(story);
-  if (ShowsSummary(story)) text += Concat(EscapeForMarkdown(story.why), "\n\n");
+  if (ShowsSummary(story)) text += Concat(SummaryInMarkdown(story.why), "\n");
   if (story.cause.has_value()) text += NeededFaultsInWords(*story.cause);
   if (!cause.label.empty()) {
     text += Concat("**", cause.label, ":** ", EscapeForMarkdown(cause.why), "\n\n", EscapeForMarkdown(cause.evidence),

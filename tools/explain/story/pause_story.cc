@@ -109,7 +109,7 @@ std::string DisturbanceInWords(const Disturbance& each) {
   const std::string length = LengthInWords(each.length);
   if (each.kind == Disturbance::Kind::kSlowStart) return Concat(each.node, " starts ", length, " later");
   const std::string request = EscapeForTerminal(Shortened(each.request, kRequestColumns));
-  const std::string named = Concat(each.is_response ? "the response to `" : "the request `", request, "`");
+  const std::string named = Concat(each.is_response ? "the response to \"" : "the request \"", request, "\"");
   const std::string packet = Concat(request.empty() ? "a packet" : named, " from ", each.sender, " to ", each.node);
   if (each.kind == Disturbance::Kind::kSlowPacket) return Concat(packet, " is delayed by ", length);
   return Concat("a fault of ", each.node, " (", each.fault, ", ", length, ") begins while ", packet, " is in flight");

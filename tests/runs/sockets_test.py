@@ -80,7 +80,7 @@ class Sockets(runs.RunsTestCase):
         node = self.write("node.py", KEEPS_CONNECTION.format(echo=echo), 0o755)
         before = orphans()
         done = self.gyre("test", "-w", "echo", "--bin", node, "--nodes", "n1,n2", "--time-limit", "2", "--seed", "1", status=0)
-        self.assertRegex(done.out, r"[1-9]\d* packets")
+        self.assertRegex(done.out, r"packets +[1-9]")
         deadline = time.monotonic() + 20  # Other runs may be under way.
         while orphans() > before and time.monotonic() < deadline:
             time.sleep(0.1)

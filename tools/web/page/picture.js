@@ -308,9 +308,9 @@ export class Picture {
     const y1 = placeOf(message.from, message.to, message.sent, this.story, this.layout);
     const y2 = placeOf(message.to, message.from, message.ended, this.story, this.layout);
     if (message.sent >= this.end || y1 === undefined || y2 === undefined) return null;
-    const isLate = message.fate !== "lost" && message.ended > this.end;  // still under way when it had gone wrong
+    const isLate = message.fate !== "lost" && message.ended > this.end;  // still in flight at the failure
     const arrived = message.fate === "taken" && !isLate;
-    // What is lost at once has a way to go all the same.
+    // A message that is dropped at once still gets a short arrow.
     const reach = isLate ? this.width + 40 : arrived || x2 - x1 > 8 ? x2 : x1 + 24 * Math.sign(this.width - x1 - 30);
     return {x1, y1, x2, y2, reach, isLate, arrived};
   }

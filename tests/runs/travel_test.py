@@ -169,6 +169,8 @@ class Packs(Travel):
         # The pack has only the size of a file that the run listed but did not read.
         self.write("ci/test.sh", "#!/bin/sh\ncat data/unread\n", 0o755)
         Message("read-a-placeholder").assert_in(self.sh("gyre replay bug.pack --bin ci/test.sh", status=2))
+        self.write("ci/test.sh", "#! /usr/bin/perl -w\n", 0o755)
+        Message("pack-lacks-interpreter").assert_in(self.sh("gyre replay bug.pack --bin ci/test.sh", status=254))
 
     def test_secrets_stay_out(self):
         self.env["DEPLOY_TOKEN"] = "marked-secret-4711"

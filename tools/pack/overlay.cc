@@ -7,9 +7,11 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "tools/base/console.h"
 #include "tools/containers/images/file_facts.h"
 #include "tools/pack/open_pack.h"
 #include "tools/run/pack_root.h"
@@ -67,6 +69,17 @@ absl::Status CopyOver(const std::string& from, int directory, const std::string&
   return error ? FileError("copy", from, error.value()) : absl::OkStatus();
 }
 
+// The kernel looks for the interpreter of a script in the pack, which has only the programs that the run used.
+absl::Status CheckInterpreterInPack(const std::string& bin, const std::string& pack) {
+  std::ifstream file(bin);
+  std::string interpreter;
+  if (file.get() != '#' || file.get() != '!' || !(file >> interpreter)) return absl::OkStatus();
+  const ScopedPackRoot root(pack);
+  if (!root.status().ok() || Exists(interpreter)) return root.status();
+  return absl::NotFoundError(Concat("The pack lacks ", EscapeForTerminal(interpreter), ", the interpreter of ",
+                                    EscapeForTerminal(bin), ". Run `gyre save PACK FILE`, and replay FILE."));
+}
+
 }  // namespace
 
 absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::string& project,
@@ -88,6 +101,9 @@ absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::s
     const bool is_file = inside.valid() && !place.name.empty() && place.name != "." && place.name != "..";
     status = is_file ? CopyOver(fs::canonical(bin, ignored), inside.get(), place.name)
                      : absl::NotFoundError("--bin: this pack has no program to replace.");
+  }
+  if (status.ok() && !bin.empty() && record.config.program.interpreter.empty()) {
+    status = CheckInterpreterInPack(bin, copy->path());
   }
   if (!status.ok()) return status;
   return copy;

@@ -368,7 +368,7 @@ class Replay {
     if (recorded.expect.has_value()) {
       const SeedExpectation got = ExpectationOf(run.record.result);
       const bool must_hold = MustHold(*recorded.expect, recorded.record);
-      const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: " : "Formerly: ";
+      const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: should be " : "Formerly: ";
       console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise,
                             ToString(*recorded.expect), ".\n"));
     }

@@ -82,7 +82,8 @@ SeedOutcome Replayed(const std::string& path, int core, bool strict, const Stack
                    seed->expect.valid == Validity::kInvalid;
   const bool as_expected = got == seed->expect;
   outcome.outdated = !as_expected && !MustHold(seed->expect, seed->record);
-  const std::string other = Concat(outcome.outdated ? ", formerly " : ", NOT AS EXPECTED: ", ToString(seed->expect));
+  const std::string other =
+      Concat(outcome.outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(seed->expect));
   outcome.text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", JudgementInWords(judgement));
   for (const std::string& note : notes) outcome.text += Concat(". ", note);
   if (judgement.reproduction == Reproduction::kNotReproduced ||

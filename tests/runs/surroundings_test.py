@@ -133,7 +133,7 @@ class Missed(WithNode):
 
     def test_server(self) -> None:
         self.node("socket.create_server(('', 80)).accept()")
-        Message("new-python-echo-server").assert_in(self.hint(*TEST))
+        Message("new-python-workload").assert_in(self.hint(*TEST))
 
     def test_server_behind_an_adapter(self) -> None:
         self.gyre("new", "python", "echo", "--server", ".", status=0)

@@ -66,9 +66,10 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   if (!hint.empty() || !never_up) return hint;
   if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
   if (WorkloadNodeOf(config) != nullptr) return "--bin is for JSON-lines nodes. For any other server, use --serve.";
-  return Concat("a node reads requests from stdin. A server that speaks HTTP or its own protocol needs an adapter: `",
-                ProgramName(), " new python ", config.workload,
-                " --server` writes one, and `gyre help servers` explains it.");
+  return Concat(
+      "a node reads requests from stdin. A server that speaks HTTP or its own protocol needs a workload "
+      "program: `",
+      ProgramName(), " new python workload` writes one, and `gyre help servers` explains it.");
 }
 
 // A passing run shows nothing about faults if it ended before the first fault.

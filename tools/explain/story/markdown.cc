@@ -10,6 +10,7 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
 #include "tools/explain/words/layout.h"
@@ -104,12 +105,11 @@ bool IsMarkup(std::string_view text, size_t i) {
   }
 }
 
-// The summary of a test that always fails ends with a command (pause_story.cc). Escapes would break pasting it.
+// A command is not escaped, so that it can be pasted.
 std::string SummaryInMarkdown(std::string_view summary) {
-  constexpr std::string_view kBeforeCommand = "Run it without gyre:";
-  const size_t at = summary.find(Concat(kBeforeCommand, "  "));
+  const size_t at = summary.find(Concat(kBeforeNativeCommand, "  "));
   if (at == std::string_view::npos) return Concat(EscapeForMarkdown(summary), "\n");
-  const size_t end = at + kBeforeCommand.size();
+  const size_t end = at + kBeforeNativeCommand.size();
   return Concat(EscapeForMarkdown(summary.substr(0, end)), "\n\n", Indented(summary.substr(end + 2)));
 }
 

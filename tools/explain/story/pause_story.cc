@@ -155,7 +155,7 @@ std::string AdviceToCompare(const PauseCause& cause) {
   if (!cause.unsupported.empty()) {
     text += Concat("It made system calls that gyre does not support: ", absl::StrJoin(cause.unsupported, ", "), ".\n");
   }
-  if (!cause.native_command.empty()) text += Concat("Run it without gyre:  ", cause.native_command, "\n");
+  if (!cause.native_command.empty()) text += Concat(kBeforeNativeCommand, "  ", cause.native_command, "\n");
   return EscapeLines(text);
 }
 

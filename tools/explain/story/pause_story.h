@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -11,6 +12,9 @@
 #include "tools/explain/story/story.h"
 
 namespace gyre {
+
+// Precedes the command with which the summary of a test that always fails ends.
+inline constexpr std::string_view kBeforeNativeCommand = "Run it without gyre:";
 
 // Both texts are safe for a terminal.
 std::string PauseSentence(const PauseCause& cause);

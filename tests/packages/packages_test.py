@@ -70,6 +70,7 @@ class Packages(unittest.TestCase):
         self.sh("npx gyre new typescript workload; test ! -e workload/gyre.js")
         self.find_bug("npx gyre")
         self.assertIn("import", (self.project / "workload/seats.js").read_text())
+        self.prove_fix("cp $GUIDE/seats.test.mjs .; node --test seats.test.mjs")
 
     def test_debian_package(self):
         self.install("dpkg --extract $PACKAGES/gyre_*.deb ../root", "root/usr/bin")

@@ -32,4 +32,7 @@ inline constexpr char kStopLag[] = "stop-lag";
 inline constexpr char kStopPartition[] = "stop-partition";
 }  // namespace act_name
 
+// The outcome of a fault's end, if the test has removed the container.
+inline constexpr char kContainerRemoved[] = "removed";
+
 }  // namespace gyre

@@ -45,6 +45,28 @@ class Engine(DockerTestCase):
         notes = " ".join(self.result(f"--seed 1 {SCENARIO} ignored_option", 0)["docker"]["notes"])
         self.assertRegex(notes, "Colour.*cap_add")
 
+    def test_crash_of_a_container_is_reported(self):
+        self.add_images("busybox")
+        notes = self.result(f"--seed 1 --late 0 {SCENARIO} exits", 0)["docker"]["notes"]
+        self.assertEqual(notes, ["The container crasher exited with 3 without being stopped."])
+
+    def test_client_that_does_not_sleep(self):
+        self.add_images("busybox")
+        self.result(f"--seed 1 --late 0 {SCENARIO} hasty_client", 0)
+
+    def test_home_directory_of_the_account(self):
+        """Java takes it from /etc/passwd, where the command is root."""
+        home = "/root" if os.getuid() == 0 else self.env["HOME"]
+        self.write("home.py", f"import pwd\nassert pwd.getpwuid(0).pw_dir != {home!r}\n")
+        self.result("--seed 1 -- /usr/bin/python3 -BS home.py", 1)
+        self.sh("gyre pack store/latest home.pack")
+        self.assertIn("Reproduced", self.sh("gyre replay home.pack", 1))
+
+    def test_no_devices_of_the_machine(self):
+        """Testcontainers for Go reads this file when it starts."""
+        command = "-- sh -c 'test -z \"$(cat /proc/bus/pci/devices)\"'"
+        self.assertEqual(self.result(f"--seed 1 {command}", 0)["grade"], "exact")
+
     def test_hints(self):
         connect = """-- /usr/bin/python3 -BS -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/docker.sock")'"""
         self.assertRegex(self.sh(f"gyre run --seed 1 {connect}", 1), r"add\s+--docker")
@@ -80,6 +102,7 @@ class Faults(DockerTestCase):
         self.assertEqual(self.faults(), ["pause", "resume", "stop", "restart", "stop", "restart"])
         # The last stop is only cleanup.
         self.assertEqual(self.sh("gyre explain").count("fault begins"), 2)
+        self.assertRegex(self.sh("gyre replay", 1), r"faults +pause x1, restart x1\n")
 
     def test_fault_command_knows_aliases(self):
         self.result(f"--seed 1 {SCENARIO} fault_by_alias", 0)

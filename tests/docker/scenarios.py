@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+import time
 
 from docker_api import Container, ask, call, connect, start_redis, wait_for
 
@@ -56,6 +57,26 @@ def missing_image():
 
 def ignored_option():
     Container(host={"CapAdd": ["NET_ADMIN"], "Colour": "red"})
+
+
+def exits():
+    Container("exit 0", name="job").do("start")
+    Container("sleep 1; exit 3", name="crasher").do("start")
+    Container("exec sleep 9", name="signalled").do("start").do("kill", signal="TERM")
+    Container("exec sleep 9", name="stopped").do("start").do("stop")
+    time.sleep(2)
+
+
+def hasty_client():
+    """Inspects without a sleep, as the clients for Java and Go do."""
+    job = Container("true", host={"AutoRemove": True}).do("start")
+    assert job.wait() == 0 and job.inspect()["State"]["Status"] == "exited"
+    wait_for(lambda: job.call("GET", "json").status == 404)
+    server = Container(Healthcheck={"Test": ["CMD", "true"], "Interval": 10**9}).do("start")
+    polls = 0
+    while server.inspect()["State"]["Health"]["Status"] == "starting":
+        polls += 1
+    assert 10 < polls < 200, polls
 
 
 def many():

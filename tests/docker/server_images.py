@@ -69,10 +69,12 @@ def postgres(name):
     home = sorted(glob.glob("/usr/lib/postgresql/*/bin/initdb"))[-1][:-len("/bin/initdb")]
     tools = [f"{home}/bin/{tool}" for tool in ("createdb", "initdb", "pg_ctl", "pg_isready", "postgres", "psql")]
     modules = [f"{home}/lib/{module}.so" for module in ("dict_snowball", "plpgsql")]
+    with open("/usr/share/zoneinfo/UTC", "rb") as file:
+        utc = File(file.read())
     own = Layer({"/entrypoint": POSTGRES_ENTRYPOINT,
                  "/etc/passwd": File(b"root:x:0:0::/root:/bin/sh\npostgres:x:999:999::/var/lib/postgresql:/bin/sh\n"),
                  "/etc/group": File(b"root:x:0:\npostgres:x:999:\n"),
-                 "/usr/share/zoneinfo/UTC": File(open("/usr/share/zoneinfo/UTC", "rb").read())})
+                 "/usr/share/zoneinfo/UTC": utc, "/usr/share/zoneinfo/Etc/UTC": utc, "/etc/localtime": utc})
     layers = [busybox(), programs(*tools, *modules, "/usr/bin/setpriv"),
               tree("/usr/share/postgresql/" + os.path.basename(home)), own]
     data = "/var/lib/postgresql/data"

@@ -9,6 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "checkers/stats.h"
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/nemesis.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
@@ -249,16 +250,25 @@ std::string Packets(const RunResult& result, const RunSummary& summary) {
   return packets == 0 ? "" : Concat(packets, PerOperation(packets, summary));
 }
 
+// A test usually stops each container before it removes the container. That is not worth counting as a fault.
+bool EndsByRemoval(const Op& op, const Nemesis& nemesis) {
+  return op.process == kNemesis && op.f.text() == nemesis.end.f && op.value.is_object() &&
+         op.value.AsObject().size() == 1 && op.value.AsObject()[0].second == Json(kContainerRemoved);
+}
+
 // "injected: 3 partition, 1 kill", and whether any of them changed the run.
 std::string FaultCounts(const RunConfig& config, const SimulationResult& simulation) {
   std::vector<std::string> counts;
+  const auto& ops = simulation.history.ops();
+  const bool knows_effect = !config.docker.has_value();  // coverage omits the acts of a test on its containers
   for (const Nemesis& nemesis : Nemeses()) {
     // The history has two entries for each act.
     const auto begins = [&](const Op& op) { return op.process == kNemesis && op.f.text() == nemesis.begin.f; };
-    const auto count = std::count_if(simulation.history.ops().begin(), simulation.history.ops().end(), begins) / 2;
+    const auto is_cleanup = [&](const Op& op) { return EndsByRemoval(op, nemesis); };
+    const auto count = std::ranges::count_if(ops, begins) / 2 - std::ranges::count_if(ops, is_cleanup);
     const std::vector<std::string>& effective = simulation.coverage.faults;
     const auto is_this = [&](const std::string& name) { return name.starts_with(Concat(nemesis.name, " ")); };
-    const bool is_idle = !effective.empty() && std::none_of(effective.begin(), effective.end(), is_this);
+    const bool is_idle = knows_effect && !effective.empty() && std::none_of(effective.begin(), effective.end(), is_this);
     if (count > 0) counts.push_back(Concat(nemesis.name, " x", count, is_idle ? " (no effect)" : ""));
   }
   const NetworkConfig& network = config.network;
@@ -268,7 +278,8 @@ std::string FaultCounts(const RunConfig& config, const SimulationResult& simulat
     if (ratio.num > 0) counts.push_back(Concat(name, " (p=", FormatDecimal(ratio), ")"));
   }
   if (counts.empty()) return "none injected";
-  return Concat(absl::StrJoin(counts, ", "), simulation.coverage.faults.empty() ? "; none took effect" : "");
+  const bool is_idle = knows_effect && simulation.coverage.faults.empty();
+  return Concat(absl::StrJoin(counts, ", "), is_idle ? "; none took effect" : "");
 }
 
 std::string Time(const RunSummary& summary) {

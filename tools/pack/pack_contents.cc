@@ -9,6 +9,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/host/files/name_files.h"
 #include "tools/run/store/seed_paths.h"
 
 namespace gyre {
@@ -159,7 +160,13 @@ void AddFilesOfStart(const RunRecord& record, Collector* collector) {
   for (const std::string& path : record.config.files) collector->AddListing(path, true);
   for (const PrivateDirectory& directory : PrivateDirectories()) collector->Add(std::string(directory.path), false);
   for (const char* path : {"/dev", "/proc", "/sys"}) collector->Add(path, false);
-  if (!record.config.relocation.account.empty()) collector->Add("/etc/passwd", true);
+  // A replay must choose the same home directory for root as the recording (name_files.h).
+  const bool is_root =
+      record.origin.has_value() && record.origin->user == 0 &&
+      std::ranges::any_of(record.config.nodes, [](const auto& node) { return node.workspace.has_value(); });
+  const bool has_own_home = is_root && access(kRootsHome, W_OK) == 0;
+  if (has_own_home) collector->Add(kRootsHome, false);
+  if ((is_root && !has_own_home) || !record.config.relocation.account.empty()) collector->Add("/etc/passwd", true);
 }
 
 }  // namespace

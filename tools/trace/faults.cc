@@ -54,7 +54,7 @@ bool IsCleanup(const Op& end, Instant begun, const Trace& trace) {
   const Op& outcome = (&end)[1];  // the nemesis records the request and then the outcome
   if (!outcome.value.is_object() || outcome.value.AsObject().size() != 1) return false;
   const auto& [name, word] = outcome.value.AsObject()[0];
-  if (word != Json("removed")) return false;
+  if (word != Json(kContainerRemoved)) return false;
   const uint32_t node = trace.EndpointOf(name);
   const auto first = trace.messages.begin() + static_cast<ptrdiff_t>(trace.FirstSent(begun.ns()));
   return std::none_of(first, trace.messages.end(), [&](const TraceMessage& message) {

@@ -35,6 +35,7 @@ constexpr struct {
     {"/proc/#/schedstat", "0 0 0\n"},
     {"/proc/#/statm", "10000 2500 1000 100 0 5000 0\n"},
     {"/proc/#/wchan", "0"},
+    {"/proc/bus/pci/devices", ""},
     {"/proc/cgroups", "#subsys_name\thierarchy\tnum_cgroups\tenabled\n"},
     {"/proc/cmdline", "root=/dev/root ro\n"},
     {"/proc/diskstats", ""},

@@ -1,5 +1,7 @@
 #include "sim/host/files/name_files.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -112,11 +114,26 @@ constexpr struct {
     {"/etc/resolv.conf", NameServers},
 };
 
+// The line that a user's command must find for itself in /etc/passwd; empty if this machine's file is right.
+// With containers, an ordinary user is root in a user namespace. Java takes the home directory from this file instead
+// of $HOME, so Maven would look for its repository in /root.
+std::string AccountOfCommand(const NodeState& node) {
+  if (!node.spec->command.has_value() || node.spec->container.has_value()) return "";
+  const Relocation& relocation = node.config->relocation;
+  if (!relocation.account.empty() || relocation.ShownUser() != 0 || access(kRootsHome, W_OK) == 0) {
+    return relocation.account;
+  }
+  for (const auto& [name, value] : node.spec->program.env) {
+    const bool fits = value.find_first_of(":\n") == std::string::npos;
+    if (name == "HOME" && value != kRootsHome && fits) return absl::StrCat("root:x:0:0:root:", value, ":/bin/sh");
+  }
+  return "";
+}
+
 }  // namespace
 
 bool NameFile(NodeState& node, const std::string& path, std::string* content) {
-  const std::string& account = node.config->relocation.account;
-  if (path == "/etc/passwd" && !account.empty() && node.spec->command.has_value()) {
+  if (const std::string account = path == "/etc/passwd" ? AccountOfCommand(node) : ""; !account.empty()) {
     *content = absl::StrCat(account, "\n", ReadFile(path).value_or(""));  // the first entry of an id counts
     return true;
   }

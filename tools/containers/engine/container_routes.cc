@@ -97,7 +97,14 @@ absl::Status PruneContainers(const ApiRequest& request) {
 }
 
 absl::Status GetContainer(const ApiRequest& request) {
-  request.Respond(200, InspectContainer(request.engine, *request.container));
+  const auto respond = [request] { request.Respond(200, InspectContainer(request.engine, *request.container)); };
+  // Java's client polls for the first health check without a sleep, so a slower response saves real time.
+  constexpr Duration kSlowInspect = Milliseconds(10);
+  if (request.container->health.status == "starting") {
+    request.engine.site->Later(kSlowInspect, respond);
+  } else {
+    respond();
+  }
   return absl::OkStatus();
 }
 

@@ -63,6 +63,8 @@ absl::Status Dispatch(EngineState& engine, const CallPtr& call) {
 
 Environment ClientEnvironment() {
   return {{"DOCKER_HOST", Concat("tcp://localhost:", kApiPort)},
+          // Java's client otherwise needs the image alpine:3.17, to check that bind mounts work.
+          {"TESTCONTAINERS_CHECKS_DISABLE", "true"},
           // Python's client otherwise connects to the gateway when gyre itself runs in a container.
           {"TESTCONTAINERS_CONNECTION_MODE", "docker_host"},
           {"TESTCONTAINERS_HOST_OVERRIDE", "localhost"},

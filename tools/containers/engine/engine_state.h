@@ -87,7 +87,8 @@ struct DockerContainer {
   State state = State::kCreated;
   bool is_booted = false;  // its init runs, which may be only for a copy
   bool is_stopping = false;
-  uint64_t runs = 0;  // counts starts and exits, so that a timer can detect that it is stale
+  bool was_signalled = false;  // by the test, since the last start
+  uint64_t runs = 0;           // counts starts and exits, so that a timer can detect that it is stale
   int pid = 0;
   int exit_code = 0;
   std::string error;

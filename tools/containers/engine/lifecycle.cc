@@ -22,6 +22,8 @@ using State = DockerContainer::State;
 
 // Clients rely on a start taking time: they use its millisecond to tell the new log lines from the old ones.
 constexpr Duration kStartTime = Milliseconds(100);
+// Go's client inspects a container after its start, and fails if the container has already been removed.
+constexpr Duration kAutoRemoveTime = Milliseconds(100);
 constexpr int kKilledStatus = 137;
 constexpr size_t kMaxLogBytes = 64 << 20;
 constexpr size_t kMaxLogLineBytes = 16 << 10;  // Docker splits longer lines too
@@ -114,6 +116,7 @@ std::string Lifecycle::Run(const ProcessOptions& options, SideProcess process) c
 void Lifecycle::OnStarted(int pid) const {
   DockerContainer& container = *container_;
   container.state = State::kRunning;
+  container.was_signalled = false;
   container.pid = pid;
   container.exit_code = 0;
   container.error.clear();
@@ -176,6 +179,7 @@ void Lifecycle::Stop(uint32_t signal, std::optional<Duration> grace, std::functi
 }
 
 void Lifecycle::Signal(uint32_t signal) const {
+  container_->was_signalled = true;
   if (signal != SIGKILL) return Tell({"signal", kMainProcess, Concat(signal)});
   BeginFault(kOutage, FaultOfNode(act_name::kKill), "killed");
   Kill(kDeathByKill);
@@ -188,15 +192,16 @@ void Lifecycle::Kill(const std::string& death) const {
 }
 
 void Lifecycle::Remove() const {
-  constexpr char kRemoved[] = "removed";
   DockerContainer& container = *container_;
   if (container.state == State::kRemoved) return;
   const bool was_running = container.is_running();
   container.state = State::kRemoved;
   std::erase(engine_->containers, container_);
-  if (!container.is_ryuk()) engine_->site->Halt(container.node, kRemoved);
+  if (!container.is_ryuk()) engine_->site->Halt(container.node, kContainerRemoved);
   EndRun(was_running ? kKilledStatus : container.exit_code);
-  while (!container.open_faults.empty()) EndFault(std::string(container.open_faults.begin()->first), kRemoved);
+  while (!container.open_faults.empty()) {
+    EndFault(std::string(container.open_faults.begin()->first), kContainerRemoved);
+  }
   if (!container.is_ryuk()) {
     engine_->site->Remove(container.node);
     engine_->options.host->RemoveContainer(container.node);
@@ -249,7 +254,10 @@ void Lifecycle::OnExit(int status) const {
   }
   CallAll(&container.on_exit);  // `docker restart` starts it again here
   const bool removes = BoolField(Field(container.request, "HostConfig"), "AutoRemove");
-  if (removes && !restarts && !container.on_started) Remove();
+  if (!removes || restarts) return;
+  engine_->site->Later(kAutoRemoveTime, [self = *this, runs = container.runs] {
+    if (self.container_->runs == runs && !self.container_->on_started) self.Remove();
+  });
 }
 
 void Lifecycle::OnEnd(ContainerEnd end) const {
@@ -260,8 +268,13 @@ void Lifecycle::OnEnd(ContainerEnd end) const {
     return;
   }
   engine_->site->Halt(container.node, "");
-  if (container.is_running()) return OnExit(end.status);
-  EndRun(container.exit_code);
+  if (!container.is_running()) return EndRun(container.exit_code);
+  // Only the test decides the verdict, because some containers are meant to fail. But a test may not notice a crash.
+  if (end.status != 0 && !container.is_stopping && !container.was_signalled) {
+    engine_->Note(
+        Concat("The container ", container.spec.name, " exited with ", end.status, " without being stopped."));
+  }
+  OnExit(end.status);
 }
 
 void Lifecycle::OnRevived() const {

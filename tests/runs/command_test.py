@@ -134,6 +134,19 @@ os.kill(child, signal.SIGKILL)
 """
 
 
+# Java reads the start time of each child that it starts, and the child may have exited by then.
+ZOMBIE = """import os
+def stat(pid):
+    return open(f"/proc/{pid}/stat").read().rpartition(")")[2].split()
+child = os.fork() or os._exit(0)
+os.waitid(os.P_PID, child, os.WEXITED | os.WNOWAIT)
+print(stat(child)[0], stat(child)[19] == stat("self")[19], stat(child)[20])
+print(next(line for line in open(f"/proc/{child}/status") if line.startswith("State")), end="")
+os.wait()
+print(os.path.exists(f"/proc/{child}"))
+"""
+
+
 class CommandTestCase(runs.RunsTestCase):
     def assert_output(self, out, expected):
         """The command printed exactly this, and gyre added only that it succeeded."""
@@ -159,6 +172,11 @@ class Surroundings(CommandTestCase):
     def test_it_has_the_ids_no_input_and_one_output(self):
         out = self.once("sh", "-c", r"id -u; cat; echo 1 >&2; echo 2; echo 3 >&2; printf '\033[2J'")
         self.assert_output(out, f"{os.getuid()}\n1\n2\n3\n\\x1b[2J\n")
+
+    def test_a_zombie_is_not_a_leak(self):
+        self.write("zombie.py", ZOMBIE)
+        out = self.once("/usr/bin/python3", "-BS", "zombie.py")
+        self.assert_output(out, "Z True 0\nState:\tZ (zombie)\nFalse\n")
 
     def test_variables_are_passed_on_but_secrets_are_not(self):
         env = {**os.environ, "LEVEL": "3", "API_TOKEN": "s3cret", "DB": "pg://me:s3cret@db/x", "SSH_TTY": "/dev/pts/9"}

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <iterator>
+#include <optional>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -42,6 +43,7 @@ struct Subject {
   int id = 0;              // of the process, or of one of its threads, as the node sees it
   std::string directory;   // as we reach it from the node's root
   bool ours = false;       // it is the stub's, for which the node's first process stands in
+  bool is_zombie = false;  // the first process stands in for a zombie too
 };
 constexpr int kStubId = 1;
 constexpr char kStubStat[] = "1 (init) S 0 1 1 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1";
@@ -64,13 +66,14 @@ const Thread& ThreadOf(const NodeState& node, const Subject& subject) {
 
 // The kernel sees all threads in the stops of ptrace.
 std::string_view StateOf(const NodeState& node, const Subject& subject) {
+  if (subject.is_zombie) return "Z (zombie)";
   const Thread& thread = ThreadOf(node, subject);
   if (!subject.ours && thread.process->stopped) return "T (stopped)";
   return subject.ours || thread.state == ThreadState::kHeld ? "S (sleeping)" : "R (running)";
 }
 
 int64_t CpuTimeOf(NodeState& node, const Subject& subject) {
-  if (subject.ours) return 0;
+  if (subject.ours || subject.is_zombie) return 0;
   const bool of_thread = absl::StrContains(subject.directory, "/task/");
   return (of_thread ? ThreadOf(node, subject).cpu : subject.process->cpu)->At(node.now());
 }
@@ -89,6 +92,10 @@ std::string ProcessStat(NodeState& node, const Subject& subject) {
   for (size_t field = kFirst + 1; field <= kLast; ++field) {
     const std::string& told = fields[field - kFirst];
     int id = 0;
+    if (subject.is_zombie && (field == 16 || field == 23 || field == 24)) {  // the CPU time of children, and memory
+      text += " 0";
+      continue;
+    }
     switch (field) {
       case 4:   // the parent, the group, the session
       case 5:
@@ -437,6 +444,17 @@ const Process* NamedProcess(const NodeState& node, int id) {
   return thread == nullptr ? nullptr : thread->process;
 }
 
+// A process that has exited, and that its parent has not reaped yet. Java reads the stat file of each child.
+// The stub reaps its children in real time, so their files remain a leak.
+std::optional<Subject> ZombieOf(const NodeState& node, int id) {
+  if (!node.pid_namespace) return std::nullopt;
+  const Subject zombie{node.main, id, absl::StrCat("proc/", id), false, true};
+  const std::string stat = ReadOwn(node, zombie, "stat");
+  const std::string_view after_name = std::string_view(stat).substr(std::min(stat.rfind(')'), stat.size()));
+  if (!after_name.starts_with(") Z ") || after_name.starts_with(absl::StrCat(") Z ", kStubId, " "))) return std::nullopt;
+  return zombie;
+}
+
 Subject SubjectOf(const NodeState& node, const Process& process, const Thread* thread) {
   Subject subject{&process, process.ns_pid, absl::StrCat("proc/", node.pid_namespace ? process.ns_pid : process.pid)};
   if (thread == nullptr) return subject;
@@ -458,20 +476,21 @@ std::string TableName(const NodeState& node, const Thread& asking, absl::string_
   if (!asks_own && !absl::SimpleAtoi(parts[1], &id)) return std::string(path);
   const Process* process = asks_own ? asking.process : NamedProcess(node, id);
   const bool ours = process == nullptr && id == kStubId;
-  if (process == nullptr && !ours) return std::string(path);
+  const std::optional<Subject> zombie = process == nullptr && !ours ? ZombieOf(node, id) : std::nullopt;
+  if (process == nullptr && !ours && !zombie.has_value()) return std::string(path);
   const Thread* thread = parts[1] == "thread-self" ? &asking : nullptr;
   size_t rest = 2;
   if (parts.size() > 4 && parts[2] == "task" && absl::SimpleAtoi(parts[3], &id)) {
     thread = FindThread(node, id);
     rest = 4;
   }
-  *subject = SubjectOf(node, ours ? *node.main : *process, thread);
+  *subject = zombie.has_value() ? *zombie : SubjectOf(node, ours ? *node.main : *process, thread);
   subject->ours = ours;
   return absl::StrCat("/proc/#/", absl::StrJoin(parts.begin() + static_cast<ptrdiff_t>(rest), parts.end(), "/"));
 }
 
 bool Tells(std::string name) {
-  // TableName keeps the id of a process that has ended. Until it is reaped it has the same harmless files.
+  // TableName keeps the id of a zombie that ZombieOf skips. Until it is reaped it has the same harmless files.
   constexpr size_t kId = sizeof "/proc/" - 1;
   const size_t after = absl::StartsWith(name, "/proc/") ? name.find_first_not_of("0123456789", kId) : kId;
   if (after > kId && after != std::string::npos && name[after] == '/') name.replace(kId, after - kId, "#");

@@ -81,6 +81,14 @@ class PauseSearch {
     return found.has_value() ? alone(*found) : fewest;
   }
 
+  // A JVM has thousands of thread pauses, and a run with containers takes seconds. One run can rule them all out.
+  Pauses OnlyDisturbancesIfEnough(const Pauses& all) {
+    Pauses disturbances = all;
+    std::erase_if(disturbances, [](const Pause& each) { return !IsDisturbance(each[0]); });
+    if (disturbances.empty() || disturbances.size() == all.size()) return all;
+    return FirstFailing(1, [&](size_t) { return disturbances; }).has_value() ? disturbances : all;
+  }
+
   // Replaces several pauses with a single one that causes the same failure, which is easier to understand.
   std::optional<Pause> Single() {
     const Pauses others = LikelyPauses(WithPauses(config_, {}), kOtherPausesTried);
@@ -212,7 +220,7 @@ absl::StatusOr<FoundPauses> FindPauses(const RunConfig& config, bool others_pass
     return found;
   }
   trials->BeginPhase(0.5);
-  Pauses pauses = search.Fewest(PausesIn(*given));
+  Pauses pauses = search.Fewest(search.OnlyDisturbancesIfEnough(PausesIn(*given)));
   trials->BeginPhase(1);
   const bool has_disturbance = std::ranges::any_of(pauses, [](const Pause& each) { return IsDisturbance(each[0]); });
   if (pauses.size() > 1 && !has_disturbance && !trials->stopped()) {

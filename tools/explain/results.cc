@@ -268,7 +268,7 @@ std::string FaultCounts(const RunConfig& config, const SimulationResult& simulat
     const auto count = std::ranges::count_if(ops, begins) / 2 - std::ranges::count_if(ops, is_cleanup);
     const std::vector<std::string>& effective = simulation.coverage.faults;
     const auto is_this = [&](const std::string& name) { return name.starts_with(Concat(nemesis.name, " ")); };
-    const bool is_idle = knows_effect && !effective.empty() && std::none_of(effective.begin(), effective.end(), is_this);
+    const bool is_idle = knows_effect && !effective.empty() && std::ranges::none_of(effective, is_this);
     if (count > 0) counts.push_back(Concat(nemesis.name, " x", count, is_idle ? " (no effect)" : ""));
   }
   const NetworkConfig& network = config.network;

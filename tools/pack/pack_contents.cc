@@ -9,7 +9,6 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/files/name_files.h"
 #include "tools/run/store/seed_paths.h"
 
 namespace gyre {
@@ -160,7 +159,7 @@ void AddFilesOfStart(const RunRecord& record, Collector* collector) {
   for (const std::string& path : record.config.files) collector->AddListing(path, true);
   for (const PrivateDirectory& directory : PrivateDirectories()) collector->Add(std::string(directory.path), false);
   for (const char* path : {"/dev", "/proc", "/sys"}) collector->Add(path, false);
-  // A replay must choose the same home directory for root as the recording (name_files.h).
+  // A replay must choose the same home directory for root as the recording did.
   const bool is_root =
       record.origin.has_value() && record.origin->user == 0 &&
       std::ranges::any_of(record.config.nodes, [](const auto& node) { return node.workspace.has_value(); });

@@ -8,9 +8,6 @@
 
 namespace gyre {
 
-// A command that runs as root, but cannot write to this directory, has $HOME as its home directory in /etc/passwd.
-inline constexpr char kRootsHome[] = "/root";
-
 // What is in such a file for the node; false if the path names none.
 bool NameFile(NodeState& node, const std::string& path, std::string* content);
 

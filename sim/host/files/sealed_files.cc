@@ -451,8 +451,8 @@ std::optional<Subject> ZombieOf(const NodeState& node, int id) {
   const Subject zombie{node.main, id, absl::StrCat("proc/", id), false, true};
   const std::string stat = ReadOwn(node, zombie, "stat");
   const std::string_view after_name = std::string_view(stat).substr(std::min(stat.rfind(')'), stat.size()));
-  if (!after_name.starts_with(") Z ") || after_name.starts_with(absl::StrCat(") Z ", kStubId, " "))) return std::nullopt;
-  return zombie;
+  const bool is_of_stub = after_name.starts_with(absl::StrCat(") Z ", kStubId, " "));
+  return after_name.starts_with(") Z ") && !is_of_stub ? std::optional(zombie) : std::nullopt;
 }
 
 Subject SubjectOf(const NodeState& node, const Process& process, const Thread* thread) {

@@ -11,6 +11,9 @@
 
 namespace gyre {
 
+// A command that runs as root, but cannot write to this directory, has $HOME as its home directory in /etc/passwd.
+inline constexpr char kRootsHome[] = "/root";
+
 struct MovedDirectory {
   std::string shown;  // the recorded path
   std::string real;

@@ -13,6 +13,8 @@
 
 namespace gyre {
 
+inline constexpr uint32_t kMostCpus = 64;  // the most processors that a node can see
+
 using Environment = std::vector<std::pair<std::string, std::string>>;
 
 struct Program {

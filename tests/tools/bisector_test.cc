@@ -1,3 +1,4 @@
+#include "tools/run/run.h"
 #include "tools/search/bisector.h"
 
 #include <doctest/doctest.h>

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "sim/host/host.h"
+#include "sim/host/source/line_report.h"
 #include "tools/base/console.h"
 #include "tools/run/config.h"
 

@@ -17,6 +17,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/host/host.h"
 #include "tools/base/interrupt.h"
 
 namespace gyre {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "sim/host/debug/standing.h"
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
 #include "tools/run/run.h"

@@ -47,6 +47,7 @@
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre {
 namespace {

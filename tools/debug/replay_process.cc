@@ -15,6 +15,7 @@
 #include "sim/base/concat.h"
 #include "sim/host/debug/navigator.h"
 #include "tools/run/cores.h"
+#include "tools/run/run.h"
 #include "tools/run/summary.h"
 
 namespace gyre::debug {

@@ -10,7 +10,7 @@
 
 #include "sim/host/debug/channel.h"
 #include "sim/host/debug/requests.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 
 namespace gyre::debug {
 

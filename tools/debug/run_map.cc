@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "tools/run/run.h"
 #include "tools/run/summary.h"
 #include "tools/trace/operation.h"
 

@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/console.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 
 namespace gyre::debug {
 

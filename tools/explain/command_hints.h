@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 
 namespace gyre {
 

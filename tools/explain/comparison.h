@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/run/store/run_record.h"
 
 namespace gyre {

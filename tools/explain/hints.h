@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 
 namespace gyre {
 

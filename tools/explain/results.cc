@@ -19,6 +19,7 @@
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
+#include "tools/run/run.h"
 #include "tools/run/store/store.h"
 
 namespace gyre {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "tools/explain/comparison.h"
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/run/summary.h"
 
 namespace gyre {

@@ -15,6 +15,8 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/json.h"
+#include "sim/host/files/mount_plan.h"
+#include "sim/host/start/user_namespace.h"
 #include "tools/base/console.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/containers/images/layer.h"

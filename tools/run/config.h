@@ -13,7 +13,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/faults/fault_plan.h"
-#include "sim/host/host.h"
+#include "sim/host/tracee/relocation.h"
 #include "sim/net/decisions.h"
 #include "sim/net/network.h"
 #include "sim/nodes/node_spec.h"

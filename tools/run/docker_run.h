@@ -6,7 +6,7 @@
 #include <string>
 
 #include "tools/containers/engine/docker_engine.h"
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/run/run_files.h"
 
 namespace gyre {

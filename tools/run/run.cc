@@ -25,6 +25,7 @@
 #include "tools/run/serve.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
+#include "tools/trace/recorder.h"
 #include "workloads/registry.h"
 
 namespace gyre {

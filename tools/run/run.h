@@ -3,21 +3,23 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "checkers/check_options.h"
 #include "checkers/verdict.h"
-#include "sim/host/host.h"
+#include "sim/host/tracee/pause_points.h"
 #include "sim/loop/simulation.h"
 #include "tools/run/config.h"
-#include "tools/trace/recorder.h"
+#include "tools/run/run_result.h"
 
 namespace gyre {
 
+class Host;
+class ThreadDriver;
+class TraceRecorder;
+struct LineReport;
 struct SavedStart;
 
 // Where a run's by-products go and how it is run; nothing here may change a record.
@@ -47,9 +49,9 @@ struct RunSurroundings {
   std::function<void(const PassedPoint&)> at_point;  // gets each point at which a pause could begin
   LineReport* line_report = nullptr;                 // borrowed; the run adds to it
   // As in HostConfig.
-  decltype(HostConfig::at_line) at_line;
+  LineListener at_line;
   std::vector<LinePrint> prints;
-  decltype(HostConfig::printed) printed;
+  PrintListener printed;
   ThreadDriver* driver = nullptr;
   // Called in the child process that becomes the workload program outside the simulation.
   std::function<void()> before_workload;
@@ -69,60 +71,6 @@ struct RunSurroundings {
 
 // Sets the listeners of `surroundings`. The recorder must outlive the run.
 void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings);
-
-struct NodeReport {
-  std::string name;
-  Digest call_digest;
-  uint64_t stops = 0;  // ptrace stops: the cost
-  uint64_t calls = 0;
-  std::vector<LoggedCall> call_log = {};   // with keep_calls
-  std::vector<std::string> connects = {};  // as in ProcessReport
-  Json leak = {};                          // the facts of its first leak, or null
-  std::vector<std::string> unsupported = {};  // as in ProcessReport
-};
-
-// The tests that the output of a failed `gyre run` names.
-struct FailedTests {
-  std::vector<std::string> names = {};
-  bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
-};
-
-// A test's use of its Docker engine.
-struct DockerUse {
-  uint64_t containers = 0;
-  uint64_t faults = 0;                  // of --nemesis
-  std::vector<std::string> notes = {};  // on requests that the engine refused or served in part; not escaped
-};
-
-struct RunResult {
-  SimulationResult simulation;
-  Validity valid = Validity::kUnknown;
-  // Maelstrom's map: {stats, availability, exceptions, net, workload, valid?}. tools/explain/describe.h
-  // fills in its "anomalies" and "findings", and sets `text` and `leak`.
-  Json results;
-  std::string text;              // the first problem in one line
-  std::optional<Anomaly> doubt;  // of the workload's checker, if its verdict is unknown
-  Json extra_members;            // counts of the fields of responses that the protocol does not name, or null
-  std::vector<Anomaly> anomalies;
-  // "exact", or "leaky" with `leak` naming the first leaking event.
-  std::string grade = "exact";
-  std::string leak;
-  std::vector<NodeReport> nodes;
-  std::string call_digest;  // one string over all nodes
-  // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
-  std::vector<std::pair<std::string, std::string>> manifest;
-  std::vector<Decision> unmatched_overrides;
-  FailedTests failed_tests;
-  // These are set if the test had a Docker engine.
-  std::optional<DockerUse> docker;
-  NodeList created_nodes;
-  std::map<std::string, RecordedImage> used_images;
-  double wall_seconds = 0;  // from the first event to the verdict
-  double start_seconds = 0;  // the part of wall_seconds until the setup was complete
-  std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty
-  // Whether all that went to RunSurroundings.directory was written: a full disk costs the files, not the verdict.
-  absl::Status files;
-};
 
 // What checkers are told of the run beside its history.
 CheckOptions CheckOptionsOf(const RunConfig& config);

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/run/saved_start.h"
 
 namespace gyre {

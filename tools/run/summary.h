@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/exit_status.h"
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 
 namespace gyre {
 

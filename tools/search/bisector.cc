@@ -27,6 +27,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "tools/run/run.h"
 #include "tools/search/delta_debugging.h"
 #include "tools/search/inquiry.h"
 

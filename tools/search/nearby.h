@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "tools/run/run.h"
 #include "tools/run/store/run_record.h"
 #include "tools/search/trials.h"
 

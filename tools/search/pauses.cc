@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tools/base/interrupt.h"
+#include "tools/run/run.h"
 #include "tools/search/aim.h"
 #include "tools/search/delta_debugging.h"
 #include "tools/search/source_text.h"

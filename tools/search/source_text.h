@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/tracee/thread_event.h"
 #include "tools/run/config.h"
 
 namespace gyre {

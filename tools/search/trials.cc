@@ -9,9 +9,11 @@
 #include "tools/base/interrupt.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/cores.h"
+#include "tools/run/run.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/workload_program.h"
 #include "tools/search/sweep/line_coverage.h"
+#include "tools/trace/recorder.h"
 
 namespace gyre {
 namespace {

@@ -13,10 +13,12 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
-#include "tools/run/run.h"
+#include "sim/host/source/line_report.h"
+#include "tools/run/run_result.h"
 #include "tools/run/summary.h"
 #include "tools/run/worker_pool.h"
 #include "tools/trace/operation.h"
+#include "tools/trace/trace.h"
 
 namespace gyre {
 

@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/base/command_line.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 #include "tools/run/summary.h"
 
 namespace gyre {

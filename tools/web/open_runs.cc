@@ -9,6 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/history/history_files.h"
 #include "tools/explain/told_run.h"
+#include "tools/run/run.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/run_record.h"
 

@@ -14,6 +14,7 @@
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
 #include "sim/host/clock/virtual_clock.h"
+#include "sim/host/tracee/pause_points.h"
 #include "sim/host/tracee/relocation.h"
 #include "sim/host/tracee/thread_event.h"
 #include "sim/nodes/node.h"
@@ -32,49 +33,6 @@ inline constexpr char kAssertionsVariable[] = "ANTITHESIS_SDK_LOCAL_OUTPUT";
 inline constexpr char kAssertionsFile[] = "/tmp/gyre-node/.assertions.jsonl";
 // Where containers write assertions; not in /tmp, which their scripts may empty.
 inline constexpr char kContainerOutput[] = "/.gyre";
-inline constexpr uint32_t kMostCpus = 64;                   // the most processors that a node can see
-
-// The kinds of the decisions that make a pause (threads/late_threads.h): its length in ns; whether it is of the whole
-// process; and how far after its point it begins: so many bytecodes, or so many atomic instructions and then so many of
-// any kind. All have one key.
-inline constexpr std::string_view kPauseKind = "late";
-inline constexpr std::string_view kPauseProcessKind = "late-process";
-inline constexpr std::string_view kPauseStepsKind = "late-instructions";
-inline constexpr std::string_view kPauseAtomicsKind = "late-atomics";
-inline constexpr std::string_view kPauseBytecodesKind = "late-bytecodes";
-inline constexpr std::string_view kPauseKinds[] = {kPauseKind, kPauseProcessKind, kPauseStepsKind, kPauseAtomicsKind,
-                                                   kPauseBytecodesKind};
-// A decision that makes a site a pause point in any seed. Its key is the name of the site, and its value the hits.
-inline constexpr std::string_view kAimedSiteKind = "aimed-site";
-// Bounds of where a pause begins, counted from its point.
-inline constexpr int64_t kFarthestBytecode = 16'384;
-inline constexpr int64_t kFarthestStep = 8'000;
-inline bool IsOfPause(std::string_view kind) { return kind.starts_with(kPauseKind); }
-
-// A point at which a pause could have begun.
-struct PassedPoint {
-  uint64_t key = 0;  // of that decision
-  Instant time;
-  int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
-  uint64_t site = 0;      // its name, if the point is a line
-};
-
-// A thread's arrival at one of the user's lines at which a pause could begin.
-struct LineVisit {
-  uint64_t key = 0;    // of that decision
-  uint64_t site = 0;   // its name
-  uint64_t actor = 0;  // the thread or goroutine
-  uint32_t visit = 0;  // of that actor to the site, from 1
-  int64_t pause = 0;   // ns; 0: none
-  SourceLine line;     // without its function, which is slow to find
-};
-
-// A Python expression to evaluate each time that a line begins.
-struct LinePrint {
-  std::string file;  // the end of its path
-  int64_t line = 0;
-  std::string expression;
-};
 
 // What a power failure may take from a node's disk (docs/reference/faults.md).
 enum class DiskModel : uint8_t { kExt4, kOrdered, kPosix };
@@ -130,9 +88,9 @@ struct HostConfig {
   bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
-  std::function<void(const LineVisit&, absl::FunctionRef<std::string()> function)> at_line;  // optional
+  LineListener at_line;                              // optional
   std::vector<LinePrint> prints;
-  std::function<void(const std::string& node, const LinePrint& print, const std::string& value)> printed;
+  PrintListener printed;
   ThreadDriver* driver = nullptr;             // borrowed; optional
   bool has_native_cpu = false;                // programs see this machine's CPU model
   Relocation relocation;

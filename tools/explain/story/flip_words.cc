@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "sim/host/tracee/pause_points.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/evidence.h"
 

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "sim/host/host.h"
 #include "tools/explain/story/story.h"
 
 namespace gyre {

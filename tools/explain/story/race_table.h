@@ -4,7 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/host/host.h"
+#include "sim/host/tracee/thread_event.h"
+
 
 namespace gyre {
 

@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "sim/rules.h"
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/run/store/origin.h"
 #include "tools/run/store/saved_pauses.h"
 #include "tools/run/summary.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sim/base/json.h"
-#include "sim/host/host.h"
+#include "sim/host/tracee/thread_event.h"
 
 namespace gyre {
 

@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/faults/nemesis.h"
-#include "sim/host/host.h"
+#include "sim/host/tracee/thread_event.h"
 #include "sim/loop/disturbance.h"
 #include "sim/net/decisions.h"
 #include "tools/trace/trace.h"

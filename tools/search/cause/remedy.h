@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 #include "tools/trace/trace.h"
 
 namespace gyre {

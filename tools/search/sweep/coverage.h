@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/loop/coverage.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 #include "tools/search/sweep/exercise.h"
 
 namespace gyre {

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "tools/run/run.h"
+#include "tools/run/run_result.h"
 #include "tools/search/sweep/sweep_options.h"
 
 namespace gyre {

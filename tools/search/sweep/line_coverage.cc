@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/host/tracee/host_config.h"
 
 namespace gyre {
 namespace {

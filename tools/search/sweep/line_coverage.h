@@ -4,7 +4,7 @@
 #include <string>
 
 #include "sim/base/json.h"
-#include "sim/host/host.h"
+#include "sim/host/source/line_report.h"
 #include "tools/run/config.h"
 
 namespace gyre {

@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 
 namespace gyre {
 

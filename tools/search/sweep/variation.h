@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/run/run.h"
+#include "tools/run/config.h"
 
 namespace gyre {
 

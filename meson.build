@@ -5,7 +5,7 @@ project('gyre', 'cpp',
   default_options: ['cpp_std=c++20', 'warning_level=3', 'werror=true', 'optimization=2', 'debug=false',
     # Objects of libraries and programs are compiled alike, so that all can share the precompiled header.
     'b_staticpic=false',
-    # Files are compiled together, which makes a first build faster. To work on gyre, use meson setup -Dunity=off.
+    # Files are compiled together, which makes a first build several times faster.
     'unity=on', 'unity_size=32'])
 
 cpp = meson.get_compiler('cpp')
@@ -18,24 +18,18 @@ endif
 # GCC collects its own garbage later than it would, which makes it faster by a twentieth.
 add_project_arguments(cpp.get_supported_arguments('--param=ggc-min-heapsize=1000000'), language: 'cpp')
 add_project_arguments('-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', language: 'cpp')
+# Unity files include their sources by absolute paths, which would make each checkout's objects different.
+add_project_arguments('-fmacro-prefix-map=' + meson.project_build_root() + '/=', language: 'cpp')
 # A subproject gets the optimization of the project around it, and that project's compiler may know other warnings.
-optimization = meson.is_subproject() ? '2' : get_option('optimization')
-has_debug_info = get_option('debug') and not meson.is_subproject()
 if meson.is_subproject()
-  add_project_arguments('--optimize=' + optimization, '-g0', '-fPIC', '-w', language: 'cpp')
-  # GCC reads precompiled.h itself, where that project adds flags that the compiled one lacks.
-  add_project_arguments('-idirafter' + meson.current_source_dir() / 'sim/base', language: 'cpp')
+  add_project_arguments('--optimize=2', '-g0', '-fPIC', '-w', language: 'cpp')
+else
+  meson.add_postconf_script('tools/compile/configure-ccache')
 endif
 
 root = include_directories('.')
 # For targets whose files use the same names, each for something of its own.
 separate_files = ['unity=off']
-# For code that runs once for each command or each run. GCC compiles it in little more than half the time.
-cold_code = cpp.get_id() == 'gcc' and get_option('optimization') in ['1', '2'] ? ['optimization=g'] : []
-# Optimizing instrumented code takes several times as long.
-if get_option('b_sanitize') != 'none'
-  cold_code = ['optimization=0']
-endif
 
 absl = [
   dependency('absl_strings', include_type: 'system'),
@@ -74,19 +68,43 @@ if not http_parser.found()
     link_with: static_library('llhttp', llhttp_objects, link_language: 'cpp'))
 endif
 
-# Most of a file's compile time goes into the headers of the standard library and abseil, so they are compiled once for
-# all (Meson's own cpp_pch does it for each target). Whatever depends on `base` includes them.
-precompiled = declare_dependency()
-has_precompiled_headers = get_option('b_sanitize') == 'none' and (cpp.get_id() == 'gcc' or not meson.is_subproject())
-header_ending = cpp.get_id() == 'clang' ? '.pch' : '.gch'
-header_command = [cpp.cmd_array(), get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE',
-  '-std=' + get_option('cpp_std'), '-pthread', '-Wpedantic', has_debug_info ? ['-g'] : [], '-x', 'c++-header', '@INPUT@', '-o', '@OUTPUT@']
-if has_precompiled_headers
-  compiled_header = custom_target('precompiled', input: 'sim/base/precompiled.h', output: 'precompiled.h' + header_ending,
-    command: [header_command, '-O' + optimization, '-DNOMINMAX', meson.is_subproject() ? ['-fPIC'] : []])
-  precompiled = declare_dependency(sources: compiled_header,
-    compile_args: ['-include', 'precompiled.h', '-fpch-preprocess'], dependencies: threads)
+# Each target takes one of these sets of keyword arguments. docs/internals/building.md gives the reasons.
+#   hot_code       runs for every event
+#   host_code      the same, in sim/host
+#   hot_tool_code  the same, above tools/run
+#   hot_test_code  unit tests that compute a lot
+#   cold_code      runs once for each command or each run; also the other unit tests
+#   tool_code      the same, in tools/run and above it
+#   guest_code     the programs of tests/guests
+optimization = get_option('optimization')
+cold_optimization = optimization
+if get_option('quick_build') and optimization in ['1', '2']
+  cold_optimization = cpp.get_id() == 'gcc' ? 'g' : '0'  # the level that each compiler is fastest at
 endif
+header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', '-DNOMINMAX', '-pthread',
+  '-std=' + get_option('cpp_std'), '-I@SOURCE_ROOT@', get_option('debug') ? ['-g'] : [],
+  get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')]]
+# These flags save a fifth of the compile time. With them, Clang optimizes loops about as much as GCC does at -O2.
+lean = ['-fno-exceptions', cpp.get_id() == 'clang' ? ['-fno-unroll-loops', '-fno-vectorize', '-fno-slp-vectorize'] : []]
+foreach name, how : {
+  'hot': ['sim/base/precompiled.h', optimization, lean],
+  'host': ['sim/host/precompiled.h', optimization, lean],
+  'hot_tool': ['tools/run/precompiled.h', optimization, []],
+  'hot_test': ['sim/base/precompiled.h', optimization, []],
+  'cold': ['sim/base/precompiled.h', cold_optimization, []],
+  'tool': ['tools/run/precompiled.h', cold_optimization, []],
+  'guest': ['tests/guests/guests.h', '0', []],
+}
+  arguments = {'include_directories': root, 'override_options': ['optimization=' + how[1]], 'cpp_args': how[2]}
+  if get_option('precompiled_headers') and not meson.is_subproject()
+    header = custom_target(input: how[0], output: name + (cpp.get_id() == 'clang' ? '.h.pch' : '.h.gch'),
+      depfile: name + '.h.d', build_by_default: false,
+      command: [files('tools/compile/precompile-header'), '@INPUT@', '@OUTPUT@', '@DEPFILE@', cpp.cmd_array(), header_flags,
+        '-O' + how[1], how[2]])
+    arguments += {'sources': header, 'cpp_args': [how[2], '-pthread', '-DNOMINMAX', '-include', name + '.h', '-fpch-preprocess']}
+  endif
+  set_variable(name + '_code', arguments)
+endforeach
 
 # One target a folder; the layers of docs/internals/architecture.md and nothing else (tests/tidy checks the includes).
 subdir('sim')
@@ -95,7 +113,10 @@ subdir('workloads')
 subdir('workloads/sdk')
 subdir('tools')
 # Here and not in tools/, so that it is build/gyre, as all texts call it.
-gyre = executable('gyre', 'tools/cli/main.cc', include_directories: root, dependencies: cli, install: not meson.is_subproject(),
+# The linker keeps the first copy of each template instance, so the optimized libraries come first.
+gyre = executable('gyre', 'tools/cli/main.cc', kwargs: hot_code, dependencies: cli, install: not meson.is_subproject(),
+  link_whole: [base_lib, history_lib, events_lib, net_lib, nodes_lib, faults_lib, clients_lib, loop_lib, host_lib, services_lib,
+    checkers_lib, workloads_lib, wire_lib, trace_lib, cause_lib, web_lib],
   link_args: '-Wl,-z,now')  # Functions are looked up once, and not again in each process that is forked for a run.
 meson.override_find_program('gyre', gyre)
 if meson.is_subproject()
@@ -113,6 +134,7 @@ install_data('tools/containers/make_image.py', install_dir: get_option('datadir'
 meson.add_install_script('tools/packages/install-manual', get_option('datadir'))
 subdir('tests')
 executable('bench', bench_sources, override_options: separate_files, include_directories: root, dependencies: [run, workloads],
+  build_by_default: false,
   cpp_args: '-DGYRE_SOURCE="' + meson.project_source_root() + '"')
 # A program that the bench runs.
-executable('volley', volley_sources)
+executable('volley', volley_sources, build_by_default: false)

@@ -11,5 +11,5 @@ checkers_lib = static_library('checkers',
   'transactions/register_saturation.cc', 'transactions/register_versions.cc', 'transactions/rw_register.cc',
   'transactions/shared_clocks.cc', 'transactions/verdict.cc', 'transactions/weak_isolation.cc', 'unique_ids.cc', 'user_call.cc',
   'verdict.cc', 'witness.cc', 'write_order.cc',
-  include_directories: root, dependencies: [history])
+  kwargs: hot_code, dependencies: [history])
 checkers = declare_dependency(link_with: checkers_lib, dependencies: [history])

@@ -2,18 +2,7 @@
 
 # doctest and its main, compiled once for all of them.
 doctest = declare_dependency(dependencies: doctest,
-  link_with: static_library('doctest_main', 'doctest_main.cc', dependencies: doctest))
-
-# For unit tests that take longer to compile than to run: without optimization that is half the time. GCC passes over
-# the top folder's precompiled header, which is optimized, and finds this one.
-quick_doctest = doctest
-if has_precompiled_headers and cpp.get_id() == 'gcc'
-  quick_doctest = declare_dependency(dependencies: doctest, include_directories: '.', compile_args: ['-O0', '-Wno-invalid-pch'],
-    sources: custom_target('unoptimized_header', input: '../sim/base/precompiled.h', output: 'precompiled.h.gch',
-      command: [header_command, '-O0', '-DNOMINMAX']))
-elif get_option('b_sanitize') != 'none'
-  quick_doctest = declare_dependency(dependencies: doctest, compile_args: '-O0')
-endif
+  link_with: static_library('doctest_main', 'doctest_main.cc', dependencies: doctest, override_options: ['optimization=0']))
 
 as_user = find_program('as-user')
 
@@ -24,6 +13,7 @@ subdir('base')
 subdir('bench')
 subdir('checkers')
 subdir('clusters')
+subdir('compile')
 subdir('compose')
 subdir('damage')
 subdir('flaky')
@@ -35,6 +25,7 @@ subdir('histories')
 subdir('history')
 subdir('host')
 subdir('images')
+subdir('lint')
 subdir('linux')
 subdir('net')
 subdir('nodes')
@@ -45,6 +36,7 @@ subdir('sim')
 subdir('skips')
 subdir('stored')
 subdir('tidy')
+subdir('tiers')
 subdir('tools')
 subdir('web')
 subdir('wire')

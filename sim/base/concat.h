@@ -5,7 +5,6 @@
 #include <charconv>
 #include <string>
 #include <string_view>
-#include <type_traits>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/string_view.h"
@@ -15,17 +14,26 @@ namespace gyre {
 inline absl::string_view ToAbsl(std::string_view text) { return absl::string_view(text.data(), text.size()); }
 inline std::string_view ToStd(absl::string_view text) { return std::string_view(text.data(), text.size()); }
 
-// Strings and numbers one after the other: absl::StrCat that also takes std::string_view.
+// One argument of Concat: a string or a number. It refers to a string argument and does not copy it.
+class ConcatPart : public absl::AlphaNum {
+ public:
+  using absl::AlphaNum::AlphaNum;
+  ConcatPart(std::string_view text) : absl::AlphaNum(ToAbsl(text)) {}
+};
+
+// Strings and numbers one after the other: absl::StrCat that also takes std::string_view. A template would be
+// instantiated for nearly every call, because the length of a string literal is part of its type.
+std::string Concat(const ConcatPart& a);
+std::string Concat(const ConcatPart& a, const ConcatPart& b);
+std::string Concat(const ConcatPart& a, const ConcatPart& b, const ConcatPart& c);
+std::string Concat(const ConcatPart& a, const ConcatPart& b, const ConcatPart& c, const ConcatPart& d);
+std::string Concat(const ConcatPart& a, const ConcatPart& b, const ConcatPart& c, const ConcatPart& d,
+                   const ConcatPart& e, const ConcatPart& f = "", const ConcatPart& g = "",
+                   const ConcatPart& h = "", const ConcatPart& i = "");
 template <typename... Parts>
+  requires(sizeof...(Parts) > 9)
 std::string Concat(const Parts&... parts) {
-  [[maybe_unused]] const auto bridge = [](const auto& part) -> decltype(auto) {
-    if constexpr (std::is_same_v<std::decay_t<decltype(part)>, std::string_view>) {
-      return ToAbsl(part);
-    } else {
-      return (part);
-    }
-  };
-  return absl::StrCat(bridge(parts)...);
+  return absl::StrCat(ConcatPart(parts).Piece()...);
 }
 
 // Appends the integer's decimal digits.

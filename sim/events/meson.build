@@ -1,4 +1,4 @@
 events_lib = static_library('events',
   'event_queue.cc', 'findings.cc',
-  include_directories: root, dependencies: [history])
+  kwargs: hot_code, dependencies: [history])
 events = declare_dependency(link_with: events_lib, dependencies: [history])

@@ -3,5 +3,5 @@ faults_lib = static_library('faults',
   'fault_plan.cc', 'fault_scheduler.cc', 'kill.cc', 'lag.cc', 'long_outage.cc',
   'member.cc', 'nemesis.cc', 'partition.cc', 'pause.cc', 'power.cc', 'process.cc', 'reset.cc', 'restart.cc',
   'slow.cc', 'some_nodes.cc',
-  include_directories: root, dependencies: [net, sim_nodes])
+  kwargs: hot_code, dependencies: [net, sim_nodes])
 faults = declare_dependency(link_with: faults_lib, dependencies: [net, sim_nodes])

@@ -283,18 +283,11 @@ guest_names = [
 guest_arch_names = {'arm64': ['cntvct', 'exclusives', 'rndr'], 'x86_64': ['flags_saved', 'rdrand', 'rdtsc', 'select', 'spin_locks', 'time']}[host_arch]
 guest_names += guest_arch_names
 
-# What most of them include is compiled once for all, as in the top folder.
-guest_header = declare_dependency()
-if has_precompiled_headers
-  guest_header = declare_dependency(compile_args: ['-include', 'guests.h', '-fpch-preprocess'],
-    sources: custom_target('guest_header', input: 'guests.h', output: 'guests.h' + header_ending, command: [header_command, '-O0']))
-endif
-
 guest_targets = []
 foreach name : guest_names
   source = (name in guest_arch_names ? host_arch / name : name) + '.cc'
-  guest_targets += executable(name, source, dependencies: [guest_header, threads], install: false,
-    include_directories: include_directories('.', host_arch), override_options: ['optimization=0'])
+  guest_targets += executable(name, source, dependencies: threads,
+    kwargs: guest_code + {'include_directories': include_directories('.', host_arch)})
 endforeach
 guest_dir = meson.current_build_dir()
 

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -263,9 +264,10 @@ TEST_CASE("files are written and read by their names") {
 std::vector<std::string> DataFiles() {
   std::vector<std::string> paths;
   std::error_code error;
-  std::filesystem::recursive_directory_iterator files(GYRE_DATA, error);
+  const char* data = std::getenv("GYRE_DATA");
+  std::filesystem::recursive_directory_iterator files(data != nullptr ? data : "", error);
   if (error) {
-    MESSAGE("SKIPPED: no EDN file was read: " GYRE_DATA " is not there (meson configure -Ddata=DIR)");
+    MESSAGE("SKIPPED: no EDN file was read: GYRE_DATA names no directory (meson configure -Ddata=DIR)");
     return paths;
   }
   for (const auto& file : files) {

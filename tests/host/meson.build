@@ -8,20 +8,20 @@ host_parts_test = executable('host_parts_test', host_arch_tests[host_arch],
   'life_test.cc', 'node_addresses_test.cc', 'node_state_test.cc', 'output_test.cc', 'packet_barrier_test.cc', 'processors_test.cc',
   'real_directory_test.cc',
   'sandbox_test.cc', 'tap_test.cc', 'vdso_test.cc',
-  dependencies: [host, words, quick_doctest, threads])
+  kwargs: cold_code, dependencies: [host, words, doctest, threads])
 # Alone, since it makes directories in /var/lib that any node would be shown; and first, so that nobody waits for that.
 test('host_parts', host_parts_test, env: {'GUESTS': guest_dir}, depends: guest_targets, suite: 'guests', timeout: 120,
   is_parallel: false, priority: 100)
 
 # What a power failure leaves of files.
 disk_test = executable('disk_test', 'disk_test.cc', 'block_model.cc', 'file_model.cc',
-  dependencies: [host, words, doctest, threads])
+  kwargs: hot_test_code, dependencies: [host, words, doctest, threads])
 test('disk', disk_test, env: {'GUESTS': guest_dir}, depends: guest_targets, timeout: 300)
 test('disk_histories', disk_test, env: {'GUESTS': guest_dir, 'DISK_HISTORIES': '50000'}, depends: guest_targets,
   suite: 'wide', timeout: 3600)
 
 # Every guest, run twice; and those of other languages, where they are installed. All runs are exact but for these.
-guest_runner = executable('guest_runner', 'guest_runner.cc', dependencies: [host, words])
+guest_runner = executable('guest_runner', 'guest_runner.cc', kwargs: cold_code, dependencies: [host, words])
 seed_instruction = host_arch == 'arm64' ? 'RNDRRS' : 'rdseed'
 guest_leaks = {
   'jit_dual': 'unseen-code memfd:code ' + seed_instruction,

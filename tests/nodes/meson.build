@@ -61,7 +61,6 @@ if go.found()
       env: {
         'CGO_ENABLED': '0',
         'GOARCH': go_arch,
-        'GOCACHE': meson.current_build_dir() / 'go-cache',
         'GOFLAGS': '-mod=mod',
         'GOPROXY': 'off',
         'GOTOOLCHAIN': 'local',

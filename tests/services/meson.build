@@ -1,4 +1,4 @@
 services_test = executable('services_test',
   'services_test.cc',
-  dependencies: [services, quick_doctest])
+  kwargs: cold_code, dependencies: [services, doctest])
 test('services', services_test)

@@ -3,6 +3,5 @@ explain_lib = static_library('explain',
   'replay_judgement.cc', 'request_table.cc', 'results.cc', 'search_text.cc', 'sweep_report.cc', 'timeline.cc',
   'told_run.cc',
   'suite_report.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [search, story])
+  kwargs: tool_code, dependencies: [search, story])
 explain = declare_dependency(link_with: explain_lib, dependencies: [search, story])

@@ -1,5 +1,4 @@
 pack_lib = static_library('pack',
   'open_pack.cc', 'overlay.cc', 'pack_contents.cc', 'pack_writer.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [store, host_debug, libarchive, libzstd])
+  kwargs: tool_code, dependencies: [store, host_debug, libarchive, libzstd])
 pack = declare_dependency(link_with: pack_lib, dependencies: [store, host_debug])

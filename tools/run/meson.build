@@ -3,6 +3,5 @@ run_lib = static_library('run',
   'containers.cc', 'cores.cc', 'date.cc', 'docker_run.cc', 'expectation.cc', 'fault_file.cc', 'fault_request.cc', 'fault_schedule.cc',
   'node_config.cc', 'node_json.cc', 'pack_root.cc', 'run.cc', 'run_coverage.cc', 'run_files.cc', 'run_host.cc', 'secrets.cc', 'seed_range.cc', 'serve.cc',
   'start_log.cc', 'summary.cc', 'upgrade.cc', 'worker_pool.cc', 'workload_program.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [tools_base, sim, host, services, compose, images, engine, trace])
+  kwargs: tool_code, dependencies: [tools_base, sim, host, services, compose, images, engine, trace])
 run = declare_dependency(link_with: run_lib, dependencies: [tools_base, sim, host, services, compose, images, engine, trace])

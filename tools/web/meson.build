@@ -11,5 +11,5 @@ web_lib = static_library('web',
   'open_runs.cc', 'report.cc', 'run_story.cc', 'server.cc', 'store_list.cc', 'sweep_list.cc',
   'sweep_news.cc', 'windows.cc',
   page_source,
-  include_directories: root, dependencies: [explain, plot, httplib, threads])
+  kwargs: hot_tool_code, dependencies: [explain, plot, httplib, threads])
 web = declare_dependency(link_with: web_lib, dependencies: [explain, plot, httplib, threads])

@@ -34,14 +34,13 @@ endforeach
 
 go = find_program('go', required: false)
 if go.found()
-  # In Go's own module mode a file needs no module; the cache is kept out of the user's home.
+  # In Go's own module mode a file needs no module.
   previous = []
   foreach name : ['go_collector', 'go_sockets', 'go_timers'] + (host_arch == 'x86_64' ? ['go_busy'] : [])
     # One after the other: the first fills the cache with the standard library for the rest.
     previous = custom_target(name,
       input: name + '.go', output: name, build_by_default: true, depends: previous,
-      command: ['env', 'CGO_ENABLED=0', 'GOARCH=' + go_arch, 'GOCACHE=' + meson.current_build_dir() / 'go-cache',
-        go, 'build', '-trimpath', '-o', '@OUTPUT@', '@INPUT@'])
+      command: ['env', 'CGO_ENABLED=0', 'GOARCH=' + go_arch, go, 'build', '-trimpath', '-o', '@OUTPUT@', '@INPUT@'])
     guest_lang_targets += previous
     guest_lang += {name: [previous.full_path()]}
   endforeach

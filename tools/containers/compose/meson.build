@@ -3,6 +3,5 @@ compose_lib = static_library('compose',
   'environment.cc', 'fields.cc', 'health.cc', 'interpolation.cc', 'lifetime.cc', 'merge.cc', 'mounts.cc', 'network_definition.cc',
   'networks.cc', 'node.cc', 'place.cc', 'ports.cc', 'project_files.cc', 'refusals.cc',
   'relations.cc', 'scalar_text.cc', 'service.cc', 'service_limits.cc', 'setup_signal.cc', 'test_folder.cc', 'variables.cc', 'volumes.cc', 'yaml.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [tools_base, yaml_cpp])
+  kwargs: cold_code, dependencies: [tools_base, yaml_cpp])
 compose = declare_dependency(link_with: compose_lib, dependencies: [tools_base])

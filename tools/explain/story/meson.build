@@ -5,6 +5,5 @@ story_lib = static_library('story',
   'call_words.cc', 'follow_requests.cc', 'follow_values.cc', 'report_events.cc', 'report_json.cc', 'request_story.cc',
   'request_trace.cc',
   'damage.cc', 'fault_moments.cc', 'race_table.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [cause, words])
+  kwargs: tool_code, dependencies: [cause, words])
 story = declare_dependency(link_with: story_lib, dependencies: [cause, words])

@@ -3,6 +3,5 @@ words_lib = static_library('words',
   'finding_sentences.cc', 'findings.cc', 'layout.cc', 'linearizable.cc', 'locks.cc', 'logs.cc', 'marked_text.cc',
   'missed.cc', 'queues.cc', 'sentence.cc', 'sets.cc', 'snapshots.cc', 'steps.cc', 'success.cc', 'template.cc',
   'thread_death.cc', 'transactions.cc', 'user_checks.cc', 'verdict.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [checkers, sim, tools_base])
+  kwargs: cold_code, dependencies: [checkers, sim, tools_base])
 words = declare_dependency(link_with: words_lib, dependencies: [checkers, sim, tools_base])

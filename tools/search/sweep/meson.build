@@ -2,6 +2,5 @@ sweep_lib = static_library('sweep',
   'baseline.cc', 'claim.cc', 'coverage.cc', 'db.cc', 'doublecheck.cc', 'exercise.cc', 'line_coverage.cc', 'outcome.cc',
   'program_files.cc',
   'read_files.cc', 'record.cc', 'shared_starts.cc', 'shell_command.cc', 'slurm.cc', 'variation.cc', 'varied_runs.cc',
-  override_options: cold_code,
-  include_directories: root, dependencies: [store, sqlite])
+  kwargs: tool_code, dependencies: [store, sqlite])
 sweep = declare_dependency(link_with: sweep_lib, dependencies: [store, sqlite])

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Clusters of this folder, run by `gyre test --compose` as their users would.
 
-usage: clusters_test.py [CLUSTER...]    by default busybox alone, which needs no server on this machine
+usage: clusters_test.py [CLUSTER[.TEST]...]    by default busybox alone, which needs no server on this machine
 """
 
 import json

@@ -6,3 +6,5 @@ foreach cluster : ['etcd', 'nats', 'node', 'postgresql', 'rabbitmq', 'redis', 's
   test('clusters_' + cluster, as_user, args: ['python3', clusters_test, cluster], env: clusters_env, depends: gyre,
     suite: ['runs', cluster == 'etcd' ? 'servers-short' : 'servers'], timeout: 3600)
 endforeach
+test('clusters_web_short', as_user, args: ['python3', clusters_test, 'web.test_orders_survive_faults'], env: clusters_env,
+  depends: gyre, suite: ['runs', 'servers-short'], timeout: 1800)

@@ -9,6 +9,7 @@ import unittest
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "runs"))
 import runs  # noqa: E402
+import tiers  # noqa: E402
 from stack import StackTestCase  # noqa: E402
 
 SCENARIO = f"-- /usr/bin/python3 -BS {HERE}/scenarios.py"
@@ -129,16 +130,21 @@ class Clients(DockerTestCase):
         self.env["PATH"] = f"{CLIENTS}/bin:{self.env['PATH']}"
         self.env["NODE_PATH"] = f"{CLIENTS}/node_modules"
 
+    def needs(self, path, name):
+        if not os.path.exists(f"{CLIENTS}/{path}"):
+            self.skipTest(f"Debian lacks {name}, and micromamba did not install it")
+
     def passes(self, command):
-        for seed in (1, 2):
+        for seed in (1, 2) if tiers.is_selected("docker") else (1,):
             self.assertEqual(self.result(f"--seed {seed} --doublecheck -- {command}", 0)["grade"], "exact")
 
     def test_node(self):
+        self.needs("node_modules/testcontainers", "a Node.js that Testcontainers supports")
         self.passes(f"node {HERE}/clients/node_client.cjs")
 
+    @tiers.part("docker")
     def test_python(self):
-        if not os.path.exists(f"{CLIENTS}/bin/pytest"):
-            self.skipTest("testcontainers for Python is not installed")
+        self.needs("bin/pytest", "Testcontainers for Python")
         self.passes(f"pytest -q -p no:cacheprovider {HERE}/clients/python_client.py")
 
     def test_docker_command(self):

@@ -158,7 +158,7 @@ class LookIn(runs.RunsTestCase):
         self.write("nap.py", "import threading, time\ndef nap():\n    time.sleep(3)\nthreading.Thread(target=nap).start()\n")
         self.assert_stacks(r"thread 0 (?s:.*)_shutdown at (?s:.*)thread 1 .*\n  nap at SCRATCH/nap.py:3\n", "/usr/bin/python3", "nap.py")
 
-    @runs.long
+    @runs.languages
     def test_stacks_of_javascript_and_java(self):
         self.write("nap.js", "const nap = () =>\n  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);\nnap();\n")
         self.assert_stacks(r"nap.js:2\n.*nap.js:3\n", "node", "nap.js")

@@ -1,6 +1,10 @@
 #!/usr/bin/env python3
-"""Every kind of run (kinds.py) with every command. A new kind must join the table in docs/internals/testing.md."""
+"""Every kind of run (kinds.py) with every command. A new kind must join the table in docs/internals/testing.md.
 
+Without --all, each kind gets a quarter of the cells. GYRE_CELLS=pack,debug selects cells instead.
+"""
+
+import functools
 import json
 import os
 import re
@@ -70,6 +74,14 @@ class Project:
         self.build(directory)
         return directory
 
+    @functools.cached_property
+    def elsewhere(self):
+        return self.copy("a/deeper/checkout", has_bug=True)
+
+    @functools.cached_property
+    def fixed(self):
+        return self.copy("fixed", has_bug=False)
+
     def record(self, run):
         with open(os.path.join(self.home, run, "run.json"), encoding="utf-8") as file:
             return json.load(file)
@@ -108,14 +120,14 @@ class Project:
             self.case.assertNotIn(self.case.scratch, file.read().replace(self.env["GYRE_IMAGES"], ""))
 
     def printed_command(self):
-        self.elsewhere = self.copy("a/deeper/checkout", has_bug=True)
         self.assert_same_run(re.search(r"(?m)^::error .*%0AReplay: (.*)$", self.printed).group(1), self.elsewhere)
 
     def replay_elsewhere(self):
+        elsewhere = self.elsewhere
         shutil.move(self.home, self.home + ".away")
         try:
-            printed = self.sh("gyre replay seeds/bug.json", self.elsewhere, status=1)
-            Message("expected-3").assert_in(self.sh("gyre replay seeds", self.elsewhere))
+            printed = self.sh("gyre replay seeds/bug.json", elsewhere, status=1)
+            Message("expected-3").assert_in(self.sh("gyre replay seeds", elsewhere))
         finally:
             shutil.move(self.home + ".away", self.home)
         Message("reproduced").assert_in(printed)
@@ -143,7 +155,6 @@ class Project:
         self.case.assertIn(f"Digest {self.failure['digest']}, as recorded.", printed)
 
     def replay_with_the_fix(self):
-        self.fixed = self.copy("fixed", has_bug=False)
         printed = self.sh("gyre replay seeds/bug.json", self.fixed)
         Message("changed-since-run-recorded").assert_in(printed)
 
@@ -252,27 +263,43 @@ class Project:
         self.case.assertRegex(self.sh(f"{line}; echo status $?", broken), r"status [12]\n\Z")
 
 
-CELLS = ("sweep", "printed_seed", "save", "printed_command", "replay_elsewhere", "moved_run", "pack", "debug",
-         "replay_with_the_fix", "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against",
-         "shared_start", "db_after_a_change", "no_stored_secret", "broken_system")
+# In the order in which they run, after `sweep` and `save`.
+CELLS = ("printed_seed", "printed_command", "replay_elsewhere", "moved_run", "pack", "debug", "replay_with_the_fix",
+         "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against", "shared_start",
+         "db_after_a_change", "broken_system")
 LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
+# The kinds of the default tests. Both get all cells, because most users run these two.
+MAIN_KINDS = ("nodes", "gyre_run")
+
+
+def cells_of(name):
+    if "GYRE_CELLS" in os.environ:
+        return os.environ["GYRE_CELLS"].split(",")
+    if name in LANGUAGE_KINDS:
+        return LANGUAGE_CELLS if runs.ALL else ("moved_run", "pack")
+    return CELLS if runs.ALL or name in MAIN_KINDS else CELLS[list(KINDS).index(name) % 4::4]
 
 
 class Kinds(runs.RunsTestCase):
     def cross(self, name):
         project = Project(self, {**KINDS, **LANGUAGE_KINDS}[name])
         project.sweep()
-        for cell in os.environ.get("GYRE_CELLS", ",".join((CELLS if name in KINDS else LANGUAGE_CELLS)[1:])).split(","):
+        project.save()
+        for cell in (*cells_of(name), "no_stored_secret"):
             if not project.is_command or cell not in EXCEPTIONS:
                 with self.subTest(cell):
                     getattr(project, cell)()
 
 
-# meson runs the kinds in parts, side by side.
-PART = os.environ.get("GYRE_PART", "1/1")
-FIRST, STEP = (1, 1) if PART == "languages" else map(int, PART.split("/"))
-for kind_name in list(LANGUAGE_KINDS if PART == "languages" else KINDS)[FIRST - 1::STEP]:
-    setattr(Kinds, f"test_{kind_name}", lambda self, name=kind_name: self.cross(name))
+def case_of(name):
+    def case(self):
+        self.cross(name)
+    return case if name in MAIN_KINDS else runs.long(case) if name in KINDS else runs.languages(case)
+
+
+ALL_KINDS = [*KINDS, *LANGUAGE_KINDS]
+for kind_name in ALL_KINDS[int(os.environ["GYRE_HALF"]) - 1::2] if "GYRE_HALF" in os.environ else ALL_KINDS:
+    setattr(Kinds, f"test_{kind_name}", case_of(kind_name))
 
 if __name__ == "__main__":
     unittest.main()

@@ -1,31 +1,19 @@
 # Whole runs of build/gyre with real nodes. They take seconds each, so they are a suite of their own. They run as an ordinary
 # user, as most people do, but for the few that need root for something else.
-runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
-# They take 25 s or more, so they are in the part `long`.
-slow_tests = ['deployments', 'episodes', 'new', 'nodes', 'outages', 'own_tests', 'recovery', 'systems', 'threads', 'txn_nodes']
-foreach name : ['against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'clusters', 'command', 'containers', 'endings', 'explain', 'faults', 'kept_seeds', 'libraries',
-    'limits', 'mistakes', 'mounts', 'mutations', 'new', 'nodes', 'options', 'overlap', 'power', 'rare', 'replay', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm', 'sockets',
-    'container_networks', 'debugger', 'deployments', 'episodes', 'named_nodes', 'named_tests', 'outages', 'own_tests', 'readme', 'recovery', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes', 'verdicts', 'zoo']
-  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
-    suite: name in slow_tests ? ['runs', 'long'] : 'runs', timeout: 900)
-endforeach
-foreach name : ['command', 'endings', 'explain', 'faults', 'mutations', 'nodes', 'power', 'shrink', 'sweep']
-  test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
-    suite: ['runs', 'long'], timeout: 900)
-endforeach
-foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'languages']]}
-  test('runs_races' + name, as_user, args: ['python3', files('races_test.py'), how[0]], env: runs_env, depends: gyre,
-    suite: how[1], timeout: 900)
-endforeach
-foreach name : ['debugger', 'travel']
-  test('runs_' + name + '_long', as_user, args: ['python3', files(name + '_test.py'), '--long'], env: runs_env, depends: gyre,
-    suite: ['runs', 'languages'], timeout: 900)
-endforeach
-test('runs_cause', as_user, args: ['python3', files('cause_test.py')], env: runs_env, depends: gyre, suite: ['runs', 'long'],
-  timeout: 900)
-foreach name : ['evidence', 'requests', 'snapshots']
-  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre,
-    suite: name == 'requests' ? 'runs' : ['runs', 'long'], timeout: 900)
+runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root(),
+  'GYRE_DATA': meson.project_source_root() / get_option('data')}
+# Each case names its part of tools/check (tests/tiers/tiers.py).
+foreach name : [
+  'against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'cause', 'clusters',
+  'command', 'container_networks', 'containers', 'debugger', 'deployments', 'endings', 'episodes', 'evidence',
+  'explain', 'faults', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
+  'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_tests', 'own_workloads', 'power', 'races',
+  'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm',
+  'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
+  'verdicts', 'zoo'
+]
+  test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs',
+    timeout: 1800)
 endforeach
 test('servers_protocols', as_user, args: ['python3', files('requests_test.py'), '--all', '-k', 'real_clients'],
   env: runs_env, depends: gyre, suite: ['runs', 'servers'], timeout: 900)
@@ -35,12 +23,11 @@ test('servers_snapshots', as_user, args: ['python3', files('snapshots_test.py'),
   depends: gyre, suite: ['runs', 'servers'], timeout: 3600)
 test('servers_snapshot', as_user, args: ['python3', files('snapshots_test.py'), '--all', '-k', 'test_etcd'], env: runs_env,
   depends: gyre, suite: ['runs', 'servers-short'], timeout: 900)
-foreach part : ['1', '2', '3', '4']
-  test('runs_kinds_' + part, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': part + '/4'},
-    depends: gyre, suite: part == '1' ? 'runs' : ['runs', 'long'], timeout: 1800)
+# In two halves, so that they run in parallel.
+foreach half : ['1', '2']
+  test('runs_kinds_' + half, as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_HALF': half},
+    depends: gyre, suite: 'runs', timeout: 1800, priority: 1)
 endforeach
-test('runs_kinds_languages', as_user, args: ['python3', files('kinds_test.py')], env: runs_env + {'GYRE_PART': 'languages'},
-  depends: gyre, suite: ['runs', 'languages'], timeout: 1800)
 # These mount disks and start Slurm's daemons.
 test('runs_bad_stores', find_program('python3'), args: files('bad_stores_test.py'), env: runs_env, depends: gyre, suite: 'runs',
   timeout: 900)
@@ -48,7 +35,7 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
   suite: ['runs', 'engines'], timeout: 900)
 # Without namespaces nodes share a directory. Root tries it as itself and as another user.
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
-  suite: 'runs', timeout: 300, is_parallel: false)
+  suite: 'runs', timeout: 300, is_parallel: false, priority: 100)
 # The wide versions of some have a test of their own.
 foreach name : ['bisect', 'busy_machine', 'debugger', 'kinds', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
@@ -64,7 +51,5 @@ foreach name, how : {'determinism': ['--runs', '3'], 'determinism_30_runs': ['--
   test(name, as_user, args: ['python3', files('../determinism'), '--gyre', gyre.full_path(), how],
     depends: gyre, suite: name == 'determinism' ? ['runs'] : ['runs', 'wide'], timeout: 2 * 3600)
 endforeach
-foreach name, how : {'': [[], 'runs'], '_long': [['--long'], ['runs', 'long']], '_all': [['--all', '-k', 'Services'], ['runs', 'wide']]}
-  test('runs_own_workloads' + name, as_user, args: ['python3', files('own_workloads_test.py'), how[0]],
-    env: runs_env + {'GYRE_DATA': meson.project_source_root() / get_option('data')}, depends: gyre, suite: how[1], timeout: 3600)
-endforeach
+test('runs_own_workloads_all', as_user, args: ['python3', files('own_workloads_test.py'), '--all', '-k', 'Services'],
+  env: runs_env, depends: gyre, suite: ['runs', 'wide'], timeout: 3600)

@@ -1,8 +1,5 @@
 #!/usr/bin/env python3
-"""A mutation trial of verdicts: no broken version of the sample server is VALID, whichever program tests it.
-
-With --long: the libraries of other languages.
-"""
+"""A mutation trial of verdicts: no broken version of the sample server is VALID, whichever program tests it."""
 
 import os
 import shutil

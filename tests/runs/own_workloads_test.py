@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Workload programs (-w PROGRAM) and --serve. kinds_test.py crosses them with every command.
 
-With --long: the libraries of other languages. With --all: the services of tests/own_workloads.
+With --all: the services of tests/own_workloads.
 """
 
 import glob

@@ -237,7 +237,7 @@ class Races(RacesTestCase):
                 self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./race", status=0)
                 self.assertTrue(self.covered(f"{directory}/lock_order.c"))
 
-    @runs.long
+    @runs.languages
     def test_each_kind_of_go_build(self) -> None:
         """GYRE_TEST_GO selects another Go toolchain."""
         go = os.environ.get("GYRE_TEST_GO", "go")
@@ -254,24 +254,24 @@ class Races(RacesTestCase):
                 else:
                     self.assert_found("(shop/)?withdraw.go:(19|2[01])", "./withdraw", "race")
 
-    @runs.long
+    @runs.languages
     def test_go(self) -> None:
         self.build("reread_test.go", "go test -vet=off -c -o reread reread_test.go")
         out = self.assert_found("reread_test.go:(1[34]|2[123])", "./reread")
         self.assertRegex(out, r"goroutine \d+ at reread_test.go:14 +t.mu.RLock")
         self.assertRegex(out, r"goroutine \d+ at reread_test.go:30 +tb.mu.Lock")
 
-    @runs.long
+    @runs.languages
     def test_rust(self) -> None:
         self.build("tickets.rs", "rustc -g tickets.rs")
         self.assert_found("tickets.rs:[78]", "./tickets")
 
-    @runs.long
+    @runs.languages
     def test_java(self) -> None:
         self.build("Account.java", "javac Account.java")
         self.assertIn("balance -= 10;", self.assert_found("Account.java:8", "java", "Account"))
 
-    @runs.long
+    @runs.languages
     def test_javascript(self) -> None:
         if not re.match(r"v(18|20)\.", subprocess.getoutput("node --version")):
             self.skipTest("needs Node.js 18 or 20")
@@ -343,7 +343,7 @@ class Coverage(RacesTestCase):
         covered = self.covered("unusual.c")
         self.assertEqual({line: covered.get(line) for line in expected}, expected)
 
-    @runs.long
+    @runs.languages
     def test_go_lines_after_an_inlined_lock(self) -> None:
         self.build("reread_test.go", "go test -vet=off -c -o reread reread_test.go")
         self.run_command("--seed", 1, "--late", 0, "--coverage", "lcov.info", "./reread", status=0)

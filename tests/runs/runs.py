@@ -17,15 +17,18 @@ import termios
 import threading
 import unittest
 
+import tiers
+
 # The wide version of a test takes many more seeds, rows or languages. `wide` marks tests that have no other.
 ALL = "--all" in sys.argv
-# With --long only the tests run that are marked `long`; without it or --all, only the others.
-LONG = "--long" in sys.argv
-sys.argv = [word for word in sys.argv if word not in ("--all", "--long")]
+sys.argv = [word for word in sys.argv if word != "--all"]
 # Only a verbose unittest prints why it skipped a case, which tests/skips/count.py reads.
 if sys.argv[0].endswith("_test.py"):
     sys.argv.insert(1, "-v")
 wide = unittest.skipUnless(ALL, "wide: with --all")
+# For a case that takes more than a second or two of CPU time, and for one that needs another language's toolchain.
+long = tiers.part("long")
+languages = tiers.part("languages")
 
 GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 # Python nodes run on the interpreter of the tests, and on no shim of pyenv, which gyre would mention. gyre is last, so that
@@ -47,11 +50,6 @@ READS_FILE = os.path.join(HERE, "reads_file.py")
 ONLY_SUMMARY = r"\A\n\d+ seeds?: (?:(?!.*\bseed s\d).*\n)+\Z"
 PROGRESS = re.compile(r"(?m)^progress: .*\n")  # Its presence depends on the machine's load.
 DIGEST = re.compile(r"determinism \w+, digest ([0-9a-f]{32})")
-
-
-def long(test):
-    test.is_long = True
-    return test
 
 
 class Done:
@@ -87,12 +85,10 @@ CUT = ("--node-count", "5", "--concurrency", "10n", "--rate", "100", "--time-lim
 FIRST_FAILURE = ("--stop-after", "1", "--jobs", "1")
 
 
-class RunsTestCase(unittest.TestCase):
+class RunsTestCase(tiers.TimedCase):
     maxDiff = None
 
     def setUp(self):
-        if not ALL and hasattr(getattr(self, self._testMethodName), "is_long") != LONG:
-            self.skipTest("runs without --long" if LONG else "long: with --long")
         self.scratch = tempfile.mkdtemp(prefix="runs-test", suffix="x")  # reports escape a "_" at either end
         self.addCleanup(shutil.rmtree, self.scratch, ignore_errors=True)
 

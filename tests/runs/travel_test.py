@@ -103,7 +103,7 @@ class VirtualMachine(Travel):
             self.assertIn(re.search(r"model name\s*: (.*)", file.read()).group(1).split()[0], seen[2].splitlines()[0])
 
     @on_x86
-    @runs.long
+    @runs.languages
     def test_jvm_sees_the_virtual_cpu(self):
         self.sh("gyre run --seed 1 --doublecheck -- java -Xlog:os+cpu -version")
         seen = self.read("store/latest/node-logs/test.log").splitlines()[0]

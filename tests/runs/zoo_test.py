@@ -71,6 +71,27 @@ class Zoo(runs.RunsTestCase):
                 Message("rows-between-tabs-options").assert_in(done.err)
         self.assertEqual(self.gyre("zoo", "none.tsv", status=254).err, Message("cannot-open-none-tsv"))
 
+    def rows_of(self, kind):
+        """Writes the table with only the correct nodes or only the bugs, and returns the number of these rows."""
+        with open(os.path.join(ROOT, "tests/zoo.tsv"), encoding="utf-8") as file:
+            rows = [line for line in file if line.startswith(("options", kind))]
+        self.write("zoo.tsv", "".join(rows))
+        return sum(row.startswith(kind) for row in rows)
+
+    @runs.long
+    def test_no_false_alarm(self):
+        count = self.rows_of("right")
+        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-1", "--jobs", "1", status=0, timeout=1500)
+        Message("no-false-alarm").assert_in(done.out)
+        print(count, done.out)
+
+    @runs.long
+    def test_every_bug_is_detected(self):
+        count = self.rows_of("bug")
+        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-40", "--jobs", "1", "--time-budget", "300", status=0,
+                         timeout=1500)
+        print(count, done.out)
+
     @runs.wide
     def test_all(self):
         done = self.gyre("zoo", "tests/zoo.tsv", "--convict-only", "--seeds", "1-40", "--time-budget", "300", status=0,

@@ -99,7 +99,7 @@ TEST_CASE("Concat takes every kind of string") {
   const std::string_view view = "view";
   CHECK(Concat(view, "-", std::string("string"), "-", ToAbsl(view), -3, uint64_t{7}, 'x' == 'x') ==
         "view-string-view-371");
-  CHECK(Concat() == "");
+  CHECK(Concat(1, 2, 3, 4, 5, std::string_view("6"), 7, 8, 9, "10") == "12345678910");
 }
 
 TEST_CASE("UTF-8 agrees with simdjson on every start and all edges") {

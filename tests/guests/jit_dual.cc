@@ -15,7 +15,7 @@ int main() {
     const auto map = [&](int protection) {
       return static_cast<unsigned char*>(MUST(mmap(nullptr, kPage, protection, MAP_SHARED, file, 0)));
     };
-    const auto* executable = map(PROT_READ | PROT_EXEC);
+    unsigned char* executable = map(PROT_READ | PROT_EXEC);
     unsigned char* writable = map(PROT_READ | PROT_WRITE);
     Put(writable + 128, kSeed);
     CHECK_LE(reinterpret_cast<Function>(executable + 128)(), 0xffff);

@@ -14,7 +14,7 @@ int main() {
   unsigned char* writable = Map(file, PROT_READ | PROT_WRITE, MAP_SHARED);
   Put(writable, kStamp);
   Put(writable + kPage, kRandom);
-  const unsigned char* own = Map(file, PROT_READ | PROT_EXEC, MAP_PRIVATE);
+  unsigned char* own = Map(file, PROT_READ | PROT_EXEC, MAP_PRIVATE);
   const Function own_stamp = reinterpret_cast<Function>(own);
   const Function own_random = reinterpret_cast<Function>(own + kPage);
   const unsigned long long a = own_stamp(), r = own_random();

@@ -287,7 +287,8 @@ guest_targets = []
 foreach name : guest_names
   source = (name in guest_arch_names ? host_arch / name : name) + '.cc'
   guest_targets += executable(name, source, dependencies: threads,
-    kwargs: guest_code + {'include_directories': include_directories('.', host_arch)})
+    kwargs: guest_code + {'include_directories': include_directories('.', host_arch),
+      'override_options': guest_code['override_options'] + separate_files})
 endforeach
 guest_dir = meson.current_build_dir()
 

@@ -328,7 +328,7 @@ TEST_CASE("the next write to a block takes along what a failed sync has left the
       DoLogged(ParseFileOp(text), files, 0, log);
       files.Do(ParseFileOp(text), 0);
     }
-    CutPower(log, 0, [&](std::string_view what, uint64_t, uint64_t) { return what == "dead" ? dead : 0; });
+    CutPower(log, 0, [dead = dead](std::string_view what, uint64_t, uint64_t) { return what == "dead" ? dead : 0; });
     CHECK(ListFiles(".") == after);
   }
 }

@@ -44,7 +44,7 @@ class ClangTidy(unittest.TestCase):
     def test_only_unchanged_inputs_are_skipped(self):
         self.assertEqual([self.lint(CLEAN), self.lint(CLEAN)],
                          [(True, f"lint: clang-tidy: {count} of 1 units have passed before\n") for count in (0, 1)])
-        passed, output = self.lint(CLEAN, HEADER.replace("return place", "delete new int; return place = nullptr"))
+        passed, output = self.lint(CLEAN, HEADER.replace("return place", "delete place; return place"))
         self.assertFalse(passed, output)
 
 

@@ -20,7 +20,10 @@ TOP_LEVEL = {"LICENSE", "README.md", "checkers", "docs", "meson.build", "meson_o
 # What the files of a folder may include, beside their own folder's. The longest matching name counts.
 # The directories of the simulation, each of which may include those before it.
 LAYERS = [f"sim/{name}" for name in ("base", "history", "events", "net", "test_output", "nodes", "faults", "clients", "loop")]
-SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"]
+# Plain values of the host. Other directories include them without host.h, which reaches most of the host's headers.
+HOST_VALUES = ["sim/host/source/line_report.h"] + [f"sim/host/tracee/{name}.h" for name in (
+    "logged_call", "pause_points", "relocation", "thread_event")]
+SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"] + HOST_VALUES
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
 NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar"]
 # The rooms of the host, each of which may include those before it.

@@ -34,7 +34,7 @@ TEST_CASE("what links messages, in a table") {
       {"[1,2]", " -1 -1"},
       {"no json", " -1 -1"},
   };
-  for (const auto& [body, links] : rows) CHECK_MESSAGE(Shown(body) == links, body);
+  for (const auto& row : rows) CHECK_MESSAGE(Shown(row.first) == row.second, row.first);
 }
 
 TEST_CASE("whatever a parser reads, the scan reads alike; of damaged bodies it ends") {

@@ -8,7 +8,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/tracee/host_config.h"
+#include "sim/host/host.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"

@@ -9,7 +9,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/files/mount_plan.h"
+#include "sim/host/host.h"
 #include "tools/run/store/seed_paths.h"
 
 namespace gyre {

@@ -16,7 +16,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/files/mount_plan.h"
+#include "sim/host/host.h"
 #include "tools/containers/images/byte_stream.h"
 #include "tools/pack/pack_format.h"
 #include "tools/run/pack_root.h"

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "tools/containers/engine/docker_engine.h"
-#include "tools/run/run_result.h"
 #include "tools/run/run_files.h"
+#include "tools/run/run_result.h"
 
 namespace gyre {
 

@@ -21,9 +21,9 @@ struct NodeReport {
   Digest call_digest;
   uint64_t stops = 0;  // ptrace stops: the cost
   uint64_t calls = 0;
-  std::vector<LoggedCall> call_log = {};   // with keep_calls
-  std::vector<std::string> connects = {};  // as in ProcessReport
-  Json leak = {};                          // the facts of its first leak, or null
+  std::vector<LoggedCall> call_log = {};      // with keep_calls
+  std::vector<std::string> connects = {};     // as in ProcessReport
+  Json leak = {};                             // the facts of its first leak, or null
   std::vector<std::string> unsupported = {};  // as in ProcessReport
 };
 
@@ -63,7 +63,7 @@ struct RunResult {
   std::optional<DockerUse> docker;
   NodeList created_nodes;
   std::map<std::string, RecordedImage> used_images;
-  double wall_seconds = 0;  // from the first event to the verdict
+  double wall_seconds = 0;   // from the first event to the verdict
   double start_seconds = 0;  // the part of wall_seconds until the setup was complete
   std::string no_snapshot;   // the reason why --seeds-per-start could not take a snapshot, or empty
   // Whether all that went to RunSurroundings.directory was written: a full disk costs the files, not the verdict.

@@ -38,7 +38,8 @@ def main():
     for name, data in sorted(files.items()):
         rows.append(f'    {{"{name}", "{TYPES[os.path.splitext(name)[1]]}",\n    std::string_view({literal(data)}, {len(data)})}},\n')
     with open(output, "w", encoding="ascii") as file:
-        file.write('#include "tools/web/page_files.h"\n\nnamespace gyre {\nnamespace {\nconstexpr PageFile kFiles[] = {\n')
+        file.write('#include "tools/web/page_files.h"\n#pragma GCC diagnostic ignored "-Woverlength-strings"\n\n'
+                   'namespace gyre {\nnamespace {\nconstexpr PageFile kFiles[] = {\n')
         file.writelines(rows)
         file.write("};\n}  // namespace\nabsl::Span<const PageFile> PageFiles() { return kFiles; }\n}  // namespace gyre\n")
 

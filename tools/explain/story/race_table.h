@@ -6,7 +6,6 @@
 
 #include "sim/host/tracee/thread_event.h"
 
-
 namespace gyre {
 
 // All texts are safe for a terminal.

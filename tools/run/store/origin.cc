@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "sim/host/arch/cpu_model.h"
+#include "sim/host/host.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/run/store/run_record.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
-#include "sim/host/tracee/host_config.h"
+#include "sim/host/host.h"
 
 namespace gyre {
 namespace {

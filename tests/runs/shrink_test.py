@@ -89,6 +89,23 @@ for line in sys.stdin:
         self.assertRegex(done.out, r"\n3 operations, 0 faults, 1 node, ")
         Message("exit-ended-exit").assert_in(done.out)
 
+    def test_a_smaller_run_that_fails_differently_is_rejected(self):
+        node = self.write("node.sh", """#!/bin/bash
+read -r init
+echo '{"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}}'
+for request in 1 2 3; do
+  read -r -t 1 line || { echo "too few requests" >&2; exit 1; }
+done
+echo "the third request" >&2
+exit 1
+""", 0o755)
+        self.gyre("test", "-w", "echo", "--bin", node, "--seed", "1", "--node-count", "1", "--concurrency", "4", "--time-limit", "2",
+                  "--rate", "20", status=1)
+        before = json.loads(self.read("store/latest/run.json"))["result"]
+        self.gyre("shrink", "store/latest", "--jobs", "1", status=1)
+        after = json.loads(self.read("store/latest/run.json"))["result"]
+        self.assertEqual((before["site"], after["site"], after["operations"]), (*["exit 1: the third request"] * 2, 3))
+
     @runs.long
     def test_what_is_no_shorter_is_no_progress(self):
         node = self.write("node.py", '''#!/usr/bin/env python3

@@ -81,7 +81,7 @@ cold_optimization = optimization
 if get_option('quick_build') and optimization in ['1', '2']
   cold_optimization = cpp.get_id() == 'gcc' ? 'g' : '0'  # the level that each compiler is fastest at
 endif
-header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', '-DNOMINMAX', '-pthread',
+header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', '-DNOMINMAX', '-pthread', '-Wpedantic',
   '-std=' + get_option('cpp_std'), '-I@SOURCE_ROOT@', get_option('debug') ? ['-g'] : [],
   get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')]]
 # These flags save a fifth of the compile time. With them, Clang optimizes loops about as much as GCC does at -O2.

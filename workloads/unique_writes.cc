@@ -67,7 +67,7 @@ class UniqueWritesGenerator : public Generator {
     if (op.f == Atom("read")) return;
     const uint64_t write = index_of_[thread];
     const uint32_t others = context.nodes - 1;
-    if (others == 0) following_.push_back({write, key, node});
+    if (others == 0) return following_.push_back({write, key, node});
     for (uint32_t i = 0; i < std::min(others, kMaxReadsAfterWrite); ++i) {
       following_.push_back({write, key, static_cast<uint32_t>((node + 1 + (write + i) % others) % context.nodes)});
     }

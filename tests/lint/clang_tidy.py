@@ -58,9 +58,10 @@ class Linter:
         if list_of_inputs.exists() and self.mark_of(command, list_of_inputs.read_text().splitlines()).exists():
             self.cached += 1
             return ""
+        sources = [name for name in names if name.endswith(".cc")] or names
         with tempfile.TemporaryDirectory(prefix="lint-") as scratch:
             unit, dependencies = Path(scratch, UNIT_NAME), Path(scratch, "dependencies")
-            unit.write_text("".join(f'#include "{name}"\n' for name in sorted(names, key=lambda name: name.endswith(".h"))))
+            unit.write_text("".join(f'#include "{name}"\n' for name in sources))
             done = subprocess.run(
                 [PROGRAM, "--quiet", "--config-file=.clang-tidy", f"--header-filter=/({'|'.join(map(re.escape, names))})$",
                  unit, "--", *FLAGS, f"-Wp,-MD,{dependencies}"], cwd=self.root, capture_output=True, text=True, check=False)

@@ -169,7 +169,7 @@ RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   config.seed = seed;
   if (!NeedsCalibration(seed)) return config;
   Calibrate();
-  if (targets_->bursts() == 0) return config;
+  if (targets_->bursts() == 0 || config.late.ns() == 0) return config;
   config.has_aimed_pauses = true;
   const auto for_length = static_cast<size_t>(targets_->end().ns() / kTimeForPause / config.late.ns());
   const size_t count = 1 + Draw(seed, "aim", 1).Below(kFirstPauses) + std::min(for_length, targets_->bursts());

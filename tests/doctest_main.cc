@@ -48,8 +48,9 @@ REGISTER_LISTENER("case-timer", 0, CaseTimer);
 int main(int argc, char** argv) {
   doctest::Context context(argc, argv);
   const char* parts = std::getenv("GYRE_PARTS");
-  if (parts != nullptr && (" " + std::string(parts) + " ").find(" long ") == std::string::npos) {
-    context.addFilter("test-suite-exclude", "long");
+  const std::string selected = " " + std::string(parts != nullptr ? parts : "long") + " ";
+  for (const std::string part : {"long", "wide"}) {
+    if (selected.find(" " + part + " ") == std::string::npos) context.addFilter("test-suite-exclude", part.c_str());
   }
   return context.run();
 }

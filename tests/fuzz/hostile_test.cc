@@ -103,7 +103,7 @@ TEST_CASE("a value of another type") {
   }
 }
 
-TEST_CASE("10 MB in one value, and a list of a million") {
+TEST_CASE("10 MB in one value, and a list of a million" * doctest::test_suite("wide")) {
   const Json text(std::string(10'000'000, 'x'));
   Json::Array million;
   for (int i = 0; i < 1'000'000; ++i) million.push_back(i);

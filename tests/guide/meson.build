@@ -1,7 +1,7 @@
 # One test for each page, so that they run in parallel. A new page gets its test after `meson setup --reconfigure`.
 guide_test = files('guide_test.py')
 guide_python = find_program('python3')
-quick_pages = ['readme', 'getting-started', 'checking-histories', 'writing-a-node', '01-echo', '02-ids', '03-broadcast']
+quick_pages = ['readme', 'checking-histories', '01-echo']
 foreach page : run_command(guide_python, guide_test, '--list', check: true).stdout().split()
   test('guide_' + page, guide_python, args: [guide_test, '--as-user', 'GuideTest.test_' + page.underscorify()],
     env: {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}, depends: gyre,

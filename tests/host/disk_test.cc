@@ -248,7 +248,7 @@ std::string RunHistory(uint64_t seed) {
   return "";
 }
 
-TEST_CASE("after a power failure files are as the model of the disk has them") {
+TEST_CASE("after a power failure files are as the model of the disk has them" * doctest::test_suite("long")) {
   const uint64_t histories = Histories(1500);
   int wrong = 0;
   for (uint64_t seed = 0; seed < histories && wrong < 3; ++seed) {

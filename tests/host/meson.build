@@ -29,6 +29,9 @@ guest_leaks = {
   'proc_telling': 'revealing-file /proc/buddyinfo',
   'spin_memory_mixes': 'counting-loop',
 }
+# Each of these guests takes several seconds of CPU time, so its tests run one part later than those of the others.
+busy_guests = ['cpu_time', 'fallocate_long', 'fallocate_room', 'handled_calls', 'handled_loops', 'rlimit_cpu', 'setitimer_spin',
+  'spin_memory_counts', 'spin_memory_others', 'spin_memory_peer', 'stdin_spin', 'thread_many']
 foreach i : range(guest_names.length())
   leak = guest_names[i] in guest_leaks ? ['-l', guest_leaks[guest_names[i]]] : []
   if guest_names[i] == 'jit_timestamp'
@@ -37,7 +40,7 @@ foreach i : range(guest_names.length())
     leak = ['-s']
   endif
   test(guest_names[i], guest_runner, args: leak + [guest_targets[i]] + (guest_names[i] == 'tcp_reuseport' ? ['spread'] : []),
-    suite: guest_names[i] == 'fallocate_long' ? ['guests', 'long'] : 'guests', timeout: 120)
+    suite: guest_names[i] in busy_guests ? ['guests', 'long'] : 'guests', timeout: 120)
 endforeach
 foreach name, command : guest_lang
   test(name, guest_runner, args: command, depends: guest_lang_targets, suite: name.contains('py_') or name.contains('sh_') ? 'guests' : ['guests', 'languages'],
@@ -47,7 +50,8 @@ endforeach
 foreach i : range(guest_names.length())
   if guest_names[i] not in guest_leaks and guest_names[i] not in ['fallocate_long', 'jit_timestamp']
     test('copied_' + guest_names[i], as_user, args: [guest_runner, '-p', guest_targets[i]],
-      env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', 'long'], timeout: 120)
+      env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', guest_names[i] in busy_guests ? 'wide' : 'long'],
+      timeout: 120)
   endif
 endforeach
 foreach name, command : guest_lang
@@ -60,7 +64,8 @@ foreach i : range(guest_names.length())
       'fifo_open', 'flags_saved', 'fork_wait', 'futex_pi', 'futex_requeue', 'killed_outright', 'mutex_contended', 'mutex_robust',
       'mutex_robust_killed', 'popen_large', 'rwlock_timed', 'sem_timed', 'sigio', 'signal_target', 'stdin_thread', 'thread_cancel', 'thread_cleartid',
       'thread_many', 'vfork_exec', 'wait_stopped']
-    test('random_' + guest_names[i], guest_runner, args: ['-r', guest_targets[i]], suite: 'guests', timeout: 120)
+    test('random_' + guest_names[i], guest_runner, args: ['-r', guest_targets[i]],
+      suite: guest_names[i] in busy_guests ? ['guests', 'long'] : 'guests', timeout: 120)
   endif
 endforeach
 # Those that use descriptors, once more where gyre cannot take them by pidfd_getfd.
@@ -72,7 +77,8 @@ foreach i : range(guest_names.length())
       'stdin_epoll_edge', 'stdin_fionread', 'stdin_nonblock', 'stdin_select', 'stdin_thread', 'stdout_dup',
       'tcp_accept', 'tcp_port', 'tcp_reuseport', 'timerfd_epoll', 'timerfd_periodic', 'timerfd_shared', 'transfer_beside', 'transfer_partial',
       'transfer_whole', 'udp_recvfrom', 'unix_accept']
-    test('no_getfd_' + guest_names[i], guest_runner, args: ['-g', guest_targets[i]], suite: 'guests', timeout: 120)
+    test('no_getfd_' + guest_names[i], guest_runner, args: ['-g', guest_targets[i]],
+      suite: guest_names[i] in busy_guests ? ['guests', 'long'] : 'guests', timeout: 120)
   endif
 endforeach
 foreach name, command : guest_lang

@@ -31,6 +31,7 @@ class Against(runs.RunsTestCase):
         for name, act in ("right", "pass"), ("wrong", "body['echo'] = 0"), ("dies", "sys.exit(3)"):
             self.write(name, NODE.replace("ACT", act), 0o755)
 
+    @runs.long
     def test_each_sort_of_change(self) -> None:
         seeds = re.findall(r"^seed (s\d)", self.gyre(*SWEEP, "--bin", "./wrong", status=1).out, re.M)
         self.assertIn(len(seeds), range(2, 6))
@@ -85,6 +86,7 @@ class Against(runs.RunsTestCase):
             self.gyre(*SWEEP, "--bin", "./right", "--against", "", status=254).err)
         Message("not-commit").assert_in(self.gyre(*SWEEP, "--bin", "./right", "--against", "HEAD~1", status=254).err)
 
+    @runs.long
     def test_reports_name_a_command_for_any_checkout(self) -> None:
         for program in ("./wrong",), ("python3", "--", self.path("wrong")):
             out = self.gyre(*SWEEP, "--ci", "github", "--junit", "r.xml", "--bin", *program, status=1).out

@@ -94,6 +94,7 @@ class BadNodes(runs.RunsTestCase):
     def one_bad(self, fault, status, *options):
         return self.gyre(*TEST, "--nodes", "n1,n2", *options, "--bin", runs.ONE_BAD, "--", fault, status=status)
 
+    @runs.long
     def test_the_other_node_goes_on(self):
         for fault, status, unknown, report in FAULTS:
             with self.subTest(fault):
@@ -131,6 +132,7 @@ class BadNodes(runs.RunsTestCase):
         self.assertEqual(re.sub(r"x{3,}(\s+x+)*", "xxx", runs.timeless(done.report())), Message("bad-line-xxx-bytes-stdout"))
         self.assertGreaterEqual(sum(op["type"] == "ok" and op["process"] % 2 == 1 for op in self.history()), 9)
 
+    @runs.long
     def test_a_storm_of_messages(self):
         # Invalid from its first read on, which has no messages; without an end it would run to its limit of 10 million.
         done = self.gyre("test", "-w", "broadcast", "--seed", "1", "--node-count", "3", "--json", "--bin",
@@ -140,6 +142,7 @@ class BadNodes(runs.RunsTestCase):
         Message("message-storm-run-been").assert_in(done.report())
         Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1).out)
 
+    @runs.long
     def test_stuck(self):
         # It computes, or makes calls each of which is soon done.
         for fault in "spins", "calls":

@@ -16,6 +16,7 @@ class Bisect(runs.RunsTestCase):
         """A small failing run, as store/latest."""
         self.gyre("shrink", self.convict(workload, program, bug, options), "--time-budget", "120", status=1, timeout=200)
 
+    @runs.long
     def test_a_decision_where_there_is_no_cause_to_name(self):
         # It fails whatever the nodes say to each other; without the addition there is nothing to count twice.
         self.shrunk("pn-counter", "cpp-pn-counter", "double-counts", runs.CUT)

@@ -81,6 +81,7 @@ class BusyMachine(runs.RunsTestCase):
                 with self.subTest(stalls=plan):
                     self.assertEqual(found, expected)
 
+    @runs.long
     def test_stalls_under_kills_and_partitions(self) -> None:
         # The kernel repeats a handshake after 1 s, and for the second time after 3 s at the latest.
         self.compare_stalled_runs(4, (3.5, 1.2, 0.3))
@@ -89,6 +90,7 @@ class BusyMachine(runs.RunsTestCase):
     def test_many_long_stalls(self) -> None:
         self.compare_stalled_runs(16, (65, 8, 3.3, 3.3, 1.2, 1.2, 0.3))
 
+    @runs.long
     def test_stalls_during_computations_and_terminal_input(self) -> None:
         guests = ["busy_child", "cpu_time", "poll_busy_shared", "poll_ignored_signal", "returns_at_once", "signal_group",
                   "socket_readback", "tcp_reuseport", "terminal"]
@@ -115,6 +117,7 @@ class BusyMachine(runs.RunsTestCase):
         self.assertEqual(expected[1][0], "exact")
         self.assertEqual(run([0.3 if number % 16 == 15 else 0.02 for number in range(128)]), expected)
 
+    @runs.long
     def test_paths_with_two_dots_while_another_process_renames(self) -> None:
         with subprocess.Popen([sys.executable, "-c", RENAMES], cwd=self.scratch) as other:
             try:

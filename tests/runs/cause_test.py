@@ -38,6 +38,7 @@ class Cause(runs.RunsTestCase):
         self.assertTrue(said, out)
         return " ".join(said[1].split()), " ".join(said[2].split()), out
 
+    @runs.long
     def test_it_is_named_and_the_run_passes_without_it(self) -> None:
         for program, bug, options, seed, sentence, experiment in ROWS:
             with self.subTest(bug):
@@ -52,6 +53,7 @@ class Cause(runs.RunsTestCase):
                 # With so few operations it may be that none of a kind succeeds.
                 self.assertRegex(again, r"\nVALID  |\nUNKNOWN  \S+\n\n.*:\n  no-success: ")
 
+    @runs.long
     def test_it_stays_with_one_of_two_failures_whatever_the_number_of_jobs(self) -> None:
         self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)
         self.assertRegex(self.gyre("explain").out, r"^# Key 0 ")
@@ -72,6 +74,7 @@ class Cause(runs.RunsTestCase):
         Message("cause-json-cannot-read").assert_in(self.gyre("explain", status=254).err)
         self.assertEqual(self.answer()[0], why)
 
+    @runs.long
     def test_a_seed_file_gets_a_stored_run_with_the_answer(self) -> None:
         self.fail_once("cpp-cached-kv", "keeps-late-reads", CACHE, 53)
         self.gyre("save", "store/latest", "kept.json", status=0)
@@ -79,6 +82,7 @@ class Cause(runs.RunsTestCase):
         self.assertFalse(os.path.exists(self.path("store/latest/cause.json")))
         self.assertIn(why, unwrapped(self.gyre("explain", re.search(r" explain (\S+)\n", out)[1]).out))
 
+    @runs.long
     def test_it_compares_with_the_runs_that_a_sweep_has_counted(self) -> None:
         self.gyre("sweep", *CACHE.split(), "--latency", "50", "--latency-dist", "exponential", "--fixed",
                   "--seeds", "1-10", "--bin", runs.built("cpp-cached-kv"), "--", "--bug", "keeps-late-reads", status=1)
@@ -93,6 +97,7 @@ class Cause(runs.RunsTestCase):
         self.write("store/latest/peers.json", "damaged")
         self.assertEqual(answer_and_runs(), (why, with_counts + 7))  # all but its own seed
 
+    @runs.long
     def test_nothing_is_blamed_where_it_always_fails(self) -> None:
         self.gyre("test", "-w", "broadcast", "--bin", runs.built("cpp-broadcast-no-gossip"), "--node-count", "2", "--rate", "10",
                   "--time-limit", "2", "--seed", "1", status=1)

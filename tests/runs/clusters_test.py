@@ -39,6 +39,7 @@ class Clusters(runs.RunsTestCase):
         # The cluster is right where all run the same program.
         self.gyre("test", *FLOOD, "--bin", runs.built("cpp-broadcast"), "--seed", "7", status=0)
 
+    @runs.long
     def test_sweep_and_shrink(self):
         self.gyre("sweep", *self.mixed(), "--seeds", "1-3", "--out", "out.jsonl", status=1)
         failed = next(o for o in map(json.loads, self.read("out.jsonl").splitlines()) if not o["valid"])

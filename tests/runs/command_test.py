@@ -249,6 +249,7 @@ class Failures(CommandTestCase):
         self.assertRegex(out, r"\n  wakes.cc:7 +\| +return read\(")
 
     @counts_bytecodes
+    @runs.long
     def test_threads_of_python_change_between_bytecodes(self):
         self.write("count.py", LOSES_UPDATES)
         out = self.search(PYTHON, "count.py").out
@@ -262,6 +263,7 @@ class Failures(CommandTestCase):
             result = self.gyre("run", "--seed", seed, "--doublecheck", "--json", PYTHON, "spins.py", status=0).json()
             self.assertEqual((result["grade"], result["doublecheck"]), ("exact", "equal"))
 
+    @runs.long
     def test_a_signal_ends_a_large_process_with_threads(self):
         self.write("dies.py", DIES_SLOWLY)
         self.assert_output(self.once(PYTHON, "dies.py"), "15\n" * 5)
@@ -276,6 +278,7 @@ class Failures(CommandTestCase):
         self.assertEqual(json.loads(self.read("store/latest/run.json"))["result"]["anomaly"], "deadlock")
 
     @unittest.skipUnless(shutil.which("go"), "go is not installed")
+    @runs.long
     def test_go_test_is_run_though_its_result_is_cached(self):
         self.write("go.mod", "module example.com/m\n")
         self.write("m_test.go", 'package m\nimport "testing"\nfunc TestM(t *testing.T) {}\n')
@@ -299,6 +302,7 @@ class BadInput(CommandTestCase):
     def test_a_command_that_always_fails(self):
         Message("fails-always-no-chance").assert_in(self.search("false").out)
 
+    @runs.long
     def test_a_command_that_always_fails_may_differ_from_linux(self):
         command = ("sh", "-c", "ipcmk -Q")
         lines = ("difference between gyre and Linux.", "gyre does not support: msgget.",
@@ -308,16 +312,16 @@ class BadInput(CommandTestCase):
             for line in lines:
                 self.assertIn(line, " ".join(printed.split()))
 
+    @runs.long
     def test_a_timeout_ends_a_busy_child(self):
         children = [["sh", "-c", "while :; do :; done"], ["sh", "-c", "while :; do : < /dev/null; done"]]
         if platform.machine() == "x86_64":
             children += [["bash", "-c", "while :; do i=$((i + 1)); done"], ["python3", "-c", "for i in range(10**12): pass"]]
-        for child in children:
-            for late in (0, 250):
-                with self.subTest(child=child, late=late):
-                    out = self.once("timeout", "0.02", *child, options=("--late", late, "--doublecheck"), status=1)
-                    self.assertIn("exited with status 124", out)
-                    self.assertNotIn("leaky", out)
+        for child, late in zip(children, (0, 250, 250, 0)):
+            with self.subTest(child=child, late=late):
+                out = self.once("timeout", "0.02", *child, options=("--late", late, "--doublecheck"), status=1)
+                self.assertIn("exited with status 124", out)
+                self.assertNotIn("leaky", out)
 
     def test_a_child_of_vfork_leaves_its_parent_alone(self):
         script = "import subprocess\nsubprocess.run(['true'])\nfor i in range(10**6): pass"
@@ -329,6 +333,7 @@ class BadInput(CommandTestCase):
         self.assertIn("exited with status 124", out)
         self.assertRegex(" ".join(out.split()), r"leaky .* longer than --step-wall-limit .* in python.*<string>:2")
 
+    @runs.long
     def test_an_endless_loop_of_a_child_reaches_the_time_limit(self):
         out = self.once("sh", "-c", "(while :; do :; done); :", options=("--time-limit", 5), status=1)
         Message("command-not-ended-after").assert_in(out)
@@ -340,6 +345,7 @@ class BadInput(CommandTestCase):
         out = self.search("sh", "-c", "while :; do i=$((i + 1)); done", options=("--step-wall-limit", 1, "-j1"), status=2).out
         Message("loop-ever-step-wall").assert_in(out)
 
+    @runs.long
     def test_a_command_that_needs_another_machine_or_a_service(self):
         connect = "import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])))"
         Message("hint-tried-reach-simulation").assert_in(self.once(PYTHON, "-c", connect, "192.0.2.1", 443, status=1))

@@ -64,6 +64,7 @@ class Containers(runs.RunsTestCase):
         """[process, type, value], as history.txt has them."""
         return [line.split("\t") for line in self.read("store/latest/history.txt").splitlines() if "\t:run\t" in line]
 
+    @runs.long
     def test_commands_run_in_the_order_that_their_names_ask_for(self):
         self.images({"first_fill.sh": "wget -qO- 'http://db/cgi-bin/set?1'", "first_or.sh": "wget -qO- 'http://db/cgi-bin/set?1'",
                      "parallel_driver_read.sh": "wget -qO- http://db/cgi-bin/get | grep 1",
@@ -104,6 +105,7 @@ class Containers(runs.RunsTestCase):
             printed |= said
         self.assertEqual(printed, {"main", "other"})
 
+    @runs.long
     def test_a_command_that_fails_is_told_replayed_and_shrunk(self):
         self.images({"first_fill.sh": "wget -qO- 'http://db/cgi-bin/set?1'",
                      "parallel_driver_read.sh": "wget -qO- http://db/cgi-bin/get | grep 1 || { echo lost; exit 3; }",
@@ -131,6 +133,7 @@ services:
         done = self.compose("--seed", 1, status=1, text=COMPOSE.replace("/cgi-bin/get", "/cgi-bin/none"))
         Message("db-not-get-ready").assert_in(done.out)
 
+    @runs.long
     def test_power_failures_reach_what_containers_write(self):
         self.images({}, log="i=0; while sleep 0.1; do i=$((i+1)); echo $i >> /log; done")
         text = 'services: {log: {image: "log:1"}}'

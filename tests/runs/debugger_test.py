@@ -86,6 +86,7 @@ class Debugger(runs.RunsTestCase):
         self.assertIn("$1 = 20", out)
         self.assertEqual(sorted(re.findall(r"New value = (\d+)", out)), ["10", "20"])
 
+    @runs.long
     def test_slow_run_goes_back_through_spare_replays(self):
         self.compile("slow", "#include <unistd.h>\nvoid tick(int round) {\n  usleep(10);\n}\nint main(void) {\n"
                      "  for (volatile int i = 0; i < 300000000; ++i) {}\n  for (int i = 0; i < 1500; ++i) tick(i);\n  return 1;\n}\n")
@@ -99,6 +100,7 @@ class Debugger(runs.RunsTestCase):
         self.assertRegex(out, r"\$1 = ([12]0)\n(?s:.*)\$2 = \1\n")
         self.assertIn("Cannot access memory", err)
 
+    @runs.long
     def test_sender_in_another_program_over_tcp(self):
         self.compile("server", SERVER)
         self.compile("client", CLIENT)
@@ -172,6 +174,7 @@ class LookIn(runs.RunsTestCase):
         done = self.gyre("replay", "--until", 1, "--live", "--exec", "n0=busybox wget -qO- http://n1/", status=0)
         self.assertEqual(done.out, "served\n")
 
+    @runs.long
     def test_server_that_spins_at_the_end_is_not_valid(self):
         server = "sh -c 'busybox httpd; sleep 0.5; sleep 2 & (while :; do :; done); :'"
         self.gyre("test", "--serve", server, "--node-count", 1, "--client", "sleep 1", "--step-wall-limit", 4, "--seed", 1, status=2)

@@ -22,6 +22,7 @@ class Nodes(runs.RunsTestCase):
         return self.gyre("test", "-w", "unique-ids", "--rpc-timeout", 0.2, "--bin", program, "--node-count", 2, "--rate", 20,
                          "--time-limit", 6, "--recover-within", 30, "--seed", 1, "--json", *options, "--", flaw, status=status)
 
+    @runs.long
     def test_only_a_replacement_reveals_a_cached_address(self):
         self.write("restart", lines([{"at": "1s", "f": "stop", "nodes": ["n0"]}, {"at": "2s", "f": "restart"}]))
         self.write("replace", lines([{"at": "1s", "f": "remove", "nodes": ["n0"]}, {"at": "2s", "f": "recreate"}]))
@@ -30,6 +31,7 @@ class Nodes(runs.RunsTestCase):
         self.assertIn("gaierror", self.read("store/latest/node-logs/n1.log"))
         self.assertEqual(self.run_with("--faults", "replace", flaw="reconnects-by-address", status=1).json()["anomaly"], "no-recovery")
 
+    @runs.long
     def test_only_an_upgrade_reveals_an_incompatible_file(self):
         for version in ("old", "new"):
             os.makedirs(self.path(f"project/{version}"))
@@ -94,6 +96,7 @@ class Stacks(StackTestCase):
         self.assertEqual(self.log("app"), ["1", "1"])
         self.sh("grep -r marked-secret store seed.json", status=1)
 
+    @runs.long
     def test_a_test_injects_and_heals_faults(self):
         script = """#!/bin/sh
 set -e
@@ -154,16 +157,19 @@ class Workloads(StackTestCase):
         self.assertRegex(self.sh(f"{line} --images buggy.tar", status=1), r"id-\d+\S* was \w+ twice")
         self.sh("gyre replay --strict", status=1)
 
+    @runs.long
     def test_replace(self):
         for client in self.ADAPTER, self.PROGRAM:
             with self.subTest(client):
                 self.check(f"{client} --nemesis replace")
 
+    @runs.long
     def test_upgrade(self):
         for client in self.ADAPTER, self.PROGRAM:
             with self.subTest(client):
                 self.check(f"{client} --nemesis upgrade --upgrade-from old.tar")
 
+    @runs.long
     def test_requested_fault(self):
         request = "$GYRE_FAULT replace ids && $GYRE_FAULT heal"
         self.write("inject", f"#!/bin/sh\nsleep 2 && {request}\n", 0o755)

@@ -144,7 +144,7 @@ class Endings(runs.RunsTestCase):
 
     @runs.long
     def test_control_c_in_a_double_check(self):
-        run, made = self.start(*LONG[:6], "300", *LONG[7:], "--doublecheck", "--bin", runs.built("cpp-broadcast"))
+        run, made = self.start(*LONG[:6], "60", *LONG[7:], "--doublecheck", "--bin", runs.built("cpp-broadcast"))
         deadline = time.monotonic() + 60
         while made & set(processes()) and time.monotonic() < deadline:
             time.sleep(0.02)  # until the first run's nodes are gone

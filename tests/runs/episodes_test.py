@@ -17,6 +17,7 @@ class Episodes(runs.RunsTestCase):
         done = self.gyre("test", *RAFT, "--bin", runs.built("cpp-durable-raft"), "--seed", seed, *options, "--", *bug, status=status)
         return done, json.loads(self.read("store/latest/run.json"))["config"]["faults"]
 
+    @runs.long
     def test_a_replay_of_the_stored_faults_has_the_same_digest(self):
         for seed in range(1, 6):
             with self.subTest(seed):
@@ -51,6 +52,7 @@ class Episodes(runs.RunsTestCase):
                   "--time-limit", 10, "--seed", 1, status=0)
         self.assertIn("connection-refused", [op.get("error") for op in self.history()])
 
+    @runs.long
     def test_a_failure_shrinks_to_plain_faults(self):
         self.gyre("sweep", *RAFT, "--bin", runs.built("cpp-raft"), "--nemesis", "partition", "--nemesis-schedule", "episodes",
                   "--seeds", "1-20", *runs.FIRST_FAILURE, "--", "--bug", "leader-reads-locally", status=1)

@@ -28,6 +28,7 @@ class Evidence(StackTestCase):
     def report(self):
         return json.loads(self.sh("gyre explain --json"))
 
+    @runs.long
     def test_a_lost_order_is_followed_across_services(self):
         self.stack("lost-order")
         self.sh(f"{COMPOSE} --client ./test.sh --faults faults.jsonl", status=1)
@@ -58,6 +59,7 @@ class Evidence(StackTestCase):
         for text in first["result"], report["moments"][1]["text"]:
             Message("skipped-call").assert_in(text)
 
+    @runs.long
     def test_only_needed_faults_are_named(self):
         self.stack("lost-order")
         self.write("more.jsonl", '{"at":"0.5s","f":"pause","nodes":["front"]}\n{"at":"0.6s","f":"resume"}\n' + self.read("faults.jsonl"))
@@ -67,6 +69,7 @@ class Evidence(StackTestCase):
         self.assertNotIn("pause", printed)
         self.assertEqual([fault["without"] for fault in self.report()["cause"]["faults"]], ["fails", "passes"])
 
+    @runs.long
     def test_a_fault_that_hit_another_value_is_not_named(self):
         self.stack("lost-order")
         self.write("compose.yaml", self.read("compose.yaml").replace(', "/tmp"]', "]\n    tmpfs: /tmp"))
@@ -107,6 +110,7 @@ class Evidence(StackTestCase):
         self.assertEqual({node for event in self.report()["events"] if " -> " in event["text"] for node in event["text"].split(" -> ")},
                          {"workload", "n0"})
 
+    @runs.long
     def test_looking_into_a_container(self):
         self.stack("lost-order")
         self.sh(f"{COMPOSE} --client ./test.sh --faults faults.jsonl", status=1)
@@ -132,6 +136,7 @@ class Evidence(StackTestCase):
         for name in "value", "value2":
             self.assertTrue(any(event["kind"] == "invoke" and event["body"].endswith(f",{witness[name]}]]") for event in events))
 
+    @runs.long
     def test_an_exception_stays_first_after_bisect(self):
         self.nodes("crash-on-second-ack.py", CRASH)
         head = self.sh("gyre explain").split("\n\n")[:2]
@@ -156,6 +161,7 @@ class Evidence(StackTestCase):
         first = next(record for record in records if record["kind"] == "send")
         self.assertEqual((first["to"], first["body"]["type"]), (first["body"]["node_id"], "init"))
 
+    @runs.long
     def test_a_failure_that_needs_an_unfinished_command(self):
         self.stack("unfinished-driver")
         self.sh(f"{COMPOSE} --concurrency 1 --time-limit 3", status=1)

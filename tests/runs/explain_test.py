@@ -85,6 +85,7 @@ class Explain(runs.RunsTestCase):
     def test_known_bugs_of_real_servers(self):
         self.compare(SERVERS, "stories-of-servers.md", lambda name: WHOLE)
 
+    @runs.long
     def test_a_report_is_whole(self):
         """What happened has the messages, and the commands do the run again."""
         store = self.convict("lin-kv", "cpp-raft", "leader-reads-locally", runs.CUT)

@@ -268,8 +268,8 @@ CELLS = ("printed_seed", "printed_command", "replay_elsewhere", "moved_run", "pa
          "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against", "shared_start",
          "db_after_a_change", "broken_system")
 LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
-# The kinds of the default tests. Both get all cells, because most users run these two.
-MAIN_KINDS = ("nodes", "gyre_run")
+# The kind of the default tests, which gets all cells.
+MAIN_KIND = "nodes"
 
 
 def cells_of(name):
@@ -277,7 +277,7 @@ def cells_of(name):
         return os.environ["GYRE_CELLS"].split(",")
     if name in LANGUAGE_KINDS:
         return LANGUAGE_CELLS if runs.ALL else ("moved_run", "pack")
-    return CELLS if runs.ALL or name in MAIN_KINDS else CELLS[list(KINDS).index(name) % 4::4]
+    return CELLS if runs.ALL or name == MAIN_KIND else CELLS[list(KINDS).index(name) % 4::4]
 
 
 class Kinds(runs.RunsTestCase):
@@ -294,7 +294,7 @@ class Kinds(runs.RunsTestCase):
 def case_of(name):
     def case(self):
         self.cross(name)
-    return case if name in MAIN_KINDS else runs.long(case) if name in KINDS else runs.languages(case)
+    return case if name == MAIN_KIND else runs.long(case) if name in KINDS else runs.languages(case)
 
 
 ALL_KINDS = [*KINDS, *LANGUAGE_KINDS]

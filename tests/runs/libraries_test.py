@@ -20,6 +20,7 @@ LOSS = ("--latency", "10", "--p-loss", "0.1", "--time-limit", "5", "--rate", "50
 
 
 class Libraries(runs.RunsTestCase):
+    @runs.long
     def test_programs_are_right(self):
         for workload, find, name in PROGRAMS:
             with self.subTest(name):

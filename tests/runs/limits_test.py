@@ -29,6 +29,7 @@ class Limits(runs.RunsTestCase):
         return self.gyre("test", "-w", "echo", "--seed", "1", "--nodes", "n1", "--time-limit", "1", "--bin", node, *options,
                          status=status)
 
+    @runs.long
     def test_refused_calls(self):
         for name, number in [("bpf", 321), ("keyctl", 250), ("mount", 165), ("ptrace", 101), ("setns", 308),
                              ("unshare", 272)]:

@@ -37,7 +37,8 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false, priority: 100)
 # The wide versions of some have a test of their own.
-foreach name : ['bisect', 'busy_machine', 'debugger', 'kinds', 'new', 'nodes', 'retries', 'same_again', 'shrink', 'txn_nodes', 'zoo']
+foreach name : ['bisect', 'busy_machine', 'debugger', 'kinds', 'mutations', 'new', 'nodes', 'outages', 'retries', 'same_again',
+    'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

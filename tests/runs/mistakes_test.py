@@ -42,6 +42,7 @@ def comparable(text):
 
 
 class Mistakes(runs.RunsTestCase):
+    @runs.long
     def test_each_is_named(self):
         for fault, words, status, report in MISTAKES:
             with self.subTest(fault):
@@ -54,6 +55,7 @@ class Mistakes(runs.RunsTestCase):
 
 
 class Commands(runs.RunsTestCase):
+    @runs.long
     def test_printed_ones_work_when_pasted(self):
         """Also where PATH has no gyre: then it has the name by which it was called."""
         os.symlink(runs.GYRE, self.path("mine"))
@@ -76,6 +78,7 @@ class Commands(runs.RunsTestCase):
         done = subprocess.run(["sh", "-c", command], cwd=self.scratch, env=env, capture_output=True, text=True, check=False)
         return done.returncode
 
+    @runs.long
     def test_they_name_a_run_that_is_not_the_last_one_here(self):
         words = ["test", "-w", "echo", "--seed", "1", "--time-limit", "1", "--bin", os.path.join(runs.HERE, "first_node.py")]
         elsewhere = self.gyre(*words, "--store", "a store", "--", "debug", status=1).out

@@ -97,19 +97,21 @@ class Mutations(runs.RunsTestCase):
         if not shutil.which(program):
             self.skipTest(f"{program} is not installed")
 
+    @runs.long
     def test_client(self):
         self.write("client.py", CLIENT, 0o755)
         self.trial("--client", "./client.py")
 
+    @runs.long
     def test_python(self):
         self.trial("-w", "/usr/bin/python3 -BS seats.py", *LOAD)
 
-    @runs.long
+    @runs.wide
     def test_javascript(self):
         self.needs("node")
         self.trial("-w", "node seats.js", *LOAD)
 
-    @runs.long
+    @runs.wide
     def test_go(self):
         self.needs("go")
         subprocess.run(["go", "build", "-o", "seats", "gyre.go", "seats.go"], cwd=self.scratch, check=True,

@@ -38,6 +38,7 @@ for count, line in enumerate(sys.stdin):
 
 
 class NamedNodesTest(stack.StackTestCase):
+    @runs.long
     def test_an_operation_is_at_the_service_behind_its_adapter(self):
         self.project("".join(f"  {name}: {{image: busybox}}\n" for name in ("cache", "db1", "db2")), {"kv.py": KV})
         result = self.sh("gyre test --compose compose.yaml -w lin-kv --adapter db1,db2=./kv.py --concurrency 4 --rate 20 "

@@ -14,7 +14,6 @@ import runs
 from golden import Message
 
 TOOLS = {"cpp": "g++", "go": "go", "java": "javac", "javascript": "node", "python": "python3", "rust": "rustc"}
-COMPILED = {"cpp", "go", "java", "rust"}
 
 
 def listed(name, text):
@@ -22,6 +21,7 @@ def listed(name, text):
 
 
 class New(runs.RunsTestCase):
+    @runs.long
     def test_every_pair_runs_at_once(self):
         told = self.gyre("new", "--help", status=0).out
         languages, workloads = listed("Languages", told), listed("Workloads", told)
@@ -30,8 +30,9 @@ class New(runs.RunsTestCase):
         pairs = []
         for language in languages:
             if shutil.which(TOOLS[language]):
-                few = language in COMPILED and not runs.ALL
-                pairs += [(language, workload) for workload in (("kafka", "lin-kv") if few else workloads)]
+                # Without --all: every workload in Python, and one workload in each other language.
+                few = language != "python" and not runs.ALL
+                pairs += [(language, workload) for workload in (("lin-kv",) if few else workloads)]
             else:
                 print(f"{language} is not tested: there is no {TOOLS[language]}")
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
@@ -39,6 +40,7 @@ class New(runs.RunsTestCase):
                 with self.subTest(pair):
                     self.assertIn(f"\nVALID  {pair[1]}\n", done)
 
+    @runs.long
     def test_every_adapter_runs_at_once(self):
         for workload in listed("Workloads", self.gyre("new", "--help", status=0).out):
             with self.subTest(workload):

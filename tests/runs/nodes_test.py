@@ -110,15 +110,19 @@ class Nodes(runs.RunsTestCase):
                 store = next(outcome["store"] for outcome in convicted if outcome["store"])
                 self.assertEqual(json.loads(self.read(f"{store}/results.json"))["findings"], [], str(done))
 
+    @runs.long
     def test_right_in_cpp(self):
         self.right(RIGHT, cpp, "1-20" if runs.ALL else "1-2")
 
+    @runs.long
     def test_right_in_python(self):
         self.right((RIGHT if runs.ALL else []) + RIGHT_IN_PYTHON_ONLY, python, "1-5" if runs.ALL else "1-1")
 
+    @runs.long
     def test_wrong_in_cpp(self):
         self.wrong(WRONG, cpp, "1-200", *(FEW if runs.ALL else FIRST))
 
+    @runs.long
     def test_wrong_in_python(self):
         self.wrong((WRONG if runs.ALL else []) + WRONG_IN_PYTHON_ONLY, python, "1-200", *FIRST)
 
@@ -133,7 +137,7 @@ class Nodes(runs.RunsTestCase):
         rows = [("kafka", program, bug, anomaly, *options) for program, options, bug, anomaly in KAFKA_WRONG]
         self.wrong(rows, find, "1-200", *words)
 
-    @runs.long
+    @runs.wide
     def test_kafka_in_cpp(self):
         self.kafka_right(cpp, "1-20" if runs.ALL else "1-2")
         self.kafka_wrong(cpp, *(FEW if runs.ALL else FIRST))

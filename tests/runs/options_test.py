@@ -71,6 +71,7 @@ class Sweep(runs.RunsTestCase):
     def sweep(self, program, *words, status):
         return self.gyre("sweep", *FLOOD, "--jobs", "2", "--bin", runs.built(program), *words, status=status)
 
+    @runs.long
     def test_it_prints_the_same_however_many_run_at_a_time(self):
         texts = set()
         for jobs in (1, 2, 5):

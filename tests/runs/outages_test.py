@@ -65,6 +65,7 @@ class Nodes(runs.RunsTestCase):
         self.assertEqual(again.digest(), done.digest())
         self.assertEqual(again.out.splitlines()[1], done.out.splitlines()[1], "the command must repeat the run")
 
+    @runs.long
     def test_options_bound_an_outage(self):
         for seed in range(1, 5):
             self.pause(seed, "--time-limit", 60)
@@ -73,6 +74,7 @@ class Nodes(runs.RunsTestCase):
             self.pause(seed, "--longest-outage", 45)
             self.assertLess(max(self.outages()), 46)
 
+    @runs.long
     def test_a_sweep_reports_a_failover_or_warns(self):
         sweep = ("sweep", *LEASE, "--nemesis", "pause,lag", "--fault-targets", "leaders,minority", "--exercised", "tested.json",
                  "--doublecheck-ratio", 0, "--p-loss", 0, "--seeds", "1-6")
@@ -87,6 +89,7 @@ class Nodes(runs.RunsTestCase):
         self.assertGreater(strong["services"][0]["reacted_after_s"], 50, "the lease lasts 60 s")
         self.assertEqual([op["name"] for op in strong["operations"] if op["ok"] > 0], ["cas", "read", "write"])
 
+    @runs.long
     def test_bursts_overlap_replay_and_use_only_the_given_kinds(self):
         overlaps = False
         for seed in range(1, 5):
@@ -98,6 +101,7 @@ class Nodes(runs.RunsTestCase):
             self.assertEqual(self.gyre("replay", "--strict", status=0).digest(), done.digest())
         self.assertTrue(overlaps)
 
+    @runs.wide
     def test_a_failure_under_bursts_shrinks_and_is_explained(self):
         self.gyre("sweep", *RAFT, "--bin", runs.built("cpp-raft"), "--nemesis", "partition,lag,pause", "--nemesis-schedule", "bursts",
                   "--kv-load", "unique", "--seeds", "1-30", *runs.FIRST_FAILURE, "--", "--bug", "leader-reads-locally", status=1)
@@ -118,6 +122,7 @@ class Nodes(runs.RunsTestCase):
             readers = {op["process"] % 3 for op in ops[index:] if op["f"] == "read" and op["value"][0] == write["value"][0]}
             self.assertEqual(readers | {write["process"] % 3}, {0, 1, 2}, write)
 
+    @runs.long
     def test_faults_excuse_an_operation_only_if_another_one_changed_the_system(self):
         def cut_at(time):
             self.write("faults", lines([{"at": time, "f": "start-partition", "grudge": {"n1": ["n2"]}, "for": "9s"}]))
@@ -151,18 +156,21 @@ class Stacks(StackTestCase):
         self.sh("gyre save store/latest seed.json && gyre replay seed.json", status=1)
         return threshold["passes_ns"] / SECOND, threshold["fails_ns"] / SECOND
 
+    @runs.long
     def test_shrink_finds_the_length_of_a_lease(self):
         self.project("  locks: {image: busybox, command: httpd -f -h /etc}\n"
                      "  holder: {image: busybox, command: /holder, volumes: ['./holder:/holder']}\n", {"holder": HOLDER})
         passes, fails = self.threshold("kill --fault-targets locks")
         self.assertTrue(80 < passes < fails < 105, (passes, fails))
 
+    @runs.long
     def test_shrink_finds_the_size_of_a_jump(self):
         self.project("  app: {image: busybox, command: /app, volumes: ['./app:/app']}\n", {"app": SAMPLER})
         passes, fails = self.threshold("clock")
         self.assertTrue(83000 < passes < 86410 and 86390 < fails < 90000, (passes, fails))
         self.sh("gyre sweep --compose compose.yaml --nemesis clock --largest-jump 3600 --longest-outage 0 --seeds 1-10")
 
+    @runs.long
     def test_a_child_process_is_killed_or_paused_while_its_supervisor_runs(self):
         self.project("  db: {image: busybox, command: /db, volumes: ['./db:/db'], environment: [EXITS]}\n"
                      "  app: {image: busybox, command: /watch, volumes: ['./watch:/watch']}\n", {"db": SUPERVISOR, "watch": WATCH})
@@ -177,6 +185,7 @@ class Stacks(StackTestCase):
         self.write("faults", lines([{"at": "4s", "f": "start-process-fault", "nodes": ["db"], "signal": "kill", "command": "absent"}]))
         Message("no-child-process").assert_in(self.sh(test))
 
+    @runs.long
     def test_an_old_address_goes_to_another_service(self):
         site = "  NAME: {image: busybox, command: sh -c 'echo NAME > /tmp/name; exec httpd -f -h /tmp'}\n"
         self.project(site.replace("NAME", "db") + site.replace("NAME", "web") +

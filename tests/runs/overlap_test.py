@@ -56,6 +56,7 @@ class Overlap(runs.RunsTestCase):
         return self.gyre("test", "--serve", "./server.py", "--node-count", 2, "--client", "./client.py", "--seed", 1,
                          "--time-limit", 20, "--doublecheck", *(("--faults", "faults") if faults else ()), status=status)
 
+    @runs.long
     def test_requests_add_up_until_heal(self):
         for verb in "partition", "kill", "pause", "hold":
             with self.subTest(verb):
@@ -69,6 +70,7 @@ class Overlap(runs.RunsTestCase):
     def test_a_later_stop_does_not_cancel_a_restart(self):
         self.check("fault('stop n0'); fault('heal'); fault('stop n1'); time.sleep(9); assert up() == 'n0'")
 
+    @runs.long
     def test_heal_releases_queued_bytes(self):
         for limit in {"bytes-per-second": 5000}, {"hold": True}, {"by": "100s"}:
             with self.subTest(limit):
@@ -80,6 +82,7 @@ class Overlap(runs.RunsTestCase):
         first, second, end = cut("n0", **{"fault-id": "a"}), cut("n1"), {"f": "stop-partition", "fault-id": "a"}
         self.check("; ".join(f"fault('{json.dumps(each)}')" for each in (first, second, end)) + "; assert up() == 'n0'")
 
+    @runs.long
     def test_faults_with_a_duration_end_alone(self):
         script = "".join(f"until({at}); assert up() == {expected!r}, ({at}, up())\n"
                          for at, expected in ((1.2, "n1"), (3.2, ""), (6, ""), (9, "n0"), (13, "n0 n1")))
@@ -98,6 +101,7 @@ class Overlap(runs.RunsTestCase):
     def test_a_partition_without_an_id_replaces_the_one_before(self):
         self.check("until(3); assert up() == 'n0'", [{"at": "1s", **cut("n0")}, {"at": "2s", **cut("n1")}])
 
+    @runs.long
     def test_shrink_removes_a_fault_with_its_end(self):
         self.check("until(4); assert 'n1' in up()", [{"at": "1s", **cut("n0"), "for": "9s"}, {"at": "2s", **cut("n1"), "for": "5s"}], 1)
         self.gyre("shrink", "--jobs", 1, status=1)

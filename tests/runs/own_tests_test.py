@@ -7,6 +7,7 @@ import unittest
 import xml.etree.ElementTree
 
 import kinds
+import runs
 from golden import Message
 from stack import StackTestCase
 
@@ -52,6 +53,7 @@ class OwnTests(StackTestCase):
         self.sh("mkdir conf; echo given > conf/app.txt")
         self.sh(f"gyre test {ECHO} --files conf/app.txt --client 'grep -q given app.txt' --seed 1 && [ ! -e app.txt ]")
 
+    @runs.long
     def test_each_assertion_is_a_group(self):
         # The assertion is far from the end of the output.
         check = ('[ $(od -An -N1 -tu1 /dev/urandom) -lt 128 ] && why="seat $$ was sold twice" || why="no response in 10 s"\n'
@@ -62,6 +64,7 @@ class OwnTests(StackTestCase):
             groups = re.findall(r"(?m)^  \S+ \(\S+: (.*)\)[,:] \d seeds?\b", printed)
             self.assertEqual(groups, ["TestSeats: no response in # s", "TestSeats: seat # was sold twice"], printed)
 
+    @runs.long
     def test_run_explains_the_test_that_it_reports(self):
         self.write("test_two.py", """import threading, time, unittest
 class Suite(unittest.TestCase):
@@ -91,6 +94,7 @@ class Suite(unittest.TestCase):
         self.assertEqual((config["nodes"], [fault["f"] for fault in config["faults"]]), (["web", "test"], ["kill", "start"]))
         self.sh("sed -i 1d start.sh; gyre replay")
 
+    @runs.long
     def test_commands_keep_their_random_numbers_and_their_setup(self):
         self.project(COMMANDS, {
             "t/first_prepare.sh": "#!/bin/sh\ntouch /tmp/drawn\n",

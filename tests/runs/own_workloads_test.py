@@ -127,6 +127,7 @@ class Checks(OwnWorkloadTestCase):
         line = self.read("own.py").splitlines().index('            return state, "too large"') + 1
         Message("unreached-model-lines", places=f"own.py:{line}").assert_in(done.out)
 
+    @runs.long
     def test_report_and_shrinking_of_arguments_and_clients(self):
         done = self.run_own("""
             def step(self, state, op):
@@ -139,6 +140,7 @@ class Checks(OwnWorkloadTestCase):
         self.assertEqual(small["config"]["concurrency"], 1)
         self.assertEqual([op["value"] for op in self.invocations()], [{"n": 4}])
 
+    @runs.long
     def test_earlier_results_survive_shrinking(self):
         self.run_own("""
             def generate(self, draw):
@@ -155,6 +157,7 @@ class Checks(OwnWorkloadTestCase):
         make, use = [op for op in self.history() if op["type"] == "ok"]
         self.assertEqual(use["value"]["id"], make["value"]["result"])
 
+    @runs.long
     def test_shrinking_skips_runs_that_break_the_workload(self):
         self.run_own("""
             def check(self, history):
@@ -190,6 +193,7 @@ class Checks(OwnWorkloadTestCase):
         self.run_own(body % "gyre.Fail('sold out')", *options, status=0)
         self.assertIn("no-recovery", self.run_own(body % "TimeoutError()", *options, status=1).out)
 
+    @runs.long
     def test_a_failed_connect_and_unavailable_are_no_responses(self):
         self.write("faults", '{"at": "0.3s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.5s", "f": "start", "files": "kept"}\n')
         body = """
@@ -313,6 +317,7 @@ class Checks(OwnWorkloadTestCase):
         self.run_own(body.replace("READ", "data.get({k}, [])[:-1]"), status=1)
         self.assertRegex(self.anomaly()["kind"], "^(G|internal)")
 
+    @runs.long
     def test_too_many_states_is_unknown(self):
         self.write("history.jsonl", "".join(json.dumps(op) + "\n" for op in [
             *({"process": i, "type": "invoke", "f": "add", "value": i} for i in range(30)),
@@ -359,6 +364,7 @@ class Checks(OwnWorkloadTestCase):
         self.gyre("check", *self.workload(MODEL.replace("= 0", "= 1")), "store/latest", status=1)
         self.assertIn("-w ./own.py", self.gyre("check", "store/latest", status=USAGE).err)
 
+    @runs.long
     def test_sweep_varies_the_mix_and_names_what_never_succeeded(self):
         workload = self.workload("""
             def generate(self, draw):
@@ -377,6 +383,7 @@ class Checks(OwnWorkloadTestCase):
 
 
 class Mistakes(OwnWorkloadTestCase):
+    @runs.long
     def test_mistakes_are_usage_errors(self):
         for body, expected in [
             ("import nothing", r"own\.py.*ModuleNotFoundError"),
@@ -451,6 +458,7 @@ class Libraries(OwnWorkloadTestCase):
         self.assertIs(json.loads(self.read("store/latest/run.json"))["result"]["valid"], False)
         self.assertEqual(len(os.listdir(self.path("seeds"))), 1)
 
+    @runs.long
     def test_new_python(self):
         self.find_sample_bug("python")
 
@@ -511,6 +519,7 @@ class Libraries(OwnWorkloadTestCase):
         self.write("own.mjs", imports + body % "check_final() {}")
         self.assertIn("checkFinal", self.gyre("test", "-w", "node own.mjs", *SERVE, status=USAGE).err)
 
+    @runs.long
     def test_functions_for_pytest(self):
         self.workload(MODEL.replace("= 0", "= 1"))
         sweep = f"gyre.sweep('-w', './own.py', *{SERVE[:-2]}, '--seeds', '1-2', '--jobs', 1)"

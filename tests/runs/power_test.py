@@ -132,6 +132,7 @@ class PowerFailures(runs.RunsTestCase):
         self.assertIn("started", history)
         self.assertRegex(history.split("started")[-1], r":ok\s+:echo|ok\s+echo")  # it answers again
 
+    @runs.long
     def test_sqlite_loses_what_its_documentation_says(self):
         for mode, seeds, status in [(("DELETE", "EXTRA"), ("--seeds", "11-13"), 0), (("DELETE", "FULL"), UNTIL_FOUND, 1)]:
             with self.subTest(mode):

@@ -147,6 +147,7 @@ class Races(RacesTestCase):
         self.assertEqual(done.status, 1, str(done))
         return done
 
+    @runs.long
     def test_a_race_in_a_stripped_library(self) -> None:
         self.build_counters()
         for users in "threads", "programs":
@@ -163,6 +164,7 @@ class Races(RacesTestCase):
                 self.run_command("--seeds", f"1-{seed}", "./users", "apart", users, status=0)
                 self.run_command("--seed", seed, "--sources=-libcounter", *command, status=0)
 
+    @runs.long
     def test_a_separate_debug_file(self) -> None:
         self.build_counters()
         os.rename(self.path("counter.debug"), self.path("vendor/counter.debug"))
@@ -181,6 +183,7 @@ class Races(RacesTestCase):
         self.gyre("sweep", *IDS, "--fixed", "--seeds", "1-400", *runs.FIRST_FAILURE, "--thread-schedule", "late", status=1)
         self.gyre("replay", "--strict", status=1)
 
+    @runs.long
     def test_a_signal_interrupts_the_call_at_which_a_thread_was_paused(self) -> None:
         self.build("late_signal.c")
         self.run_command("--seeds", "1-30", "./late_signal", status=0)
@@ -204,6 +207,7 @@ class Races(RacesTestCase):
             last = self.run_command("--seeds", "3-6", "--jobs", jobs, *words, status=0).json()
             self.assertEqual((last["seed"], last["call_digest"]), (6, alone["call_digest"]))
 
+    @runs.long
     def test_a_node(self) -> None:
         self.build("ids.c")
         sweep = ("sweep", *IDS, "--fixed", "--seeds", "1-30", *runs.FIRST_FAILURE)
@@ -350,6 +354,7 @@ class Coverage(RacesTestCase):
         reached = {line for line, is_reached in self.covered("reread_test.go").items() if is_reached}
         self.assertLessEqual({14, 15, 16, 21, 22, 23, 30, 31, 32, 33, 35, 36}, reached)
 
+    @runs.long
     def test_a_sweep_keeps_its_digests(self) -> None:
         self.build("ids.c")
         for schedule in "fifo", "late", "random":

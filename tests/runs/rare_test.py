@@ -31,6 +31,7 @@ def kept():
 
 
 class Rare(runs.RunsTestCase):
+    @runs.long
     def test_each_bug_has_a_run(self):
         if not os.path.samefile(os.path.join(ROOT, "build"), os.environ.get("GYRE_BUILD", "build")):
             self.skipTest("the table names programs in build/, and this is another build directory")

@@ -92,6 +92,7 @@ class Restricted(runs.RunsTestCase):
         finally:
             runs.GYRE = real
 
+    @runs.long
     def test_a_command_is_late_without_namespaces_too(self):
         script = "import threading, time\ndone = []\nthreading.Timer(0.01, done.append, [1]).start()\n" \
                  "time.sleep(0.03)\nassert done"
@@ -109,6 +110,7 @@ class Restricted(runs.RunsTestCase):
         done = self.without(PTRACE, 254)
         self.assertEqual(done.err, Message("starting-cannot-trace-node"))
 
+    @runs.long
     def test_pidfd_getfd(self):
         """Nothing is lost: the same run, exact, with descriptors asked for in another way."""
         for find, name in ECHOES:
@@ -165,6 +167,7 @@ class Restricted(runs.RunsTestCase):
     def test_default_container(self):
         self.contained(CONTAINER, [*LOSSES, NO_PERSONALITY])
 
+    @runs.long
     def test_own_directories(self):
         """Nodes side by side, of one run and of several, each have their files alone, and find none at the start."""
         os.chmod(self.scratch, 0o777)
@@ -177,6 +180,7 @@ class Restricted(runs.RunsTestCase):
         self.assertEqual([place for place in sorted(places) if len(os.path.basename(place)) != 3], [])
         self.assertEqual([place for place in places if os.listdir(place) != []], [])
 
+    @runs.long
     def test_container_without_randomization(self):
         """Where addresses are not randomized, the nodes' system calls are the same as well."""
         self.contained(tuple(call for call in CONTAINER if call != PERSONALITY), LOSSES, ["--doublecheck"])

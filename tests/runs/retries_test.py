@@ -25,6 +25,7 @@ PROGRAMS = {
 
 
 class Retries(runs.RunsTestCase):
+    @runs.long
     def test_partitions_never_convict(self):
         for language, (find, name) in PROGRAMS.items():
             if not runs.ALL and language not in ("Node.js", "Python"):

@@ -31,6 +31,7 @@ RAFT = ("lin-kv", "cpp-raft", "reads-locally", runs.CUT)
 
 
 class Shrink(runs.RunsTestCase):
+    @runs.long
     def test_wrong_nodes(self):
         for workload, program, bug, options, anomaly, most in ROWS if runs.ALL else ROWS[:2]:
             with self.subTest(f"{program} {bug}"):

@@ -50,6 +50,7 @@ class Threads(runs.RunsTestCase):
         done = self.gyre("sweep", "--seeds", "1-200", *RACE, "--fixed", status=0, timeout=280)
         self.assertIn("\n200 seeds: 200 valid", done.out)
 
+    @runs.long
     def test_other_orders_convict(self):
         for order in ("random", "pct", "late"):
             with self.subTest(order):
@@ -84,6 +85,7 @@ class Threads(runs.RunsTestCase):
                 done = self.gyre(*sweep, "--seeds", "1-400", "--thread-schedule", order, "--", runs.built("cpp-echo"), status=1)
                 self.assertIn("exited with status 7", done.out)
 
+    @runs.long
     def test_a_busy_start_is_not_stepped_for_long(self):
         node = self.write("node.py", YIELDING_NODE)
         self.gyre("test", "-w", "echo", "--bin", "/usr/bin/python3", "--nodes", "n0", "--concurrency", "1", "--rate",

@@ -90,6 +90,7 @@ class TxnNodes(runs.RunsTestCase):
         told = (outcome["valid"], outcome["reason"], results["workload"]["anomaly-types"], results["findings"])
         self.assertEqual(told, (False, "completed", [anomaly], []), str(outcome))
 
+    @runs.long
     def test_right_in_cpp(self):
         self.right(cpp, 20 if runs.ALL else 1)
 
@@ -97,6 +98,7 @@ class TxnNodes(runs.RunsTestCase):
     def test_right_in_python(self):
         self.right(python, 5)
 
+    @runs.long
     def test_wrong_in_cpp(self):
         self.wrong(cpp, 20 if runs.ALL else 0, *(("--stop-after", "3") if runs.ALL else FIRST))
 

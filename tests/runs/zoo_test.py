@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The zoo: its table is whole, and wrong nodes are convicted of what they are in it for. The quick version convicts a few
-rows; with --all every one, and no right node in 40 seeds."""
+"""The zoo: its table is whole, and wrong nodes are convicted of what they are in it for. The part `long` runs the easy
+bugs, and one seed of each correct node. --all runs every bug, and 40 seeds of each correct node."""
 
 import os
 import re
@@ -71,26 +71,26 @@ class Zoo(runs.RunsTestCase):
                 Message("rows-between-tabs-options").assert_in(done.err)
         self.assertEqual(self.gyre("zoo", "none.tsv", status=254).err, Message("cannot-open-none-tsv"))
 
-    def rows_of(self, kind):
-        """Writes the table with only the correct nodes or only the bugs, and returns the number of these rows."""
+    def select_rows(self, is_wanted):
+        """Writes the table with the options and the wanted rows, and returns the number of these rows."""
         with open(os.path.join(ROOT, "tests/zoo.tsv"), encoding="utf-8") as file:
-            rows = [line for line in file if line.startswith(("options", kind))]
-        self.write("zoo.tsv", "".join(rows))
-        return sum(row.startswith(kind) for row in rows)
+            rows = [line.split("\t") for line in file if not line.startswith("#")]
+        self.write("zoo.tsv", "".join("\t".join(row) for row in rows if row[0] == "options" or is_wanted(row)))
+        return sum(map(is_wanted, rows))
 
     @runs.long
     def test_no_false_alarm(self):
-        count = self.rows_of("right")
-        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-1", "--jobs", "1", status=0, timeout=1500)
-        Message("no-false-alarm").assert_in(done.out)
-        print(count, done.out)
+        count = self.select_rows(lambda row: row[0] == "right")
+        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-1", "--jobs", "1", status=0, timeout=900)
+        self.assertIn(f"no false alarm in {count} runs of correct nodes", done.out)
 
     @runs.long
-    def test_every_bug_is_detected(self):
-        count = self.rows_of("bug")
-        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-40", "--jobs", "1", "--time-budget", "300", status=0,
-                         timeout=1500)
-        print(count, done.out)
+    def test_bugs_of_one_or_two_events_are_detected(self):
+        count = self.select_rows(lambda row: row[0] == "bug" and int(row[4]) <= 2)
+        self.assertGreaterEqual(count, 20)
+        done = self.gyre("zoo", "zoo.tsv", "--convict-only", "--seeds", "1-5", "--jobs", "1", "--time-budget", "300", status=0,
+                         timeout=900)
+        self.assertRegex(done.out, rf"\n{count} bugs, .*: {count} detected")
 
     @runs.wide
     def test_all(self):

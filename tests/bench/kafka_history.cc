@@ -85,10 +85,10 @@ class Maker {
       }
       p.f = kSend;
       p.key = key;
-      p.value = Json::Array{Json::Array{"send", std::to_string(key), ++given_[key]}};
+      p.value = Json::Array{Json(Json::Array{"send", std::to_string(key), ++given_[key]})};
     } else {
       p.f = kPoll;
-      p.value = Json::Array{Json::Array{"poll"}};
+      p.value = Json::Array{Json(Json::Array{"poll"})};
     }
     Add(process, OpType::kInvoke, p.f, p.value);
   }
@@ -139,8 +139,8 @@ class Maker {
         count += messages.size();
         polled.emplace_back(std::to_string(key), std::move(messages));
       }
-      Add(kProcesses, OpType::kInvoke, kPoll, Json::Array{Json::Array{"poll"}});
-      Add(kProcesses, OpType::kOk, kPoll, Json::Array{Json::Array{"poll", std::move(polled)}});
+      Add(kProcesses, OpType::kInvoke, kPoll, Json::Array{Json(Json::Array{"poll"})});
+      Add(kProcesses, OpType::kOk, kPoll, Json::Array{Json(Json::Array{"poll", std::move(polled)})});
     }
   }
 

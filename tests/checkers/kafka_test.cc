@@ -323,7 +323,7 @@ TEST_CASE("kafka: a history of anything is judged or refused with a sentence") {
       op.type = kTypes[draw.Below(5)];
       op.f = kF[draw.Below(6)];
       op.value = Anything(draw, 4);
-      if (draw.Below(2) == 0 && !op.value.is_array()) op.value = Json::Array{Json::Array{"poll", op.value}};
+      if (draw.Below(2) == 0 && !op.value.is_array()) op.value = Json::Array{Json(Json::Array{"poll", op.value})};
       if (op.process == kNemesis) op.type = OpType::kInfo;
       const size_t p = static_cast<size_t>(op.process.value() + 1);
       if (op.type == OpType::kInvoke && open[p]) op.type = OpType::kOk;

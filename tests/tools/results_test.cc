@@ -146,7 +146,7 @@ TEST_CASE("the summary names what to look at first") {
   CHECK(summary.operations == 3);
   const Json step = Json::ObjectOf({{"why", "same-process"}, {"from", 1}, {"to", 1}, {"process", 0}});
   result.anomalies = {
-      {"G0", Json::ObjectOf({{"cycle", Json::Array{Json::Array{0, 1}}}, {"steps", Json::Array{step}}})}};
+      {"G0", Json::ObjectOf({{"cycle", Json::Array{Json(Json::Array{0, 1})}}, {"steps", Json::Array{step}}})}};
   CHECK(LineOfResult(result) ==
         "a cycle of 1 transactions. Let: T1 = c1 at n1 (ops 0 to 1, 0.000s to 0.000000001s): null Then: - "
         "However, T1 < T1, because c1 executed T1 before T1: a contradiction!");

@@ -90,6 +90,7 @@ class Verdicts(runs.RunsTestCase):
     def test_broadcast_in_python(self):
         self.broadcasts("Python", lambda name: runs.node(f"python/{name}"))
 
+    @runs.long
     def test_kills_and_pauses(self):
         durable = runs.node("python/broadcast-durable.py")
         in_memory = runs.built("cpp-broadcast")

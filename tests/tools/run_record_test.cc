@@ -115,7 +115,7 @@ void ReplaceEach(Json& json, const Json& value, const std::function<void()>& tel
   }
 }
 
-TEST_CASE("whatever stands in run.json is refused or can be run") {
+TEST_CASE("whatever stands in run.json is refused or can be run" * doctest::test_suite("long")) {
   RunRecord record = Sample();
   record.config.nemesis.faults = {"kill", "partition"};
   record.config.time_limit = Seconds(60);

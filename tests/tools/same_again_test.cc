@@ -173,7 +173,7 @@ std::vector<Words> Split(const std::vector<std::string>& commands, const std::st
   return split;
 }
 
-TEST_CASE("the printed command of any run resolves to the same run") {
+TEST_CASE("the printed command of any run resolves to the same run" * doctest::test_suite("long")) {
   setenv("GYRE_TEST_SAME_AGAIN", "from 'here'", 1);
   const TemporaryDirectory directory;
   std::vector<std::string> programs = {"/bin/cat"};

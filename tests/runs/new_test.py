@@ -40,6 +40,13 @@ class New(runs.RunsTestCase):
                 with self.subTest(pair):
                     self.assertIn(f"\nVALID  {pair[1]}\n", done)
 
+    @runs.languages
+    def test_javascript_inside_a_package_of_modules(self):
+        self.write("package.json", '{"type": "module"}')
+        self.assertIn("\nVALID  echo\n", self.make_and_run(("javascript", "echo")))
+        self.gyre("new", "javascript", "workload", status=0)
+        self.gyre("test", "--seed", 1, "--time-limit", 0.5, status=0)
+
     @runs.long
     def test_every_adapter_runs_at_once(self):
         for workload in listed("Workloads", self.gyre("new", "--help", status=0).out):

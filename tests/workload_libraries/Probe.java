@@ -39,6 +39,7 @@ public final class Probe extends Gyre.Workload<Map<String, Long>> {
 
     @Override
     protected void check(List<Op> history) {
+        assert !history.get(0).f().equals("asserted") : "asserted";
         if (history.get(0).f().equals("bad")) throw new Gyre.Violation("bad", history.get(0));
     }
 
@@ -65,13 +66,21 @@ public final class Probe extends Gyre.Workload<Map<String, Long>> {
             case "unavailable" -> throw new Gyre.Unavailable("503");
             case "refused" -> throw new IOException(new ConnectException("refused"));
             case "lost" -> throw new IOException("lost");
+            case "garbled" -> throw new IOException("garbled \udcff");
+            case "violation" -> throw new IOException(new Gyre.Violation("negative"));
+            case "bytes" -> "\udcff";
             case "count" -> ++count;
             default -> ((List<?>) op.get("values")).get(0);
         };
     }
 
+    static final class WrongParameters extends Gyre.Workload<String> {
+        protected void checkFinal(List<Op> history) {}
+    }
+
     public static void main(String[] words) {
-        if (words.length == 0) Gyre.run(Probe::new);
+        if (System.getenv("WRONG_PARAMETERS") != null) Gyre.run(WrongParameters::new);
+        else if (words.length == 0) Gyre.run(Probe::new);
         else if (words[0].equals("sweep")) Gyre.sweep((Object[]) Arrays.copyOfRange(words, 1, words.length));
         else Gyre.replay(words[1], (Object[]) Arrays.copyOfRange(words, 2, words.length));
     }

@@ -69,6 +69,7 @@ DRIVER = [
     ("c1", "up", {"f": "refused"}, {"outcome": "fail", "error": "refused", "unreachable": True}),
     ("c1", "up", {"f": "count"}, {"outcome": "ok", "result": 3}),
     ("c1", "up", {"f": "lost"}, {"outcome": "unknown", "error": "lost"}),
+    ("c4", "up", {"f": "garbled"}, {"outcome": "unknown", "error": "garbled"}),
     ("c3", "down", {"f": "count"}, {"outcome": "fail", "error": "no greeting", "unreachable": True}),
     ("c3", "up", {"f": "count"}, {"outcome": "ok", "result": 1}),
 ]
@@ -96,10 +97,10 @@ class Conformance:
         self.addCleanup(program.kill)
         return program
 
-    def start_model(self):
+    def start_model(self, **variables):
         ours, its = map(self.enterContext, socket.socketpair())
         program = self.start(stdin=subprocess.DEVNULL, pass_fds=[its.fileno()],
-                             env={**os.environ, "GYRE_WORKLOAD_FD": str(its.fileno())})
+                             env={**os.environ, **variables, "GYRE_WORKLOAD_FD": str(its.fileno())})
         its.close()
         stream = self.enterContext(ours.makefile("rw", encoding="utf-8"))
 
@@ -145,6 +146,7 @@ class Conformance:
             send(client, type="invoke", node=node, op=op, **({"replaces": "c9"} if number == 2 else {}))
             message = json.loads(program.stdout.readline())
             body = message["body"]
+            json.dumps(body, ensure_ascii=False).encode()  # gyre rejects a lone surrogate
             self.assertEqual((message["dest"], body["type"], body["in_reply_to"]), (client, "invoke_ok", 7))
             self.assertIn(expected.get("error", ""), body.get("error", ""))
             self.assertEqual({name: body[name] for name in expected} | {"error": ""}, expected | {"error": ""})
@@ -154,6 +156,19 @@ class Conformance:
         send("c1", type="invoke", node="up", op={"f": "echo"})
         self.assertEqual(program.stdout.readline(), "")
         self.assertNotEqual(program.wait(), 0)
+
+    def test_a_violation_in_invoke_ends_the_program(self):
+        program, send = self.start_driver()
+        send("c1", type="invoke", node="up", op={"f": "violation"})
+        self.assertEqual(program.stdout.readline(), "")
+        self.assertNotEqual(program.wait(), 0)
+
+    def test_text_that_is_not_unicode_is_not_replaced(self):
+        """The library ends the program, or sends a lone surrogate, which gyre rejects. Rust's types have no such text."""
+        program, send = self.start_driver()
+        send("c1", type="invoke", node="up", op={"f": "bytes"})
+        line = program.stdout.readline()
+        self.assertTrue(json.loads(line)["body"]["result"] == "\udcff" if line else program.wait() != 0, line)
 
     def call(self, *words, gyre=GYRE):
         done = subprocess.run([*self.command.split(), *words], cwd=self.scratch, env={**os.environ, "GYRE": gyre}, text=True,
@@ -179,7 +194,12 @@ class Conformance:
         self.assertIn("Update gyre", report)
 
 
-class Python(Conformance, unittest.TestCase):
+class WithAssert(Conformance):
+    def test_a_failed_assert_is_a_violation(self):
+        self.assertEqual(self.start_model()[1](check({"f": "asserted"}))["violation"]["message"], "asserted")
+
+
+class Python(WithAssert, unittest.TestCase):
     tool, build, command = sys.executable, "", f"{sys.executable} workload_probe.py"
 
 
@@ -187,9 +207,14 @@ class Go(Conformance, unittest.TestCase):
     tool, build, command = "go", "GOCACHE=$PWD/cache go build -o probe probe.go gyre.go", "./probe"
 
 
-class Java(Conformance, unittest.TestCase):
+class Java(WithAssert, unittest.TestCase):
     tool, build = "javac", "javac -J-XX:TieredStopAtLevel=1 -Xlint:all -Werror -d classes Gyre.java Probe.java Seats.java"
     command = "java -XX:TieredStopAtLevel=1 -cp classes Probe"
+
+    def test_a_check_with_other_parameters_is_a_mistake(self):
+        program, ask = self.start_model(WRONG_PARAMETERS="1")
+        self.assertIsNone(ask({"type": "describe"}))
+        self.assertIn("checkFinal", program.stderr.read())
 
 
 class Rust(Conformance, unittest.TestCase):

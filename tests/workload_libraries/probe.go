@@ -59,6 +59,12 @@ func connect(node string) (Invoker, error) {
 			return nil, syscall.ECONNREFUSED
 		case "lost":
 			return nil, errors.New("lost")
+		case "garbled":
+			return nil, errors.New("garbled \xff")
+		case "violation":
+			return Violated("negative"), nil
+		case "bytes":
+			return "\xff", nil
 		case "hang":
 			time.Sleep(1000 * time.Second)
 		case "count":

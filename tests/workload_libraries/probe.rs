@@ -19,6 +19,7 @@ fn invoke(count: &mut i64, op: &Json) -> gyre::Result {
         "unavailable" => Err(Unavailable("503".into()).into()),
         "refused" => Err(io::Error::from(ErrorKind::ConnectionRefused).into()),
         "lost" => Err("lost".into()),
+        "garbled" => Err(String::from_utf8_lossy(b"garbled \xff").into_owned().into()),
         "hang" => loop {
             std::thread::park();
         },

@@ -49,6 +49,9 @@ class Probe extends gyre.Workload<Op, State> {
     if (op.f === 'unavailable') throw new gyre.Unavailable('503');
     if (op.f === 'refused') throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED', syscall: 'connect' });
     if (op.f === 'lost') throw new Error('lost');
+    if (op.f === 'garbled') throw new Error('garbled \udcff');
+    if (op.f === 'violation') throw new gyre.Violation('negative');
+    if (op.f === 'bytes') return '\udcff';
     if (op.f === 'hang') await new Promise((resolve) => setTimeout(resolve, 1e6));
     return op.f === 'count' ? ++this.count : op.values![0];
   }

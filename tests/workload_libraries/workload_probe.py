@@ -34,6 +34,7 @@ class Probe(gyre.Workload):
     def check(self, history: list[gyre.Op]) -> None:
         if history[0]["f"] == "bad":
             raise gyre.Violation("bad", history[0])
+        assert history[0]["f"] != "asserted", "asserted"
 
     def check_final(self, history: list[gyre.Op], op: gyre.Op) -> None:
         if op["result"] != len(history):
@@ -50,11 +51,14 @@ class Probe(gyre.Workload):
 
     def invoke(self, node: str, op: gyre.Op) -> Any:
         errors = {"fail": gyre.Fail("sold out"), "unavailable": gyre.Unavailable("503"),
-                  "refused": ConnectionRefusedError("refused"), "lost": OSError("lost")}
+                  "refused": ConnectionRefusedError("refused"), "lost": OSError("lost"),
+                  "garbled": OSError("garbled \udcff"), "violation": gyre.Violation("negative")}
         if op["f"] in errors:
             raise errors[op["f"]]
         if op["f"] == "hang":
             time.sleep(1000)
+        if op["f"] == "bytes":
+            return "\udcff"
         if op["f"] == "count":
             self.count += 1
             return self.count

@@ -12,6 +12,7 @@
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/text_file.h"
 #include "tools/base/program_name.h"
 #include "tools/base/test_file.h"
 #include "tools/cli/command.h"
@@ -59,6 +60,22 @@ absl::Status WriteNewFiles(const std::filesystem::path& directory, const std::ve
     std::filesystem::permissions(path, kAll, std::filesystem::perm_options::add, ignored);
   }
   return absl::OkStatus();
+}
+
+// The JavaScript samples use CommonJS. Inside a package of ES modules, their directory needs its own package.json.
+void AddPackageType(const std::string& language, const std::filesystem::path& root, std::vector<NewFile>* files) {
+  if (language != "javascript") return;
+  const std::filesystem::path own = std::filesystem::path(files->front().name).parent_path() / "package.json";
+  std::error_code ignored;
+  const std::filesystem::path start = std::filesystem::absolute(root / own, ignored).lexically_normal().parent_path();
+  for (std::filesystem::path at = start; at.has_relative_path(); at = at.parent_path()) {
+    const absl::StatusOr<std::string> text = ReadTextFile(at / "package.json");
+    if (!text.ok()) continue;
+    const Json package = ParseJson(*text).value_or(Json());
+    const Json* type = package.Find("type");
+    if (type != nullptr && *type == Json("module")) files->push_back({own, "{\"type\": \"commonjs\"}\n"});
+    return;
+  }
 }
 
 // The language that a user may call otherwise.
@@ -124,6 +141,7 @@ ExitStatus NewWorkload(const std::string& language, const CommandLine<NewOptions
   const WorkloadSample sample = MakeWorkloadSample(language, inner, project.has_value() ? &*project : nullptr);
   std::vector<NewFile> files = sample.files;
   for (NewFile& file : files) file.name = (std::filesystem::path(inner) / file.name).lexically_normal();
+  AddPackageType(language, root, &files);
   const NewFile test{kTestFile, TestFileWith(sample.test_keys)};
   const std::string test_path = root / kTestFile;
   const bool has_other_tests = Exists(test_path) && ReadFile(test_path).value_or("") != test.text;
@@ -192,8 +210,9 @@ ExitStatus New(CommandLine<NewOptions>& line, const Console& console) {
   const std::string directory = words.size() > 2 ? words[2] : words[1];
   // A path, also where it begins with no directory.
   const std::string shown = ShellWord(directory[0] == '/' || directory[0] == '.' ? directory : Concat("./", directory));
-  const FirstProgram program = is_adapter ? MakeFirstAdapter(*workload->protocol, shown)
-                                          : MakeFirstProgram(language, *workload->protocol, shown);
+  FirstProgram program = is_adapter ? MakeFirstAdapter(*workload->protocol, shown)
+                                    : MakeFirstProgram(language, *workload->protocol, shown);
+  AddPackageType(language, directory, &program.files);
   if (const absl::Status status = WriteNewFiles(directory, program.files); !status.ok()) return Refuse(status, console);
   const std::string commands = absl::StrReplaceAll(
       program.commands, {{"\n", "\n    "}, {"gyre test", Concat(ProgramName(), " test")}});

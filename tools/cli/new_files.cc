@@ -48,7 +48,7 @@ constexpr SampleRow kSamples[] = {
     {"go", "seats.go", "gyre.go", nullptr, "go build -o $dir/seats $dir/seats.go $dir/gyre.go", "$dir/seats",
      "Definite: definite}", "Definite: definite, Nodes: []string{$nodes}}"},
     {"java", "Seats.java", "Gyre.java", nullptr, "javac -d $dir/classes $dir/Seats.java $dir/Gyre.java",
-     "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp $dir/classes Seats", "    Seats() {\n",
+     "java -ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp $dir/classes Seats", "    Seats() {\n",
      "    Seats() {\n        nodes = List.of($nodes);\n"},
     {"javascript", "seats.js", "gyre.js", HasNpmPackage, "", "$dir/seats.js", "['ECONNREFUSED'];\n",
      "['ECONNREFUSED'];\n  nodes = [$nodes];\n"},

@@ -11,11 +11,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.math.BigInteger;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,7 +161,7 @@ public final class Gyre {
             FileInputStream bytes = new FileInputStream(socket == null ? FileDescriptor.in : socket);
             input = new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8));
             output = new FileOutputStream(socket == null ? FileDescriptor.out : socket);
-            if (socket != null) serveModel(workload.get());
+            if (socket != null) serveModel(withAssertions(workload.get()));
             serveDriver(workload);
         } catch (Throwable error) {
             exitWith(error);
@@ -200,16 +202,41 @@ public final class Gyre {
             return descriptor;
         }
         try {
-            Class<?> type = Class.forName("sun.misc.Unsafe");
-            Field instance = type.getDeclaredField("theUnsafe");
-            instance.setAccessible(true);
-            Object unsafe = instance.get(null);
-            Object offset = type.getMethod("objectFieldOffset", Field.class).invoke(unsafe, field);
-            type.getMethod("putInt", Object.class, long.class, int.class).invoke(unsafe, descriptor, offset, number);
+            Object offset = unsafe("objectFieldOffset", field);
+            unsafe("putInt", descriptor, offset, number);
             return descriptor;
         } catch (ReflectiveOperationException error) {
             throw new IllegalStateException("start java with --add-opens java.base/java.io=ALL-UNNAMED", error);
         }
+    }
+
+    /** Calls the method of sun.misc.Unsafe that has this name and takes this many arguments. */
+    private static Object unsafe(String name, Object... arguments) throws ReflectiveOperationException {
+        Field instance = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+        instance.setAccessible(true);
+        for (Method method : instance.getType().getMethods()) {
+            boolean fits = method.getName().equals(name) && method.getParameterCount() == arguments.length;
+            if (fits) return method.invoke(instance.get(null), arguments);
+        }
+        throw new NoSuchMethodException(name);
+    }
+
+    /** Without -ea, a failed assert would pass. The workload's class is already initialized, so its flag is overwritten. */
+    private static <W extends Workload<?>> W withAssertions(W workload) {
+        if (workload.getClass().desiredAssertionStatus()) return workload;
+        String name = workload.getClass().getPackageName();
+        workload.getClass().getClassLoader().setPackageAssertionStatus(name.isEmpty() ? null : name, true);
+        for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (!field.getName().equals("$assertionsDisabled")) continue;
+                try {
+                    unsafe("putBoolean", unsafe("staticFieldBase", field), unsafe("staticFieldOffset", field), false);
+                } catch (ReflectiveOperationException error) {
+                    throw new IllegalStateException(type.getName() + " uses assert: start java with -ea", error);
+                }
+            }
+        }
+        return workload;
     }
 
     /** Reports a mistake in the workload, from any thread. */
@@ -245,8 +272,24 @@ public final class Gyre {
         return receive().get("value");
     }
 
+    /** gyre would never call a method that has a known name, but other parameters. */
+    private static boolean overrides(Workload<?> workload, String name) {
+        Method wanted = null;
+        for (Method method : Workload.class.getDeclaredMethods()) if (method.getName().equals(name)) wanted = method;
+        Method other = null;
+        for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
+            for (Method method : type.getDeclaredMethods()) {
+                if (!method.getName().equals(name)) continue;
+                if (Arrays.equals(method.getParameterTypes(), wanted.getParameterTypes())) return true;
+                if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0) other = method;
+            }
+        }
+        if (other == null) return false;
+        throw new IllegalStateException("gyre does not call " + other + ": give it the parameters of " + wanted
+                + ", or make it private");
+    }
+
     private static Op describe(Workload<?> workload) {
-        List<String> methods = new ArrayList<>();
         for (Class<?> type = workload.getClass(); type != Workload.class; type = type.getSuperclass()) {
             for (Method method : type.getDeclaredMethods()) {
                 String name = method.getName();
@@ -254,10 +297,12 @@ public final class Gyre {
                     throw new IllegalStateException("gyre does not use " + name + ": its methods are called checkFinal, "
                             + "closeClient and setup");
                 }
-                if (List.of("generate", "invoke", "step", "check").contains(name)) methods.add(name);
-                if (name.equals("checkFinal")) methods.add("check_final");
             }
         }
+        List<String> methods = new ArrayList<>();
+        for (String name : List.of("generate", "invoke", "step", "check")) if (overrides(workload, name)) methods.add(name);
+        if (overrides(workload, "checkFinal")) methods.add("check_final");
+        for (String name : List.of("setup", "connect", "closeClient")) overrides(workload, name);
         return object("version", 1, "methods", methods, "initial", workload.initial, "timed", workload.timed,
                 "final", workload.finalOps, "checker", workload.checker, "checker_options", workload.checkerOptions,
                 "nodes", workload.nodes);
@@ -312,6 +357,9 @@ public final class Gyre {
     /** Whether the workload's code is wrong. A client library may throw almost anything when its connection breaks. */
     private static boolean isMistake(Throwable error, Workload<?> workload) {
         if (error instanceof Error) return true;
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof Violation) return true; // Only a check can report one.
+        }
         boolean isBug = error instanceof ArithmeticException || error instanceof ClassCastException
                 || error instanceof IndexOutOfBoundsException || error instanceof NullPointerException;
         for (StackTraceElement frame : error.getStackTrace()) {
@@ -325,7 +373,8 @@ public final class Gyre {
     private static String summaryOf(Throwable error) {
         while (!(error instanceof Fail) && error.getCause() != null) error = error.getCause();
         String text = error instanceof Fail ? String.valueOf(error.getMessage()) : error.toString();
-        return text.substring(0, Math.min(text.length(), 200));
+        byte[] start = text.substring(0, Math.min(text.length(), 200)).getBytes(StandardCharsets.UTF_8);
+        return new String(start, StandardCharsets.UTF_8);
     }
 
     private static Op failureOf(Throwable error, Workload<?> workload, boolean isConnected) {
@@ -388,7 +437,7 @@ public final class Gyre {
         Map<Object, BlockingQueue<Op>> clients = new HashMap<>();
         Op init = receive();
         List<String> nodes = (List<String>) ((Op) init.get("body")).get("node_ids");
-        Workload<?> first = make.get();
+        Workload<?> first = withAssertions(make.get());
         first.nodes = nodes;
         for (String node : nodes) setUp(first, node);
         reply(init, object());
@@ -436,7 +485,8 @@ public final class Gyre {
             out.append('"');
             for (char c : text.toCharArray()) {
                 if (c == '"' || c == '\\') out.append('\\');
-                if (c < ' ') out.append(c < 16 ? "\\u000" : "\\u00").append(Integer.toHexString(c));
+                // UTF-8 would turn every lone surrogate into "?", so two different strings would look equal.
+                if (c < ' ' || Character.isSurrogate(c)) out.append("\\u").append(Integer.toHexString(0x10000 + c), 1, 5);
                 else out.append(c);
             }
             return out.append('"');

@@ -17,9 +17,11 @@ import (
 	"reflect"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
+	"unicode/utf8"
 )
 
 // Op is an operation: "f", its arguments, and the fields that gyre adds. Numbers from gyre are float64. An integer that
@@ -80,7 +82,7 @@ type Violation struct {
 // Violated takes the operations of the history that prove the violation.
 func Violated(message string, ops ...Op) *Violation {
 	_, file, line, _ := runtime.Caller(1)
-	violation := &Violation{message, []int{}, fmt.Sprintf("%s:%d", filepath.Base(file), line)}
+	violation := &Violation{strings.ToValidUTF8(message, "?"), []int{}, fmt.Sprintf("%s:%d", filepath.Base(file), line)}
 	for _, op := range ops {
 		violation.Ops = append(violation.Ops, op.Int("index"))
 	}
@@ -235,7 +237,7 @@ func encode(value any) []byte {
 	if err != nil {
 		panic(err)
 	}
-	walk(reflect.ValueOf(value), func(part reflect.Value) { checkFields(part.Type()) })
+	walk(reflect.ValueOf(value), checkPart)
 	return text
 }
 
@@ -273,6 +275,7 @@ func walk(value reflect.Value, visit func(reflect.Value)) {
 		}
 	case reflect.Map:
 		for entry := value.MapRange(); entry.Next(); {
+			walk(entry.Key(), visit)
 			walk(entry.Value(), visit)
 		}
 	case reflect.Struct:
@@ -284,8 +287,13 @@ func walk(value reflect.Value, visit func(reflect.Value)) {
 	}
 }
 
-// encoding/json silently drops an unexported field, so two different values would look equal.
-func checkFields(t reflect.Type) {
+// encoding/json silently drops an unexported field, and replaces bytes that are not UTF-8. Two different values would
+// then look equal.
+func checkPart(part reflect.Value) {
+	if part.Kind() == reflect.String && !utf8.ValidString(part.String()) {
+		panic(fmt.Sprintf("operations, results and states must be JSON: %q is not UTF-8, so use []byte", part.String()))
+	}
+	t := part.Type()
 	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
 		field := t.Field(i)
 		isEmbedded := field.Anonymous && (field.Type.Kind() == reflect.Struct || field.Type.Kind() == reflect.Pointer)
@@ -421,6 +429,8 @@ func (w Workload[S]) setUp(node string) {
 	}
 }
 
+func gyreErrorText(err error) string { return strings.ToValidUTF8(err.Error(), "?") }
+
 // Whether the operation failed because the system did not respond.
 func isUnreachable(err error) bool {
 	var errno syscall.Errno
@@ -436,11 +446,14 @@ func (w Workload[S]) runClient(requests <-chan driverMessage) {
 		if invoke == nil {
 			if invoke, err = w.Connect(message.Body.Node); err != nil {
 				invoke = nil
-				message.reply(Op{"outcome": "fail", "error": err.Error(), "unreachable": true})
+				message.reply(Op{"outcome": "fail", "error": gyreErrorText(err), "unreachable": true})
 				continue
 			}
 		}
 		result, err := invoke(message.Body.Node, message.Body.Op)
+		if violation, isViolation := result.(*Violation); isViolation && violation != nil {
+			panic("only Check and CheckFinal can return a violation: " + violation.Message)
+		}
 		if err == nil {
 			message.reply(Op{"outcome": "ok", "result": result})
 			continue
@@ -450,10 +463,10 @@ func (w Workload[S]) runClient(requests <-chan driverMessage) {
 			isDefinite = isDefinite || errors.Is(err, definite)
 		}
 		if !isDefinite {
-			message.reply(Op{"outcome": "unknown", "error": err.Error()})
+			message.reply(Op{"outcome": "unknown", "error": gyreErrorText(err)})
 			return
 		}
-		message.reply(Op{"outcome": "fail", "error": err.Error(), "unreachable": isUnreachable(err)})
+		message.reply(Op{"outcome": "fail", "error": gyreErrorText(err), "unreachable": isUnreachable(err)})
 	}
 }
 

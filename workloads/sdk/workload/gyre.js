@@ -189,6 +189,7 @@ function causesOf(error) {
 
 // Whether the workload's code is wrong. A library may throw almost anything: fetch reports lost connections as TypeError.
 function isMistake(error) {
+  if (causesOf(error).some((cause) => cause instanceof Violation)) return true; // Only a check can report one.
   if (error instanceof ReferenceError || error?.code === 'MODULE_NOT_FOUND' || !(error instanceof Error)) return true;
   const frame = error.stack.split('\n').find((line) => /^ +at /.test(line)) ?? 'node:';
   return (error instanceof TypeError || error.code === 'ERR_ASSERTION') && !error.cause && !/node:|node_modules/.test(frame);
@@ -200,7 +201,7 @@ function isUnreachable(error) {
 }
 
 function summaryOf(error) {
-  return (error instanceof Fail ? error : causesOf(error).at(-1)).message.slice(0, 200);
+  return (error instanceof Fail ? error : causesOf(error).at(-1)).message.slice(0, 200).replace(/\p{Surrogate}/gu, '?');
 }
 
 async function setUp(workload) {
@@ -211,7 +212,7 @@ async function setUp(workload) {
         await workload.setup(node);
         break;
       } catch (error) {
-        if (isMistake(error) && error.code !== 'ERR_ASSERTION') throw error;
+        if (isMistake(error) && error.code !== 'ERR_ASSERTION' && !(error instanceof Violation)) throw error;
         const line = `Waiting for ${node}: ${summaryOf(error)}`;
         if (line !== last) console.error(line);
         last = line;

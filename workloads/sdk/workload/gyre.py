@@ -264,6 +264,8 @@ class _Model:
         if not all(isinstance(each, type) for each in _as_tuple(workload.definite)):
             raise TypeError("definite must be a tuple of exception types")
         _check_names(workload)
+        if not __debug__:
+            raise TypeError("python -O would skip every assert in a check: remove -O, and unset PYTHONOPTIMIZE")
         methods = [name for name in _METHODS if hasattr(workload, name)] + (["model_lines"] if self.watch else [])
         fields = {name: getattr(workload, name) for name in _FIELDS}
         return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
@@ -334,7 +336,7 @@ def _summary(error: BaseException) -> str:
     """The root cause, without memory addresses."""
     root = error if isinstance(error, Fail) and error.args else list(_causes(error))[-1]
     text = str(root) if isinstance(root, Fail) else f"{type(root).__name__}: {root}"
-    return re.sub(r" at 0x[0-9a-f]+", "", text)[:200]
+    return re.sub(r" at 0x[0-9a-f]+", "", text)[:200].encode(errors="replace").decode()
 
 
 def _is_unreachable(error: BaseException) -> bool:
@@ -344,7 +346,8 @@ def _is_unreachable(error: BaseException) -> bool:
 
 def _is_mistake(error: BaseException) -> bool:
     """Whether the workload's code is wrong. A client library may raise almost anything when its connection breaks."""
-    if isinstance(error, (ImportError, NameError, SyntaxError, SystemExit)):
+    # Only a check can report a violation.
+    if isinstance(error, (ImportError, NameError, SyntaxError, SystemExit)) or any(isinstance(cause, Violation) for cause in _causes(error)):
         return True
     if isinstance(error, TypeError) and re.search("(keyword|positional) argument", str(error)):
         return True

@@ -152,9 +152,13 @@ class Kinds(unittest.TestCase):
         Message("valid-stricter-rules-invalid").assert_in(check(lines(entries(stale))))
         Message("invalid-nonlinearizable-nil-read").assert_in(check(lines(entries("0 write 1; 0 ok; 1 read; 1 ok"))))
 
+    def test_a_history_that_is_cut_at_the_front(self) -> None:
+        tail = entries("0 write 7; 0 ok; 1 read; 1 ok 7")[1:]
+        self.assertRegex(check(lines(tail)), "^UNKNOWN")
+        Message("written-process-completion-no").assert_in(check(lines(tail + entries("1 read; 1 ok 8"))))
+
     def test_causes(self) -> None:
         rows = [(entries("0 write 7; 0 fail"), Message("written-only-process-failed")),
-                (entries("0 write 7; 0 ok")[1:], Message("written-process-completion-no")),
                 (entries("0 write 1; 0 ok"), Message("nobody-written")),
                 ([], Message("if-register-began-say")),
                 (entries("0 write 7; 0 ok; 0 write 1; 0 ok"), Message("nobody-can-written-since"))]

@@ -1,6 +1,7 @@
 #include "tools/cli/check_judgement.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -78,6 +79,9 @@ class HistoryCheck {
     absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, history_, out_.options, opts_);
     if (!verdict.ok()) return verdict;
     NoteLoneCompletions();
+    if (verdict->valid == Validity::kInvalid && DependsOnLoneCompletions()) {
+      return NotJudged("the only anomalies depend on operations whose invocations are missing");
+    }
     if (out_.kind == "etcd") out_.notes.emplace_back("Watches and reads at old revisions were not checked.");
     if (verdict->valid == Validity::kInvalid) {
       NoteAssumptions();
@@ -123,11 +127,40 @@ class HistoryCheck {
                                              judge_->options[0] == '\0' ? "" : "; its options are ", judge_->options));
   }
 
+  bool IsLoneCompletion(const Op& op) const {
+    return op.process != kNemesis && (op.type == OpType::kOk || op.type == OpType::kInfo) &&
+           history_.pair(op.index.value()) == History::kNone;
+  }
+
+  // Checks the history again, with each missing invocation at the earliest place at which it can have been.
+  bool DependsOnLoneCompletions() const {
+    const std::vector<Op>& ops = history_.ops();
+    if (std::ranges::count(ops, OpType::kInvoke, &Op::type) == 0) return false;
+    std::multimap<size_t, Op> invocations;  // by the position that follows them
+    std::map<int64_t, size_t> free_from;    // by process
+    for (size_t i = 0; i < ops.size(); ++i) {
+      const size_t place = std::exchange(free_from[ops[i].process.value()], i + 1);
+      if (!IsLoneCompletion(ops[i])) continue;
+      Op& invocation = invocations.emplace(place, ops[i])->second;
+      invocation.type = OpType::kInvoke;
+      invocation.time = ops[place].time;
+    }
+    if (invocations.empty()) return false;
+    std::vector<Op> whole;
+    for (size_t i = 0; i < ops.size(); ++i) {
+      for (auto [each, end] = invocations.equal_range(i); each != end; ++each) whole.push_back(each->second);
+      whole.push_back(ops[i]);
+    }
+    for (size_t i = 0; i < whole.size(); ++i) whole[i].index = OpIndex(static_cast<int64_t>(i));
+    const absl::StatusOr<History> repaired = History::Make(std::move(whole), Overlap::kLeavesOpen);
+    if (!repaired.ok()) return false;
+    const absl::StatusOr<Verdict> verdict = judge_->judge(*judge_, *repaired, out_.options, opts_);
+    return verdict.ok() && verdict->valid != Validity::kInvalid;
+  }
+
   // Elle's short form has no invocations at all, and needs none.
   void NoteLoneCompletions() {
-    const auto is_lone = [&](const Op& op) {
-      return op.process != kNemesis && op.type == OpType::kOk && history_.pair(op.index.value()) == History::kNone;
-    };
+    const auto is_lone = [&](const Op& op) { return op.type == OpType::kOk && IsLoneCompletion(op); };
     const auto first = std::find_if(history_.ops().begin(), history_.ops().end(), is_lone);
     if (first == history_.ops().end() || HasOption(*judge_, "consistency-models")) return;
     const auto more = std::count_if(first + 1, history_.ops().end(), is_lone);

@@ -1,4 +1,5 @@
 # One library for each directory, from the bottom up. tests/tidy checks that includes point downwards.
+subdir('secrets')
 subdir('base')
 subdir('containers/images')
 subdir('containers/compose')

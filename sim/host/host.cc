@@ -238,6 +238,7 @@ class ProcessHost : public Host {
                           .file_reads = config_.disk_use.reads,
                           .closing = true,
                           .owners = spec.command.has_value(),
+                          .is_container = spec.container.has_value(),
                           .published = published};
     if (is_new) {
       made->second.usual = MakeFilter(options);

@@ -16,6 +16,7 @@ namespace {
 constexpr size_t kOutputInAnswer = 2000;       // bytes
 constexpr size_t kMaxListedOutput = 32 << 20;  // bytes that are searched for all failed tests
 constexpr int kStatusOfSignals = 128;          // as in a shell
+constexpr int kStatusOfNoTests = 5;            // of pytest and unittest
 constexpr int kCrashCode = 13;                 // the protocol's code for an unknown outcome
 
 std::string ReplyTo(const Json& request, Json body) {
@@ -36,8 +37,8 @@ std::string LastLines(std::string text, size_t bytes) {
 
 class CommandNode : public Node {
  public:
-  CommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results)
-      : program_(std::move(program)), directory_(std::move(directory)), results_(results) {}
+  CommandNode(std::unique_ptr<Node> program, std::string directory, TestsOfCommand* tests)
+      : program_(std::move(program)), directory_(std::move(directory)), tests_(*tests) {}
 
   absl::Status Start(LocalInstant now, uint32_t incarnation, Files files) override {
     has_ended_ = false;
@@ -106,7 +107,7 @@ class CommandNode : public Node {
     MakePathsRelative(&lines);
     output_digest_.AddRaw(lines);
     tail_ += lines;
-    const size_t kept = results_ == nullptr ? kMaxSearchedOutput : kMaxListedOutput;
+    const size_t kept = tests_.lists_failures ? kMaxListedOutput : kMaxSearchedOutput;
     if (tail_.size() <= 2 * kept) return;
     tail_.erase(0, tail_.size() - kept);
     is_cut_ = true;
@@ -115,9 +116,12 @@ class CommandNode : public Node {
   // Includes a digest of all output, so that the run's digest covers the output.
   Json AnswerFor(const NodeDeath& death, std::vector<std::string> reports) const {
     for (std::string& report : reports) MakePathsRelative(&report);
-    if (results_ != nullptr && (death.by_signal || death.code != 0)) {
-      *results_ = ReadTestResults(tail_, reports);
-      if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) results_->counted.reset();
+    if (tests_.lists_failures && (death.by_signal || death.code != 0)) {
+      tests_.results = ReadTestResults(tail_, reports);
+      if (is_cut_ || death.by_signal || death.code > kStatusOfSignals) tests_.results.counted.reset();
+    }
+    if (!is_cut_ && !death.by_signal && (death.code == 0 || death.code == kStatusOfNoTests) && ReportsNoTests(tail_)) {
+      tests_.ran_no_test = true;
     }
     const std::string digest = output_digest_.Get().Hex();
     if (death.by_request && !is_overdue_)
@@ -135,7 +139,7 @@ class CommandNode : public Node {
 
   const std::unique_ptr<Node> program_;
   const std::string directory_;
-  TestResults* const results_;
+  TestsOfCommand& tests_;
   bool is_cut_ = false;  // tail_ lacks the beginning of the output
   Json run_;             // the request, while the program runs
   bool has_ended_ = false;
@@ -149,8 +153,8 @@ class CommandNode : public Node {
 
 }  // namespace
 
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results) {
-  return std::make_unique<CommandNode>(std::move(program), std::move(directory), results);
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestsOfCommand* tests) {
+  return std::make_unique<CommandNode>(std::move(program), std::move(directory), tests);
 }
 
 }  // namespace gyre

@@ -9,10 +9,17 @@
 
 namespace gyre {
 
+// The tests that the command's output reports.
+struct TestsOfCommand {
+  bool lists_failures = false;  // an input: keep enough output to fill `results`
+  TestResults results = {};     // of the last run that failed
+  bool ran_no_test = false;     // a run's test runner reported that no test ran
+};
+
 // The `run` request starts `program`. The response is sent when the program exits, with its exit status and the end of
 // its log. If the host kills the program, the response is an error, and a finding says why. `directory` is the
 // command's working directory. A later `run` request starts the program again.
-// If the command fails, `results` gets its failed tests. It is borrowed, and may be nullptr.
-std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestResults* results);
+// `tests` is borrowed.
+std::unique_ptr<Node> MakeCommandNode(std::unique_ptr<Node> program, std::string directory, TestsOfCommand* tests);
 
 }  // namespace gyre

@@ -55,7 +55,8 @@ std::string_view TestInTraces(Lines crash) {
 class GoPackageReader {
  public:
   // Returns whether the binary ended normally.
-  bool Read(Lines lines, std::vector<TestFailure>* failures) {
+  bool Read(Lines lines, TestResults* results) {
+    std::vector<TestFailure>* const failures = &results->failures;
     size_t crash = lines.size();
     bool has_ended = false;
     for (size_t i = 0; i < lines.size() && crash == lines.size(); ++i) {
@@ -69,7 +70,11 @@ class GoPackageReader {
     for (const std::string_view test : failed_) {
       const std::string message = GoMessageOf(logs_[test]);
       // A parent fails with its subtest, and is listed only for a failure of its own.
-      if (!parents_.contains(test) || SoundsLikeFailure(message)) failures->push_back(WithMessage(test, message));
+      if (!parents_.contains(test) || SoundsLikeFailure(message)) {
+        failures->push_back(WithMessage(test, message));
+      } else {
+        results->parents.emplace_back(test);
+      }
     }
     if (crash == lines.size()) return has_ended && failures->size() > first;
     const std::string_view message = TextBefore(lines[crash], " [recovered");
@@ -89,8 +94,9 @@ class GoPackageReader {
   // result.
   void ReadLine(std::string_view line) {
     const std::string_view text = Trimmed(line);
-    if (text.starts_with(kGoFail)) {
-      current_ = TextBefore(text.substr(kGoFail.size()), " (");
+    // The result follows a test's own output on the same line, if that output has no final newline.
+    if (Contains(text, kGoFail) && !Contains(text, "\"Action\":")) {
+      current_ = TextBefore(TextAfter(text, kGoFail), " (");
       failed_.push_back(current_);
       for (size_t end = current_.find('/'); end != std::string_view::npos; end = current_.find('/', end + 1)) {
         parents_.insert(current_.substr(0, end));
@@ -126,7 +132,7 @@ TestResults ReadGoTest(Lines lines) {
     end = FindLine(lines, begin, ends_package);
     if (LineAt(lines, end).starts_with("ok")) continue;
     const size_t before = results.failures.size();
-    const bool is_normal = GoPackageReader().Read(lines.subspan(begin, end - begin), &results.failures);
+    const bool is_normal = GoPackageReader().Read(lines.subspan(begin, end - begin), &results);
     const bool has_failures = results.failures.size() > before;
     // A package that does not build has no tests to name.
     if (!has_failures && end < lines.size()) has_ended = false;

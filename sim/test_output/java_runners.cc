@@ -42,6 +42,11 @@ TestResults ReadJunit5(Lines lines) {
         return line.starts_with('[') && ContainsAny(line, {" tests failed ", " containers failed "});
       },
       [](std::string_view line) { return NumberAfter(line, "["); });
+  const auto tests = [&](std::string_view state) {
+    const auto has_state = [&](std::string_view line) { return Contains(line, Concat(" tests ", state, " ")); };
+    return NumberAfter(LineAt(lines, FindLine(lines, 0, has_state)), "[");
+  };
+  results.extent = tests("started") == tests("found") ? SuiteExtent::kAll : SuiteExtent::kPart;
   return results;
 }
 

@@ -63,6 +63,7 @@ TestResults ReadTap(Lines lines) {
       [](std::string_view line) { return NumberAfter(line, "1.."); });
   if (planned == outermost && FindPrefix(lines, 0, "Bail out!") == lines.size())
     results.counted = results.failures.size();
+  if (FindPrefix(lines, 0, "# duration_ms ") < lines.size()) results.runner = "node";
   return results;
 }
 
@@ -94,6 +95,10 @@ TestResults ReadJest(Lines lines) {
   results.counted = SumOfSummaries(
       lines, [](std::string_view line) { return line.starts_with("Tests: "); },
       [](std::string_view line) { return NumberBefore(line, "failed"); });
+  // After a bail, the line ends with "1 of 3 total".
+  results.extent = ExtentOf(
+      lines, [](std::string_view line) { return line.starts_with("Test Suites: "); },
+      [](std::string_view line) { return !Contains(line, " of "); });
   return results;
 }
 
@@ -117,6 +122,15 @@ TestResults ReadVitest(Lines lines) {
         return Trimmed(line).starts_with("Tests  ") || Trimmed(line).starts_with("Errors  ");
       },
       [](std::string_view line) { return NumberBefore(line, "failed") + NumberBefore(line, "error"); });
+  // After a bail, vitest reports the remaining tests as skipped, or only in the total.
+  results.extent = ExtentOf(
+      lines,
+      [](std::string_view line) {
+        return Trimmed(line).starts_with("Tests  ") || Trimmed(line).starts_with("Test Files  ");
+      },
+      [](std::string_view line) {
+        return NumberBefore(line, "failed") + NumberBefore(line, "passed") == NumberAfter(line, "(");
+      });
   return results;
 }
 
@@ -131,6 +145,8 @@ TestResults ReadMocha(Lines lines) {
     while (!test.ends_with(':') && !LineAt(section, i + 1).empty()) test += Concat(" ", LineAt(section, ++i));
     if (test.ends_with(':')) test.pop_back();
     results.failures.push_back(WithMessage(test, MessageAt(section, i + 1)));
+    // The title of a failed hook names a test, and the remaining tests of its suite do not run.
+    if (Contains(test, "\" hook")) results.extent = SuiteExtent::kPart;
   }
   results.counted =
       SumOfSummaries(lines, is_count, [](std::string_view line) { return NumberBefore(line, "failing"); });

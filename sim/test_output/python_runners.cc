@@ -95,6 +95,25 @@ void AddPytestSummary(Lines summary, size_t first, std::vector<TestFailure>* fai
   }
 }
 
+// Python's faulthandler, which pytest enables, prints the stack of a test that crashes the interpreter.
+std::optional<TestFailure> OfCrashDump(Lines lines) {
+  constexpr std::string_view kFatal = "Fatal Python error: ";
+  const size_t fatal = FindLine(lines, 0, [&](std::string_view line) { return Contains(line, kFatal); });
+  const size_t frame = FindLine(lines, FindPrefix(lines, fatal, "Current thread "),
+                                [](std::string_view line) { return Contains(line, " in pytest_pyfunc_call"); });
+  if (frame == lines.size()) return std::nullopt;
+  return WithMessage(lines[frame - 1].substr(lines[frame - 1].rfind(' ') + 1),
+                     lines[fatal].substr(lines[fatal].find(kFatal)));
+}
+
+// pytest ends each line of its progress with the share of the collected tests that have run.
+SuiteExtent ExtentOfPytest(Lines lines, size_t starts) {
+  const auto is_done = [](std::string_view line) { return line.ends_with("[100%]"); };
+  const size_t report = FindLine(lines, 0, [](std::string_view line) { return Contains(line, "= FAILURES ="); });
+  return starts <= 1 && std::ranges::any_of(lines.subspan(0, report), is_done) ? SuiteExtent::kAll
+                                                                               : SuiteExtent::kNotCounted;
+}
+
 }  // namespace
 
 std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines) {
@@ -121,16 +140,22 @@ TestResults ReadPytest(Lines lines) {
     if (!ContainsAny(part[0], {"= FAILURES =", "= ERRORS ="})) continue;
     for (const Lines section : Sections(part, IsPytestHeading)) results.failures.push_back(OfPytestSection(section));
   }
+  if (std::optional<TestFailure> crash = OfCrashDump(lines)) {
+    results.failures.push_back(*std::move(crash));
+    return results;
+  }
   // -x, --maxfail and an interruption leave tests out.
   const auto stops_early = [](std::string_view line) { return line.starts_with("!!!") && line.ends_with("!!!"); };
   if (std::ranges::any_of(lines, stops_early)) return results;
   const auto count = [](std::string_view line) { return NumberBefore(line, "failed") + NumberBefore(line, "error"); };
   results.counted = SumOfSummaries(lines, IsPytestSummary, count, starts);
+  results.extent = ExtentOfPytest(lines, starts);
   return results;
 }
 
 TestResults ReadUnittest(Lines lines) {
   TestResults results;
+  bool hides_tests = false;
   for (const Lines section : Sections(lines, [](std::string_view line) { return line.starts_with("=========="); })) {
     const std::string_view heading = LineAt(section, 1);
     if (!heading.starts_with("FAIL: ") && !heading.starts_with("ERROR: ")) continue;
@@ -140,7 +165,10 @@ TestResults ReadUnittest(Lines lines) {
     const std::string test = place.ends_with(method) ? std::string(place) : Concat(place, ".", method);
     results.failures.push_back(OfLastTraceback(test, section).value_or(WithMessage(test, "")));
     results.failures.back().id = TextAfter(heading, ": ");
+    // The tests of a class that cannot be set up, or of a module that cannot be imported, do not run.
+    hides_tests = hides_tests || method.starts_with("setUp") || Contains(place, "._FailedTest");
   }
+  if (hides_tests) results.extent = SuiteExtent::kPart;
   results.counted = SumOfSummaries(
       lines, [](std::string_view line) { return line.starts_with("FAILED ("); },
       [](std::string_view line) {

@@ -97,6 +97,16 @@ std::optional<size_t> SumOfSummaries(Lines lines, LineTest is_summary,
   return summaries >= std::max<size_t>(starts, 1) ? std::optional(sum) : std::nullopt;
 }
 
+SuiteExtent ExtentOf(Lines lines, LineTest is_summary, LineTest is_whole) {
+  SuiteExtent extent = SuiteExtent::kNotCounted;
+  for (const std::string_view line : lines) {
+    if (!is_summary(line)) continue;
+    if (!is_whole(line)) return SuiteExtent::kPart;
+    extent = SuiteExtent::kAll;
+  }
+  return extent;
+}
+
 std::string MaskValues(std::string_view text) {
   const bool compares = ContainsAny(text, {" == ", " != ", "!==", "xpected", "want ", "want: "});
   std::string masked;

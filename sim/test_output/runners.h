@@ -20,6 +20,9 @@ using Lines = absl::Span<const std::string_view>;
 using LineTest = absl::FunctionRef<bool(std::string_view line)>;
 
 TestResults ReadCargoTest(Lines lines);
+TestResults ReadCatch2(Lines lines);
+// `read_inner` reads the output of one failed test, which ctest prints with --output-on-failure.
+TestResults ReadCtest(Lines lines, TestResults (*read_inner)(Lines));
 TestResults ReadGoJson(Lines lines);
 TestResults ReadGoogleTest(Lines lines);
 TestResults ReadGoTest(Lines lines);
@@ -37,6 +40,9 @@ TestResults ReadTap(Lines lines);
 TestResults ReadUnittest(Lines lines);
 TestResults ReadVitest(Lines lines);
 TestResults ReadJunitXml(const std::vector<std::string>& reports);
+
+// The tests that ran, by the summaries of all runners. Returns nullopt if the output has no summary.
+std::optional<int64_t> CountTestsThatRan(Lines lines);
 
 // The exception that ends the last Python traceback.
 std::optional<TestFailure> OfLastTraceback(std::string_view test, Lines lines);
@@ -68,6 +74,9 @@ std::vector<Lines> Sections(Lines lines, LineTest is_heading);
 // there are fewer than `starts` summaries, or none.
 std::optional<size_t> SumOfSummaries(Lines lines, LineTest is_summary,
                                      absl::FunctionRef<size_t(std::string_view line)> count, size_t starts = 1);
+
+// Applies `is_whole` to each summary line. Returns kNotCounted if there is none.
+SuiteExtent ExtentOf(Lines lines, LineTest is_summary, LineTest is_whole);
 
 // Joins the lines of a message, up to its stack trace or its diff.
 std::string MessageAt(Lines lines, size_t from);

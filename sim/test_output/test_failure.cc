@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -70,25 +71,45 @@ TestFailure Truncated(TestFailure failure) {
   return failure;
 }
 
-TestResults ReadConsole(Lines lines) {
-  constexpr TestResults (*kReaders[])(Lines) = {ReadPytest,     ReadUnittest, ReadGoJson, ReadGoTest, ReadCargoTest,
-                                                ReadGoogleTest, ReadJunit4,   ReadJunit5, ReadMaven,  ReadGradle,
-                                                ReadTap,        ReadNodeSpec, ReadJest,   ReadVitest, ReadMocha,
-                                                ReadMinitest,   ReadRspec};
+TestResults ReadRunners(Lines lines) {
+  constexpr std::pair<const char*, TestResults (*)(Lines)> kReaders[] = {
+      {"pytest", ReadPytest},  {"unittest", ReadUnittest}, {"go test", ReadGoJson},
+      {"go test", ReadGoTest}, {"cargo", ReadCargoTest},   {"GoogleTest", ReadGoogleTest},
+      {"Catch2", ReadCatch2},  {"JUnit 4", ReadJunit4},    {"JUnit 5", ReadJunit5},
+      {"Maven", ReadMaven},    {"Gradle", ReadGradle},     {"TAP", ReadTap},
+      {"node", ReadNodeSpec},  {"jest", ReadJest},         {"vitest", ReadVitest},
+      {"mocha", ReadMocha},    {"minitest", ReadMinitest}, {"RSpec", ReadRspec}};
   TestResults all;
   bool is_complete = true;
-  for (const auto read : kReaders) {
+  for (const auto& [runner, read] : kReaders) {
     TestResults results = read(lines);
     if (results.failures.empty()) continue;
     is_complete = is_complete && results.is_complete();
+    all.runner = !all.failures.empty() ? "" : results.runner.empty() ? runner : results.runner;
+    all.extent = results.extent;
     std::ranges::move(results.failures, std::back_inserter(all.failures));
+    std::ranges::move(results.parents, std::back_inserter(all.parents));
   }
   if (is_complete && !all.failures.empty()) all.counted = all.failures.size();
   return all;
 }
 
+// npm prints "> shop@1.0.0 test" and then "> jest --ci" for each script that it runs.
+std::string NpmScriptOf(Lines lines) {
+  const std::vector<Lines> echoes = Sections(lines, [](std::string_view line) { return line.starts_with("> "); });
+  return echoes.size() == 2 && echoes[0].size() == 1 ? std::string(echoes[1][0].substr(2)) : "";
+}
+
+bool MentionsCoverage(std::string_view line) {
+  return Contains(absl::AsciiStrToLower(ToAbsl(line)), "coverage") || Contains(line, "% Stmts");
+}
+
 TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
-  TestResults console = ReadConsole(lines);
+  // ctest quotes the output of other runners.
+  TestResults console = ReadCtest(lines, ReadRunners);
+  if (console.failures.empty()) console = ReadRunners(lines);
+  console.measures_coverage = std::ranges::any_of(lines, MentionsCoverage);
+  console.npm_script = NpmScriptOf(lines);
   TestResults reported = ReadJunitXml(reports);
   if (reported.failures.size() <= console.failures.size()) return console;
   // A report cannot show that the runner crashed after writing it, or stopped at the first failure.
@@ -104,6 +125,10 @@ TestResults ReadTestResults(std::string_view output, const std::vector<std::stri
   TestResults results = test_output::ReadResults(test_output::SplitLines(plain), reports);
   for (TestFailure& failure : results.failures) failure = test_output::Truncated(std::move(failure));
   return results;
+}
+
+bool ReportsNoTests(std::string_view output) {
+  return test_output::CountTestsThatRan(test_output::SplitLines(test_output::WithoutColors(output))) == 0;
 }
 
 TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,17 +26,31 @@ struct TestFailure {
   bool operator==(const TestFailure& other) const = default;
 };
 
+// A runner's own statement on whether it ran every test that it had collected.
+enum class SuiteExtent : uint8_t { kNotCounted, kPart, kAll };
+
 struct TestResults {
   std::vector<TestFailure> failures = {};
   std::optional<size_t> counted = {};  // the runner's own count of failures; nullopt: it did not end normally
+  SuiteExtent extent = SuiteExtent::kNotCounted;
+  // Failed tests that contain a listed failure, such as the parent of a Go subtest. The output does not show whether
+  // they also have a failure of their own.
+  std::vector<std::string> parents = {};
+  // As in runner_commands.cc. Empty if the failures are from no runner or from several.
+  std::string runner = {};
+  bool measures_coverage = false;  // a missed coverage target could be another reason for the exit status
+  std::string npm_script = {};     // the only command that npm has echoed, if any
 
-  // Whether the runner ran all its tests, and `failures` accounts for its count.
+  // Whether the runner ended normally, and `failures` accounts for its count.
   bool is_complete() const { return counted == failures.size(); }
 };
 
 // `reports` are the JUnit XML files that the runner wrote. They replace the output, unless the output lists as many
 // failures: its names are the ones that users type.
 TestResults ReadTestResults(std::string_view output, const std::vector<std::string>& reports = {});
+
+// Whether the output has the summary of a test runner, and no summary counts a test that ran.
+bool ReportsNoTests(std::string_view output);
 
 // The first failed test. For output of an unknown runner, the assertion is the last error line that is not a summary
 // such as "FAIL".

@@ -29,6 +29,7 @@ class DockerTestCase(StackTestCase):
 
 
 class Engine(DockerTestCase):
+    @runs.long
     def test_api(self):
         self.add_images("busybox", "redis:7")
         result = self.result(f"--seed 2 --doublecheck -- /usr/bin/python3 -BS {HERE}/api_cases.py", 0)
@@ -67,6 +68,13 @@ class Engine(DockerTestCase):
         """Testcontainers for Go reads this file when it starts."""
         command = "-- sh -c 'test -z \"$(cat /proc/bus/pci/devices)\"'"
         self.assertEqual(self.result(f"--seed 1 {command}", 0)["grade"], "exact")
+
+    def test_a_missing_feature_of_the_machine_is_not_a_failure(self):
+        self.add_images("busybox")
+        one_id = "unshare --map-root-user --mount"
+        for script, advice in ("true", "uidmap"), ("mount -t tmpfs none /dev/net", "modprobe tun"):
+            printed = self.sh(f"{one_id} sh -c '{script}; gyre run --docker --seed 1 {SCENARIO} other_owner'", 254)
+            self.assertIn(advice, " ".join(printed.split()))
 
     def test_hints(self):
         connect = """-- /usr/bin/python3 -BS -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/docker.sock")'"""
@@ -109,12 +117,17 @@ class Faults(DockerTestCase):
         self.result(f"--seed 1 {SCENARIO} fault_by_alias", 0)
         self.assertEqual(self.faults(), ["kill", "start"])
 
+    @runs.long
     def test_nemesis(self):
         self.assertEqual(self.result(f"--seed 1 {SCENARIO} counter", 0)["docker"]["faults"], 0)
         self.result(f"--nemesis kill --time-budget 600 --jobs 1 {SCENARIO} counter", 1)
         needed = json.loads(self.read("store/latest/pauses.json"))["disturbances"]
         self.assertEqual([(each["fault"], each["node"], each["request"]) for each in needed], [("kill", "redis", "INCR visits")])
 
+    def test_a_container_that_outlives_its_stop_signal_gets_faults(self):
+        self.assertGreater(self.result(f"--nemesis kill --seed 1 --late 0 {SCENARIO} deadline", 0)["docker"]["faults"], 0)
+
+    @runs.long
     def test_each_kind_of_fault(self):
         for nemesis in ("clock", "disk", "lag", "partition", "pause", "power", "reset", "restart", "slow"):
             with self.subTest(nemesis):

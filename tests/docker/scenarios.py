@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+import threading
 import time
 
 from docker_api import Container, ask, call, connect, start_redis, wait_for
@@ -39,6 +40,21 @@ def restart():
         assert ask(connect(redis), "GET", "order") == "paid", "the order is lost"
     finally:
         redis.do("stop").call("DELETE", "")
+
+
+def deadline():
+    """dockertest's Resource.Expire sends a harmless stop signal now, and lets the engine kill the container later."""
+    redis = start_redis(StopSignal="SIGWINCH")
+    threading.Thread(target=lambda: redis.do("stop", t=20), daemon=True).start()
+    time.sleep(2)
+    for _ in range(30):
+        wait_for(lambda: try_once(redis, "PING"))
+    time.sleep(20)
+    assert not redis.inspect()["State"]["Running"]
+
+
+def other_owner():
+    assert Container("chown 999 /tmp").do("start").wait() == 0
 
 
 def fault_by_alias():

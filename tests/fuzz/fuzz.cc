@@ -22,6 +22,7 @@
 #include "tests/fuzz/bytes.h"
 #include "tests/fuzz/made_history.h"
 #include "tests/fuzz/sample_histories.h"
+#include "tests/fuzz/tool_readers.h"
 #include "tests/wire/sample_conversations.h"
 #include "tools/containers/compose/compose.h"
 #include "tools/explain/words/anomaly.h"
@@ -165,6 +166,7 @@ struct Target {
 std::vector<Target> Targets() {
   std::vector<Target> targets{
       {"compose", ReadComposeFile}, {"edn", ReadEdn}, {"journal", ReadJournal}, {"json", ReadJson}};
+  targets.insert(targets.end(), {{"docker-api", FuzzDockerApi}, {"pack", FuzzPack}, {"test-output", FuzzTestOutput}});
   targets.push_back({"wire", [](std::string_view turns) { DecodeTurns(turns); }});
   for (size_t i = 0; i < NotationNames().size(); ++i) {
     targets.push_back({Concat("histories-", NotationNames()[i]), nullptr, nullptr, static_cast<Notation>(i)});
@@ -181,6 +183,7 @@ std::string Variable(const char* name) {
 // A judge's: its sample with and without options. A reader's: samples in its notation, those of judges as entries.
 std::vector<std::string> SeedsOf(const Target& target) {
   std::vector<std::string> seeds = SampleTexts(target.name);
+  for (std::string& seed : SeedsOfToolReader(target.name)) seeds.push_back(std::move(seed));
   for (const SampleConversation& sample : SampleConversations()) {
     if (target.name == "wire") seeds.push_back(sample.turns);
   }

@@ -4,6 +4,6 @@ test('hostile', hostile_test, suite: 'long', timeout: 600)
 
 # Built by `run` alone, in a directory of its own.
 if get_option('fuzz')
-  executable('fuzz', 'fuzz.cc', 'made_history.cc', 'sample_histories.cc', '../wire/sample_conversations.cc',
-    kwargs: hot_test_code, dependencies: [compose, wire, workloads, words, test_histories], link_args: '-fsanitize=fuzzer')
+  executable('fuzz', 'fuzz.cc', 'made_history.cc', 'sample_histories.cc', 'tool_readers.cc', '../wire/sample_conversations.cc',
+    kwargs: hot_test_code, dependencies: [compose, pack, wire, workloads, words, test_histories], link_args: '-fsanitize=fuzzer')
 endif

@@ -162,6 +162,12 @@ class CommandTestCase(runs.RunsTestCase):
 
 
 class Surroundings(CommandTestCase):
+    def test_a_fifo_of_the_machine_cannot_be_opened(self):
+        script = f'mount -t tmpfs none /mnt; mkfifo /mnt/fifo; exec 3<>/mnt/fifo; {runs.GYRE} run --seed 1 -- sh -c ' \
+                 '"mkfifo own && exec 4<>own && echo escaped >/mnt/fifo" 3>&-; echo end >&3; head -1 <&3'
+        done = subprocess.run([*runs.OWN_NAMESPACES, "sh", "-c", script], cwd=self.scratch, capture_output=True, text=True, check=True)
+        self.assertRegex(done.stdout, r"(?s)cannot create /mnt/fifo.*\nend\n\Z")
+
     def test_it_has_the_directory_and_changes_a_copy(self):
         self.write("given", "old\n")
         out = self.once("sh", "-c", 'pwd; cat given; echo new > given; cat given; touch "$HOME/made"; ls . store')

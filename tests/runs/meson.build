@@ -6,9 +6,9 @@ runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root(),
 foreach name : [
   'against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'cause', 'clusters',
   'command', 'container_networks', 'containers', 'debugger', 'deployments', 'endings', 'episodes', 'evidence',
-  'explain', 'faults', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
+  'explain', 'faults', 'ignore', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_tests', 'own_workloads', 'power', 'races',
-  'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'shrink', 'slurm',
+  'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'verdicts', 'zoo'
 ]
@@ -37,8 +37,8 @@ test('runs_engines', find_program('python3'), args: files('engines_test.py'), en
 test('runs_restricted', find_program('python3'), args: files('restricted_test.py'), env: runs_env, depends: gyre,
   suite: 'runs', timeout: 300, is_parallel: false, priority: 100)
 # The wide versions of some have a test of their own.
-foreach name : ['bisect', 'busy_machine', 'debugger', 'kinds', 'mutations', 'new', 'nodes', 'outages', 'retries', 'same_again',
-    'shrink', 'txn_nodes', 'zoo']
+foreach name : ['bisect', 'busy_machine', 'debugger', 'ignore', 'kinds', 'mutations', 'new', 'nodes', 'outages', 'retries',
+    'same_again', 'sharing', 'shrink', 'txn_nodes', 'zoo']
   test('runs_' + name + '_all', as_user, args: ['python3', files(name + '_test.py'), '--all'], env: runs_env, depends: gyre,
     suite: ['runs', 'wide'], timeout: 4 * 3600)
 endforeach

@@ -105,6 +105,7 @@ class Races(RacesTestCase):
         self.assertRegex(out, r"lock_order.c:5 +\|[ |]+pthread_mutex_lock\(&from->lock\);\n")
         Message("races-still-blocked").assert_in(out)
 
+    @runs.long
     def test_without_debug_information(self) -> None:
         self.build("lock_order.c", "cc -O2 -s -pthread lock_order.c -o stripped")
         done = self.run_command("./stripped")
@@ -115,6 +116,7 @@ class Races(RacesTestCase):
         self.build("stolen_event.c", "cc -pthread stolen_event.c -o stolen")
         self.run_command("--seeds", "1-30", "./stolen", status=0)
 
+    @runs.long
     def test_optimized_code_in_a_child_process(self) -> None:
         self.build("half_published.c", "cc -g -O2 -pthread half_published.c -o race")
         self.assert_found("half_published.c:8", "sh", "-c", "./race || exit 1")
@@ -302,16 +304,18 @@ class Suites(RacesTestCase):
     def test_ignored_tests_do_not_end_the_search(self) -> None:
         self.build("suite.c")
         self.assertRegex(self.run_command("--ignore", "Known", "--ignore", "Sell", "./suite").out, r"at\s+suite.c:1[12]")
-        self.run_command("--ignore", "Test", "--seeds", "1-5", "./suite", status=0)
+        # The suite only prints what go test prints, which does not prove that every test ran.
+        Message("ignore-unproven").assert_in(self.run_command("--ignore", "Test", "--seeds", "1-5", "./suite", status=2).out)
 
     def test_names_in_each_framework(self) -> None:
         for file, names in FAILED_TESTS.items():
             with self.subTest(file):
                 ignore = [word for name in names for word in ("--ignore", name)]
                 self.run_command("--keep-going", *ignore, "--seeds", "1-1", "--junit", "junit.xml", "sh", "-c",
-                                 f"! cat {OUTPUTS}/{file}.txt", status=0)
+                                 f"! cat {OUTPUTS}/{file}.txt", status=2)
                 self.assertEqual(list(self.cases()), names)
 
+    @runs.long
     def test_an_ignored_test_hides_no_other_failure(self) -> None:
         for file in ("go-worker", "go-hang", "gtest-abort", "pytest-rs", "pytest-color", "pytest-x", "unittest-class", "jest-two",
                      "mocha-two", "minitest-two"):
@@ -321,7 +325,7 @@ class Suites(RacesTestCase):
     def test_a_junit_report_names_the_test(self) -> None:
         script = f"mkdir reports; cp {OUTPUTS}/pytest.xml reports/TEST-shop.xml; echo BUILD FAILED; exit 1"
         self.assertIn("test_shop.test_known: assert 1 == 2", self.run_command("--seed", 1, "sh", "-c", script).out)
-        self.run_command("--ignore", "test_shop", "--seeds", "1-1", "sh", "-c", script, status=0)
+        self.run_command("--ignore", "test_shop", "--seeds", "1-1", "sh", "-c", script, status=2)
         self.run_command("--ignore", "test_known", "--seeds", "1-1", "sh", "-c", script)
 
     def test_bad_input(self) -> None:

@@ -61,6 +61,7 @@ class Readme(runs.RunsTestCase):
         return done.returncode, set(os.listdir(self.results))
 
     @unittest.skipUnless(shutil.which("git") and shutil.which("curl"), "git or curl is not installed")
+    @runs.long
     def test_action(self) -> None:
         version = self.gyre("--version", status=0).out.split()[1]
         self.assertIn(f"/tools/ci@v{version}\n", (ROOT / "tools/ci/gyre.yml").read_text(encoding="utf-8"))
@@ -70,18 +71,18 @@ class Readme(runs.RunsTestCase):
                        cd {release}; sha256sum gyre* >SHA256SUMS""")
         commit = "git add ids.py; git -c user.name=test -c user.email=test@localhost commit --allow-empty -m next"
         self.shell(f"git init; mv ids.py wrong.py; cp fixed.py ids.py; {commit}")
-        self.assertEqual(self.action(), (0, {"gyre.xml", "store"}))
+        self.assertEqual(self.action(), (0, {"gyre.xml"}))
         self.assertEqual(self.action("pull_request", against="ids.py")[0], 254)  # The checkout lacks the base.
 
         self.shell(f"cp wrong.py ids.py; {commit}")
         self.assertEqual(self.action("pull_request", against="ids.py"),
-                         (1, {"failure-1.html", "failure-1.pack", "gyre.xml", "shrunk", "store"}))
+                         (1, {"failure-1.html", "failure-1.pack", "gyre.xml"}))
         self.assertIn("duplicated", self.read("STEP_SUMMARY"))
         self.gyre("replay", f"{self.results}/failure-1.pack", status=1)
 
         # The base has the bug too, so only a regression test fails the job.
         self.shell(commit)
-        failure = f"{self.results}/shrunk/latest"
+        failure = f"{self.results}/failure-1.pack"
         self.assertEqual(self.action("pull_request", against="ids.py")[0], 0)
         self.gyre("save", failure, "seeds/bug.json", "--regression", status=0)
         self.assertEqual(self.action("pull_request", against="ids.py")[0], 4)

@@ -86,6 +86,12 @@ class Requests(runs.RunsTestCase):
         self.assertEqual(self.gyre("explain", "--json", status=0).json()["requests"], [])
         self.assertIn("--store", self.gyre("journal", "--requests", status=254).err)
 
+    def test_a_masked_value_is_masked_everywhere(self):
+        commands = "hset u password invented-4711\\nset copy invented-4711\\nget copy\\n"
+        calls = self.fail_with(f"#!/bin/sh\nprintf '{commands}' | redis-cli -h n0 >/dev/null; exit 1", "--serve",
+                               "redis-server --protected-mode no")
+        self.assertEqual([(call["request"], call["response"]) for call in calls[-2:]], [("set copy ***", "OK"), ("get copy", "***")])
+
     def test_a_list_that_is_named_like_a_subscription(self):
         script = "#!/bin/sh\nprintf 'rpush jobs:unsubscribe a\\nblpop jobs:unsubscribe 1\\nset a A\\nget a\\n' | redis-cli -h n0; exit 1"
         calls = self.fail_with(script, "--serve", "redis-server --protected-mode no")

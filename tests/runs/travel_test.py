@@ -37,7 +37,7 @@ class Travel(runs.RunsTestCase):
         self.write("ci/test.sh", test, 0o755)
         self.write("ci/data/expected", "42\n")
         self.write("ci/data/unread", "a file that the test does not read\n")
-        self.sh("cd ci && gyre run --seed 1 -- ./test.sh", status=1)
+        self.sh("cd ci && git init -q && git add . && gyre run --seed 1 -- ./test.sh", status=1)
 
 
 class MovedRuns(Travel):
@@ -129,7 +129,7 @@ class VirtualMachine(Travel):
 class Packs(Travel):
     def pack(self, *test):
         self.record(*test)
-        return self.sh("gyre pack ci/store/latest bug.pack")
+        return self.sh("gyre pack ci/store/latest bug.pack --include home/settings")
 
     def entries(self):
         tar = subprocess.run(["zstd", "-dc", self.path("bug.pack")], capture_output=True, check=True).stdout
@@ -142,7 +142,7 @@ class Packs(Travel):
 
     def test_commands_open_a_pack(self):
         printed = self.pack()
-        self.assertEqual(re.findall(r"(?m)^  SCRATCH/(.*)", printed), ["ci/data/expected", "ci/test.sh", "home/settings"])
+        self.assertEqual(re.findall(r"(?m)^  SCRATCH/(.*)", printed), ["home/settings", "ci/data/expected", "ci/test.sh"])
         self.assertFalse(any(b"does not read" in (content or b"") for _, content in self.entries()))
         self.sh("mv ci laptop && rm home/settings")
         Message("reproduced").assert_in(self.sh("gyre replay bug.pack --strict", status=1))
@@ -183,7 +183,7 @@ class Packs(Travel):
 
     def test_run_that_needs_a_secret_file(self):
         self.write("home/.netrc", "password marked-password\n")
-        self.record("#!/bin/sh\ngrep -c password ~/.netrc; exit 1\n")
+        self.record("#!/bin/sh\ngrep -q password ~/.netrc || exit 0; exit 1\n")
         Message("needs-secret-file", path="SCRATCH/home/.netrc").assert_in(self.sh("gyre pack ci/store/latest bug.pack", 254))
         self.assertEqual(sorted(os.listdir(self.scratch)), ["ci", "home", "images"])
         self.sh("gyre pack ci/store/latest bug.pack --include home/.netrc")

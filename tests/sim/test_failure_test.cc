@@ -5,9 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_split.h"
 #include "doctest/doctest.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/test_output/runner_commands.h"
 
 namespace gyre {
 namespace {
@@ -74,6 +76,8 @@ std::string ListedFailures(const TestResults& results) {
 TEST_CASE("a list of failures is complete only if the runner ended normally and counted as many") {
   const char* const pytest = "test_known; test_param[a - b]; test_param[c d]; TestCart.test_total";
   const std::pair<std::string, std::string> rows[] = {
+      {"catch2", "known; total"},
+      {"ctest", "Shop.known; smoke"},
       {"go-hang", "TestKnown/a_b; TestHang; ..."},
       {"go-json", "TestKnown/a_b"},
       {"go-json-worker", "TestKnown/a_b; TestWorker; ..."},
@@ -108,6 +112,63 @@ TEST_CASE("a JUnit report replaces output that names no test, unless the report 
         "test_shop.test_known; test_shop.test_param[a - b]; test_shop.test_param[c d]; test_shop.TestCart.test_total");
   CHECK(FindTestFailure("", {report}).assertion == "assert 1 == 2");
   CHECK_FALSE(ReadTestResults("", {report.substr(0, report.size() / 2)}).is_complete());
+}
+
+TEST_CASE("an error of a JUnit report is a failure") {
+  const std::string report =
+      R"(<testsuite errors="1"><testcase name="setup"><error message="no db"/></testcase></testsuite>)";
+  CHECK(ListedFailures(ReadTestResults("", {report})) == "setup");
+}
+
+TEST_CASE("only the runner itself, with a count or with known options, proves that the whole suite ran") {
+  struct Row {
+    const char* file;
+    const char* command;
+    bool is_proven;
+  };
+  const Row rows[] = {
+      {"pytest-short", "/usr/bin/python3 -B -m pytest -q", true},
+      {"pytest-short", "make test", false},
+      {"unittest", "python3 -m unittest discover -v", true},
+      {"unittest", "python3 -m unittest --some-day", false},
+      {"unittest", "python3 test_shop.py", false},
+      {"unittest-class", "python3 -m unittest", false},
+      {"go-package", "go test -race -count=1 ./...", true},
+      {"go-package", "go test -failfast ./...", false},
+      {"cargo", "cargo test", false},
+      {"cargo", "cargo test --no-fail-fast", true},
+      {"jest-two", "npx jest", true},
+      {"jest-two", "npm test", false},
+      {"vitest", "npx vitest run", true},
+      {"mocha-two", "mocha", false},
+      {"node-tap-two", "node --test", true},
+      {"node-spec-two", "node --test", true},
+      {"junit5", "junit-platform-console --scan-classpath", true},
+      {"surefire", "mvn test", false},
+      {"catch2", "./not-a-test-binary", false},
+  };
+  for (const Row& row : rows) {
+    CAPTURE(std::string(row.command));
+    const auto has_nothing = [](std::string_view) { return false; };
+    const TestCommand command = {absl::StrSplit(row.command, ' '), {}, has_nothing};
+    CHECK(MissingProofOf(ReadTestResults(SavedOutput(Concat(row.file, ".txt"))), command).empty() == row.is_proven);
+  }
+}
+
+TEST_CASE("a summary without a test that ran is detected") {
+  for (const char* output :
+       {"Ran 0 tests in 0.000s\n\nOK", "Ran 2 tests in 0.1s\n\nOK (skipped=2)", "[  PASSED  ] 0 tests.",
+        "  0 passing (1ms)", "testing: warning: no tests to run\nPASS\nok  \tshop\t0.1s [no tests to run]",
+        "?   \tshop\t[no test files]", "=== 3 skipped in 0.01s ===", "Tests:       2 skipped, 2 total", "# pass 0",
+        "No tests were found!!!"}) {
+    CHECK_MESSAGE(ReportsNoTests(output), output);
+  }
+  for (const char* output :
+       {"", "Ran migrations in 3s", "3 files skipped in a row", "Ran 2 tests in 0.1s\n\nOK (skipped=1)",
+        "?   \tcmd\t[no test files]\nok  \tshop\t0.1s", "1 passed, 3 skipped in 0.01s",
+        "test result: ok. 1 passed; 0 failed\ntest result: ok. 0 passed; 0 failed"}) {
+    CHECK_MESSAGE(!ReportsNoTests(output), output);
+  }
 }
 
 TEST_CASE("the first failed test and its assertion are found in each framework's output") {

@@ -31,7 +31,7 @@ HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "fi
                                         "snapshot", "debug")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "base", "containers/images", "containers/compose", "containers/engine", "wire", "trace", "run", "resolve", "run/store", "pack", "debug", "search/cause",
+    "secrets", "base", "containers/images", "containers/compose", "containers/engine", "wire", "trace", "run", "resolve", "run/store", "pack", "debug", "search/cause",
     "search/sweep", "search", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
@@ -47,9 +47,10 @@ MAY_INCLUDE = {
     "sim/services": ["sim/base", "sim/history", "sim/nodes"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
-    "tools/containers/engine": SIM + ["sim/init/runtime_line.h"] + TOOLS[:3],
-    "tools/trace": SIM + CHECKERS + ["workloads", "tools/base", "tools/wire"],
-    "tools/wire": ["sim/base"],
+    "tools/containers/engine": SIM + ["sim/init/runtime_line.h"] + TOOLS[:4],
+    "tools/trace": SIM + CHECKERS + ["workloads", "tools/base", "tools/secrets", "tools/wire"],
+    "tools/secrets": ["sim/base"],
+    "tools/wire": ["sim/base", "tools/secrets"],
     "workloads": SIM + CHECKERS,
 }
 

@@ -76,7 +76,9 @@ TEST_CASE("no sentence is left that nobody says") {
   std::string sources;
   for (const char* folder : {"/sim", "/tools/run", "/workloads"}) {
     for (const auto& entry : std::filesystem::recursive_directory_iterator(SourceRoot() + folder)) {
-      if (entry.path().extension() == ".cc") sources += *ReadFile(entry.path());
+      if (entry.path().extension() == ".cc" || entry.path().extension() == ".h") {
+        sources += *ReadFile(entry.path());
+      }
     }
   }
   for (const Sentence& sentence : Sentences()) {

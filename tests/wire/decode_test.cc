@@ -6,7 +6,8 @@
 
 #include "absl/strings/escaping.h"
 #include "tests/wire/sample_conversations.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/wire/postgresql_values.h"
 
 namespace gyre {
@@ -62,6 +63,18 @@ TEST_CASE("PostgreSQL's binary values read as the server prints them, or as byte
 TEST_CASE("a name is a credential by its words") {
   for (const char* name : {"Authorization", "newPassword2", "X-Api-Key", "db_secret"}) CHECK(IsCredentialName(name));
   for (const char* name : {"GetAuthor", "author", "key", "passenger"}) CHECK_FALSE(IsCredentialName(name));
+}
+
+TEST_CASE("known values are masked wherever they are") {
+  ValueMasker masker;
+  for (const char* value : {"invented-1", "invented-12", "short", "1234567890"}) masker.Add(value);
+  std::string text = "invented-12 xinvented-1 short 1234567890 invented-";
+  std::string in_place = text;
+  CHECK(masker.Mask(&text));
+  CHECK(text == "*** x*** short 1234567890 invented-");
+  CHECK_FALSE(masker.Mask(&text));
+  CHECK(masker.MaskInPlace(&in_place));
+  CHECK(in_place == "*********** x********** short 1234567890 invented-");
 }
 
 TEST_CASE("credentials are masked") {

@@ -6,22 +6,22 @@
 #include <filesystem>
 
 #include "absl/strings/str_format.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
+#include "tools/cli/needed_inputs.h"
 #include "tools/cli/stored_run.h"
-#include "tools/explain/replay_judgement.h"
 #include "tools/pack/open_pack.h"
+#include "tools/pack/overlay.h"
 #include "tools/pack/pack_writer.h"
 #include "tools/run/pack_root.h"
+#include "tools/run/project.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
-#include "tools/run/store/seed_paths.h"
 #include "tools/run/upgrade.h"
+#include "tools/search/cause/cause.h"
 
 namespace gyre {
 namespace {
@@ -30,7 +30,7 @@ struct PackOptions {
   std::vector<std::string> include = Option(&include, {},
                                             {.name = "include",
                                              .takes = "FILE",
-                                             .help = "Pack this file although it looks secret (repeatable)",
+                                             .help = "Pack this file or directory as it is (repeatable)",
                                              .form = ListForm::kRepeated});
   bool list = Option(&list, false, {.name = "list", .help = "List all of your files, and not only the first 40"});
 };
@@ -50,8 +50,9 @@ class Packer {
     if (!partial.ok()) return partial.status();
     const std::string archive = partial->path() + "/pack";
     absl::Status status = Collect(*recorded, place);
+    if (status.ok()) status = Write(partial->path() + "/blank");
+    if (status.ok()) status = FindNeeded(partial->path() + "/blank", recorded->store);
     if (status.ok()) status = Write(archive);
-    if (status.ok()) status = Verify(archive);
     if (status.ok() && rename(archive.c_str(), path.c_str()) != 0) status = FileError("write", path, errno);
     if (status.ok()) PrintContents(path);
     return status;
@@ -65,11 +66,8 @@ class Packer {
     if (recorded.record.result.digest.empty() || config->allow_network) {
       return absl::FailedPreconditionError("This run cannot be packed, because it was cut short or used the network.");
     }
-    const absl::StatusOr<OwnedDirectory> scratch = OwnedDirectory::CreateTemporary("gyre-pack-");
-    if (!scratch.ok()) return scratch.status();
     FileAccessRecorder recorder;
     StoredRunOptions options;
-    options.surroundings.directory = scratch->path();
     options.surroundings.interrupted = InterruptFlag();
     options.surroundings.driver = &recorder;
     options.surroundings.before_workload = [&] { recorder.TraceThisProcess(); };
@@ -81,41 +79,102 @@ class Packer {
                  RunWord(place), " --store store"));
     }
     record_ = run->record;
+    source_pack_ = config->pack;
     // gyre is root in a user namespace when it replays a pack.
     record_.config.relocation.user = record_.origin->user;
     record_.config.relocation.group = record_.origin->group;
     if (recorded.record.origin.has_value()) record_.origin = recorded.record.origin;
-    // The stored directory may also have the result of `gyre bisect`.
-    absl::Status status = AddRunFiles(scratch->path());
-    if (status.ok() && !recorded.store.empty()) status = AddRunFiles(recorded.store);
+    if (config->pack.empty()) variables_ = PrivateVariablesOf(record_.config, record_.origin->project);
     const ScopedPackRoot root(config->pack);
     parts_.files = CollectContents(record_, recorder.Finish(), options_.include);
-    status.Update(AddImages(*config));
-    return status;
+    return AddImages(*config);
   }
 
-  absl::Status AddRunFiles(const std::string& directory) {
-    namespace fs = std::filesystem;
-    const std::vector<Secret> secrets = SecretsToLeaveOut(record_.config);
-    std::error_code error;
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(directory + "/", error)) {
-      const std::string name = entry.path().lexically_relative(directory);
-      if (!entry.is_regular_file(error) || name.starts_with('.') || name.starts_with(kNodeFiles)) continue;
-      absl::StatusOr<std::string> content = ReadFile(entry.path());
-      if (!content.ok()) return content.status();
-      for (const Secret& secret : secrets) {
-        if (secret.value.empty() || content->find(secret.value) == std::string::npos) continue;
-        // The journal has checksums, so it cannot be masked.
-        if (name == kJournalFile && std::ranges::count(options_.include, name) == 0) {
-          return absl::FailedPreconditionError(Concat("The run's messages contain the value of ",
-                                                      EscapeForTerminal(secret.name),
-                                                      ". To pack them anyway, add --include journal."));
-        }
-        if (name != kJournalFile)
-          absl::StrReplaceAll({{secret.value, std::string(secret.value.size(), '*')}}, &*content);
+  // Replays the pack in `archive`, in which all private files are blank, until it has found the needed ones. The pack
+  // then stores the last replay that failed, because the logs of the recorded run may quote any private file.
+  absl::Status FindNeeded(const std::string& archive, const std::string& stored_run) {
+    const absl::StatusOr<OwnedDirectory> unpacked = CreatePackDirectory();
+    if (!unpacked.ok()) return unpacked.status();
+    const absl::StatusOr<OwnedDirectory> scratch = OwnedDirectory::CreateTemporary("gyre-pack-");
+    if (!scratch.ok()) return scratch.status();
+    if (absl::Status status = UnpackInto(archive, unpacked->path()); !status.ok()) return status;
+    const std::vector<std::string> files = FilesWith(PackedFile::Content::kBlank);
+    std::map<std::vector<bool>, std::string> directories;  // of the replays
+    const auto replay = [&](const std::vector<bool>& is_real) -> absl::StatusOr<StoredRun> {
+      absl::StatusOr<RunConfig> config = WithBlanks(record_.config, BlankOnes(variables_, is_real), BlankForm::kPlain);
+      StoredRunOptions options;
+      options.surroundings.interrupted = InterruptFlag();
+      options.surroundings.directory = directories[is_real] = Concat(scratch->path(), "/", ++replays_);
+      absl::Status status = config.ok() ? MakeDirectories(options.surroundings.directory) : config.status();
+      for (size_t i = 0; i < files.size() && status.ok(); ++i) {
+        PackedFile& file = parts_.files[files[i]];
+        const auto content =
+            is_real[variables_.size() + i] ? PackedFile::Content::kNeeded : PackedFile::Content::kBlank;
+        if (std::exchange(file.content, content) != content) status = RewriteInPack(unpacked->path(), files[i], file);
       }
-      parts_.run.try_emplace(name, *std::move(content));
+      if (!status.ok()) return status;
+      config->pack = unpacked->path();
+      return RunAndWrite(*config, options);
+    };
+    absl::StatusOr<NeededInputs> found =
+        FindNeededInputs(variables_.size() + files.size(), record_.result, replay, console_);
+    if (!found.ok()) {
+      return absl::FailedPreconditionError(
+          absl::IsAborted(found.status())
+              ? Concat("The pack does not reproduce the run, so it was not written. ", found.status().message())
+              : Concat(found.status().message(), " Add them to git, or name their directories with --include."));
     }
+    for (size_t i = 0; i < files.size(); ++i) {
+      PackedFile& file = parts_.files[files[i]];
+      file.content =
+          found->is_needed[variables_.size() + i] ? PackedFile::Content::kNeeded : PackedFile::Content::kBlank;
+      if (file.content != PackedFile::Content::kNeeded || !file.looks_secret) continue;
+      return absl::FailedPreconditionError(
+          Concat("The run needs a file that looks secret: ", EscapeForTerminal(files[i]),
+                 ". To pack it anyway, add --include FILE."));
+    }
+    return Adopt(&*found, directories[found->is_needed], stored_run);
+  }
+
+  // Makes the replay in `directory` the run of the pack.
+  absl::Status Adopt(NeededInputs* found, const std::string& directory, const std::string& stored_run) {
+    RunRecord& run = found->run.record;
+    is_other_run_ = run.result.digest != record_.result.digest;
+    has_same_calls_ = run.result.call_digest == record_.result.call_digest;
+    run.origin = record_.origin;
+    needed_variables_ = KeepNeeded(variables_, found->is_needed, &run.config);
+    variables_ = BlankOnes(variables_, found->is_needed);
+    record_ = std::move(run);
+    std::error_code error;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(directory + "/", error)) {
+      if (!entry.is_regular_file(error)) continue;
+      const std::string name = entry.path().lexically_relative(directory);
+      if (absl::Status status = AddRunFile(directory, name, &found->run.masker); !status.ok()) return status;
+    }
+    // These are the results of `gyre bisect`.
+    for (const char* name : {kCauseFile, kPausesFile}) {
+      if (is_other_run_ || stored_run.empty() || !Exists(Concat(stored_run, "/", name))) continue;
+      if (absl::Status status = AddRunFile(stored_run, name, &found->run.masker); !status.ok()) return status;
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status AddRunFile(const std::string& directory, const std::string& name, ValueMasker* masker) {
+    absl::StatusOr<std::string> content = ReadFile(Concat(directory, "/", name));
+    if (!content.ok()) return content.status();
+    // The journal has checksums, so it cannot be masked.
+    const bool is_journal = name == kJournalFile;
+    for (const Secret& secret : SecretsToLeaveOut(record_.config)) {
+      masker->Add(secret.value);
+      const bool has_it =
+          secret.value.size() >= kMinSearchedSecretBytes && content->find(secret.value) != std::string::npos;
+      if (!is_journal || !has_it || std::ranges::count(options_.include, name) > 0) continue;
+      return absl::FailedPreconditionError(Concat("The run's messages contain the value of ",
+                                                  EscapeForTerminal(secret.name),
+                                                  ". To pack them anyway, add --include journal."));
+    }
+    if (!is_journal) masker->MaskInPlace(&*content);
+    parts_.run[name] = *std::move(content);
     return absl::OkStatus();
   }
 
@@ -133,74 +192,63 @@ class Packer {
   absl::Status Write(const std::string& archive) {
     const ScopedFd file(open(archive.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
     if (!file.valid()) return FileError("write", archive, errno);
-    const ScopedPackRoot root(std::exchange(record_.config.pack, ""));
-    std::erase_if(record_.manifest, [&](const auto& entry) {
-      const auto packed = parts_.files.find(entry.first);
-      return packed != parts_.files.end() && packed->second.content == PackedFile::Content::kSecret;
-    });
+    const ScopedPackRoot root(source_pack_);
     RunRecord stored = record_;
     stored.result.store.clear();
+    stored.config.pack.clear();
     parts_.run[kRunRecordFile] = ToText(stored);
     const absl::Status status = WritePack(parts_, file.get());
     return status.ok() ? status : absl::Status(status.code(), Concat("Cannot write the pack: ", status.message(), "."));
   }
 
-  absl::Status Verify(const std::string& archive) {
-    const absl::StatusOr<OwnedDirectory> unpacked = CreatePackDirectory();
-    if (!unpacked.ok()) return unpacked.status();
-    if (absl::Status status = UnpackInto(archive, unpacked->path()); !status.ok()) return status;
-    RunConfig config = record_.config;
-    config.pack = unpacked->path();
-    StoredRunOptions options;
-    options.surroundings.interrupted = InterruptFlag();
-    const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
-    if (run.ok() && run->record.result.digest == record_.result.digest) {
-      has_same_calls_ = run->record.result.call_digest == record_.result.call_digest;
-      return absl::OkStatus();
-    }
-    if (const std::vector<std::string> secret = FilesWith(PackedFile::Content::kSecret); !secret.empty()) {
-      return absl::FailedPreconditionError(
-          Concat("The run needs a file that looks secret: ", absl::StrJoin(secret, ", "),
-                 ". To pack it anyway, add --include FILE."));
-    }
-    return absl::FailedPreconditionError(
-        Concat("The pack does not reproduce the run, so it was not written. ",
-               run.ok() ? JudgeReplay(record_, "", run->record, "", false).text : std::string(run.status().message())));
-  }
-
-  // The user's files, and every file that was left out.
+  // The files of the project come first.
   std::vector<std::string> FilesWith(PackedFile::Content content) const {
     std::vector<std::string> paths;
     for (const auto& [path, file] : parts_.files) {
-      if (file.content == content && (content == PackedFile::Content::kSecret || !IsSystem(path))) {
-        paths.push_back(EscapeForTerminal(path));
-      }
+      if (file.content == content) paths.push_back(path);
     }
-    // The files of the project matter most.
     std::stable_partition(paths.begin(), paths.end(),
                           [&](const std::string& path) { return path.starts_with(record_.origin->project + "/"); });
     return paths;
   }
 
+  std::string Listed(std::string_view heading, const std::vector<std::string>& names, size_t most) const {
+    const size_t listed = options_.list ? names.size() : std::min(names.size(), most);
+    std::string text(names.empty() ? "" : heading);
+    for (size_t i = 0; i < listed; ++i) text += Concat("  ", EscapeForTerminal(names[i]), "\n");
+    return listed == names.size() ? text : Concat(text, "  and ", names.size() - listed, " more, which --list shows\n");
+  }
+
   void PrintContents(const std::string& path) const {
     constexpr size_t kListedFiles = 40;
-    const std::vector<std::string> own = FilesWith(PackedFile::Content::kWhole);
-    const size_t listed = options_.list ? own.size() : std::min(own.size(), kListedFiles);
-    std::string text = own.empty() ? "" : "Your files in the pack:\n";
-    for (size_t i = 0; i < listed; ++i) text += Concat("  ", own[i], "\n");
-    if (listed < own.size()) text += Concat("  and ", own.size() - listed, " more, which --list shows\n");
-    for (const std::string& secret : FilesWith(PackedFile::Content::kSecret))
-      text += Concat("Left out as a secret: ", secret, "\n");
-    console_.PrintLines(text);
+    constexpr size_t kListedBlanks = 5;
+    std::vector<std::string> needed = FilesWith(PackedFile::Content::kNeeded);
+    needed.insert(needed.end(), needed_variables_.begin(), needed_variables_.end());
+    std::vector<std::string> own = FilesWith(PackedFile::Content::kShareable);
+    std::erase_if(own, IsSystem);
+    std::vector<std::string> blank;
+    std::string secrets;
+    for (const std::string& file : FilesWith(PackedFile::Content::kBlank)) {
+      if (!parts_.files.at(file).looks_secret) blank.push_back(file);
+      if (parts_.files.at(file).looks_secret)
+        secrets += Concat("Left out as a secret: ", EscapeForTerminal(file), "\n");
+    }
+    for (const PrivateVariable& variable : variables_) blank.push_back(Concat("$", variable.name));
+    console_.PrintLines(
+        Concat(Listed(kNeededHeading, needed, needed.size()), Listed("Your files in the pack:\n", own, kListedFiles),
+               Listed("Replaced by blanks, because the run does not need them:\n", blank, kListedBlanks), secrets));
     const auto all = std::ranges::count_if(
-        parts_.files, [](const auto& file) { return file.second.content == PackedFile::Content::kWhole; });
+        parts_.files, [](const auto& file) { return file.second.content == PackedFile::Content::kShareable; });
     std::error_code ignored;
     console_.Print(absl::StrFormat("Packed %s: %.1f MB, with %d system files and %d %s.\n", EscapeForTerminal(path),
                                    static_cast<double>(std::filesystem::file_size(path, ignored)) / 1e6,
                                    all - std::ssize(own), parts_.images.size(),
                                    parts_.images.size() == 1 ? "image" : "images"));
     console_.Print(Concat("Its replay has the digest ", record_.result.digest,
-                          has_same_calls_ ? "" : ", with different system calls", ".\n"));
+                          is_other_run_     ? ": with the blanks, it is another run with the same failure"
+                          : has_same_calls_ ? ""
+                                            : ", with different system calls",
+                          ".\n"));
     for (const Secret& secret : record_.config.secrets) {
       console_.Print(Concat("A replay needs ", EscapeForTerminal(secret.name), " in its environment.\n"));
     }
@@ -210,6 +258,11 @@ class Packer {
   const Console& console_;
   RunRecord record_;  // with the values of secrets
   PackParts parts_;
+  std::string source_pack_;                 // the unpacked pack that has the run's files; empty: this machine has them
+  std::vector<PrivateVariable> variables_;  // after FindNeeded, only the blank ones
+  std::vector<std::string> needed_variables_;
+  uint64_t replays_ = 0;
+  bool is_other_run_ = false;
   bool has_same_calls_ = false;
 };
 
@@ -226,7 +279,8 @@ const Subcommand<PackOptions> kPackCommand(
      .summary = "Pack a run with all its files, to replay it on any machine",
      .about = "Writes the stored run in DIR, or a seed file, to FILE with every program, library, image and file that "
               "it read. replay, explain, serve, debug, shrink and bisect open FILE on a machine that has only gyre. "
-              "gyre lists your files that it packs, leaves out files that look secret, and replays the pack once. "
+              "Files that git does not track and unusual environment variables are replaced by blanks, unless a replay "
+              "shows that the failure needs them. "
               "Replaying a pack runs its programs, so open only packs that you trust.",
      .example = "gyre pack store/latest failure.pack",
      .least = 2,

@@ -243,17 +243,27 @@ class CommandRuns {
     const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = TrySeeds();
     if (!runs.ok()) return runs.status();
     for (const auto& [seed, run] : *runs) suite_.Add(run);
-    uint64_t passed = 0;
     const RunSummary* leaky = nullptr;
-    for (const auto& [seed, run] : *runs) {
-      if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, passed);
-      Count(run, ExitStatus::kValid);
-      ++passed;
-      if (leaky == nullptr && !run.leak.empty()) leaky = &run;
+    const bool accepts_all = std::ranges::all_of(*runs, [&](const auto& each) { return suite_.Accepts(each.second); });
+    const std::string unproven = accepts_all && suite_.passed() == 0 ? suite_.WhyUnproven() : "";
+    for (auto [seed, run] : *runs) {
+      if (!suite_.Accepts(run)) return options_.keep_going ? ListFailures() : TellFailure(run, suite_.passed());
+      if (!unproven.empty()) run.text = unproven;
+      Count(run, unproven.empty() ? ExitStatus::kValid : ExitStatus::kUnknown);
+      if (leaky == nullptr && !run.leak.empty()) leaky = &runs->at(seed);
     }
-    const bool is_cut = passed <= options_.seeds.last - options_.seeds.first && !Interrupted();
-    console_.Print(absl::StrFormat("%d %s passed (%.1f s), with thread pauses of up to %s.\n", passed,
-                                   passed == 1 ? "seed" : "seeds", seconds(), LengthInWords(config_.late)));
+    const bool is_cut = suite_.seeds() <= options_.seeds.last - options_.seeds.first && !Interrupted();
+    const uint64_t passed = suite_.passed();
+    const uint64_t ignored = suite_.seeds() - passed;
+    console_.Print(absl::StrFormat("%d %s passed%s (%.1f s), with thread pauses of up to %s.\n", passed,
+                                   passed == 1 ? "seed" : "seeds",
+                                   ignored == 0 ? "" : Concat(", and ", ignored, " had only ignored failures"),
+                                   seconds(), LengthInWords(config_.late)));
+    if (!unproven.empty()) {
+      console_.Print(unproven + "\n");
+      return ExitStatus::kUnknown;
+    }
+    if (passed == 0 && ignored > 0) console_.Print("No seed passed outright, but the runner ran the whole suite.\n");
     if (docker_.has_value()) console_.Print(DockerTotals(config_, *docker_));
     if (is_cut)
       console_.Print("To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
@@ -401,7 +411,7 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
               "command "
               "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
               "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
-              "and with 1 if a seed fails.",
+              "with 1 if a seed fails, and with 2 if there is no verdict.",
      .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test\n"
                 "gyre run -- pytest -x tests/test_pool.py\n"
                 "gyre run --docker -- npm test",

@@ -131,6 +131,7 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   run.record.pauses = pauses.Finish();
   run.status = StatusOf(run.record.result);
   run.files = run.result.files;
+  run.masker = MaskerOf(config.secrets);
   const bool interrupted = run.result.simulation.reason == EndReason::kInterrupted;
   const bool is_skipped = options.skips_doublecheck && options.skips_doublecheck(run.result);
   if (options.doublecheck && !interrupted && !is_skipped) {
@@ -153,8 +154,9 @@ absl::StatusOr<StoredRun> RunAndWrite(const RunConfig& config, const StoredRunOp
   if (pictures.ok() && !pictures->empty()) run.picture = pictures->front().substr(directory.size());
   const bool needs_requests = !interrupted && (run.status != ExitStatus::kValid || options.decode_valid);
   if (run.files.ok() && needs_requests && run.result.simulation.packets > 0) {
-    run.files.Update(WriteRequestsFile(directory, payloads, config.secrets));
+    run.files.Update(WriteRequestsFile(directory, payloads, config.secrets, &run.masker));
   }
+  run.files.Update(MaskNodeLogs(directory, run.masker));
   const uint64_t sent = run.record.result.messages + run.result.simulation.packets;
   if (run.files.ok() && run.status != ExitStatus::kValid && !interrupted && sent >= kManyMessages) {
     run.files.Update(WriteStories(directory));

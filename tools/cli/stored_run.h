@@ -9,6 +9,7 @@
 #include "tools/explain/comparison.h"
 #include "tools/run/run.h"
 #include "tools/run/store/run_record.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 
@@ -30,6 +31,7 @@ struct StoredRun {
   Comparison comparison;  // of the doublecheck
   absl::Status files;     // why the files are not whole
   std::string picture;    // the first picture of an anomaly, as a path after the run's directory; may be empty
+  ValueMasker masker;     // has the run's secrets, and the credentials in its decoded requests
   ExitStatus status = ExitStatus::kUnknown;
 };
 

@@ -5,19 +5,17 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
+#include "sim/test_output/runner_commands.h"
 #include "tools/base/console.h"
 
 namespace gyre {
 namespace {
 
-constexpr char kIncompleteRun[] = "(incomplete test run)";
-
-// A run that hangs after a failed test has both failures.
-std::vector<std::string> FailuresOfSuite(const RunSummary& run) {
-  if (run.valid == Validity::kValid) return {};
-  std::vector<std::string> names = run.failed_tests.names;
-  if (names.empty() || run.anomaly != "command-failed") names.push_back(run.site.empty() ? run.anomaly : run.site);
-  return names;
+// gyre does not guess the name of a test.
+std::string LabelOf(const SuiteReport::Test& test) {
+  if (!test.name.empty()) return test.name;
+  if (test.first.anomaly != "command-failed") return test.first.anomaly;
+  return test.first.failed_tests.names.empty() ? "(unnamed failure)" : "(incomplete test run)";
 }
 
 std::string EscapedForXml(std::string_view text) {
@@ -37,37 +35,58 @@ bool SuiteReport::IsIgnored(const std::string& name) const {
 }
 
 bool SuiteReport::Accepts(const RunSummary& run) const {
-  const std::vector<std::string> names = FailuresOfSuite(run);
   const auto is_ignored = [&](const std::string& name) { return IsIgnored(name); };
-  return std::all_of(names.begin(), names.end(), is_ignored) && !MayHideFailures(run);
+  return !HasUnnamedFailure(run) && std::ranges::all_of(run.failed_tests.names, is_ignored);
 }
 
-bool SuiteReport::MayHideFailures(const RunSummary& run) const {
+bool SuiteReport::HasUnnamedFailure(const RunSummary& run) const {
+  if (run.valid == Validity::kValid) return false;
+  // A run that hangs after a failed test has both failures.
   const FailedTests& failed = run.failed_tests;
+  if (failed.names.empty() || run.anomaly != "command-failed") return true;
   const auto is_ignored = [&](const std::string& name) { return IsIgnored(name); };
-  return !failed.names.empty() && !failed.is_complete && std::ranges::all_of(failed.names, is_ignored);
+  return !failed.is_complete && std::ranges::all_of(failed.names, is_ignored);
+}
+
+std::string SuiteReport::MissingProof(const FailedTests& failed) const {
+  for (const std::string& parent : failed.parents) {
+    if (!IsIgnored(parent)) return Concat(parent, " failed with it, and may have a failure of its own");
+  }
+  return failed.missing_proof;
 }
 
 void SuiteReport::Add(const RunSummary& run) {
   ++seeds_;
-  std::vector<std::string> names = FailuresOfSuite(run);
-  if (MayHideFailures(run)) names.emplace_back(kIncompleteRun);
+  if (run.valid == Validity::kValid) ++passed_;
+  if (run.valid != Validity::kValid && Accepts(run) && MissingProof(run.failed_tests).empty()) has_whole_run_ = true;
+  std::vector<std::string> names = run.failed_tests.names;
+  if (HasUnnamedFailure(run)) names.emplace_back();
   for (const std::string& name : names) {
-    auto test = std::find_if(tests_.begin(), tests_.end(), [&](const Test& each) { return each.name == name; });
-    if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, name != kIncompleteRun && IsIgnored(name)});
+    auto test = std::ranges::find_if(tests_, [&](const Test& each) {
+      return each.name == name && (!name.empty() || NameOfFailure(each.first) == NameOfFailure(run));
+    });
+    if (test == tests_.end()) test = tests_.insert(test, {name, run, 0, !name.empty() && IsIgnored(name)});
     ++test->failures;
   }
 }
 
 std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {
-  if (MayHideFailures(run)) {
-    return "This seed is not ignored: the test runner crashed, stopped early, or counted failures that its output does "
-           "not name.\n";
-  }
-  for (const std::string& name : ignored_.empty() ? std::vector<std::string>() : FailuresOfSuite(run)) {
+  if (ignored_.empty()) return "";
+  for (const std::string& name : run.failed_tests.names) {
     if (!IsIgnored(name)) return Concat("Not ignored: ", EscapeForTerminal(name), "\n");
   }
-  return "";
+  if (run.failed_tests.names.empty()) {
+    return "This seed is not ignored: --ignore matches the names of tests, and the output names no failed test.\n";
+  }
+  return "This seed is not ignored: the test runner crashed, stopped early, or counted failures that its output does "
+         "not name.\n";
+}
+
+std::string SuiteReport::WhyUnproven() const {
+  if (has_whole_run_ || tests_.empty()) return "";
+  const FailedTests& failed = tests_[0].first.failed_tests;
+  return EscapeForTerminal(Concat("No verdict: no seed passed, and ", MissingProof(failed), ". To leave out ",
+                                  tests_[0].name, ", ", HowToDeselect(failed.runner), "."));
 }
 
 std::string SuiteReport::FailedText() const {
@@ -75,8 +94,8 @@ std::string SuiteReport::FailedText() const {
   for (const Test& test : tests_) {
     if (test.is_ignored) continue;
     absl::StrAppendFormat(&text, "\n%s: %d of %d seeds, first seed %d\n  %s\n%s  Reproduce it:  %s\n",
-                          EscapeForTerminal(test.name), test.failures, seeds_, test.first.seed, test.why, test.table,
-                          test.command);
+                          EscapeForTerminal(LabelOf(test)), test.failures, seeds_, test.first.seed, test.why,
+                          test.table, test.command);
     if (!test.replay.empty()) text += Concat("  Replay with no other pauses:  ", test.replay, "\n");
   }
   return text;
@@ -105,7 +124,7 @@ std::string SuiteReport::JUnit(const std::string& command) const {
                                                                  EscapedForXml(test.first.anomaly),
                                                                  EscapedForXml(test.why), EscapedForXml(test.command));
     absl::StrAppendFormat(&xml, "  <testcase classname=\"gyre.%s\" name=\"%s\">\n    %s\n  </testcase>\n", suite,
-                          EscapedForXml(test.name), result);
+                          EscapedForXml(LabelOf(test)), result);
   }
   return xml + "</testsuite>\n";
 }

@@ -12,7 +12,7 @@ namespace gyre {
 class SuiteReport {
  public:
   struct Test {
-    std::string name;  // or the failure's identity, if the output names no test
+    std::string name;  // empty if the output names no test
     RunSummary first;  // the run in which it first failed
     uint64_t failures = 0;
     bool is_ignored = false;
@@ -31,10 +31,14 @@ class SuiteReport {
   // REQUIRES: runs are added in the order of their seeds.
   void Add(const RunSummary& run);
   uint64_t seeds() const { return seeds_; }
+  uint64_t passed() const { return passed_; }
   std::vector<Test>& tests() { return tests_; }
 
   // One line, or nothing without --ignore. REQUIRES: !Accepts(run).
   std::string WhyNotIgnored(const RunSummary& run) const;
+  // For a search in which every seed was ignored. Returns nothing if one of them is proven to have run the whole suite.
+  // Otherwise returns the reason and the advice.
+  std::string WhyUnproven() const;
   std::string FailedText() const;
   std::string IgnoredText() const;
   // A test case for each test that failed. If none did, the command is the only case.
@@ -42,12 +46,15 @@ class SuiteReport {
 
  private:
   bool IsIgnored(const std::string& name) const;
-  // Whether all named failures are ignored, but the list of them is not known to be complete.
-  bool MayHideFailures(const RunSummary& run) const;
+  // Whether the run has a failure that is not among its named tests, or may have one.
+  bool HasUnnamedFailure(const RunSummary& run) const;
+  std::string MissingProof(const FailedTests& failed) const;
 
   const std::vector<std::string> ignored_;
   std::vector<Test> tests_;
   uint64_t seeds_ = 0;
+  uint64_t passed_ = 0;
+  bool has_whole_run_ = false;  // an ignored seed is proven to have run the whole suite
 };
 
 }  // namespace gyre

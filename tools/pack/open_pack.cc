@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <map>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -87,7 +88,11 @@ absl::Status GrowPlaceholders(int directory, const EntryChecker& entries) {
   const absl::StatusOr<Json> header = ParseJson(ReadFile(PathBelow(directory, HeaderName())).value_or(""));
   const Json* sizes = header.ok() ? header->Find("placeholders") : nullptr;
   if (sizes == nullptr || !sizes->is_object()) return absl::DataLossError("its header is damaged");
-  for (const auto& [path, size] : sizes->AsObject()) {
+  Json::Object all = sizes->AsObject();
+  if (const Json* by_hex = header->Find("placeholders-hex"); by_hex != nullptr && by_hex->is_object()) {
+    for (const auto& [hex, size] : by_hex->AsObject()) all.emplace_back(absl::HexStringToBytes(hex), size);
+  }
+  for (const auto& [path, size] : all) {
     const std::string name = Concat(kRootInPack, path);
     struct stat status = {};
     if (!size.is_int() || !entries.Has(name, ArchiveEntry::Kind::kFile) ||

@@ -47,8 +47,8 @@ absl::Status CopyOver(const std::string& from, int directory, const std::string&
   const fs::file_status source = fs::symlink_status(from, error);
   const fs::file_status target = fs::symlink_status(to, error);
   if (fs::is_directory(source)) {
-    // The run has not looked into such a directory, which may be as large as .git or node_modules.
-    if (fs::is_directory(target) ? fs::is_empty(to, error) : name.starts_with('.')) return absl::OkStatus();
+    // A fix may use a directory that the recorded run has not looked into. git's history is large, and is not the fix.
+    if (name == ".git" && (!fs::is_directory(target) || fs::is_empty(to, error))) return absl::OkStatus();
     if (!fs::is_directory(target)) fs::remove(to, error);
     fs::create_directory(to, error);
     const ScopedFd inside(OpenBelow(directory, name, Links::kRefused));
@@ -107,6 +107,22 @@ absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::s
   }
   if (!status.ok()) return status;
   return copy;
+}
+
+absl::Status RewriteInPack(const std::string& pack, const std::string& path, const PackedFile& file) {
+  const std::string target = RootOfPack(pack) + path;
+  const absl::StatusOr<std::string> content =
+      file.content == PackedFile::Content::kBlank
+          ? std::string(static_cast<size_t>(file.status.st_size), file.blank_byte())
+          : ReadFile(path);
+  if (!content.ok()) return content.status();
+  // The file is written in place, so that its directory keeps its time.
+  chmod(target.c_str(), S_IRUSR | S_IWUSR);
+  if (!(std::ofstream(target, std::ios::binary) << *content << std::flush)) return FileError("write", target, errno);
+  const std::array<timespec, 2> times = {file.status.st_mtim, file.status.st_mtim};
+  chmod(target.c_str(), file.status.st_mode & ACCESSPERMS);
+  utimensat(AT_FDCWD, target.c_str(), times.data(), 0);
+  return absl::OkStatus();
 }
 
 std::vector<std::string> PlaceholdersReadBy(const RunRecord& run) {

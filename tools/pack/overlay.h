@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/owned_directory.h"
+#include "tools/pack/pack_contents.h"
 #include "tools/run/store/run_record.h"
 
 namespace gyre {
@@ -13,6 +14,9 @@ namespace gyre {
 // Returns a copy of the record's pack, in which the files of the checkout `project` and the program `bin` replace the
 // recorded ones. Either may be empty.
 absl::StatusOr<OwnedDirectory> OverlayPack(const RunRecord& record, const std::string& project, const std::string& bin);
+
+// Gives a private file of an unpacked pack the content that `file` asks for: that of this machine's file, or a blank.
+absl::Status RewriteInPack(const std::string& pack, const std::string& path, const PackedFile& file);
 
 // The placeholders that a run of a pack has read. It got zeros instead of their content.
 std::vector<std::string> PlaceholdersReadBy(const RunRecord& run);

@@ -1,16 +1,20 @@
 #include "tools/pack/pack_contents.h"
 
-#include <fnmatch.h>
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 #include <set>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/mapped_file.h"
 #include "sim/host/host.h"
+#include "tools/pack/shareable_files.h"
 #include "tools/run/store/seed_paths.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {
@@ -18,32 +22,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int kMaxLinks = 40;  // as in Linux
-constexpr uint64_t kMaxSearchedBytes = 64 << 20;
-// A shorter value, such as "postgres", occurs in files by chance.
-constexpr size_t kMinSearchedSecretBytes = 9;
 
-constexpr const char* kCredentialFiles[] = {"*/.aws/*",
-                                            "*/.azure/*",
-                                            "*/.cargo/credentials*",
-                                            "*/.config/gcloud/*",
-                                            "*/.config/gh/*",
-                                            "*/.docker/config.json",
-                                            "*/.env",
-                                            "*/.env.*",
-                                            "*/.git-credentials",
-                                            "*/.git/config",
-                                            "*/.gnupg/*",
-                                            "*/.kube/config",
-                                            "*/.m2/settings.xml",
-                                            "*/.netrc",
-                                            "*/.npmrc",
-                                            "*/.pgpass",
-                                            "*/.pypirc",
-                                            "*/.ssh/*",
-                                            "/etc/gshadow*",
-                                            "/etc/shadow*",
-                                            "/etc/ssh/*_key",
-                                            "/etc/ssl/private/*"};
 // gyre replaces their content when a node opens them.
 constexpr std::string_view kReplacedFiles[] = {"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"};
 
@@ -53,11 +32,7 @@ bool IsKernels(const std::string& path) {
 
 class Collector {
  public:
-  Collector(const RunConfig& config, const std::vector<std::string>& included)
-      : config_(config), secrets_(SecretsToLeaveOut(config)) {
-    std::error_code ignored;
-    for (const std::string& path : included) included_.insert(fs::canonical(path, ignored));
-  }
+  explicit Collector(const RunConfig& config) : config_(config) {}
 
   // Adds each directory and link on the way to the path.
   void Add(const std::string& path, bool needs_content) {
@@ -82,7 +57,10 @@ class Collector {
         done = next;
       }
     }
-    if (needs_content && rest.empty() && !done.empty()) AddContent(done);
+    if (!needs_content || !rest.empty() || done.empty()) return;
+    AddContent(done);
+    // Dotfile managers make ~/.netrc a link to a file of another name.
+    contents_[done].looks_secret |= IsCredentialPath(path) || IsCredentialPath(done);
   }
 
   void AddListing(const std::string& directory, bool with_all_content) {
@@ -91,6 +69,14 @@ class Collector {
       const std::string path = Concat(directory, "/", name);
       with_all_content ? AddListing(path, true) : Add(path, false);
     }
+  }
+
+  // Scripts that the run starts, and the sources of binaries.
+  const std::set<std::string>& code() const { return code_; }
+  void AddCode(const std::string& path) {
+    Add(path, true);
+    std::error_code ignored;
+    code_.insert(fs::canonical(path, ignored));
   }
 
   PackContents Finish() { return std::move(contents_); }
@@ -111,46 +97,84 @@ class Collector {
         access(path.c_str(), R_OK) != 0 || std::ranges::count(kReplacedFiles, path) > 0) {
       return;
     }
-    file.content = IsSecret(path, file.status) ? PackedFile::Content::kSecret : PackedFile::Content::kWhole;
-    if (file.content == PackedFile::Content::kSecret) return;
+    file.content = PackedFile::Content::kBlank;
     if ((file.status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0 && !path.ends_with(".so")) return;
     for (const std::string& each : InterpretersOf(path)) Add(config_.relocation.ToReal(each), true);
     const NodeConfig* test = LoneTestOf(config_);
     for (const std::string& each :
          DebugFilesOf(path, config_.sources, test == nullptr ? "" : test->workspace->directory)) {
-      Add(config_.relocation.ToReal(each), true);
+      AddCode(config_.relocation.ToReal(each));
     }
   }
 
-  bool IsSecret(const std::string& path, const struct stat& status) const {
-    if (included_.contains(path)) return false;
-    const auto is_named = [&](const char* pattern) { return fnmatch(pattern, path.c_str(), 0) == 0; };
-    if (std::ranges::any_of(kCredentialFiles, is_named) || std::ranges::count(secrets_, path, &Secret::file) > 0)
-      return true;
-    const bool is_installed = IsSystem(path) && !path.starts_with("/etc/");
-    if (is_installed || static_cast<uint64_t>(status.st_size) > kMaxSearchedBytes) return false;
-    const std::string text = ReadFile(path).value_or("");
-    // Libraries mention the header of a key, so it counts only at the start of a line, in a file of text.
-    const size_t key = text.find("PRIVATE KEY-----\n");
-    const bool has_key = key != std::string::npos && text.find('\0') == std::string::npos &&
-                         text.compare(text.rfind('\n', key) + 1, 5, "-----") == 0 && !path.ends_with(".py");
-    return has_key || std::ranges::any_of(secrets_, [&](const Secret& secret) {
-             return !secret.value.empty() && text.find(secret.value) != std::string::npos;
-           });
-  }
-
   const RunConfig& config_;
-  const std::vector<Secret> secrets_;
-  std::set<std::string> included_;
+  std::set<std::string> code_;
   PackContents contents_;
 };
+
+// The files that the compose project declares to be secret.
+std::set<std::string> SecretFilesOf(const RunConfig& config) {
+  std::set<std::string> paths;
+  std::error_code ignored;
+  for (const Secret& secret : config.secrets) paths.insert(fs::canonical(secret.file, ignored));
+  for (const NodeConfig& node : config.nodes) {
+    for (const Mount& mount : node.container.has_value() ? node.container->mounts : std::vector<Mount>()) {
+      if (mount.target.starts_with("/run/secrets/")) paths.insert(fs::canonical(mount.source, ignored));
+    }
+  }
+  return paths;
+}
+
+// Decides for each file that was read whether it is shareable, and whether it looks secret.
+void Classify(const RunRecord& record, const std::set<std::string>& code, PackContents* contents) {
+  constexpr size_t kSniffedBytes = 4096;
+  const std::vector<Secret> secrets = SecretsToLeaveOut(record.config);
+  const std::set<std::string> secret_files = SecretFilesOf(record.config);
+  ShareableFiles shareable(record.origin->project);
+  for (const auto& [path, file] : *contents) {
+    if (file.content != PackedFile::Content::kNone && (file.status.st_mode & S_IXUSR) != 0) shareable.AddProgram(path);
+  }
+  for (auto& [path, file] : *contents) {
+    if (file.content == PackedFile::Content::kNone) continue;
+    const ScopedFd descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    const MappedFile mapped(descriptor.get(), static_cast<size_t>(file.status.st_size));
+    if (!mapped.ok()) continue;
+    const std::string_view content(reinterpret_cast<const char*>(mapped.bytes().data()), mapped.bytes().size());
+    const bool is_installed = shareable.IsInstalled(path, content);
+    const bool is_compiled = IsCompiledCode(path, content);
+    const auto is_in_file = [&](const Secret& secret) {
+      const std::string& value = secret.value;
+      return value.size() >= kMinSearchedSecretBytes && content.size() >= value.size() &&
+             memmem(content.data(), content.size(), value.data(), value.size()) != nullptr;
+    };
+    // Packages and programs come with keys for their own tests.
+    const bool has_key = !is_installed && !is_compiled && !path.ends_with(".py") && HasPrivateKey(content);
+    file.looks_secret |= has_key || secret_files.contains(path) || std::ranges::any_of(secrets, is_in_file);
+    file.is_text = content.substr(0, kSniffedBytes).find('\0') == std::string_view::npos;
+    const bool is_known =
+        is_installed || is_compiled || content.empty() || shareable.IsTracked(path) || code.contains(path);
+    // Every file of a pack has been shared before.
+    if ((is_known && !file.looks_secret) || !record.config.pack.empty()) file.content = PackedFile::Content::kShareable;
+  }
+}
+
+// A directory includes its files, except for those that look secret.
+void Include(const std::string& given, PackContents* contents) {
+  std::error_code ignored;
+  const std::string included = fs::canonical(given, ignored);
+  for (auto& [path, file] : *contents) {
+    const bool is_named =
+        path == included || (!included.empty() && path.starts_with(included + "/") && !file.looks_secret);
+    if (is_named && file.content == PackedFile::Content::kBlank) file.content = PackedFile::Content::kNeeded;
+  }
+}
 
 // The files that gyre itself reads to start the nodes.
 void AddFilesOfStart(const RunRecord& record, Collector* collector) {
   RunRecord copy = record;
   for (const std::string* path : PathsOf(&copy)) collector->Add(*path, false);
   for (const Program* program : ProgramsOf(record.config)) {
-    collector->Add(program->bin, true);
+    collector->AddCode(program->bin);
     if (!program->interpreter.empty()) collector->Add(program->interpreter[0], true);
     for (const auto& [name, value] : record.config.relocation.WithRealArguments(*program).env) {
       if (name == "HOME") collector->Add(value + "/.cache", false);
@@ -172,28 +196,22 @@ void AddFilesOfStart(const RunRecord& record, Collector* collector) {
 }  // namespace
 
 std::vector<Secret> SecretsToLeaveOut(const RunConfig& config) {
-  std::vector<Secret> secrets = config.secrets;
-  for (char** each = environ; *each != nullptr; ++each) {
-    const std::string variable = *each;
-    const std::string name = variable.substr(0, variable.find('='));
-    const std::string value = variable.substr(std::min(name.size() + 1, variable.size()));
-    // A variable such as SSH_AUTH_SOCK holds a path.
-    if (LooksSecret(name, value) && !value.starts_with('/')) secrets.push_back(MakeSecret(name, value));
-  }
-  for (Secret& secret : secrets) {
-    if (secret.value.size() < kMinSearchedSecretBytes) secret.value.clear();
-  }
+  std::vector<Secret> secrets = CallersSecrets();
+  secrets.insert(secrets.end(), config.secrets.begin(), config.secrets.end());
   return secrets;
 }
 
 PackContents CollectContents(const RunRecord& record, const FileAccesses& accesses,
                              const std::vector<std::string>& included) {
-  Collector collector(record.config, included);
+  Collector collector(record.config);
   for (const auto& [path, needs_content] : accesses) collector.Add(path, needs_content);
   // A replay hashes these again.
   for (const auto& [path, hash] : record.manifest) collector.AddListing(path, false);
   AddFilesOfStart(record, &collector);
-  return collector.Finish();
+  PackContents contents = collector.Finish();
+  Classify(record, collector.code(), &contents);
+  for (const std::string& path : included) Include(path, &contents);
+  return contents;
 }
 
 }  // namespace gyre

@@ -16,11 +16,17 @@ namespace gyre {
 struct PackedFile {
   enum class Content : uint8_t {
     kNone,  // a directory, a symbolic link, or a placeholder for a file that the run has not read
-    kWhole,
-    kSecret,  // read, but left out
+    kShareable,
+    kBlank,   // private, and replaced by a blank of the same size
+    kNeeded,  // private, but the failure needs it, or --include names it
   };
   struct stat status = {};
   Content content = Content::kNone;
+  bool looks_secret = false;  // it may become kNeeded only through --include
+  bool is_text = false;
+
+  // An empty line is valid in most text formats, and a zero byte is not.
+  char blank_byte() const { return is_text ? '\n' : '\0'; }
 };
 
 // By absolute path without symbolic links. It has every parent directory of an entry.
@@ -29,7 +35,8 @@ using PackContents = std::map<std::string, PackedFile>;
 // The values that must not get into a pack: the run's secrets, and those of this process's environment.
 std::vector<Secret> SecretsToLeaveOut(const RunConfig& config);
 
-// `record` has the secrets' values. `included` are files to pack although they look like secrets.
+// Each file that the run has read is kShareable or kBlank, unless `included` names it or a directory above it. `record`
+// has the secrets' values.
 PackContents CollectContents(const RunRecord& record, const FileAccesses& accesses,
                              const std::vector<std::string>& included);
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include <zstd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -13,9 +14,11 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/utf8.h"
 #include "sim/host/host.h"
 #include "tools/containers/images/byte_stream.h"
 #include "tools/pack/pack_format.h"
@@ -89,6 +92,15 @@ class TarWriter {
       status_.Update(piece.status());
       if (!piece.ok() || piece->empty()) break;
       archive_write_data(archive_.get(), piece->data(), piece->size());
+    }
+  }
+
+  void AddBlank(const std::string& name, const struct stat& status, char byte) {
+    if (!AddHeader(name, status, "")) return;
+    const std::string block(1 << 16, byte);
+    for (auto left = static_cast<size_t>(status.st_size); left > 0 && status_.ok();
+         left -= std::min(left, block.size())) {
+      archive_write_data(archive_.get(), block.data(), std::min(left, block.size()));
     }
   }
 
@@ -178,11 +190,16 @@ std::string RuntimeDirectoriesFile() {
 absl::Status WritePack(const PackParts& parts, int file) {
   TarWriter writer(file);
   Json::Object sizes;
+  Json::Object sizes_by_hex;  // JSON cannot hold a name that is not UTF-8
   for (const auto& [path, packed] : parts.files) {
-    if (IsPlaceholder(packed)) sizes.emplace_back(path, int64_t{packed.status.st_size});
+    if (!IsPlaceholder(packed)) continue;
+    const bool is_utf8 = FirstInvalidUtf8(path) == path.size();
+    (is_utf8 ? sizes : sizes_by_hex)
+        .emplace_back(is_utf8 ? path : absl::BytesToHexString(path), int64_t{packed.status.st_size});
   }
-  writer.AddText(Concat(kPackHeaderPrefix, kPackFormat),
-                 Json::ObjectOf({{"version", kVersion}, {"placeholders", std::move(sizes)}}).Dump() + "\n");
+  const Json header = Json::ObjectOf(
+      {{"version", kVersion}, {"placeholders", std::move(sizes)}, {"placeholders-hex", std::move(sizes_by_hex)}});
+  writer.AddText(Concat(kPackHeaderPrefix, kPackFormat), header.Dump() + "\n");
   for (const auto& [name, content] : parts.run) writer.AddText(Concat(kRunInPack, "/", name), content);
   writer.AddDirectory(kRootInPack);
   for (const auto& [path, packed] : parts.files) {
@@ -191,8 +208,12 @@ absl::Status WritePack(const PackParts& parts, int file) {
     status.st_mode &= ~static_cast<mode_t>(S_ISUID | S_ISGID);
     // The files belong to whoever unpacks them, and need the rights that the recording user had.
     if (S_ISDIR(status.st_mode)) status.st_mode |= S_IRWXU;
-    if (packed.content != PackedFile::Content::kWhole) status.st_size = 0;
-    writer.AddFile(Concat(kRootInPack, path), path, status);
+    if (packed.content == PackedFile::Content::kNone) status.st_size = 0;
+    if (packed.content == PackedFile::Content::kBlank) {
+      writer.AddBlank(Concat(kRootInPack, path), status, packed.blank_byte());
+    } else {
+      writer.AddFile(Concat(kRootInPack, path), path, status);
+    }
   }
   for (const char* path : {"/dev", "/proc", "/sys", kPackMark, kImagesInPack})
     writer.AddDirectory(Concat(kRootInPack, path));

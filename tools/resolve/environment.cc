@@ -10,7 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
-#include "tools/run/secrets.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {

@@ -409,6 +409,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (!has_containers) programs = FindPrograms(&run, &words->notes);
   if (programs.ok()) programs = ResolveUpgrade(options->upgrade_from, &run);
   if (!programs.ok()) return programs;
+  AddCallersSecrets(&run);
   if (run.serves && std::ranges::count(words->given, "serve-as") == 0) ChooseServingUser(&run);
   if (has_containers) {
     NoteIdleFaults(run, words);

@@ -96,6 +96,27 @@ std::string EnvironmentWords(const RunConfig& config, const Environment& usual) 
   return words;
 }
 
+// Replaces the value of each secret by a reference to its environment variable, with the quoting of that place.
+std::string WithSecretsByName(const std::string& line, const std::vector<Secret>& secrets) {
+  std::string safe;
+  std::string opening;  // of the quotes around `at`: "'", "$'", or empty
+  for (size_t at = 0; at < line.size();) {
+    const auto secret = std::ranges::find_if(secrets, [&](const Secret& each) {
+      return each.value.size() >= kMinSearchedSecretBytes && line.compare(at, each.value.size(), each.value) == 0;
+    });
+    if (secret != secrets.end()) {
+      safe += Concat(opening.empty() ? "" : "'", "\"$", secret->name, "\"", opening);
+      at += secret->value.size();
+      continue;
+    }
+    if (line[at] == '\'') opening = !opening.empty() ? "" : safe.ends_with('$') ? "$'" : "'";
+    const size_t size = line[at] == '\\' && opening != "'" ? 2 : 1;
+    safe.append(line, at, size);
+    at += size;
+  }
+  return safe;
+}
+
 }  // namespace
 
 bool HasShellCommand(const RunConfig& config) {
@@ -110,7 +131,7 @@ bool HasShellCommand(const RunConfig& config) {
 }
 
 std::string ShellCommand(const RunConfig& config) {
-  if (!config.typed.run_words.empty()) return ShellLineOfCommand(config);
+  if (!config.typed.run_words.empty()) return WithSecretsByName(ShellLineOfCommand(config), config.secrets);
   Described<RunConfig> given, otherwise;
   given.value = config;
   given.value.time_limit = LoadTimeOf(config);
@@ -153,7 +174,7 @@ std::string ShellCommand(const RunConfig& config) {
   const std::vector<std::string> args = has_bin ? config.program.args : std::vector<std::string>();
   if (!args.empty()) command += " --";
   for (const std::string& arg : args) command += Concat(" ", ShellWord(arg));
-  return command;
+  return WithSecretsByName(command, config.secrets);
 }
 
 std::string RelativeShellCommand(RunConfig config) {
@@ -175,7 +196,7 @@ std::string RelativeShellCommand(RunConfig config) {
         arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size()))) : Concat(" ", ShellWord(arg));
   }
   config.program.args.clear();
-  return Concat(ShellCommand(config), " --", arguments);
+  return Concat(ShellCommand(config), " --", WithSecretsByName(arguments, config.secrets));
 }
 
 }  // namespace gyre

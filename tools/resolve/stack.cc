@@ -14,6 +14,7 @@
 #include "tools/containers/images/reference.h"
 #include "tools/resolve/compose_options.h"
 #include "tools/run/containers.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {

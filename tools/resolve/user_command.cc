@@ -146,6 +146,7 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   if (options.docker) {
     if (absl::Status status = AddDocker(options, &config); !status.ok()) return status;
   }
+  AddCallersSecrets(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
   return config;
 }

@@ -194,10 +194,10 @@ void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   for (const RunFinding& finding : simulation.findings) {
     if (finding.casts_doubt) result->valid = Merge(result->valid, Validity::kUnknown);
   }
-  // The test may have failed only because gyre's Docker engine lacks something.
+  // The test may have failed only because gyre's Docker engine lacks something, or because its filter matches nothing.
   const bool has_failed = result->valid == Validity::kInvalid;
   for (RunFinding& finding : result->simulation.findings) {
-    if (!has_failed || finding.kind != kDockerRefusal) continue;
+    if (!has_failed || (finding.kind != kDockerRefusal && finding.kind != kNoTests)) continue;
     finding.casts_doubt = true;
     result->valid = Validity::kUnknown;
     verdict.anomalies.clear();

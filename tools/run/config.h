@@ -519,6 +519,8 @@ RunConfig WithoutNode(RunConfig config, const std::string& node);
 Json ConfigToJson(const RunConfig& config);
 // Members that are missing are at their defaults, except bin, seed and workload; unknown ones are an error.
 absl::StatusOr<RunConfig> ConfigFromJson(const Json& json);
+// Adds the secrets of gyre's own environment that the configuration contains, such as a token in an argument.
+void AddCallersSecrets(RunConfig* config);
 // A stored configuration, ready to run: with today's values of its secrets. An error names a missing secret.
 absl::StatusOr<RunConfig> WithSecrets(const RunConfig& stored);
 

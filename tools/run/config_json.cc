@@ -91,6 +91,15 @@ absl::StatusOr<RunConfig> ConfigFromJson(const Json& json) {
   return config;
 }
 
+void AddCallersSecrets(RunConfig* config) {
+  for (Secret& secret : CallersSecrets()) {
+    const std::string quoted = Json(secret.value).Dump();
+    if (ConfigToJson(*config).Dump().find(quoted.substr(1, quoted.size() - 2)) == std::string::npos) continue;
+    const auto is_known = [&](const Secret& known) { return known.value == secret.value; };
+    if (std::ranges::none_of(config->secrets, is_known)) config->secrets.push_back(std::move(secret));
+  }
+}
+
 absl::StatusOr<RunConfig> WithSecrets(const RunConfig& stored) {
   if (stored.secrets.empty()) return stored;
   absl::StatusOr<std::vector<Secret>> secrets = FindSecrets(stored.secrets);

@@ -4,7 +4,6 @@
 
 #include <chrono>
 #include <memory>
-#include <set>
 #include <utility>
 
 #include "checkers/availability.h"
@@ -15,6 +14,7 @@
 #include "sim/nodes/server_node.h"
 #include "sim/services/services.h"
 #include "sim/test_output/error_line.h"
+#include "tools/base/console.h"
 #include "tools/run/containers.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_request.h"
@@ -232,14 +232,14 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
   return hooks;
 }
 
-FailedTests FailedTestsOf(const TestResults& results) {
-  FailedTests failed = {.is_complete = results.is_complete()};
-  std::set<std::string> seen;
-  for (const TestFailure& failure : results.failures) {
-    const std::string& name = failure.id.empty() ? failure.test : failure.id;
-    if (seen.insert(name).second) failed.names.push_back(name);
-  }
-  return failed;
+void ReportNoTests(const RunConfig& config, SimulationResult* simulation) {
+  const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest);
+  simulation->findings.push_back({.time = simulation->end,
+                                  .node = test == nullptr ? "" : test->name,
+                                  .kind = kNoTests,
+                                  .facts = Json::ObjectOf({{"what", kNoTests}}),
+                                  .invalidates = false,
+                                  .casts_doubt = true});
 }
 
 // A container's stdout, and the last line of its log when it exits, are from gyre's init and not from the service.
@@ -263,7 +263,7 @@ Json ExtraMembersOf(const ReplyCensus& census) {
 }
 
 // Wraps commands and plain servers, which lack the JSON protocol. `specs` are those of config.nodes.
-void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, TestResults* tests,
+void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, TestsOfCommand* tests,
                 std::vector<std::unique_ptr<Node>>* nodes) {
   for (size_t i = 0; i < specs.size(); ++i) {
     std::unique_ptr<Node>& node = (*nodes)[i];
@@ -298,14 +298,36 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
   result->call_digest = calls.Get().Hex();
 }
 
-RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census) {
+RunResult ResultOf(const RunConfig& config, SimulationResult simulation, const ReplyCensus* census,
+                   const TestsOfCommand& tests) {
   RunResult result;
+  if (tests.ran_no_test) ReportNoTests(config, &simulation);
   result.simulation = std::move(simulation);
   for (RunFinding& finding : result.simulation.findings) {
     if (IsContainer(config.nodes, finding.node) && finding.facts.is_object()) RemoveInitFrom(&finding.facts);
   }
   if (census != nullptr) result.extra_members = ExtraMembersOf(*census);
   return result;
+}
+
+// A failure is not the program's if the program ran into a feature that this machine lacks.
+absl::Status CheckMachine(const RunResult& result) {
+  // The finding, and the entry of `gyre doctor`.
+  constexpr std::pair<const char*, std::string_view> kLacks[] = {{"no-ids", "subordinate ids"},
+                                                                 {"no-network", "tap device"}};
+  for (const RunFinding& finding : result.simulation.findings) {
+    const Json* what = finding.facts.Find("what");
+    for (const auto& [lack, feature] : kLacks) {
+      if (result.valid == Validity::kValid || what == nullptr || !(*what == Json(lack))) continue;
+      for (const Capability& each : ProbeCapabilities()) {
+        if (each.name != feature || each.available) continue;
+        return absl::FailedPreconditionError(
+            Concat("No verdict: ", EscapeForTerminal(finding.node), " needs a feature that this machine lacks (",
+                   feature, "), so ", each.loss, ". To fix it: ", each.remedy, "."));
+      }
+    }
+  }
+  return absl::OkStatus();
 }
 
 // `docker` is nullptr for a run without a Docker engine.
@@ -334,8 +356,8 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();
   std::vector<std::unique_ptr<Node>>& nodes = *made;
-  TestResults tests;
-  AdaptNodes(config, *specs, LoneTestOf(config) == nullptr ? nullptr : &tests, &nodes);
+  TestsOfCommand tests = {.lists_failures = LoneTestOf(config) != nullptr};
+  AdaptNodes(config, *specs, &tests, &nodes);
   AddServices(config, choose, &nodes);
 
   RunFiles files(surroundings.directory, NodeNames(config.nodes));
@@ -364,14 +386,15 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (!simulation.ok()) return simulation.status();
   if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
-  RunResult result = ResultOf(config, *std::move(simulation), census.get());
+  RunResult result = ResultOf(config, *std::move(simulation), census.get(), tests);
   result.files = files.Close();
   if (docker != nullptr) docker->Report(&result);
   absl::StatusOr<Verdict> verdict =
       program == nullptr ? JudgeHistory(config, result.simulation.history) : program->Check(&result.simulation);
   if (!verdict.ok()) return verdict.status();
   CheckResult(config, *std::move(verdict), &result);
-  if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests);
+  if (absl::Status machine = CheckMachine(result); !machine.ok()) return machine;
+  if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests.results, config.program);
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
   Report(host, config, &result);

@@ -13,6 +13,7 @@
 #include "sim/host/tracee/logged_call.h"
 #include "sim/loop/simulation.h"
 #include "tools/run/config.h"
+#include "tools/run/failed_tests.h"
 
 namespace gyre {
 
@@ -25,12 +26,6 @@ struct NodeReport {
   std::vector<std::string> connects = {};     // as in ProcessReport
   Json leak = {};                             // the facts of its first leak, or null
   std::vector<std::string> unsupported = {};  // as in ProcessReport
-};
-
-// The tests that the output of a failed `gyre run` names.
-struct FailedTests {
-  std::vector<std::string> names = {};
-  bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
 };
 
 // A test's use of its Docker engine.

@@ -1,5 +1,7 @@
 #include "tools/run/secrets.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <optional>
@@ -9,41 +11,19 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "tools/base/console.h"
 #include "tools/containers/compose/variables.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {
-
-// A name is split into words at "_". So KEYSPACE and AUTHOR are not secrets, and APIKEY is.
-constexpr std::string_view kSecretWordEndings[] = {"AUTH", "AUTHORIZATION", "COOKIE", "DSN", "KEY",  "KEYS",  "PASS",
-                                                   "PAT",  "PRIVATE",       "PW",     "PWD", "SALT", "TOKEN", "TOKENS"};
-constexpr std::string_view kSecretWordParts[] = {"CREDENTIAL", "PASSPHRASE", "PASSWD", "PASSWORD", "SECRET"};
-constexpr std::string_view kOrdinaryWords[] = {"BYPASS", "COMPAT", "MONKEY", "OLDPWD", "VALKEY"};
-constexpr std::string_view kTokenPrefixes[] = {"-----BEGIN", "AKIA", "eyJ", "ghp_", "github_pat_",
-                                               "glpat-",     "sk-",  "sk_", "xox"};
-// The values of switches such as AUTH_ENABLED.
-constexpr std::string_view kSwitchValues[] = {"false", "none", "true", "trust"};
-constexpr size_t kMinSecretBytes = 4;
 
 // The nested fields of run.json's config that gyre reads without the secrets: names, paths and keywords.
 constexpr std::string_view kSafeNestedFields[] = {
     "after", "archives", "date",  "digest", "directory", "files",   "hidden", "home",   "image",
     "kind",  "left-out", "names", "node",   "nodes",     "restart", "source", "target", "test-commands"};
-
-template <typename Words, typename Predicate>
-bool AnyOf(const Words& words, Predicate matches) {
-  return std::any_of(std::begin(words), std::end(words), matches);
-}
-
-bool IsSecretWord(std::string_view word) {
-  return !AnyOf(kOrdinaryWords, [&](std::string_view ordinary) { return word == ordinary; }) &&
-         (AnyOf(kSecretWordEndings, [&](std::string_view ending) { return word.ends_with(ending); }) ||
-          AnyOf(kSecretWordParts, [&](std::string_view part) { return word.find(part) != std::string_view::npos; }));
-}
 
 std::string PlaceholderOf(const Secret& secret) { return Concat("{{secret:", secret.name, ":", secret.checksum, "}}"); }
 
@@ -103,24 +83,30 @@ Secret MakeSecret(std::string name, std::string value, std::string file) {
   return {std::move(name), std::move(value), std::move(file), std::move(checksum)};
 }
 
-bool LooksSecret(std::string_view name, std::string_view value) {
-  const std::string lower = absl::AsciiStrToLower(ToAbsl(value));
-  if (value.size() < kMinSecretBytes || AnyOf(kSwitchValues, [&](std::string_view word) { return word == lower; })) {
-    return false;
-  }
-  const size_t host = value.find("://");
-  if (host != std::string_view::npos && value.find('@', host) != std::string_view::npos) return true;
-  if (AnyOf(kTokenPrefixes, [&](std::string_view prefix) { return value.starts_with(prefix); })) return true;
-  const std::vector<std::string> words = absl::StrSplit(absl::AsciiStrToUpper(ToAbsl(name)), absl::ByAnyChar("_.-"));
-  // DB_PASSWORD_FILE holds a path.
-  return name != "PWD" && words.back() != "FILE" && AnyOf(words, IsSecretWord);
-}
-
 void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets) {
   for (const std::string& name : env_options) {
     const char* const value = name.find('=') == std::string::npos ? std::getenv(name.c_str()) : nullptr;
     if (value != nullptr && LooksSecret(name, value)) secrets->push_back(MakeSecret(name, value));
   }
+}
+
+std::vector<Secret> CallersSecrets() {
+  std::vector<Secret> secrets;
+  for (char** each = environ; *each != nullptr; ++each) {
+    const std::string variable = *each;
+    const std::string name = variable.substr(0, variable.find('='));
+    const std::string value = variable.substr(std::min(name.size() + 1, variable.size()));
+    // A variable such as SSH_AUTH_SOCK holds a path.
+    const bool is_searched = value.size() >= kMinSearchedSecretBytes && !value.starts_with('/');
+    if (is_searched && LooksSecret(name, value)) secrets.push_back(MakeSecret(name, value));
+  }
+  return secrets;
+}
+
+ValueMasker MaskerOf(const std::vector<Secret>& secrets) {
+  ValueMasker masker;
+  for (const Secret& secret : secrets) masker.Add(secret.value);
+  return masker;
 }
 
 void HideSecrets(const std::vector<Secret>& secrets, const std::vector<std::string_view>& safe, Json* config) {

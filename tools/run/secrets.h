@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "sim/base/json.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 
@@ -20,11 +21,12 @@ struct Secret {
 };
 Secret MakeSecret(std::string name, std::string value, std::string file = "");
 
-// Decides by the words of the name (API_TOKEN, PGPASSWORD) and by the value (a URL with a login, a known token format).
-bool LooksSecret(std::string_view name, std::string_view value);
-
 // Adds the secrets that --env NAME copies from the shell. A value that is typed as --env NAME=VALUE is stored as typed.
 void AddPassedSecrets(const std::vector<std::string>& env_options, std::vector<Secret>* secrets);
+
+// The variables of gyre's own environment that look secret, and are long enough to search for.
+std::vector<Secret> CallersSecrets();
+ValueMasker MaskerOf(const std::vector<Secret>& secrets);
 
 // These work on run.json's config. HideSecrets also lists the secrets in it, which SecretsIn reads. It masks every
 // field that `safe` does not name, so a new field cannot leak a secret.

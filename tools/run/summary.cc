@@ -172,6 +172,8 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.failed_tests = result.failed_tests;
   summary.docker = result.docker;
   NameFirst(result, &summary);
+  const ValueMasker masker = MaskerOf(config.secrets);
+  for (std::string* text : {&summary.text, &summary.site, &summary.site_by_last_line}) masker.Mask(text);
   summary.at_end = ShownAtEnd(config, result);
   return summary;
 }

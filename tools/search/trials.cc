@@ -129,12 +129,10 @@ std::string RunAndSend(const RunConfig& config, RunSurroundings surroundings, De
   Json::Array objects;
   for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
   const RunSummary summary = Summarize(config, *result);
-  const FailedTests& failed = summary.failed_tests;
   return Json::ObjectOf({{"result", ToJson(summary)},
                          {"at_end", summary.at_end},
                          {"site_by_last_line", summary.site_by_last_line},
-                         {"failed_tests", Json::Array(failed.names.begin(), failed.names.end())},
-                         {"failed_tests_are_complete", failed.is_complete},
+                         {"failed_tests", ToJson(summary.failed_tests)},
                          {"lines", known_lines == nullptr ? Json() : NewLines(*known_lines, lines)},
                          {"main_start", result->simulation.main_start.ns()},
                          {"witness", std::move(witness)},
@@ -158,8 +156,7 @@ absl::StatusOr<Trial> Receive(const WorkerPool::Ended& ended, Json* report, Line
   trial.summary = *std::move(summary);
   trial.summary.at_end = json->Find("at_end")->AsBool();
   trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
-  trial.summary.failed_tests = {TextsOf(*json->Find("failed_tests")),
-                                json->Find("failed_tests_are_complete")->AsBool()};
+  trial.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
   if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);
   for (const Json& each : json->Find("decisions")->AsArray()) trial.decisions.push_back(DecisionFromJson(each));
   if (const std::string& text = json->Find("history")->AsString(); !text.empty()) {

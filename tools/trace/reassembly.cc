@@ -98,6 +98,9 @@ class TcpStreams {
     call.request = std::move(exchange.request.head);
     call.request_body = std::move(exchange.request.body);
     call.has_credentials = exchange.request.has_credentials || exchange.response.has_credentials;
+    for (const WireMessage* message : {&exchange.request, &exchange.response}) {
+      call.masked_values.insert(call.masked_values.end(), message->masked_values.begin(), message->masked_values.end());
+    }
     std::merge(asked.begin(), asked.end(), answer.begin(), answer.end(), std::back_inserter(call.packets));
     if (!is_push && asked[0] == client_.data[0].second &&
         At(asked[0]).sent - kReaction.ns() <= DeliveryOf(server_.open) && server_.open < asked[0]) {

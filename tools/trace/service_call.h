@@ -42,8 +42,9 @@ struct ServiceCall {
   Outcome outcome = Outcome::kOk;
   std::string dropped = {};  // why a packet was dropped, even if TCP delivered it later: "partition"
   bool has_credentials = false;
-  bool is_unfinished = false;  // the server sent only the start of the response
-  bool is_cancelled = false;   // the client abandoned this request, but not its connection
+  std::vector<std::string> masked_values = {};  // never stored
+  bool is_unfinished = false;                   // the server sent only the start of the response
+  bool is_cancelled = false;                    // the client abandoned this request, but not its connection
   // In ns of the journal's time. `sent` includes the time to connect.
   int64_t sent = 0;
   int64_t received = kNever;

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "tools/wire/credentials.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 
@@ -17,8 +17,8 @@ DecodedConversation DecodeConversation(const Conversation& conversation) {
       exchange.is_undecoded |= exchange.request.exists() && exchange.response.exists() &&
                                exchange.response.begin < conversation.ServerBytesBefore(exchange.request.begin);
       for (WireMessage* message : {&exchange.request, &exchange.response}) {
-        message->has_credentials |= MaskCredentials(&message->head);
-        message->has_credentials |= MaskCredentials(&message->body);
+        message->has_credentials |= MaskCredentials(&message->head, &message->masked_values);
+        message->has_credentials |= MaskCredentials(&message->body, &message->masked_values);
       }
       exchanges.Add(std::move(exchange));
     }

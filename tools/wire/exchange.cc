@@ -7,7 +7,8 @@
 #include "absl/strings/escaping.h"
 #include "sim/base/concat.h"
 #include "sim/base/utf8.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 
@@ -19,6 +20,12 @@ void Conversation::ClientSends(std::string_view bytes) {
 size_t Conversation::ServerBytesBefore(size_t offset) const {
   if (offset >= client_.size()) return server_.size();
   return std::prev(std::upper_bound(turns_.begin(), turns_.end(), std::pair(offset, SIZE_MAX)))->second;
+}
+
+std::string_view WireMessage::Mask(std::string_view value) {
+  has_credentials = true;
+  masked_values.emplace_back(value.substr(0, kMaxWireText));
+  return kMasked;
 }
 
 void WireExchanges::Add(WireExchange exchange) {
@@ -45,8 +52,7 @@ void AppendPart(std::string_view separator, std::string_view part, std::string* 
 
 void AppendValue(std::string_view name, std::string_view value, std::string* text, WireMessage* message) {
   const bool is_secret = !name.empty() && IsCredential(name, value);
-  message->has_credentials |= is_secret;
-  AppendPart(", ", is_secret ? kMasked : value, text);
+  AppendPart(", ", is_secret ? message->Mask(value) : value, text);
 }
 
 bool IsPlainText(std::string_view bytes) {

@@ -42,8 +42,11 @@ struct WireMessage {
   bool is_error = false;
   bool is_complete = true;       // false if its stream ends before it does
   bool has_credentials = false;  // its bytes have a secret that its texts lack
+  std::vector<std::string> masked_values = {};
 
   bool exists() const { return end > begin; }
+  // Records a credential, and returns the text to show instead.
+  std::string_view Mask(std::string_view value);
 };
 
 // A request lacks a response if none was sent. A response lacks a request if the server pushed it.

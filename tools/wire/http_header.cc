@@ -6,7 +6,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "sim/base/concat.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 
 namespace gyre {
 
@@ -22,7 +23,9 @@ void AddHttpHeader(std::string_view name, std::string_view value, WireMessage* m
   const bool is_key = lower.ends_with("-key") && !absl::StrContains(lower, "idempotency");
   const bool is_secret = IsCredentialName(name) || is_key || absl::StrContains(lower, "auth-") ||
                          absl::StrContains(lower, "session") || value.starts_with("Bearer ");
-  message->has_credentials |= is_secret;
+  if (is_secret) message->Mask(value);
+  // Other messages have the token without its scheme.
+  if (value.starts_with("Bearer ")) message->Mask(value.substr(value.find(' ') + 1));
   const auto matches = [&](std::string_view prefix) { return lower.starts_with(prefix); };
   if (lower == "te" || std::any_of(std::begin(kRoutinePrefixes), std::end(kRoutinePrefixes), matches)) return;
   AppendPart("\n", Concat(name, ": ", is_secret ? kMasked : value), &message->body);

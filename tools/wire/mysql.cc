@@ -7,7 +7,8 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/wire_reader.h"
 
@@ -219,7 +220,7 @@ class MysqlSession {
       request.head = command == kComPing ? "ping" : Concat("command ", int{command});
       request.has_credentials = command == kComChangeUser;
     }
-    request.has_credentials |= MaskSqlLiterals(&request.head);
+    request.has_credentials |= MaskSqlLiterals(&request.head, &request.masked_values);
     if (command == kComFetch) {
       ReadRows(&reply, true, *statement, &response);
     } else if (command == kComQuery || command == kComExecute) {

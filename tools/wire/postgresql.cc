@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "sim/base/concat.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/postgresql_values.h"
 #include "tools/wire/wire_reader.h"
@@ -270,7 +271,7 @@ class PgSession {
         request.head = parsed_.empty() ? "sync" : "prepare";
         AppendPart(" ", parsed_, &request.head);
       }
-      request.has_credentials |= MaskSqlLiterals(&request.head);
+      request.has_credentials |= MaskSqlLiterals(&request.head, &request.masked_values);
       response.is_complete |= response.is_error;  // a fatal error ends the connection
       if (response.exists() && response.is_complete && response.head.empty()) response.head = "OK";
       exchange_.is_undecoded = is_lost_;

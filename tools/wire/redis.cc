@@ -10,7 +10,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
-#include "tools/wire/credentials.h"
+#include "tools/secrets/detection.h"
+#include "tools/secrets/masking.h"
 #include "tools/wire/decode.h"
 #include "tools/wire/wire_reader.h"
 
@@ -53,8 +54,7 @@ bool ReadRespValue(WireReader* reader, int depth, std::string_view* last, WireMe
     std::string_view value = reader->Take(static_cast<uint64_t>(size));
     if (type == '=') value.remove_prefix(std::min<size_t>(value.size(), 4));  // its format, "txt:"
     const bool is_secret = IsRedisName(*last) && IsCredential(*last, value);
-    message->has_credentials |= is_secret;
-    add(is_secret ? std::string(kMasked) : TextOrSize(value));
+    add(is_secret ? std::string(message->Mask(value)) : TextOrSize(value));
     *last = is_secret ? "" : value;
     return reader->Take(2) == kRespLineEnd;
   }
@@ -85,9 +85,9 @@ void MaskRedisLogin(WireMessage* message) {
   const std::string lower = absl::AsciiStrToLower(message->head);
   for (const absl::string_view word : absl::StrSplit(lower, ' ')) {
     if (std::find(std::begin(kWords), std::end(kWords), ToStd(word)) == std::end(kWords)) continue;
+    message->Mask(message->head.substr(message->head.rfind(' ') + 1));
     message->head.resize(static_cast<size_t>(word.data() - lower.data()) + word.size());
     AppendPart(" ", kMasked, &message->head);
-    message->has_credentials = true;
     return;
   }
 }
@@ -99,8 +99,7 @@ void MaskRedisRead(const WireMessage& request, WireMessage* response) {
   if (!absl::StrContains(command, "GET") || response->is_error || response->head == "(nil)") return;
   for (const absl::string_view word : absl::StrSplit(ToAbsl(head), ' ')) {
     if (!IsCredential(ToStd(word), response->head)) continue;
-    response->head = kMasked;
-    response->has_credentials = true;
+    response->head = response->Mask(response->head);
   }
 }
 

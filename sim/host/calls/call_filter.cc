@@ -65,7 +65,7 @@ bool IsNeeded(const CallRow& row, const FilterOptions& options) {
     case StopsFor::kCopies:
       return options.closing;
     case StopsFor::kCommands:
-      return options.owners;
+      return options.owners || options.is_container;
     case StopsFor::kPublishedPorts:
       return options.published;
   }

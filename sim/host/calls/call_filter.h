@@ -16,6 +16,7 @@ struct FilterOptions {
   bool file_reads = false;      // the same of calls that read files
   bool closing = false;         // calls that close descriptors stop too (closing.h)
   bool owners = false;          // the node is a user's command: calls that name users and unsupported calls stop too
+  bool is_container = false;  // calls that take a user id stop, to detect a machine with too few ids
   bool published = false;       // calls that return a socket's addresses stop too: the node sees published ports
 };
 std::vector<sock_filter> MakeFilter(const FilterOptions& options);

@@ -26,7 +26,7 @@ enum class StopsFor : uint8_t {
   kFileChanges,   // faults that strike at changes and syncs of files
   kFileReads,     // faults that strike at reads of files
   kCopies,        // our copies of descriptors, which go before the node's own
-  kCommands,      // a user's command, whose ids are not root's
+  kCommands,      // a user's command, whose ids are not root's, and a container
   kPublishedPorts,  // a program on the host that reaches containers on localhost
 };
 enum class ArgTest : uint8_t { kNone, kEqual, kAtMost, kAbove, kHasBits };

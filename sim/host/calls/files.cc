@@ -3,6 +3,7 @@
 #include <sys/inotify.h>
 #include <sys/shm.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/utsname.h>
@@ -155,10 +156,18 @@ void NoteInManifest(Call& call, const Opening& opening, const struct stat& statu
   }
 }
 
+// A read-only mount does not prevent writes to a FIFO, so a FIFO there would lead to a process outside the simulation.
+bool IsMachinesFifo(const NodeState& node, const ScopedFd& fifo, struct stat status) {
+  struct statvfs mount = {};
+  status.st_mode = S_IFREG;  // IsPrivate takes every FIFO on a virtual device for a pipe
+  return fstatvfs(fifo.get(), &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0 && !IsPrivate(node, status);
+}
+
 // An open of what is as it is for every node: a file, a FIFO, a directory.
 Outcome OpenFile(Call& call, Opening& opening, const struct stat& status) {
   const bool valid = opening.opened.file.valid();
   if ((opening.flags & (O_PATH | O_DIRECTORY)) == 0 && valid && S_ISFIFO(status.st_mode)) {
+    if (IsMachinesFifo(call.node, opening.opened.file, status)) return Return(-ENOENT);
     return OpenFifo(call, std::move(opening.opened.file), opening.flags);
   }
   const bool device = valid && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode));

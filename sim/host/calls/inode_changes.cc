@@ -113,8 +113,9 @@ Outcome ApplyOtherRule(Call& call) {
   const NodeState& node = call.node;
   for (const CallRow* row = FindCall(call.nr); row != CallRows().end(); ++row) {
     if (static_cast<uint64_t>(row->nr) != call.nr) break;
-    const bool applies = (row->stops_for == StopsFor::kFileChanges && node.config->disk_use.changes) ||
-                         (row->stops_for == StopsFor::kCommands && node.spec->command.has_value());
+    const bool applies =
+        (row->stops_for == StopsFor::kFileChanges && node.config->disk_use.changes) ||
+        (row->stops_for == StopsFor::kCommands && (node.spec->command.has_value() || node.spec->container.has_value()));
     if (applies) return row->handler(call);
   }
   return Pass();

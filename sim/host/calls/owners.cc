@@ -1,5 +1,6 @@
 // System calls that take a user or group id. A user command's namespace maps only the user's own ids, so the kernel
 // rejects all other ids with EINVAL: user_namespaces(7). Outside the namespace, the error would be EPERM.
+// In a container, EINVAL means that this machine gives gyre too few ids.
 #include <unistd.h>
 
 #include <cerrno>
@@ -10,10 +11,16 @@ namespace gyre {
 namespace {
 
 Outcome OnOwner(Call& call) {
-  if (geteuid() == 0) return Pass();
-  return PassThen(call, [](Call& made) {
+  const bool is_container = call.node.spec->container.has_value();
+  if (geteuid() == 0 && !is_container) return Pass();
+  return PassThen(call, [is_container](Call& made) {
     const bool is_no_id = (made.nr == SYS_setuid || made.nr == SYS_setgid) && static_cast<int>(made.args[0]) == -1;
-    if (made.result() == -EINVAL && !is_no_id) made.SetResult(-EPERM);
+    if (made.result() != -EINVAL || is_no_id) return;
+    if (is_container) {
+      made.node.Find("surroundings", "no-ids");
+    } else {
+      made.SetResult(-EPERM);
+    }
   });
 }
 

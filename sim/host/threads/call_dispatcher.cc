@@ -35,6 +35,7 @@ FilterOptions CallDispatcher::Filter() const {
           .file_changes = use.changes,
           .file_reads = use.reads,
           .owners = node_.spec->command.has_value(),
+          .is_container = node_.spec->container.has_value(),
           .published = node_.config->PublishesPortsTo(*node_.spec)};
 }
 

@@ -119,7 +119,8 @@ bool DockerEngine::IsServing(uint32_t index) const {
   const DockerContainer& container = *state_->by_node[index];
   // Few tests wait for the check of an image, whose first run may be 30 s after the start.
   const bool is_awaited = container.health.status == "starting" && !IsUnused(Field(container.request, "Healthcheck"));
-  return container.state == DockerContainer::State::kRunning && !container.is_stopping && !is_awaited;
+  const bool is_ending = container.is_stopping && !container.outlives_stop;
+  return container.state == DockerContainer::State::kRunning && !is_ending && !is_awaited;
 }
 
 const EngineReport& DockerEngine::report() const { return state_->report; }

@@ -87,6 +87,8 @@ struct DockerContainer {
   State state = State::kCreated;
   bool is_booted = false;  // its init runs, which may be only for a copy
   bool is_stopping = false;
+  bool outlives_stop = false;  // the stop signal had no effect, so the container serves until the stop's deadline
+  uint64_t exits = 0;          // a restart after an injected fault is not one
   bool was_signalled = false;  // by the test, since the last start
   uint64_t runs = 0;           // counts starts and exits, so that a timer can detect that it is stale
   int pid = 0;

@@ -24,6 +24,8 @@ using State = DockerContainer::State;
 constexpr Duration kStartTime = Milliseconds(100);
 // Go's client inspects a container after its start, and fails if the container has already been removed.
 constexpr Duration kAutoRemoveTime = Milliseconds(100);
+// A container that still runs this long after its stop signal gets faults again. dockertest sets deadlines that way.
+constexpr Duration kUsualStopTime = Seconds(1);
 constexpr int kKilledStatus = 137;
 constexpr size_t kMaxLogBytes = 64 << 20;
 constexpr size_t kMaxLogLineBytes = 16 << 10;  // Docker splits longer lines too
@@ -172,9 +174,12 @@ void Lifecycle::Stop(uint32_t signal, std::optional<Duration> grace, std::functi
   if (container.is_ryuk() || container.state == State::kRestarting || grace == Duration()) return Kill(kDeathByStop);
   if (container.state == State::kPaused) SetPaused(false);
   Tell({"signal", kMainProcess, Concat(signal)});
+  engine_->site->Later(kUsualStopTime, [self = *this, exits = container.exits] {
+    if (self.container_->exits == exits) self.container_->outlives_stop = true;
+  });
   if (!grace.has_value()) return;
-  engine_->site->Later(*grace, [self = *this, runs = container.runs] {
-    if (self.container_->runs == runs) self.Kill(kDeathByStop);
+  engine_->site->Later(*grace, [self = *this, exits = container.exits] {
+    if (self.container_->exits == exits && self.container_->is_running()) self.Kill(kDeathByStop);
   });
 }
 
@@ -241,6 +246,8 @@ bool Lifecycle::RestartsAfter(int status) const {
 
 void Lifecycle::OnExit(int status) const {
   DockerContainer& container = *container_;
+  ++container.exits;
+  container.outlives_stop = false;
   EndRun(status);
   EndFault(act_name::kPause, "killed");
   const bool restarts = !std::exchange(container.is_stopping, false) && RestartsAfter(status);
@@ -262,7 +269,7 @@ void Lifecycle::OnExit(int status) const {
 
 void Lifecycle::OnEnd(ContainerEnd end) const {
   DockerContainer& container = *container_;
-  if (end.is_by_fault && container.is_running() && !container.is_stopping) {
+  if (end.is_by_fault && container.is_running() && (!container.is_stopping || container.outlives_stop)) {
     EndRun(end.status);
     container.state = State::kRestarting;
     return;

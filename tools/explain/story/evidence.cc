@@ -16,10 +16,10 @@
 #include "tools/explain/story/phrases.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
+#include "tools/secrets/masking.h"
 #include "tools/trace/chains.h"
 #include "tools/trace/log_line.h"
 #include "tools/trace/tokens.h"
-#include "tools/wire/credentials.h"
 #include "workloads/registry.h"
 
 namespace gyre {

@@ -131,6 +131,7 @@ constexpr Sentence kSentences[] = {
     {"docker-refusal", Lead::kNone, "gyre's Docker engine refused a request of the test. {why}"},
     {"ended-with-child", Lead::kName,
      "[{exited}]{at} after a fault of a child process. It restarts when the fault ends." LAST_LINES},
+    {"no-tests", Lead::kNone, "The test runner ran no test, so nothing was checked. Check the command's filter."},
     {"more-findings", Lead::kName,
      "has {count} findings of kind {kind}. The first {listed} are listed here, and the journal has all of them."},
     {"service-ended", Lead::kName, "[{exited}]{at}: {error}" LAST_LINES},
@@ -219,6 +220,9 @@ constexpr Sentence kSentences[] = {
     {"no-disk", Lead::kNode,
      "has no private disk because this machine does not allow namespaces (see gyre doctor). Disk faults and power "
      "failures do not affect its files"},
+    {"no-ids", Lead::kNode,
+     "tried to use another user or group id, which this machine does not allow: see \"subordinate ids\" in gyre "
+     "doctor"},
     {"no-loopback", Lead::kNode,
      "uses sockets, but gyre cannot wait for their packets because gyre has no loopback interface"},
     {"no-network", Lead::kNode,

@@ -14,6 +14,7 @@
 #include "sim/host/host.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/run/project.h"
 #include "tools/run/store/run_record.h"
 #include "tools/run/store/seed_paths.h"
 
@@ -32,25 +33,6 @@ std::string RealPathOf(const std::string& path) {
 }
 
 bool IsInside(const std::string& path, const std::string& directory) { return path.starts_with(directory + "/"); }
-
-// The root of the git checkout around the directory, or else the directory itself.
-std::string CheckoutOf(const std::string& directory) {
-  for (fs::path each = directory; each.has_relative_path(); each = each.parent_path()) {
-    if (Exists(each / ".git")) return each;
-  }
-  return directory;
-}
-
-std::string ProjectOfRun(const RunConfig& config) {
-  for (const NodeConfig& node : config.nodes) {
-    if (node.workspace.has_value()) return CheckoutOf(node.workspace->directory);
-  }
-  std::string current = CheckoutOf(RealPathOf("."));
-  std::vector<std::string> files = config.compose;
-  files.push_back(config.program.bin);
-  const std::string& file = files.front();
-  return IsInside(file, current) || IsSystem(file) ? current : CheckoutOf(fs::path(file).parent_path());
-}
 
 std::string AccountOf(uint32_t user) {
   const std::vector<std::string> lines = absl::StrSplit(ReadFile("/etc/passwd").value_or(""), '\n');

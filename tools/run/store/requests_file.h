@@ -6,12 +6,17 @@
 
 #include "absl/status/status.h"
 #include "tools/run/secrets.h"
+#include "tools/secrets/masking.h"
 #include "tools/trace/payloads.h"
 
 namespace gyre {
 
-// Masks the values of `secrets` wherever they appear. REQUIRES: the directory has the run's complete journal.
+// Adds each credential of a request or response to `masker`. Masks its values, and `secrets` of any length, everywhere.
+// REQUIRES: the directory has the run's complete journal.
 absl::Status WriteRequestsFile(const std::string& directory, const Payloads& payloads,
-                               const std::vector<Secret>& secrets);
+                               const std::vector<Secret>& secrets, ValueMasker* masker);
+
+// Masks those values in the logs of the nodes.
+absl::Status MaskNodeLogs(const std::string& directory, const ValueMasker& masker);
 
 }  // namespace gyre

@@ -14,6 +14,8 @@
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/run/config_fields.h"
+#include "tools/run/project.h"
+#include "tools/run/store/private_variables.h"
 
 namespace gyre {
 namespace {
@@ -23,24 +25,10 @@ namespace fs = std::filesystem;
 // In an argument or an environment variable: the directory of the seed file, and the caller's home directory.
 constexpr std::string_view kHere = "{here}/";
 constexpr std::string_view kHome = "{home}";
-constexpr std::string_view kSystem[] = {"/bin/", "/etc/", "/lib", "/opt/", "/proc/", "/sys/", "/usr/"};
 // A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
 // first release also omitted PATH.
 constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
 constexpr char kPath[] = "PATH";
-
-// False for a directory near the root, which does not belong to one project or user.
-bool IsWithin(const std::string& path, const std::string& directory) {
-  const bool is_private =
-      std::count(directory.begin(), directory.end(), '/') > 1 ||
-      (directory.size() > 1 && std::find(std::begin(kSystem), std::end(kSystem), directory + "/") == std::end(kSystem));
-  return is_private && (path == directory || path.starts_with(directory + "/"));
-}
-
-bool IsInProject(const std::string& path) {
-  std::error_code ignored;
-  return IsWithin(path, fs::current_path(ignored));
-}
 
 fs::path DirectoryOf(const std::string& seed_file) {
   std::error_code failed;
@@ -105,11 +93,6 @@ std::vector<std::string*> PathsOf(RunRecord* record) {
   return paths;
 }
 
-bool IsSystem(const std::string& path) {
-  const auto holds_it = [&](std::string_view place) { return path.starts_with(place); };
-  return std::any_of(std::begin(kSystem), std::end(kSystem), holds_it) && !IsInProject(path);
-}
-
 void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
   const fs::path directory = DirectoryOf(seed_file);
   const std::string home = CallersVariable("HOME");
@@ -148,6 +131,7 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     if (LoneTestOf(record->config) == nullptr) program->interpreter = InterpreterOf(program->bin, &ignored);
     for (std::string& arg : program->args) arg = expand(arg);
     EditPathLists(&program->env, expand);
+    RestoreBlanks(&program->env);
     AddCallersVariables(&program->env);
   }
   for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);

@@ -8,10 +8,6 @@
 
 namespace gyre {
 
-// Whether a file belongs to the system (/usr/bin/python3), and so has the same path on any machine. Files of a project
-// in a directory such as /opt/app do not, if that is the current directory.
-bool IsSystem(const std::string& path);
-
 // Every path in a record, other than those of programs.
 std::vector<std::string*> PathsOf(RunRecord* record);
 

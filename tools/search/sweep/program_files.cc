@@ -8,7 +8,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
-#include "tools/run/store/seed_paths.h"
+#include "tools/run/project.h"
 
 namespace gyre {
 namespace {

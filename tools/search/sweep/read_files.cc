@@ -7,7 +7,7 @@
 #include "sim/base/concat.h"
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
-#include "tools/run/store/seed_paths.h"
+#include "tools/run/project.h"
 
 namespace gyre {
 

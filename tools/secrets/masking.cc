@@ -1,15 +1,14 @@
 // A strict parser would reject a truncated body, and so leave it unmasked. The scanner therefore looks for field names,
 // and takes the syntax of the value from the text around each name.
-#include "tools/wire/credentials.h"
+#include "tools/secrets/masking.h"
 
 #include <algorithm>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
+#include "tools/secrets/detection.h"
 
 namespace gyre {
 namespace {
@@ -140,38 +139,7 @@ SecretRange SecretAfter(std::string_view before, std::string_view name, std::str
 
 }  // namespace
 
-std::vector<std::string> WordsOfName(std::string_view name) {
-  const std::string plain = absl::StrReplaceAll(ToAbsl(name), {{"%5B", "["}, {"%5b", "["}, {"%5D", "]"}, {"%5d", "]"}});
-  std::vector<std::string> words;
-  unsigned char last = ' ';
-  for (const unsigned char c : plain) {
-    const bool begins = !absl::ascii_isalpha(last) || (absl::ascii_isupper(c) && absl::ascii_islower(last));
-    if (absl::ascii_isalpha(c)) (begins ? words.emplace_back() : words.back()).push_back(absl::ascii_tolower(c));
-    last = c;
-  }
-  return words;
-}
-
-bool IsCredentialName(std::string_view name) {
-  constexpr size_t kMaxNameBytes = 200;
-  constexpr std::string_view kParts[] = {"passphrase", "passwd", "password"};
-  constexpr std::string_view kEndings[] = {"accesskey",   "apikey",      "auth",      "authorization", "cookie",
-                                           "credential",  "credentials", "jwt",       "privatekey",    "pwd",
-                                           "requirepass", "secret",      "secretkey", "signature",     "token"};
-  const std::vector<std::string> words = WordsOfName(name.substr(0, kMaxNameBytes));
-  const std::string letters = absl::StrJoin(words, "");
-  return std::ranges::any_of(kParts, [&](std::string_view part) { return letters.find(part) != kNowhere; }) ||
-         std::ranges::any_of(kEndings, [&](std::string_view ending) { return letters.ends_with(ending); }) ||
-         std::ranges::count(words, "secret") > 0 || (words.size() > 1 && words.back() == "pass");
-}
-
-bool IsCredential(std::string_view name, std::string_view value) {
-  const bool is_fencing = absl::EqualsIgnoreCase(ToAbsl(name), "token") && Skip(value, "0123456789", 0) == value.size();
-  const bool is_keyword = value == "true" || value == "false" || value == "null" || value == "NULL";
-  return !is_fencing && !is_keyword && IsCredentialName(name);
-}
-
-bool MaskCredentials(std::string* text) {
+bool MaskCredentials(std::string* text, std::vector<std::string>* values) {
   std::string masked;
   bool found = false;
   for (std::string_view rest = *text; !rest.empty();) {
@@ -182,6 +150,7 @@ bool MaskCredentials(std::string* text) {
     masked.append(name);
     if (secret.end <= secret.begin) continue;
     masked.append(rest.substr(0, secret.begin)).append(kMasked);
+    if (values != nullptr) values->emplace_back(rest.substr(secret.begin, secret.end - secret.begin));
     rest.remove_prefix(secret.end);
     found = true;
   }
@@ -202,7 +171,7 @@ std::string_view CredentialInSql(std::string_view statement) {
   return found;
 }
 
-bool MaskSqlLiterals(std::string* statement) {
+bool MaskSqlLiterals(std::string* statement, std::vector<std::string>* values) {
   const std::string_view name = CredentialInSql(*statement);
   if (name.empty()) return false;
   std::string masked;
@@ -210,11 +179,43 @@ bool MaskSqlLiterals(std::string* statement) {
   for (size_t quote = rest.find('\''); quote != kNowhere; quote = rest.find('\'')) {
     const size_t end = EndOfString(rest, quote + 1, "'");
     const std::string_view value = rest.substr(quote + 1, end - quote - 1);
-    masked += Concat(rest.substr(0, quote + 1), IsCredential(name, value) ? kMasked : value, rest.substr(end, 1));
+    const bool is_secret = IsCredential(name, value);
+    if (is_secret) values->emplace_back(value);
+    masked += Concat(rest.substr(0, quote + 1), is_secret ? kMasked : value, rest.substr(end, 1));
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
   masked += rest;
   return std::exchange(*statement, masked) != masked;
+}
+
+void ValueMasker::Add(std::string_view value) {
+  if (value.size() < kMinSearchedSecretBytes || Skip(value, "*.0123456789", 0) == value.size()) return;
+  std::vector<std::string>& values = by_start_[ToAbsl(value.substr(0, kMinSearchedSecretBytes))];
+  const auto is_before = [](std::string_view a, std::string_view b) {
+    return std::pair(b.size(), a) < std::pair(a.size(), b);
+  };
+  const auto place = std::lower_bound(values.begin(), values.end(), value, is_before);
+  if (place == values.end() || *place != value) values.emplace(place, value);
+}
+
+bool ValueMasker::Replace(std::string* text, std::string_view mask) const {
+  std::string masked;
+  size_t copied = 0;
+  for (size_t at = 0; !empty() && at + kMinSearchedSecretBytes <= text->size(); ++at) {
+    const std::string_view rest = std::string_view(*text).substr(at);
+    const auto found = by_start_.find(ToAbsl(rest.substr(0, kMinSearchedSecretBytes)));
+    if (found == by_start_.end()) continue;
+    const auto value =
+        std::ranges::find_if(found->second, [&](const std::string& each) { return rest.starts_with(each); });
+    if (value == found->second.end()) continue;
+    masked.append(*text, copied, at - copied)
+        .append(mask.empty() ? std::string(value->size(), '*') : std::string(mask));
+    copied = at + value->size();
+    at = copied - 1;
+  }
+  if (copied == 0) return false;
+  *text = masked.append(*text, copied);
+  return true;
 }
 
 }  // namespace gyre

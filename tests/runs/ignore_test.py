@@ -1,0 +1,183 @@
+#!/usr/bin/env python3
+"""`gyre run --ignore` with real test runners: an ignored failure hides no other failure, and no missing test."""
+
+import os
+import shutil
+import subprocess
+import unittest
+
+import runs
+from golden import Message
+
+# Each suite has the test `known`, which fails, and after it the test `total`, which compares 3 with TOTAL.
+UNITTEST = {"test_shop.py": """import unittest
+class Shop(unittest.TestCase):
+    def test_known(self): self.fail("slow")
+    def test_total(self): self.assertEqual(3, TOTAL)
+"""}
+GO = {"go.mod": "module shop\ngo 1.19\n", "shop_test.go": """package shop
+import ("fmt"; "testing")
+func Test_known(t *testing.T) { t.Fatal("slow") }
+func Test_total(t *testing.T) { if 3 != TOTAL { fmt.Print("no newline"); t.Fatal("wrong") } }
+func Test_parent(t *testing.T) { t.Run("flaky", func(t *testing.T) { if testing.Short() { t.Error("slow") } })
+    if testing.Short() { t.Errorf("balance is 90") } }
+"""}
+CARGO = {"Cargo.toml": '[package]\nname = "shop"\nversion = "0.1.0"\n[lib]\npath = "lib.rs"\ndoctest = false\n',
+         "lib.rs": '#[test] fn known() { panic!("slow"); }\n', "tests/total.rs": "#[test] fn total() { assert_eq!(3, TOTAL); }\n"}
+# The compiled suites read TOTAL at run time, so that they are built once.
+GTEST = {"total": "TOTAL", "shop.cc": """#include <gtest/gtest.h>
+#include <fstream>
+TEST(Shop, known) { FAIL() << "slow"; }
+TEST(Shop, total) { int total = 0; std::ifstream("total") >> total; EXPECT_EQ(3, total); }
+"""}
+CATCH2 = {"total": "TOTAL", "shop.cc": """#define CATCH_CONFIG_MAIN
+#include <catch2/catch.hpp>
+TEST_CASE("known") { FAIL("slow"); }
+TEST_CASE("total") { int total = 0; std::ifstream("total") >> total; REQUIRE(3 == total); }
+"""}
+CTEST = {"CTestTestfile.cmake": "add_test(known false)\nadd_test(total test 3 = TOTAL)\n"}
+MOCHA = {"test/shop.js": """it('known', () => { throw new Error('slow'); });
+it('total', () => require('assert').equal(3, TOTAL));
+"""}
+NODE = {"test/shop.js": "const { it } = require('node:test');\n" + MOCHA["test/shop.js"]}
+JEST = {"package.json": '{"scripts": {"test": "jest -i"}, "jest": {"transform": {}}}',
+        "a.test.js": "// jest starts with the largest file.\ntest('known', () => { throw new Error('slow'); });\n",
+        "b.test.js": "test('total', () => expect(3).toBe(TOTAL));\n"}
+RSPEC = {"spec/shop_spec.rb": "describe('shop') { it('known') { raise 'slow' }; it('total') { expect(3).to eq(TOTAL) } }\n"}
+MINITEST = {"shop.rb": """require 'minitest/autorun'
+class Shop < Minitest::Test
+  def test_known = flunk('slow')
+  def test_total = assert_equal(3, TOTAL)
+end
+"""}
+JUNIT4 = {"ShopTest.java": """public class ShopTest {
+  @org.junit.Test public void known() { org.junit.Assert.fail("slow"); }
+  @org.junit.Test public void total() { org.junit.Assert.assertEquals(3, TOTAL); }
+}
+"""}
+VITEST = {"a.test.js": "import { expect, test } from 'vitest';\n" + JEST["a.test.js"] + JEST["b.test.js"]}
+# tools/check wide installs the runners for JavaScript here.
+os.environ["PATH"] += f":{runs.BUILT}/../../test-runners/node_modules/.bin"
+JAR = "/usr/share/java/junit4.jar"
+
+
+class Suites(runs.RunsTestCase):
+    def prepare(self, files, total, build=""):
+        for name, text in files.items():
+            os.makedirs(os.path.dirname(self.path(name)), exist_ok=True)
+            self.write(name, text.replace("TOTAL", str(total)))
+        subprocess.run(build, shell=True, cwd=self.scratch, check=True, capture_output=True)
+
+    def search(self, command, ignored="known", *options):
+        words = ["sh", "-c", command] if set(command) & set("&;") else command.split()
+        return self.gyre("run", "--seeds", "1-1", "--jobs", 1, "--late", 0, "--time-budget", 0.001, "--ignore", ignored, *options,
+                         "--", *words)
+
+    def check(self, files, whole, early=(), empty=(), build="", status=0, builds_once=False):
+        """`whole` runs every test, each of `early` stops at the first failure, and each of `empty` selects no test."""
+        if not shutil.which((build or whole).split()[0]):
+            self.skipTest(f"{(build or whole).split()[0]} is not installed")
+        self.prepare(files, 3, build)
+        done = self.search(whole)
+        self.assertEqual(done.status, status, str(done))
+        (Message("ignore-none-passed") if status == 0 else Message("ignore-unproven")).assert_in(done.out)
+        for command in empty:
+            with self.subTest(command):
+                done = self.search(command)
+                self.assertEqual(done.status, 2, str(done))
+                Message("no-test-ran").assert_in(done.out)
+        self.prepare(files, 4, "" if builds_once else build)
+        done = self.search(whole)
+        self.assertEqual(done.status, 1, str(done))
+        self.assertRegex(done.out, "Not ignored: .*total")
+        for command in early if runs.ALL else early[:1]:
+            with self.subTest(command):
+                done = self.search(command)
+                self.assertIn(done.status, (1, 2), str(done))
+                self.assertNotRegex(done.out, "Not ignored: .*total")
+
+    def test_unittest(self):
+        self.check(UNITTEST, "python3 -m unittest", ["python3 -m unittest -f", "python3 -m unittest -vf",
+                                                     "python3 -m unittest -k known && false"], ["python3 -m unittest -k typo"])
+
+    def test_a_seed_that_passes_needs_no_proof(self):
+        self.prepare({"test_shop.py": UNITTEST["test_shop.py"].replace('self.fail("slow")', "assert __import__('os').urandom(1)[0] < 128")}, 3)
+        done = self.gyre("run", "--seeds", "1-6", "--late", 0, "--ignore", "known", "--", "python3", "-m", "unittest", "-f", status=0)
+        Message("ignore-counted-apart").assert_in(done.out)
+
+    def test_only_names_of_tests_match(self):
+        done = self.search("echo known_flake.go: syntax error; exit 1", "known", "--keep-going")
+        self.assertEqual(done.status, 1, str(done))
+        self.assertIn("\n(unnamed failure): 1 of 1 seeds", done.out)
+
+    def test_a_client_that_runs_no_test(self):
+        self.write("server.sh", "#!/bin/sh\nexec python3 -m http.server\n", 0o755)
+        done = self.gyre("test", "--serve", "./server.sh", "--client", "echo Ran 0 tests in 0.000s", "--seed", 1, status=2)
+        Message("no-test-ran").assert_in(done.out)
+
+    @runs.long
+    def test_pytest(self):
+        self.check(UNITTEST, "pytest -q", ["pytest -x", "pytest --maxfail=1", "pytest --stepwise"], ["pytest -k typo"])
+        self.write("test_shop.py", "import os\ndef test_total(): os.abort()\n")
+        self.assertIn("\ntest_total: 1 of 1 seeds", self.search("pytest", "known", "--keep-going").out)
+
+    @runs.long
+    def test_go(self):
+        self.check(GO, "./shop.test", ["./shop.test -test.failfast"], ["./shop.test -test.run=typo"], "go test -vet=off -c")
+        done = self.search("./shop.test -test.short -test.run=parent", "flaky")
+        self.assertEqual(done.status, 2, str(done))
+
+    @runs.long
+    def test_ctest(self):
+        self.check(CTEST, "ctest", ["ctest --stop-on-failure"], ["ctest -R typo"])
+
+    @runs.long
+    def test_googletest(self):
+        self.check(GTEST, "./shop", ["./shop --gtest_fail_fast"], ["./shop --gtest_filter=typo"],
+                   "c++ shop.cc -o shop -lgtest -lgtest_main -pthread", builds_once=True)
+        self.write("CTestTestfile.cmake", "add_test(unit ./shop --gtest_filter=*known)\nadd_test(smoke false)\n")
+        self.assertIn("Not ignored: smoke", self.search("ctest --output-on-failure").out)
+
+    @runs.wide
+    def test_catch2(self):
+        self.check(CATCH2, "./shop", ["./shop --abort", "./shop -x 1"], ["./shop typo"], "c++ shop.cc -o shop", builds_once=True)
+
+    @runs.wide
+    def test_cargo(self):
+        self.check(CARGO, "cargo test --offline --no-fail-fast", ["cargo test --offline"], ["cargo test --offline typo"],
+                   "cargo test --offline --no-run")
+
+    @runs.languages
+    def test_node(self):
+        self.check(NODE, "node --test")
+
+    @runs.wide
+    def test_mocha(self):
+        self.check(MOCHA, "mocha --no-bail", ["mocha --bail"], ["mocha --grep typo"])
+        self.write("test/shop.js", "describe('a', () => { before(() => { throw 1; }); it('known', () => {}); it('b', () => {}); });")
+        self.assertEqual(self.search("mocha --no-bail").status, 2)
+
+    @runs.wide
+    def test_jest(self):
+        self.check(JEST, "npm test", ["jest -i --bail"], ["jest -i -t typo"])
+
+    @runs.wide
+    def test_vitest(self):
+        os.symlink(f"{runs.BUILT}/../../test-runners/node_modules", self.path("node_modules"))
+        self.check(VITEST, "vitest run", ["vitest run --bail 1"], ["vitest run -t typo"])
+
+    @runs.wide
+    def test_rspec(self):
+        self.check(RSPEC, "rspec --no-fail-fast", ["rspec --fail-fast"], ["rspec -e typo"])
+
+    @runs.wide
+    def test_minitest(self):
+        self.check(MINITEST, "ruby shop.rb", status=2)
+
+    @runs.wide
+    def test_junit4(self):
+        self.check(JUNIT4, f"java -cp .:{JAR} org.junit.runner.JUnitCore ShopTest", build=f"javac -cp {JAR} ShopTest.java")
+
+
+if __name__ == "__main__":
+    unittest.main()

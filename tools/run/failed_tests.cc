@@ -1,0 +1,38 @@
+#include "tools/run/failed_tests.h"
+
+#include <set>
+
+#include "sim/base/file.h"
+#include "sim/test_output/runner_commands.h"
+#include "tools/base/option.h"
+
+namespace gyre {
+
+FailedTests FailedTestsOf(const TestResults& results, const Program& program) {
+  FailedTests failed = {.is_complete = results.is_complete(), .parents = results.parents, .runner = results.runner};
+  std::set<std::string> seen;
+  for (const TestFailure& failure : results.failures) {
+    const std::string& name = failure.id.empty() ? failure.test : failure.id;
+    if (seen.insert(name).second) failed.names.push_back(name);
+  }
+  std::vector<std::string> words = program.args;
+  words.insert(words.begin(), program.bin);
+  const auto binary_contains = [&](std::string_view text) {
+    const std::string binary = ReadFile(program.bin).value_or("");
+    return binary.starts_with("\177ELF") && binary.find(text) != std::string::npos;
+  };
+  failed.missing_proof = MissingProofOf(results, {words, program.env, binary_contains});
+  return failed;
+}
+
+Json ToJson(const FailedTests& failed) {
+  return Json::Array{Json::Array(failed.names.begin(), failed.names.end()), failed.is_complete,
+                     Json::Array(failed.parents.begin(), failed.parents.end()), failed.runner, failed.missing_proof};
+}
+
+FailedTests FailedTestsFromJson(const Json& json) {
+  const Json::Array& parts = json.AsArray();
+  return {TextsOf(parts[0]), parts[1].AsBool(), TextsOf(parts[2]), parts[3].AsString(), parts[4].AsString()};
+}
+
+}  // namespace gyre

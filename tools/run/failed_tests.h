@@ -1,0 +1,32 @@
+// FailedTests: the tests that the output of a failed `gyre run` names. Plain values.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/nodes/node_spec.h"
+
+namespace gyre {
+
+struct TestResults;
+
+struct FailedTests {
+  std::vector<std::string> names = {};
+  bool is_complete = false;  // the runner ended normally, and these tests account for its count of failures
+  std::vector<std::string> parents = {};  // as in TestResults
+  std::string runner = {};
+  std::string missing_proof = {};  // empty if the whole suite is proven to have run (MissingProofOf)
+};
+
+// `program` is the command that printed the results.
+FailedTests FailedTestsOf(const TestResults& results, const Program& program);
+
+// For a search's worker processes. No stored file has this form.
+Json ToJson(const FailedTests& failed);
+FailedTests FailedTestsFromJson(const Json& json);
+
+// The kind of the finding that a test command has run no test.
+inline constexpr char kNoTests[] = "no-tests";
+
+}  // namespace gyre

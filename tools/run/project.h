@@ -1,0 +1,29 @@
+// Decides which files belong to the user's project, and which to the system. One thread.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "tools/run/config.h"
+
+namespace gyre {
+
+// The root of the git checkout around the directory, or otherwise the directory itself.
+std::string CheckoutOf(const std::string& directory);
+// The checkout that has the programs or the compose file of the run.
+std::string ProjectOfRun(const RunConfig& config);
+
+// Whether the path is the directory or lies below it. False for a directory near the root, which does not belong to one
+// project or user.
+bool IsWithin(const std::string& path, const std::string& directory);
+// Whether the path is in the checkout around the current directory.
+bool IsInProject(const std::string& path);
+// Whether a file belongs to the system (/usr/bin/python3), and so has the same path on any machine. The files of a
+// project in a directory such as /opt/app do not.
+bool IsSystem(const std::string& path);
+
+// The absolute paths of the files that git tracks in the checkout and its submodules. Empty without git, and for a home
+// directory, whose repository holds private settings.
+std::set<std::string> TrackedFilesOf(const std::string& checkout);
+
+}  // namespace gyre

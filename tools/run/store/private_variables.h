@@ -1,0 +1,35 @@
+// The environment variables of a run that are not known to be shareable, and their replacement by blanks. One thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/base/json.h"
+#include "tools/run/config.h"
+
+namespace gyre {
+
+struct PrivateVariable {
+  std::string name;
+  std::string value;
+  bool is_of_compose = false;  // a compose file may have put the value into any other text
+  std::string file = {};       // the untracked env file that defines it; empty: the shell does
+
+  bool operator==(const PrivateVariable& other) const = default;
+};
+
+// Leaves out the run's secrets, which are never stored. REQUIRES: `config` has their values.
+std::vector<PrivateVariable> PrivateVariablesOf(const RunConfig& config, const std::string& project);
+
+enum class BlankForm : uint8_t {
+  kPlain,      // as many letters x as the value has bytes
+  kRestorable  // for a seed file: RestoreBlanks takes the value from the caller's environment, if it is the same there
+};
+absl::StatusOr<RunConfig> WithBlanks(RunConfig config, const std::vector<PrivateVariable>& variables, BlankForm blank);
+void RestoreBlanks(Environment* env);
+
+// Whether a needed variable must still not be stored, such as a connection string with a password.
+bool HoldsCredential(const PrivateVariable& variable);
+
+}  // namespace gyre

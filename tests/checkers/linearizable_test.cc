@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/linearizable/queues.h"
+#include "checkers/linearizable/search.h"
 #include "checkers/linearizable/zones.h"
 #include "sim/base/rng.h"
 #include "tests/checkers/linear_naive.h"
@@ -403,6 +404,20 @@ TEST_CASE("a search without end is given up, and says so") {
   const Verdict verdict = CheckLinearizable(Crashes(60, false), {}, options);
   CHECK(verdict.valid == Validity::kUnknown);
   CHECK(verdict.details.Find("error")->AsString() == GoldenExcerpt("@gave-up-after"));
+}
+
+TEST_CASE("a search stops at the first step beyond its budget") {
+  // Eight concurrent calls that commute, so most steps reach a known place. No state allows the call after them.
+  constexpr uint32_t kCalls = 8;
+  LinearProblem problem{.pure = std::vector<bool>(kCalls + 1, false)};
+  for (uint32_t i = 0; i < kCalls; ++i) problem.calls.push_back({.invoke = i, .ret = kCalls + i, .kind = i});
+  problem.calls.push_back({.invoke = 2 * kCalls, .ret = 2 * kCalls + 1, .kind = kCalls});
+  const auto transition = [&](uint32_t state, uint32_t kind) { return kind == kCalls ? kIllegal : state + 1; };
+  for (uint64_t budget = 1; budget < 100; ++budget) {
+    const LinearOutcome outcome = FindLinearization(problem, transition, budget);
+    CHECK(outcome.answer == LinearOutcome::Answer::kGaveUp);
+    CHECK(outcome.steps == budget + 1);
+  }
 }
 
 TEST_CASE("the same history gives the same verdict, to the byte") {

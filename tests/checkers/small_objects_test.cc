@@ -1,9 +1,10 @@
-// Counters, queues and sets read once: what their verdicts say, in full.
+// Banks, counters, queues and sets read once: what their verdicts say, in full.
 #include <doctest/doctest.h>
 
 #include <string>
 
 #include "absl/strings/str_replace.h"
+#include "checkers/bank.h"
 #include "checkers/counter.h"
 #include "checkers/pn_counter.h"
 #include "checkers/queue.h"
@@ -130,6 +131,15 @@ TEST_CASE("sets that are read once") {
        }) {
     Check(CheckSet, row);
   }
+}
+
+TEST_CASE("a negative balance is an anomaly, unless the options allow it") {
+  const History history = Parse("0:r 0:ok[4,6] 1:r 1:ok[-1,11]");
+  const Verdict verdict = CheckBank(history, {});
+  CHECK(verdict.valid == Validity::kInvalid);
+  REQUIRE(verdict.anomalies.size() == 1);
+  CHECK(verdict.anomalies[0].kind == "negative-value");
+  CHECK(CheckBank(history, {.negative_balances = true}).valid == Validity::kValid);
 }
 
 }  // namespace

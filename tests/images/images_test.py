@@ -178,6 +178,8 @@ class Indexes(StoreTest):
         self.assertEqual(self.chosen([self.image(OURS, "v4"), self.image(OURS), self.image(OURS, "v3")]), OURS)
         self.assertEqual(self.chosen([self.image(OURS, "v2"), self.image(OURS, "v4")]), OURS + "v2")
         self.assertEqual(self.chosen([self.image(OURS), self.image(OURS, "v2", False, False)]), OURS)
+        for baseline in ("v1", "v8"):
+            self.assertEqual(self.chosen([self.image(OURS, "v2"), self.image(OURS, baseline)]), OURS + baseline)
 
     def test_attestations_and_artifacts_are_skipped(self) -> None:
         large = self.blob(b'{"packages": "%s"}' % (b"x" * (17 << 20)))

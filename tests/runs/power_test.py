@@ -35,6 +35,19 @@ for name in ("log", "spare"):
 os.execv(sys.argv[1], sys.argv[1:])
 """
 
+RESIZES = """#!/usr/bin/env python3
+import json, os, sys
+files = {"memory": os.memfd_create("arena"), "disk": os.open("data", os.O_CREAT | os.O_WRONLY)}
+print("start", file=sys.stderr)
+for size, line in enumerate(sys.stdin, 1):
+    for name, file in files.items():
+        os.ftruncate(file, size)
+        print(name, file=sys.stderr)
+    message = json.loads(line)
+    reply = {**message["body"], "type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"]}
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+"""
+
 MANY_FILES = """#!/usr/bin/env python3
 import json, sys
 for line in sys.stdin:
@@ -117,6 +130,14 @@ class PowerFailures(runs.RunsTestCase):
                                    capture_output=True, check=False)
         Message("changed-more-files-without").assert_in(done.stdout)
         self.assertIn("determinism leaky", done.stdout)
+
+    def test_only_a_change_on_the_disk_is_a_crash_point(self):
+        self.write("node.py", RESIZES, 0o755)
+        self.write("kill.jsonl", '{"at": "500ms", "f": "kill", "nodes": ["n0"], "changes": 1}\n')
+        self.gyre("test", "-w", "echo", "--bin", "./node.py", "--node-count", 1, "--time-limit", 2, "--seed", 1,
+                  "--faults", "kill.jsonl", status=0)
+        # The node dies between the two calls, and starts again.
+        self.assertIn("memory start", " ".join(re.findall("memory|disk|start$", self.read("store/latest/node-logs/n0.log"), re.M)))
 
     def test_bad_disks_are_the_same_twice(self):
         self.gyre("test", *RUN, runs.built("cpp-disk-kv"), "--nemesis", "disk", "--disk-faults", "slow", "--seed", "1",

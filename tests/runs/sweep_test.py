@@ -207,6 +207,11 @@ class Sweep(runs.RunsTestCase):
         self.assertEqual((sweep.returncode, err), (254, Message("written-while-sweep-ran", path=self.path("node.sh"))), out)
         self.assertGreaterEqual(len(self.rows("y.db")), 3)
 
+    def test_another_value_of_a_variable_is_another_sweep(self):
+        sweep = ("--seeds", "1-2", "--db", "x.db", "--env")
+        self.sweep(*sweep, "MODE=fast")
+        self.assertIn("env", self.sweep(*sweep, "MODE=safe", status=254).err)
+
     def test_lines_of_a_resumed_sweep_are_of_all_its_seeds(self):
         self.sweep("--seeds", "1-3", "--db", "x.db", "--out", "x.jsonl")
         first = self.read("x.jsonl").splitlines()

@@ -268,6 +268,18 @@ class ClockNode : public TestNode {
   }
 };
 
+TEST_CASE("the same drift a second time sets the real time back first") {
+  constexpr char kDrift[] = R"({"at": 0, "f": "skew-clock", "kind": "one", "clocks": {"n1": {"drift-ppm": 10000}}})";
+  TinyRun run(1, [](uint32_t) { return std::make_unique<ClockNode>(); });
+  const SimulationResult result = FaultyRun(run, {{Milliseconds(500), kDrift}, {Milliseconds(2500), kDrift}});
+  std::vector<int64_t> ahead;  // of each second: the real time against the node's own
+  for (const Op& op : result.history.ops()) {
+    if (op.process != kNemesis && op.type == OpType::kOk) ahead.push_back(op.value.AsArray()[1].AsInt());
+  }
+  REQUIRE(ahead.size() > 3);
+  CHECK(std::abs(ahead[3] - ahead[2] + Milliseconds(20).ns()) < 10'000);
+}
+
 TEST_CASE("clocks jump, drift and strobe, and are right at the end") {
   constexpr char kReset[] = R"({"at": 0, "f": "reset-clock"})";
   TinyRun run(1, [](uint32_t) { return std::make_unique<ClockNode>(); });

@@ -153,9 +153,11 @@ class Containers(Project):
                 "volumes: {sockets: {driver_opts: {type: tmpfs, device: tmpfs, o: mode=750}}}")
         keys = "tmpfs: /run, volumes: ['sockets:/run/sockets'], configs: [c], secrets: [{source: s, mode: 0400, uid: '7'}]"
         services = {"a": ("touch /run/sockets/a", keys),
-                    "b": ("sleep 1; cat /c /run/secrets/s; stat -c ' %a %u' /c /run/secrets/s /run/sockets; ls /run/sockets", keys)}
+                    "b": ("sleep 1; cat /c /run/secrets/s; tr a-z A-Z < /run/secrets/s; "
+                          "stat -c ' %a %u' /c /run/secrets/s /run/sockets; ls /run/sockets", keys)}
         self.compose(services, rest=rest, TOKEN="the-token")
-        self.assertEqual(self.log("b"), "a=1 the-token 444 0\n 400 7\n 750 0\na\n")
+        # The stored log masks the secret, so the service also prints it in capitals.
+        self.assertEqual(self.log("b"), "a=1 *********THE-TOKEN 444 0\n 400 7\n 750 0\na\n")
         done = self.gyre("test", "--compose", "compose.yaml", status=254, env={"GYRE_IMAGES": self.path("store-of-images")})
         Message("secret-needs-environment").assert_in(done.err)
 

@@ -51,6 +51,7 @@ class Nodes(runs.RunsTestCase):
     def log(self, node="n0"):
         return self.read(f"store/latest/node-logs/{node}.log")
 
+    @runs.long
     def test_a_system_that_never_recovers_is_invalid(self):
         done = self.run_with("never-recovers", RESTART, "--doublecheck", status=1)
         self.assertEqual(done.json()["anomaly"], "no-recovery")

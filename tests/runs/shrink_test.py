@@ -68,6 +68,7 @@ class Shrink(runs.RunsTestCase):
             digests.add(json.loads(self.read("store/latest/run.json"))["result"]["digest"])
         self.assertEqual(len(digests), 1)
 
+    @runs.long
     def test_a_crash_stays_at_its_place(self):
         # Dies at the third request in one way, at any other in another: fewer requests are another failure.
         node = self.write("node.py", '''#!/usr/bin/env python3
@@ -123,6 +124,7 @@ for count, line in enumerate(sys.stdin):
             done = self.gyre("shrink", "store/latest", "--time-budget", "20", status=1)
             self.assertNotRegex(done.out, r"\n  time +(\S+) -> \1 s\n")
 
+    @runs.long
     def test_ctrl_c_keeps_the_best_so_far(self):
         store = self.convict(*RAFT)
         with subprocess.Popen([runs.GYRE, "shrink", store, "--jobs", "1"], cwd=self.scratch, text=True,
@@ -135,6 +137,7 @@ for count, line in enumerate(sys.stdin):
         Message("interrupted-best-far").assert_in(begun + out)
         Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1).out)
 
+    @runs.long
     def test_the_time_budget(self):
         store = self.convict(*RAFT)
         done = self.gyre("shrink", store, "--time-budget", "1", status=1)

@@ -115,6 +115,7 @@ runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py
         packets = [line.split()[-2] for line in self.gyre("journal", run).out.splitlines() if " packet " in line]
         self.assertEqual(packets, ["syn", "refuse"])
 
+    @runs.long
     def test_a_long_stream_keeps_its_order(self):
         # n1 sends faster than n2 takes, and is busy for 1 ms after each line that it reads.
         node = self.write("node.py", f"""#!/usr/bin/python3
@@ -148,6 +149,7 @@ runpy.run_path({runs.shutil.copy(runs.node("python/echo.py"), self.path("echo.py
             with open(os.path.join(self.scratch, run, "node-logs/n2.log"), encoding="utf8") as log:
                 self.assertEqual(log.read(), "the same\n", seed)
 
+    @runs.long
     def test_real_time_does_not_slow_a_connection_down(self):
         # The kernel lets a connection begin with one segment if it had to ask for it three times, which takes some seconds.
         node = self.write("node.py", f"""#!/usr/bin/python3

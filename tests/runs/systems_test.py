@@ -56,6 +56,7 @@ class Systems(runs.RunsTestCase):
                          *runs.FIRST_FAILURE, *CROWD, *words, status=1, timeout=800)
         self.assertIn(f"invalid  {anomaly}: ", done.out)
 
+    @runs.long
     def test_etcd(self):
         adapter = system("etcd", "etcd")
         for nemesis in ("partition", "kill", "member") if runs.ALL else ("partition",):
@@ -110,6 +111,7 @@ class Systems(runs.RunsTestCase):
                          "--lock-promise", "fencing", status=1, timeout=280)
         self.assertIn("old-token: ", done.out)
 
+    @runs.long
     def test_redis(self):
         adapter = system("redis", "redis-server")
         for nemesis in ("partition", "kill", "member") if runs.ALL else ("partition",):

@@ -1,12 +1,10 @@
 #include "sim/base/digest.h"
 
-#define XXH_INLINE_ALL  // most inputs are a few bytes: a call would cost more than the hash
-#include <xxhash.h>
-
 #include <bit>
 #include <cstring>
 
 #include "absl/strings/str_format.h"
+#include "sim/base/inline_xxhash.h"
 
 namespace gyre {
 

@@ -1,11 +1,9 @@
 #include "sim/base/rng.h"
 
-#define XXH_INLINE_ALL  // keys are a few bytes: a call would cost more than the hash
-#include <xxhash.h>
-
 #include <cstring>
 
 #include "sim/base/check.h"
+#include "sim/base/inline_xxhash.h"
 
 namespace gyre {
 namespace {

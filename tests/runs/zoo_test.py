@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The zoo: its table is whole, and wrong nodes are convicted of what they are in it for. The part `long` runs the easy
-bugs, and one seed of each correct node. --all runs every bug, and 40 seeds of each correct node."""
+"""The zoo: its table is complete, and gyre detects the listed bug of each node. The part `long` runs the easy bugs, and
+one seed of each correct node. --all runs every bug, and 40 seeds of each correct node."""
 
 import os
 import re

@@ -55,6 +55,18 @@ JUNIT4 = {"ShopTest.java": """public class ShopTest {
   @org.junit.Test public void total() { org.junit.Assert.assertEquals(3, TOTAL); }
 }
 """}
+# `total` waits, so that the runner can stop before it fails.
+JAVA_PROJECT = {"src/test/java/ShopTest.java": """@org.junit.FixMethodOrder(org.junit.runners.MethodSorters.NAME_ASCENDING)
+public class ShopTest {
+  @org.junit.Test public void known() { org.junit.Assert.fail("slow"); }
+  @org.junit.Test public void total() throws Exception { Thread.sleep(5000); org.junit.Assert.assertEquals(3, TOTAL); }
+}
+""", "pom.xml": """<project><modelVersion>4.0.0</modelVersion><groupId>shop</groupId><artifactId>shop</artifactId><version>1</version>
+<dependencies><dependency><groupId>junit</groupId><artifactId>junit</artifactId><version>4.x</version></dependency></dependencies>
+<build><plugins><plugin><artifactId>maven-surefire-plugin</artifactId><version>2.22.3</version></plugin></plugins></build></project>
+""", "build.gradle": """apply plugin: 'java'
+dependencies { testImplementation files('/usr/share/java/junit4.jar', '/usr/share/java/hamcrest.jar') }
+"""}
 VITEST = {"a.test.js": "import { expect, test } from 'vitest';\n" + JEST["a.test.js"] + JEST["b.test.js"]}
 # tools/check wide installs the runners for JavaScript here.
 os.environ["PATH"] += f":{runs.BUILT}/../../test-runners/node_modules/.bin"
@@ -177,6 +189,21 @@ class Suites(runs.RunsTestCase):
     @runs.wide
     def test_junit4(self):
         self.check(JUNIT4, f"java -cp .:{JAR} org.junit.runner.JUnitCore ShopTest", build=f"javac -cp {JAR} ShopTest.java")
+
+    @runs.wide
+    def test_maven(self):
+        maven = "mvn --offline --batch-mode -Dmaven.repo.local=/usr/share/maven-repo surefire:test"
+        self.check(JAVA_PROJECT, maven, [f"{maven} -Dsurefire.skipAfterFailureCount=1"], status=2,
+                   build=f"javac -cp {JAR} -d target/test-classes src/test/java/ShopTest.java")
+
+    @runs.wide
+    @unittest.skipUnless(shutil.which("gradle"), "gradle is not installed")
+    def test_gradle(self):
+        """Only the early stop, because a seed takes half a minute."""
+        self.prepare(JAVA_PROJECT, 4)
+        done = self.search("gradle --offline --no-daemon --gradle-user-home home test --fail-fast")
+        self.assertEqual(done.status, 2, str(done))
+        Message("ignore-unproven").assert_in(done.out)
 
 
 if __name__ == "__main__":

@@ -25,6 +25,7 @@ constexpr uint64_t kMaxMixedOptions = 64;
 constexpr size_t kEarlierCandidates = 64;
 constexpr uint64_t kFinalAttempts = 5;
 constexpr Duration kFinalRetryDelay = Seconds(1);
+constexpr Duration kFinalRetryLimit = Seconds(85);  // the sum of the delays between the attempts
 
 // The built-in workload whose generator replaces `generate`, or nullptr. Some workloads need their own clients.
 const WorkloadRow* GeneratingRowOf(const WorkloadDescription& description) {
@@ -153,7 +154,8 @@ class ProgramGenerator : public Generator {
   std::map<std::string, std::vector<Invoked>> succeeded_;  // by f
 };
 
-// Invokes each operation on each node, one at a time, and retries an operation that does not succeed.
+// Invokes each operation on each node, one at a time, and retries an operation that does not succeed. All operations
+// share one deadline. After it, an operation is retried only once, since its connection may be stale.
 class FinalOperations : public Generator {
  public:
   explicit FinalOperations(std::vector<std::pair<Atom, Json>> ops) : ops_(std::move(ops)) {}
@@ -167,17 +169,20 @@ class FinalOperations : public Generator {
         std::max(context.now, not_before_), static_cast<int32_t>(step / ops_.size()), f, value, true, "final", index_};
   }
 
-  void Taken(const GeneratorContext&, const Emit&) override {
+  void Taken(const GeneratorContext& context, const Emit&) override {
+    deadline_ = std::min(deadline_, context.now + kFinalRetryLimit);
     retry_ = index_ + 1;
     index_ = (index_ / kFinalAttempts + 1) * kFinalAttempts;
   }
 
   void Update(const GeneratorContext& context, const Op& op, int32_t) override {
     if (op.type == OpType::kInvoke || op.type == OpType::kOk) return;
+    const uint64_t failed = retry_ % kFinalAttempts;
+    if (failed == 0 || (failed > 1 && context.now >= deadline_)) return;
     index_ = retry_;
     // After a long outage, a system may itself be waiting in a backoff of a minute.
-    const uint64_t failed = index_ % kFinalAttempts;
-    not_before_ = context.now + kFinalRetryDelay * (failed == 0 ? 1 : int64_t{1} << (2 * (failed - 1)));
+    const Instant next = context.now + kFinalRetryDelay * (int64_t{1} << (2 * (failed - 1)));
+    not_before_ = failed == 1 ? next : std::min(next, deadline_);
   }
 
   GeneratorPtr Clone(std::string) const override { return std::make_unique<FinalOperations>(ops_); }
@@ -187,6 +192,7 @@ class FinalOperations : public Generator {
   uint64_t index_ = 0;  // (node * operations + operation) * kFinalAttempts + attempt
   uint64_t retry_ = 0;
   Instant not_before_;
+  Instant deadline_ = Instant::Max();
 };
 
 // A workload may report the error page of a proxy, or HTTP 503, as an ordinary failure. This list can only turn a

@@ -48,6 +48,7 @@ void Findings::Add(NodeId node, RunFinding finding) {
   record.facts = facts;
   journal_->Append(record);
   invalidated_ = invalidated_ || finding.invalidates;
+  has_crash_ = has_crash_ || (finding.invalidates && (finding.kind == "exit" || finding.kind == "signal"));
   Counted& counted = counts_[{node.value(), finding.kind}];
   counted.node = finding.node;
   if (++counted.count <= kMostFindings) findings_.push_back(std::move(finding));

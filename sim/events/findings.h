@@ -43,6 +43,8 @@ class Findings {
   void Add(NodeId node, RunFinding finding);
   // Whether any finding made the run invalid.
   bool invalidated() const { return invalidated_; }
+  // Whether the death of a node did.
+  bool has_crash() const { return has_crash_; }
   // All; those beyond the limit of a node and kind are reported as one more finding each, at `now`.
   std::vector<RunFinding> Take(Instant now);
 
@@ -55,6 +57,7 @@ class Findings {
   JournalWriter* journal_;
   std::vector<RunFinding> findings_;
   bool invalidated_ = false;
+  bool has_crash_ = false;
   std::map<std::pair<uint32_t, std::string>, Counted> counts_;  // by node's id and kind
 };
 

@@ -1,7 +1,7 @@
 // The event loop. A run's life: every node starts and gets init from the harness (c0), then the workload's setup, and
 // its opening if it has one; the main phase, with the faults of the plan; if the workload has a final phase, all is
 // healed, a pause in which the system recovers, and then that; a wait for clients that are programs; after
-// faults, the recovery check (sim/clients/recovery.h); the end.
+// faults, the recovery check (sim/clients/recovery.h); the end. A crash cancels the pause and the final phase.
 #include "sim/loop/simulation.h"
 
 #include <algorithm>
@@ -119,6 +119,7 @@ class Simulation {
   bool CallHook(const std::function<absl::Status()>& hook, Instant now);
   void StartMain(Instant now);
   void OnClientsStep(Instant now);
+  void CancelFinalPhase(Instant now);
   void AwaitTests(Instant now);
   void ContinueAwaiting(Instant now);
   void GiveUpTests(Instant now);
@@ -155,6 +156,7 @@ class Simulation {
   FailureWatch failure_{hooks_.is_invalid_prefix};
 
   Phase phase_ = Phase::kInit;
+  bool skips_final_ = false;
   std::optional<NetStats> net_before_probes_;
   AlarmId tests_alarm_ = queue_.MakeAlarm("tests", StepClients{});
   Instant tests_deadline_ = Instant::Max();
@@ -254,6 +256,8 @@ void Simulation::Dispatch(Instant now, const Event& event) {
   }
   // Any event may have brought the report that the setup is complete.
   if (phase_ == Phase::kSetup && config_.setup_report > Duration()) OnHarnessProgress(now);
+  const bool is_ending = phase_ == Phase::kRecovery || phase_ == Phase::kFinal;
+  if (is_ending && findings_.has_crash() && !skips_final_) CancelFinalPhase(now);
   if (phase_ == Phase::kAwaitTests) ContinueAwaiting(now);
   if (phase_ == Phase::kHealth && !harness_.awaits_health()) ReportRecovery(now);
 }
@@ -352,11 +356,17 @@ void Simulation::OnClientsStep(Instant now) {
   if (!clients_.Step(now)) return;
   if (phase_ == Phase::kOpening) return StartMain(now);
   if (phase_ == Phase::kProbe) return CheckHealth(now);
-  if (phase_ == Phase::kMain && final_generator_ != nullptr) {
-    Enter(Phase::kRecovery, now);
-  } else {
-    AwaitTests(now);
-  }
+  const bool has_final = phase_ == Phase::kMain && final_generator_ != nullptr;
+  if (has_final && !findings_.has_crash()) return Enter(Phase::kRecovery, now);
+  skips_final_ = skips_final_ || has_final;
+  AwaitTests(now);
+}
+
+// Operations in flight still complete. The run goes on for a moment, so that logs show the consequences of the crash.
+void Simulation::CancelFinalPhase(Instant now) {
+  skips_final_ = true;
+  clients_.Drain();
+  queue_.SetAlarm(tests_alarm_, now + Seconds(1));
 }
 
 void Simulation::AwaitTests(Instant now) {
@@ -541,6 +551,7 @@ SimulationResult Simulation::Result() {
   result.setup_complete_at = servers_.assertions().setup_complete_at();
   result.end = end_;
   result.reason = reason_;
+  result.skips_final = skips_final_;
   result.end_facts = std::move(end_facts_);
   result.findings = findings_.Take(end_);
   result.faults = faults_.plan();

@@ -55,6 +55,7 @@ struct SimulationResult {
   std::optional<Instant> setup_complete_at;  // as in assertions.h
   Instant end;                // virtual time at the end
   EndReason reason = EndReason::kCompleted;
+  bool skips_final = false;   // a crash decided the verdict, so final operations may be missing
   Json end_facts;             // why, as the facts of a finding, for any reason but kCompleted
   std::vector<RunFinding> findings;
   std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added

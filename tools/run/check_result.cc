@@ -1,5 +1,6 @@
 // The verdict of a run, from its history and from how its nodes behaved (run.h).
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -120,6 +121,21 @@ Validity ValidityOf(const SimulationResult& simulation) {
   return valid;
 }
 
+// Whether no later operation can explain the anomaly. Others, such as a lost element, may depend on the final reads.
+bool IsCertain(const Anomaly& anomaly) {
+  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
+                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
+  const bool is_of_adya = anomaly.kind.starts_with('G');  // G0, G1c, G-single and so on
+  return is_of_adya || std::ranges::count(kCertain, anomaly.kind) > 0;
+}
+
+void KeepCertainAnomalies(Verdict* verdict) {
+  std::erase_if(verdict->anomalies, std::not_fn(IsCertain));
+  if (!verdict->anomalies.empty() || verdict->valid != Validity::kInvalid) return;
+  verdict->valid = Validity::kUnknown;
+  verdict->details.Set("valid?", ToJson(verdict->valid));
+}
+
 Json AssertionsOf(const SimulationResult& simulation) {
   Json::Array assertions;
   for (const AssertionSeen& seen : simulation.coverage.assertions) {
@@ -165,15 +181,8 @@ Verdict JudgeHistory(const RunConfig& config, const History& history) {
 }
 
 bool IsInvalidPrefix(const RunConfig& config, const History& history) {
-  // Other anomalies, such as a lost element, may depend on the final reads.
-  constexpr std::string_view kCertain[] = {"command-failed",       "duplicated",      "incompatible-order",
-                                           "inconsistent-offsets", "nonlinearizable", "two-holders"};
-  const auto is_certain = [&](const Anomaly& anomaly) {
-    const bool is_of_adya = anomaly.kind.starts_with('G');  // G0, G1c, G-single and so on
-    return is_of_adya || std::ranges::count(kCertain, anomaly.kind) > 0;
-  };
   const Verdict verdict = JudgeHistory(config, history);
-  return verdict.valid == Validity::kInvalid && std::ranges::any_of(verdict.anomalies, is_certain);
+  return verdict.valid == Validity::kInvalid && std::ranges::any_of(verdict.anomalies, IsCertain);
 }
 
 void CheckResult(const RunConfig& config, RunResult* result) {
@@ -182,6 +191,7 @@ void CheckResult(const RunConfig& config, RunResult* result) {
 
 void CheckResult(const RunConfig& config, Verdict workload, RunResult* result) {
   const SimulationResult& simulation = result->simulation;
+  if (simulation.skips_final) KeepCertainAnomalies(&workload);
   Verdict verdict = JudgeRun(config, simulation, std::move(workload));
   const Validity of_nodes = ValidityOf(simulation);
   // A run that ended early has a partial history: the operations that checkers miss might have come later.

@@ -71,6 +71,13 @@ void ProgramRun::WatchLog(SimulationHooks* hooks) {
 absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   mistake_.Update(CheckWorkloadNode(*simulation));
   if (!mistake_.ok()) return EscapedMistake(mistake_);
+  // The user's checks may rely on the final operations. A crash has decided the verdict anyway.
+  if (simulation->skips_final) {
+    Verdict unknown;
+    unknown.valid = Validity::kUnknown;
+    unknown.details = Json::ObjectOf({{"valid?", ToJson(unknown.valid)}});
+    return unknown;
+  }
   absl::StatusOr<Verdict> verdict = CheckWithProgram(*program_, simulation->history, CheckOptionsOf(config_));
   if (!verdict.ok()) return EscapedMistake(verdict.status());
   if (!program_->description().has_model_lines) return verdict;

@@ -1,5 +1,8 @@
 // The model is a Haswell: x86-64-v3 with AES. Every x86-64 CPU since 2013 can run the code that libraries select for
 // it. The leaves are those of Intel's Software Developer's Manual, volume 2A, "CPUID".
+//
+// The time stamp counter is not advertised as constant. A program that trusts it reads the time with RDTSC, which costs
+// a ptrace stop, instead of clock_gettime, which costs none.
 #include "sim/host/arch/cpu_model.h"
 
 #include <cpuid.h>
@@ -36,7 +39,6 @@ constexpr uint32_t kExtendedEcx = bit_LAHF_LM | bit_LZCNT;
 constexpr uint32_t kBasicEdx = 0x178bfbff;
 constexpr uint32_t kFastStrings = 1 << 9;      // ERMS
 constexpr uint32_t kExtendedEdx = 0x28100800;  // long mode, RDTSCP, NX and SYSCALL
-constexpr uint32_t kInvariantCounter = 1 << 8;
 
 constexpr uint32_t kEnabledState = 7;  // x87, SSE and AVX
 // XSAVE stores the real CPU's registers, so the reported size has room for AVX-512 and the protection keys.
@@ -117,8 +119,6 @@ Leaf VirtualLeaf(uint32_t number, uint32_t part, const VirtualCpu& cpu) {
       return BrandLeaf(number - kExtended - 2);
     case kExtended + 6:
       return {0, 0, 1024 << 16 | 6 << 12 | 64, 0};
-    case kExtended + 7:
-      return {0, 0, 0, kInvariantCounter};
     case kExtended + 8:
       return {48 << 8 | 46, 0, 0, 0};
     default:
@@ -150,7 +150,7 @@ std::string CpuInfo(uint32_t processors) {
                     "\nvendor_id\t: GenuineIntel\ncpu family\t: 6\nmodel\t\t: 60\nmodel name\t: gyre\nstepping\t: 3\n"
                     "cpu MHz\t\t: 2000.000\ncache size\t: 8192 KB\nphysical id\t: 0\nsiblings\t: ",
                     processors, "\ncore id\t\t: ", i, "\ncpu cores\t: ", processors,
-                    "\nflags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 syscall nx lm constant_tsc nopl pni ssse3 cx16 "
+                    "\nflags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 syscall nx lm nopl pni ssse3 cx16 "
                     "sse4_1 sse4_2 popcnt",
                     HasVirtualCpuFeatures() ? " pclmulqdq fma movbe aes xsave avx f16c lahf_lm abm bmi1 avx2 bmi2" : "",
                     "\n\n");

@@ -11,8 +11,6 @@
 namespace gyre {
 namespace {
 
-// The kind of decision whether an operation is invoked, and its key.
-constexpr char kOperation[] = "operation";
 // In a slow period, this many operations make the gaps e times as long. An hour takes about 250 operations.
 constexpr int64_t kOperationsPerSlowdown = 32;
 uint64_t KeyOf(const Emit& emit) { return Key(emit.path).Add(emit.index).hash(); }
@@ -80,12 +78,30 @@ GeneratorContext& ClientThreads::Refresh(Instant now) {
   return context_;
 }
 
-bool ClientThreads::Step(Instant now) {
-  const GeneratorContext& context = Refresh(now);
+// An override may name the thread of an operation, and with it the node. Otherwise the removal of one operation would
+// move later operations to other nodes.
+Generated ClientThreads::NextOperation(Instant now) {
+  GeneratorContext& context = Refresh(now);
   Generated next = is_draining_ ? Exhausted{} : generator_->Next(context);
+  const Emit* const emit = std::get_if<Emit>(&next);
+  if (emit == nullptr || is_probing_) return next;
+  const uint64_t key = KeyOf(*emit);
+  const int64_t client = decisions_->OverrideOf(kClientKind, key, now);
+  if (client <= 0) return next;
+  decisions_->Choose(kClientKind, key, now, client, [](Draw&) { return int64_t{0}; });  // marks it as matched
+  const auto thread = std::ranges::find(context.free_threads, (client - 1) % context.concurrency);
+  if (thread == context.free_threads.end()) return Pending{};
+  std::rotate(context.free_threads.begin(), thread, context.free_threads.end());
+  next = generator_->Next(context);
+  const bool is_same = std::holds_alternative<Emit>(next) && KeyOf(std::get<Emit>(next)) == key;
+  return is_same ? next : generator_->Next(Refresh(now));
+}
+
+bool ClientThreads::Step(Instant now) {
+  Generated next = NextOperation(now);
   if (Emit* emit = std::get_if<Emit>(&next)) {
     // An override may say when it is invoked, whatever became of the operations before it.
-    const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperation, KeyOf(*emit), now));
+    const Instant forced = is_probing_ ? now : Instant(decisions_->OverrideOf(kOperationKind, KeyOf(*emit), now));
     const Instant at = std::max(emit->time, forced > Instant(1) ? forced : std::max(forced, not_before_));
     if (at > now) {
       queue_->SetAlarm(step_, at);
@@ -103,7 +119,7 @@ bool ClientThreads::Step(Instant now) {
     }
     return false;
   }
-  return context.free_threads.size() == threads_.size();
+  return context_.free_threads.size() == threads_.size();
 }
 
 void ClientThreads::Dispatch(Emit emit, Instant now) {
@@ -114,7 +130,7 @@ void ClientThreads::Dispatch(Emit emit, Instant now) {
   cursor_ = (cursor_ + 1) % static_cast<uint32_t>(threads_.size());
   // Each is worth recording, as it is what one removes: -1 is no operation's value.
   const bool invoked =
-      is_probing_ || decisions_->Choose(kOperation, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
+      is_probing_ || decisions_->Choose(kOperationKind, KeyOf(emit), now, -1, [](Draw&) { return int64_t{1}; }) != 0;
   if (!invoked) return;
   if (slow_since_.has_value()) not_before_ = now + (now - *slow_since_) / kOperationsPerSlowdown;
   if (emit.deferred) std::tie(emit.f, emit.value) = emit.deferred();

@@ -75,6 +75,7 @@ class ClientThreads {
   };
 
   GeneratorContext& Refresh(Instant now);
+  Generated NextOperation(Instant now);
   void Dispatch(Emit emit, Instant now);
   void OpenClient(Thread& thread, Instant now);
   void Act(Thread& thread, ClientAction action, Instant now);

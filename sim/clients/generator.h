@@ -35,6 +35,10 @@ struct GeneratorContext {
   Instant Extended(Instant deadline) const { return is_slow ? Instant::Max() : deadline + slow_time; }
 };
 
+// The kinds of the decisions about an operation, which share its key (docs/reference/file-formats.md).
+inline constexpr char kOperationKind[] = "operation";
+inline constexpr char kClientKind[] = "client";
+
 // An operation to invoke at `time` (>= now; the simulation waits until then) on `thread`, a free one.
 struct Emit {
   Instant time;

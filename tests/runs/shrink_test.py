@@ -2,6 +2,7 @@
 """Shrinking: of runs that fail, small ones that fail the same way, are stored, and replay like any other."""
 
 import json
+import os
 import re
 import shutil
 import signal
@@ -143,6 +144,76 @@ for count, line in enumerate(sys.stdin):
         done = self.gyre("shrink", store, "--time-budget", "1", status=1)
         Message("time-budget-best-far").assert_in(done.out)
         self.assertLess(float(re.search(r"\d+ runs\D+(\d+\.\d) s", done.out).group(1)), 10)
+
+    def test_the_deadline_stops_a_running_candidate(self):
+        # A run in which the third request does not come would compute until the step's wall limit.
+        node = self.write("node.sh", """#!/bin/bash
+read -r init
+echo '{"src": "n0", "dest": "c0", "body": {"type": "init_ok", "in_reply_to": 1}}'
+for request in 1 2 3; do
+  read -r -t 1 line || while :; do /bin/true; done
+done
+exit 1
+""", 0o755)
+        self.gyre("test", "-w", "echo", "--bin", node, "--seed", "1", "--node-count", "1", "--concurrency", "4", "--time-limit", "2",
+                  "--rate", "20", "--step-wall-limit", "1000", "--service-time", "0.001", "--rpc-timeout", "1000", status=1)
+        done = self.gyre("shrink", "--time-budget", "2", "--json", status=1, timeout=100)
+        self.assertFalse(json.loads(done.out.splitlines()[-1])["finished"])
+        Message("time-budget-best-far").assert_in(done.out)
+        run = re.search(r"^Continue the search: +\S+ shrink (\S+) --time-budget 60$", done.out, re.M)[1]
+        self.assertTrue(os.path.samefile(self.path(run), self.path("store/latest")))
+
+    def test_kept_operations_stay_at_their_nodes(self):
+        """The clients are saturated, so they would take other operations after a removal."""
+        self.gyre("test", "-w", "unique-ids", "--bin", os.path.join(runs.HERE, "../nodes/python/unique-ids-wrong.py"), "--seed", "1",
+                  "--node-count", "3", "--rate", "1000", "--client-latency", "5", "--time-limit", "0.2", "--env", "PATH=/usr/bin:/bin", status=1)
+        done = self.gyre("shrink", "--jobs", "1", "--json", status=1)
+        result = json.loads(done.out.splitlines()[-1])
+        self.assertEqual(result["passes"][0], {"name": "witness", "runs": 1, "successes": 1})
+        self.assertEqual((result["after"]["operations"], result["after"]["nodes"], result["finished"]), (2, 2, True))
+        self.assertNotIn(" shrink", self.gyre("replay", "--strict", status=1).out)
+        self.assertNotIn("will tell", self.gyre("explain", status=0).out)
+
+    def crashing_service(self, exits):
+        self.write("server.py", f"""#!/usr/bin/python3 -BS
+import os, socket
+listener = socket.create_server(("0.0.0.0", 8000))
+while listener.accept()[0].close() or not {exits}:
+    pass
+os.abort()
+""", 0o755)
+        self.write("work.py", """#!/usr/bin/python3 -B
+import socket
+import gyre
+
+class Work(gyre.Workload):
+    final = [{"f": "read", "key": key} for key in range(4)]
+
+    def generate(self, draw):
+        return {"f": "read", "key": 0}
+
+    def invoke(self, node, op):
+        socket.create_connection((node, 8000)).close()
+        raise gyre.Unavailable("no data")
+
+    def check(self, history):
+        [op for op in history if op["final"]].pop()
+
+gyre.main(Work)
+""", 0o755)
+        shutil.copy(os.path.join(runs.HERE, "../../workloads/sdk/workload/gyre.py"), self.path("gyre.py"))
+        self.gyre("test", "-w", "./work.py", "--serve", "./server.py", "--node-count", "2", "--time-limit", "1", "--seed", "1",
+                  status=1 if exits else 2)
+        return json.loads(self.read("store/latest/run.json"))["result"]
+
+    def test_a_crash_cancels_the_final_phase(self):
+        result = self.crashing_service(exits=True)
+        self.assertEqual(result["anomaly"], "signal")
+        self.assertLess(result["virtual_s"], 3)
+
+    def test_final_operations_share_one_deadline(self):
+        """Alone, each of the 8 would be retried for 85 s."""
+        self.assertLess(self.crashing_service(exits=False)["virtual_s"], 1 + 10 + 85 + 8 * 2)
 
     def test_a_place_that_cannot_be_written_is_told_before_the_search(self):
         store = self.convict(*ROWS[0][:4])

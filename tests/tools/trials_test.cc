@@ -24,7 +24,7 @@ void CheckStopped(const RunConfig& config, absl::StatusCode code, std::string_vi
   Trials trials(JobOptions{.jobs = 1}, Trials::Clock::time_point::max());
   CHECK_FALSE(trials
                   .First(
-                      20, [&](size_t) { return config; }, [](const RunSummary&) { return true; })
+                      20, [&](size_t) { return config; }, [](const Trial&) { return true; })
                   .has_value());
   CHECK(trials.stopped());
   CHECK(trials.runs() == 1);
@@ -39,6 +39,55 @@ TEST_CASE("a search ends at a run without a result, which is none that passes") 
   CheckStopped(Echo("/nonexistent/node", "n1"), absl::StatusCode::kFailedPrecondition, "/nonexistent/node");
   // No command lets this through: it ends in a failed CHECK, as a bug in gyre does.
   CheckStopped(Echo("/bin/cat", "lin-kv"), absl::StatusCode::kInternal, "@bug");
+}
+
+RunSummary Failed(const std::string& anomaly, const std::string& site = "", bool at_end = false) {
+  RunSummary run;
+  run.valid = Validity::kInvalid;
+  run.anomaly = anomaly;
+  run.site = site;
+  run.at_end = at_end;
+  return run;
+}
+
+TEST_CASE("a different failure is neither the same nor a pass") {
+  FailureGate gate = FailureGate::Of(Failed("invariant-violated", "check.py:12"));
+  CHECK(gate.IsIn(Failed("invariant-violated", "check.py:12", true)));
+  for (const RunSummary& other : {Failed("invariant-violated", "check.py:14"), Failed("exit", "check.py:12")}) {
+    CHECK_FALSE(gate.IsIn(other));
+    CHECK_FALSE(gate.IsAbsentFrom(other, Bar::kShowsNothing));
+  }
+  gate.is_edited = true;
+  CHECK(gate.IsIn(Failed("invariant-violated", "check.py:14")));
+  CHECK_FALSE(gate.IsIn(Failed("invariant-violated", "other.py:12")));
+}
+
+TEST_CASE("a failure of the final reads must be one of the final reads again") {
+  const FailureGate gate = FailureGate::Of(Failed("lost", "", true));
+  CHECK_FALSE(gate.IsIn(Failed("lost")));
+  CHECK(gate.AtAnyTime().IsIn(Failed("lost")));
+}
+
+TEST_CASE("for one test of a suite, the other tests do not count") {
+  RunSummary both = Failed("command-failed", "first");
+  both.failed_tests.names = {"first", "second"};
+  RunSummary first = both;
+  first.failed_tests.names = {"first"};
+  const FailureGate gate = FailureGate::Of(both, "second");
+  CHECK((gate.IsIn(both) && !gate.IsIn(first) && gate.IsAbsentFrom(first)));
+  CHECK_FALSE(gate.IsAbsentFrom(Failed("command-failed", "does not compile")));
+}
+
+TEST_CASE("a candidate runs once, in whatever order its overrides come") {
+  Trials trials(JobOptions{.jobs = 1}, Trials::Clock::time_point::max());
+  const auto make = [](size_t i) {
+    RunConfig config = Echo("/bin/true", "n1");
+    config.overrides = {{"loss", "*", 0, static_cast<int64_t>(i)}, {"delay", "*", i == 2 ? 7 : 5, 0}};
+    if (i == 1) std::swap(config.overrides[0], config.overrides[1]);
+    return config;
+  };
+  CHECK(trials.All(3, make).size() == 3);
+  CHECK(trials.runs() == 2);
 }
 
 }  // namespace

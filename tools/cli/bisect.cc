@@ -58,7 +58,7 @@ class BisectRun {
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
     trials.describe = Describe;
-    if (uses_snapshots_) trials.UseSnapshots(recorded->record.result);
+    if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
     Bisector bisector(config, &trials, LocateFailure);
     const char* sought = "the cause";
     trials.progress = [&] { progress_.Show(Concat("Looking for ", sought, ": ", trials.runs(), " runs")); };

@@ -8,7 +8,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/progress.h"
-#include "tools/search/delta_debugging.h"
+#include "tools/search/minimize.h"
 
 namespace gyre {
 namespace {
@@ -42,7 +42,7 @@ absl::StatusOr<NeededInputs> FindNeededInputs(size_t count, const RunSummary& re
 
   StatusLine progress(console);
   bool is_late = false;
-  Minimize(all, [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
+  Minimize(count, [&](size_t candidates, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
     for (size_t i = 0; i < candidates; ++i) {
       is_late = Interrupted() || std::chrono::steady_clock::now() > deadline;
       if (is_late) break;

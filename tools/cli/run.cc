@@ -216,7 +216,8 @@ class CommandRuns {
     trials.lines = &lines_;
     std::map<uint64_t, RunSummary> runs;
     const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
-    const auto ends_search = [&](const RunSummary& run) {
+    const auto ends_search = [&](const Trial& trial) {
+      const RunSummary& run = trial.summary;
       runs[run.seed] = run;
       progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
       return (!options_.keep_going && !suite_.Accepts(run)) ||
@@ -299,7 +300,7 @@ class CommandRuns {
     }
     if (found.ok()) {
       test->why = PauseSentence(*found->cause.pauses);
-      test->table = PauseTable(*found->cause.pauses);
+      test->table = PauseTable(*found->cause.pauses) + found->advice;
     }
     if (found.ok() && found->run.ok()) {
       test->replay = Concat(ProgramName(), " replay ", ShellWord(*found->run));

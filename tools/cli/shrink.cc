@@ -31,32 +31,6 @@ struct ShrinkOptions {
   bool no_timeline = Option(&no_timeline, false, {.name = "no-timeline", .help = "Omit the timeline and next steps"});
 };
 
-const char* StageName(ShrinkStage::Kind kind) {
-  switch (kind) {
-    case ShrinkStage::kTime: return "time";
-    case ShrinkStage::kFaults: return "faults";
-    case ShrinkStage::kOperations: return "operations";
-    case ShrinkStage::kNodes: return "nodes";
-    case ShrinkStage::kLosses: return "lost messages";
-    case ShrinkStage::kDuplicates: return "duplicates";
-    case ShrinkStage::kStaleReads: return "stale reads";
-    case ShrinkStage::kThreadSwitches: return "thread switches";
-    case ShrinkStage::kThreadPauses: return "thread pauses";
-    case ShrinkStage::kDiskLosses: return "disk losses";
-    case ShrinkStage::kDelays: return "delays";
-    case ShrinkStage::kClients: return "clients";
-    case ShrinkStage::kDraws: return "nonzero draws";
-  }
-  return "";
-}
-
-std::string StageRow(const ShrinkStage& stage) {
-  const bool is_time = stage.kind == ShrinkStage::kTime;
-  const auto amount = [&](int64_t n) { return is_time ? FormatDuration(Duration(n), Seconds(1)) : Concat(n); };
-  return absl::StrFormat("%-16s %6s -> %s%s", StageName(stage.kind), amount(stage.before), amount(stage.after),
-                         is_time ? " s" : "");
-}
-
 Json RunSizeToJson(const RunSize& size) {
   return Json::ObjectOf(
       {{"operations", size.operations}, {"faults", size.fault_acts}, {"nodes", size.nodes}, {"time", size.time.ns()}});
@@ -93,6 +67,14 @@ Json ThresholdsToJson(const std::vector<Threshold>& thresholds) {
   return all;
 }
 
+Json TalliesToJson(const std::vector<PassTally>& tallies) {
+  Json::Array all;
+  for (const auto& [name, runs, successes] : tallies) {
+    if (runs > 0) all.push_back(Json::ObjectOf({{"name", name}, {"runs", runs}, {"successes", successes}}));
+  }
+  return all;
+}
+
 class ShrinkRun {
  public:
   ShrinkRun(const CommandLine<ShrinkOptions>& line, const Console& console) : line_(line), console_(console) {}
@@ -106,7 +88,7 @@ class ShrinkRun {
     if (LoneTestOf(*config) != nullptr) {
       const absl::Status told =
           TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
-      if (told.ok()) PrintJson(BehindLink(LatestIn(line_.options.place.store)), Json(), Json());
+      if (told.ok()) PrintJson(BehindLink(LatestIn(line_.options.place.store)), nullptr);
       return told.ok() ? ExitStatus::kInvalid : Refuse(told);
     }
     // Under other rules a run need not fail as it did: the search is for today's failure.
@@ -115,15 +97,21 @@ class ShrinkRun {
     const auto start = Trials::Clock::now();
     Trials trials(line_.options.search);
     trials.describe = Describe;
-    if (uses_snapshots_) trials.UseSnapshots(recorded->record.result);
-    Shrinker shrinker(*config, &trials,
-                      {.shrank = [this](const ShrinkStage& stage) { PrintRow(StageRow(stage)); },
-                       .failed = [this](const absl::Status& why) { PrintRow(ToStd(why.message())); }});
+    if (uses_snapshots_) trials.ShareStarts(recorded->record.result);
+    Shrinker shrinker(*config, &trials);
+    shrinker.after_pass = [&](const RunSize& before) {
+      progress_.Clear();
+      console_.Print(ChangesOfSize(before, shrinker.size()));
+      std::fflush(console_.out);
+    };
     trials.progress = [&] {
-      progress_.Show(Concat(ToString(shrinker.size()), "; ", trials.runs(), " runs"));
+      const RunSize& size = shrinker.size();
+      progress_.ShowOrLog(size.nodes > 0 ? Concat(ToString(size), "; ", trials.runs(), " runs") : "Repeating the run");
     };
     console_.Print(Concat("Shrinking ", ShellWord(line_.positional[0]), "\n"));
-    const absl::Status status = shrinker.Shrink(same_rules ? &recorded->record.result : nullptr);
+    std::fflush(console_.out);
+    const absl::Status status = shrinker.Begin(same_rules ? &recorded->record.result : nullptr);
+    if (status.ok()) shrinker.Shrink();
     progress_.Clear();
     if (absl::IsAborted(status)) {
       console_.Complain(Concat(status.message(), "\nSee what changed: ", ProgramName(), " replay ",
@@ -134,7 +122,7 @@ class ShrinkRun {
     const double seconds = std::chrono::duration<double>(Trials::Clock::now() - start).count();
     if (!trials.failure().ok()) {
       console_.Complain(Concat("The search ended early: ", trials.failure().message(), "; this is the best so far."));
-    } else if (trials.stopped()) {
+    } else if (!shrinker.is_finished()) {
       console_.Print(Interrupted() ? "Interrupted: this is the best so far.\n"
                                    : "The time budget ran out: this is the best so far.\n");
     }
@@ -153,17 +141,18 @@ class ShrinkRun {
     return Interrupted() ? ExitStatus::kInterrupted : ExitStatus::kUsage;
   }
 
-  void PrintJson(const std::string& run, const Json& before, const Json& after,
-                 const std::vector<Threshold>& thresholds = {}) const {
+  // `shrinker` is nullptr for a user's command.
+  void PrintJson(const std::string& run, const Shrinker* shrinker) const {
     if (!line_.options.json) return;
-    Json json = Json::ObjectOf({{"store", run}, {"before", before}, {"after", after}});
-    if (!thresholds.empty()) json.Set("thresholds", ThresholdsToJson(thresholds));
+    Json json = Json::ObjectOf({{"store", run}, {"before", Json()}, {"after", Json()}});
+    if (shrinker != nullptr) {
+      json.Set("before", RunSizeToJson(shrinker->original_size()));
+      json.Set("after", RunSizeToJson(shrinker->size()));
+      json.Set("finished", shrinker->is_finished());
+      json.Set("passes", TalliesToJson(shrinker->tallies()));
+      if (!shrinker->thresholds.empty()) json.Set("thresholds", ThresholdsToJson(shrinker->thresholds));
+    }
     console_.PrintLines(Concat(json.Dump(), "\n"));
-  }
-
-  void PrintRow(std::string_view row) {
-    progress_.Clear();
-    console_.Print(Concat("  ", row, "\n"));
   }
 
   // Asked before the search, which would be for nothing.
@@ -183,7 +172,7 @@ class ShrinkRun {
   // Runs the smallest run once more, stores it, and prints its story. `given`: the directory of the larger run, if any.
   // Returns nullopt if a snapshot misled the search.
   std::optional<ExitStatus> Store(const Shrinker& shrinker, const Trials& trials, const std::string& given) {
-    const RunConfig& config = shrinker.best();
+    const RunConfig config = shrinker.Result();
     absl::StatusOr<StoreEntry> entry = StoreEntry::Create(line_.options.place.store, config.workload);
     if (!entry.ok()) return Refuse(entry.status());
     StoredRunOptions options;
@@ -193,16 +182,17 @@ class ShrinkRun {
     absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
     if (!run.ok()) return Refuse(run.status());
     if (!run->files.ok()) return Refuse(run->files);
-    // A trial that hit the shrinker's message limit continues here, so its digests differ.
-    const bool is_comparable = shrinker.last().reason != ToString(EndReason::kMessageLimit);
-    if (is_comparable && !trials.IsConfirmedBy(run->record.result)) return std::nullopt;
-    if (!FailsLike(shrinker.failure(), run->record.result)) {
+    // Trials may skip the end of the run, so their digests can differ from those of this run.
+    const bool fails = shrinker.failure().IsIn(run->record.result);
+    const bool is_as_tried = fails && WitnessOf(run->result).shown == shrinker.trial().witness.shown;
+    if (!is_as_tried && trials.has_shared()) return std::nullopt;
+    if (!fails) {
       console_.Complain(
           "The smaller run did not fail again, so it depends on something outside the simulation. Try "
           "`gyre test --doublecheck`.");
       return ExitStatus::kNotReproduced;
     }
-    if (shrinker.has_minimal_faults()) {
+    if (shrinker.has_minimal_faults) {
       const absl::Status marked = WriteFileAtomically(Concat(entry->path(), "/", kShrunkFile), "");
       if (!marked.ok()) return Refuse(marked);
     }
@@ -212,14 +202,17 @@ class ShrinkRun {
     const absl::Status latest = PointLatest(line_.options.place.store, *path);
     if (!latest.ok()) console_.Complain(latest);
     if (line_.options.no_timeline) {
-      console_.Print(Concat("\n", ThresholdLines(shrinker.thresholds())));
+      console_.Print(Concat("\n", ThresholdLines(shrinker.thresholds)));
     } else {
       console_.Print(Concat("\n", teller.Tell(run->result, Concat(*path, "/", kJournalFile)), "\n",
-                            ThresholdLines(shrinker.thresholds()), "Stored in ",
+                            ThresholdLines(shrinker.thresholds), "Stored in ",
                             ShellWord(*path), "\nReplay: ", ProgramName(), " replay ", ShellWord(*path),
                             "\nKeep:   ", ProgramName(), " save ", ShellWord(*path), " seeds/NAME.json\n"));
     }
-    PrintJson(*path, RunSizeToJson(shrinker.original_size()), RunSizeToJson(shrinker.size()), shrinker.thresholds());
+    if (!shrinker.is_finished()) {
+      console_.PrintLines(AdviceToContinue(*path, line_.options.place.store, line_.options.search));
+    }
+    PrintJson(*path, &shrinker);
     return ExitStatus::kInvalid;
   }
 

@@ -8,6 +8,7 @@
 #include "tools/base/program_name.h"
 #include "tools/base/progress.h"
 #include "tools/cli/stored_run.h"
+#include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/store.h"
@@ -61,15 +62,21 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   if (!entry.ok()) return entry.status();
   StatusLine progress(console);
   Trials trials(request.search);
+  Shrinker shrinker(config, &trials);
   trials.progress = [&] {
-    progress.Show(Concat("Looking for the pause that triggers the failure: ", trials.runs(), " runs"));
+    const size_t pauses = shrinker.size().pauses;
+    progress.ShowOrLog(Concat("Looking for the pause that triggers the failure: ",
+                              pauses == 0 ? "" : Concat(pauses, pauses == 1 ? " pause; " : " pauses; "), trials.runs(),
+                              " runs"));
   };
-  absl::StatusOr<FoundPauses> found = FindPauses(config, request.others_pass, &trials, request.test);
+  absl::StatusOr<FoundPauses> found = FindPauses(&shrinker, &trials, request.others_pass, request.test);
   progress.Clear();
   if (!found.ok()) return found.status();
   if (Interrupted()) return absl::CancelledError("Interrupted.");
   const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
-  return StoredCause{found->cause, found->failure.digest, run};
+  const bool is_unfinished = found->cause.pauses->kind == PauseCause::Kind::kPauses && !shrinker.is_finished();
+  return StoredCause{found->cause, found->failure.digest, run,
+                     is_unfinished && run.ok() ? AdviceToContinue(*run, request.store, request.search) : ""};
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
@@ -81,7 +88,7 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
     console.Print(Concat("\nReplay with no other ", config.docker ? "delays" : "pauses", ":  ", ProgramName(),
-                         " replay", run, "\n"));
+                         " replay", run, "\n", found->advice));
   }
   return found->cause;
 }

@@ -21,6 +21,7 @@ struct StoredCause {
   Cause cause;
   std::string digest;               // of the given run, when it was repeated
   absl::StatusOr<std::string> run;  // its directory
+  std::string advice;               // how to continue an unfinished search; otherwise empty
 };
 // Like TellWhyLate, but prints only its progress.
 absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);

@@ -137,7 +137,7 @@ class Zoo {
     Trials trials(options_.search.pool, Trials::Clock::time_point::max());
     const std::optional<size_t> wrong = trials.First(
         count, [&](size_t i) { return Seeded(row, seeds_.first + i); },
-        [](const RunSummary& run) { return run.valid != Validity::kValid; });
+        [](const Trial& run) { return run.summary.valid != Validity::kValid; });
     const bool all_ran = trials.runs() == count;
     const bool acquitted = all_ran && trials.failure().ok() && !wrong.has_value();
     acquitted_ += acquitted ? trials.runs() : 0;
@@ -168,7 +168,7 @@ class Zoo {
       const auto start = Trials::Clock::now();
       const std::optional<size_t> found = trials.First(
           count, [&](size_t i) { return Seeded(row, from + i); },
-          [&](const RunSummary& run) { return IsExpected(row, run); });
+          [&](const Trial& run) { return IsExpected(row, run.summary); });
       if (round == 0) seconds = Since(start);
       if (!found.has_value()) {
         failed_ = true;
@@ -202,7 +202,8 @@ class Zoo {
       config = WithInjectedFaults(config, run->simulation);
     }
     Shrinker shrinker(config, &shrinking);
-    if (const absl::Status status = shrinker.Shrink(); !status.ok()) return Concat("not shrunk: ", status.message());
+    if (const absl::Status status = shrinker.Begin(); !status.ok()) return Concat("not shrunk: ", status.message());
+    shrinker.Shrink();
     if (!shrinking.failure().ok()) {
       failed_ = true;
       return NoResult(shrinking);
@@ -215,14 +216,14 @@ class Zoo {
                         shrinker.original_size().operations, shrinker.original_size().faults, Since(start));
     start = Trials::Clock::now();
     Trials bisecting(options_.search);
-    Bisector bisector(shrinker.best(), &bisecting, LocateFailure);
+    Bisector bisector(shrinker.Result(), &bisecting, LocateFailure);
     const absl::Status status = bisector.FindCause();
     if (status.ok()) bisector.FindDecision();
     failed_ = failed_ || !bisecting.failure().ok();
     const std::string flip = !bisecting.failure().ok() ? NoResult(bisecting)
                              : status.ok()             ? Flipped(bisector)
                                                        : std::string(status.message());
-    Save(row, shrinker.best(), flip);
+    Save(row, shrinker.Result(), flip);
     return absl::StrFormat("%-34s %.1f s: %s", text, Since(start), EscapeForTerminal(Shortened(flip, 100)));
   }
 

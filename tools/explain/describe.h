@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/run/run.h"
-#include "tools/search/trials.h"
+#include "tools/search/trial.h"
 
 namespace gyre {
 

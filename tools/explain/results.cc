@@ -21,6 +21,7 @@
 #include "tools/resolve/run_options.h"
 #include "tools/run/run.h"
 #include "tools/run/store/store.h"
+#include "tools/search/changes.h"
 
 namespace gyre {
 namespace {
@@ -299,7 +300,7 @@ std::string Grade(const RunSummary& summary) {
 }
 
 // Where a run is, and the commands that look into it: `place` is its directory or the link to it.
-std::string WhereToLook(const RunResult& result, const std::string& place,
+std::string WhereToLook(const RunConfig& config, const RunResult& result, const std::string& place,
                         const RunNames& names, bool colour) {
   const std::string store = StoreOptions().store;
   // Commands take the last run of this directory's store where none is named.
@@ -314,7 +315,8 @@ std::string WhereToLook(const RunResult& result, const std::string& place,
   if (result.valid != Validity::kInvalid || result.simulation.reason == EndReason::kSetupFailed) {
     return out + line("All messages", "journal", run);
   }
-  return Concat(out, line("What happened", "explain", run), line("A smaller run with this failure", "shrink", run));
+  out += line("What happened", "explain", run);
+  return IsReduced(config) ? out : out + line("A smaller run with this failure", "shrink", run);
 }
 
 }  // namespace
@@ -371,7 +373,7 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
   out += Concat("  determinism ", Grade(summary), "\n\n");
   out += FormatDoublecheck(summary, doublecheck);
   if (!summary.store.empty()) {
-    out += WhereToLook(result, names.latest.empty() ? summary.store : names.latest, names, colour);
+    out += WhereToLook(config, result, names.latest.empty() ? summary.store : names.latest, names, colour);
   } else if (!names.keep.empty()) {
     out += result.valid == Validity::kValid
                ? Concat("This run is not stored. To store it: ", names.keep, "\n")

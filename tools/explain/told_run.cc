@@ -17,6 +17,7 @@
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/findings.h"
 #include "tools/run/run_files.h"
+#include "tools/search/changes.h"
 
 namespace gyre {
 namespace {
@@ -98,6 +99,23 @@ bool IsUsersOwn(const Story& story) {
   return story.kind == "assertion" || story.kind == "command-failed" || story.kind == "invariant-violated";
 }
 
+// A user's check or a crash names at most the operations that show the failure. In a small shrunk run, the other
+// operations have caused it.
+void AddRemainingOperations(const Evidence& evidence, Story* story) {
+  constexpr size_t kMaxOperations = 8;
+  const std::vector<Operation> operations = OperationsIn(evidence.history(), evidence.options());
+  const bool names_no_cause = story->kind == "invariant-violated" || story->kind == "exit" || story->kind == "signal";
+  const bool has_cause = story->cause.has_value() && story->cause->blame.has_value();
+  if (!names_no_cause || has_cause || story->moments.empty() || operations.size() > kMaxOperations) return;
+  const Instant end = story->moments.back().time;
+  for (const Operation& operation : operations) {
+    if (operation.from >= end || std::ranges::count(story->operations, operation.invoke) > 0) continue;
+    const Instant time = operation.end == OpType::kInfo || operation.to >= end ? operation.from : operation.to;
+    const auto place = std::ranges::upper_bound(story->moments, time, {}, &Moment::time);
+    story->moments.insert(place, {time, Moment::Kind::kOperation, evidence.Tell(operation)});
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, const Trace* trace,
@@ -161,6 +179,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));
   for (Story& story : stories) {
     AddRequests(*told->evidence, &story);
+    if (IsReduced(told->record.config) && &story == stories.data()) AddRemainingOperations(*told->evidence, &story);
     AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.anomaly, &story);
   }
   return told;

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "checkers/availability.h"
@@ -334,9 +335,9 @@ absl::Status CheckMachine(const RunResult& result) {
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings,
                                 DockerRun* docker = nullptr) {
   const WorkloadRow* row = FindWorkload(config.workload);
-  const absl::StatusOr<std::unique_ptr<ProgramRun>> own = ProgramRun::Start(config, surroundings.before_workload);
-  if (!own.ok()) return own.status();
-  ProgramRun* const program = own->get();
+  std::optional<ProgramRun> own;
+  if (surroundings.workload_program != nullptr) own.emplace(&config, surroundings.workload_program);
+  ProgramRun* const program = own.has_value() ? &*own : nullptr;
   if (row == nullptr && program == nullptr) {
     return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
   }
@@ -402,6 +403,18 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   return result;
 }
 
+// Starts the workload program, unless the run has none or borrows one. `owner` gets a started program.
+absl::Status ProvideWorkloadProgram(const RunConfig& config, RunSurroundings* surroundings,
+                                    std::unique_ptr<WorkloadProgram>* owner) {
+  if (WorkloadNodeOf(config) == nullptr || surroundings->workload_program != nullptr) return absl::OkStatus();
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> started =
+      StartWorkloadProgram(config, surroundings->before_workload);
+  if (!started.ok()) return started.status();
+  *owner = *std::move(started);
+  surroundings->workload_program = owner->get();
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 void RecordWith(TraceRecorder* recorder, RunSurroundings* surroundings) {
@@ -419,6 +432,9 @@ bool FitsSavedStart(const RunConfig& config, const RunSurroundings& surroundings
   silent.differ = surroundings.differ;
   silent.keep_calls = surroundings.keep_calls;
   silent.trace_node = surroundings.trace_node;
+  silent.workload_program = surroundings.workload_program;
+  std::unique_ptr<WorkloadProgram> program;
+  if (!ProvideWorkloadProgram(config, &silent, &program).ok()) return false;
   RunHost host(config, StartUse::kCompare, surroundings.saved_start);
   return absl::IsCancelled(RunOn(host, config, silent).status());
 }
@@ -430,6 +446,8 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& gi
   if (directory.valid()) surroundings.directory = Concat("/proc/self/fd/", directory.get());
   const ScopedPackRoot root(config.pack);
   if (!root.status().ok()) return root.status();
+  std::unique_ptr<WorkloadProgram> program;
+  if (absl::Status status = ProvideWorkloadProgram(config, &surroundings, &program); !status.ok()) return status;
   if (config.docker.has_value()) {
     const RunConfig start = WithoutCreatedNodes(config);
     DockerRun docker(start);

@@ -19,6 +19,7 @@ namespace gyre {
 class Host;
 class ThreadDriver;
 class TraceRecorder;
+class WorkloadProgram;
 struct LineReport;
 struct SavedStart;
 
@@ -55,6 +56,7 @@ struct RunSurroundings {
   ThreadDriver* driver = nullptr;
   // Called in the child process that becomes the workload program outside the simulation.
   std::function<void()> before_workload;
+  WorkloadProgram* workload_program = nullptr;  // borrowed; nullptr: the run starts that program itself
   const volatile int* interrupted = nullptr;
   std::string trace_node;  // the node whose system calls go to `console`; empty: none
   // The run stops after that instant, and ends when `at_until` has returned. If `live_node` is set, the nodes first

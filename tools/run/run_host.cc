@@ -151,6 +151,7 @@ void RunHost::CopyForTest() {
 
 void RunHost::Report(RunResult* result) const {
   result->start_seconds = start_seconds_;
+  result->is_restored = use_ == StartUse::kRestore;
   result->no_snapshot = no_snapshot_;
 }
 

@@ -46,16 +46,8 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
   return program;
 }
 
-absl::StatusOr<std::unique_ptr<ProgramRun>> ProgramRun::Start(const RunConfig& config,
-                                                              const std::function<void()>& before_exec) {
-  if (WorkloadNodeOf(config) == nullptr) return std::unique_ptr<ProgramRun>();
-  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = StartWorkloadProgram(config, before_exec);
-  if (!program.ok()) return program.status();
-  return std::make_unique<ProgramRun>(&config, *std::move(program));
-}
-
 Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions) {
-  return MakeProgramWorkload({program_.get(), WorkloadNodeOf(config_)->name, decisions, &mistake_}, options);
+  return MakeProgramWorkload({program_, WorkloadNodeOf(config_)->name, decisions, &mistake_}, options);
 }
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {

@@ -4,7 +4,6 @@
 
 #include <memory>
 #include <string>
-#include <utility>
 
 #include "absl/status/statusor.h"
 #include "checkers/verdict.h"
@@ -23,11 +22,8 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
 // The workload program's part in one run.
 class ProgramRun {
  public:
-  // Returns nullptr if the run has a built-in workload. `config` is borrowed.
-  static absl::StatusOr<std::unique_ptr<ProgramRun>> Start(const RunConfig& config,
-                                                           const std::function<void()>& before_exec);
-  ProgramRun(const RunConfig* config, std::unique_ptr<WorkloadProgram> program)
-      : config_(*config), program_(std::move(program)) {}
+  // Both are borrowed.
+  ProgramRun(const RunConfig* config, WorkloadProgram* program) : config_(*config), program_(program) {}
 
   // The workload and the hooks refer to this object.
   Workload MakeWorkload(const WorkloadOptions& options, Decisions* decisions);
@@ -41,7 +37,7 @@ class ProgramRun {
   absl::Status CheckWorkloadNode(const SimulationResult& simulation) const;
 
   const RunConfig& config_;
-  const std::unique_ptr<WorkloadProgram> program_;
+  WorkloadProgram* const program_;
   absl::Status mistake_;
   std::string log_;  // the end of the log of the workload's node
 };

@@ -13,7 +13,7 @@
 //    from the one that passes and the rest from the one that fails: the first of them fails, the last passes, so
 //    somewhere a run that fails stands beside one that passes. That is a decision that flips the verdict, though of a
 //    run on the way and not of the one that was given. The run that passes is a rerun from just before the turning
-//    point, and delta debugging finds some of its decisions of which none can be left out.
+//    point, and Minimize finds some of its decisions of which none can be left out.
 // 5. An operation that is not invoked.
 // 6. On the way to the run without any fault and operation: there is nothing nearer for a node that is wrong whatever
 //    is decided, and the way always has an end, but that of a failure without any operation.
@@ -21,15 +21,15 @@
 // All runs end soon after the failure was seen, if they fail so too: most of a run may come after it. Each search has a
 // share of the time. What is found is asked how sure it is: chance is drawn anew after the decision, with it as it was,
 // and otherwise.
+#include "sim/base/concat.h"
 #include "tools/search/bisector.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/concat.h"
 #include "tools/run/run.h"
-#include "tools/search/delta_debugging.h"
 #include "tools/search/inquiry.h"
+#include "tools/search/minimize.h"
 
 namespace gyre {
 namespace {
@@ -91,37 +91,24 @@ std::optional<size_t> FirstVisible(const RunConfig& config, const History& histo
   const Anomaly* whole = EarliestOf(anomalies, anomaly);
   if (whole == nullptr) return std::nullopt;
   if (whole->kind == "lost" && whole->witness.Find("known") != nullptr) return FirstToMiss(history, whole->witness);
-  const auto visible = [&](size_t length) {
-    const absl::StatusOr<History> part =
-        History::Make({ops.begin(), ops.begin() + static_cast<std::ptrdiff_t>(length)});
+  const auto visible = [&](int64_t length) {
+    const absl::StatusOr<History> part = History::Make({ops.begin(), ops.begin() + length});
     if (!part.ok()) return false;
     const Verdict verdict = JudgeHistory(config, *part);
     return std::any_of(verdict.anomalies.begin(), verdict.anomalies.end(),
                        [&](const Anomaly& each) { return IsSame(*whole, each); });
   };
-  size_t hidden = 0;
-  size_t seen = ops.size();
-  while (seen - hidden > 1) {
-    const size_t middle = hidden + (seen - hidden) / 2;
-    (visible(middle) ? seen : hidden) = middle;
-  }
-  return seen - 1;
+  return FindBoundary({0, std::ssize(ops)}, visible).from - 1;
 }
 
 Bisector::Bisector(RunConfig config, Trials* trials, FailureLocator locate)
     : config_(std::move(config)), time_limit_(config_.time_limit), trials_(trials), locate_(locate) {}
 
 absl::Status Bisector::FindCause(const RunSummary* recorded, const std::vector<Census>& swept) {
-  absl::StatusOr<Trial> trial = trials_->Once(config_, locate_);
+  absl::StatusOr<Trial> trial = trials_->Required(config_, locate_);
   if (!trial.ok()) return trial.status();
   trial_ = *std::move(trial);
-  if (recorded != nullptr) {
-    if (absl::Status same = CheckFailsAsRecorded(*recorded, trial_.summary); !same.ok()) return same;
-  }
-  if (trial_.summary.valid != Validity::kInvalid) {
-    return absl::FailedPreconditionError(Concat("The run is ", ToString(trial_.summary.valid),
-                                                "; bisect needs an invalid run."));
-  }
+  if (absl::Status status = CheckSearchable(recorded, trial_.summary, "bisect"); !status.ok()) return status;
   digest_ = trial_.summary.digest;
   history_ = trial_.history;
   location_ = trial_.first;
@@ -180,12 +167,12 @@ void Bisector::FindNeededFaults(bool is_enough) {
     cause_.faults.push_back({change.at, Concat(NemesisOf(act).name, targets.empty() ? "" : ": ", targets)});
   }
   const auto without = [&](size_t i) { return With(config_, changes, {i}); };
-  for (const Trials::Examined& run : trials_->Examine(changes.size(), without, nullptr)) {
+  for (const Trials::Numbered& run : trials_->All(changes.size(), without)) {
     const RunSummary& summary = run.trial.summary;
     const bool passes = Reaches(Bar::kPasses, summary);
-    cause_.faults[run.number].without = passes                                   ? FaultNeed::kPasses
-                                        : IsSameFailure(trial_.summary, summary) ? FaultNeed::kFails
-                                                                                 : FaultNeed::kDiffers;
+    cause_.faults[run.number].without = passes                               ? FaultNeed::kPasses
+                                        : Sought().AtAnyTime().IsIn(summary) ? FaultNeed::kFails
+                                                                             : FaultNeed::kDiffers;
     if (passes && is_enough) Keep({changes[run.number]}, {config_, without(run.number)});
   }
   std::reverse(cause_.faults.begin(), cause_.faults.end());
@@ -222,11 +209,10 @@ void Bisector::FindDecision() {
 Reruns Bisector::Rerun(const RunConfig& base, Instant from, size_t times) const {
   Reruns reruns;
   reruns.from = from;
-  const std::vector<RunSummary> summaries =
-      trials_->All(times, [&](size_t i) { return Reseeded(base, trial_, from, config_.seed + 1000 + i); });
-  reruns.tried = summaries.size();
-  for (const RunSummary& each : summaries) {
-    if (each.valid == Validity::kInvalid && !Reaches(Bar::kPasses, each)) ++reruns.failed;
+  const auto reseeded = [&](size_t i) { return Reseeded(base, trial_, from, config_.seed + 1000 + i); };
+  for (const auto& [number, run] : trials_->All(times, reseeded)) {
+    ++reruns.tried;
+    if (run.summary.valid == Validity::kInvalid && !Reaches(Bar::kPasses, run.summary)) ++reruns.failed;
   }
   return reruns;
 }
@@ -241,14 +227,13 @@ std::optional<uint64_t> Bisector::PassingSeed(Instant from, size_t times, uint64
 
 std::optional<size_t> Bisector::FirstThatReaches(Bar bar, size_t count,
                                                  absl::FunctionRef<RunConfig(size_t i)> make) const {
-  return trials_->First(count, make, [&](const RunSummary& run) { return Reaches(bar, run); });
+  return trials_->First(count, make, [&](const Trial& run) { return Reaches(bar, run.summary); });
 }
 
 // Of one run; nothing when there is no more time.
 std::optional<RunSummary> Bisector::Summary(const RunConfig& config) const {
-  std::vector<RunSummary> one = trials_->All(1, [&](size_t) { return config; });
-  if (one.empty()) return std::nullopt;
-  return std::move(one[0]);
+  std::vector<Trials::Numbered> one = trials_->All(1, [&](size_t) { return config; });
+  return one.empty() ? std::nullopt : std::optional(std::move(one[0].trial.summary));
 }
 
 // The operations that show the earliest anomaly and that were answered. The run is cut short behind them, so that
@@ -272,7 +257,7 @@ bool Bisector::EndAt(Duration time_limit) {
   RunConfig shorter = config_;
   shorter.time_limit = time_limit;
   absl::StatusOr<Trial> trial = trials_->Once(shorter, locate_);
-  if (!trial.ok() || !FailsLike(trial_.summary, trial->summary)) return false;
+  if (!trial.ok() || !Sought().IsIn(trial->summary)) return false;
   const bool is_earlier = trial->first.shown < std::min(trial_.first.shown, trial_.main_start + time_limit);
   if (trial->first.object != trial_.first.object && !is_earlier) return false;
   config_ = std::move(shorter);
@@ -308,11 +293,9 @@ void Bisector::HalveTime() {
   constexpr size_t kProbes = 3;
   constexpr Duration kPrecision = Milliseconds(10);
   if (witnesses_.empty() || Rerun(config_, trial_.main_start, kProbes).failed < kProbes) return;
-  for (Duration passes; config_.time_limit - passes > kPrecision && !trials_->stopped();) {
-    // Short runs are cheap, and frequent failures come early.
-    const Duration middle = passes + (config_.time_limit - passes) / (passes == Duration() ? 8 : 2);
-    if (!EndAt(middle)) passes = middle;
-  }
+  const auto fails = [&](int64_t ns) { return trials_->stopped() ? std::nullopt : std::optional(EndAt(Duration(ns))); };
+  // Short runs are cheap, and frequent failures come early.
+  FindBoundary({0, config_.time_limit.ns()}, fails, {.step = kPrecision.ns(), .descent = 8});
 }
 
 // The two runs that were found take as long as the given one did, unless the one that passes would fail later on.
@@ -411,17 +394,16 @@ void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
     cause_.no_flip = end->operations > 0 ? NoFlip::kOtherFailure : NoFlip::kFailsAnyway;
     return;
   }
-  size_t fails = 0;
-  size_t passing = changes.size();
   bool alike = true;  // the run with the first `fails` fails as the one that was given
-  while (passing - fails > 1) {
-    const size_t middle = fails + (passing - fails) / 2;
-    const std::optional<RunSummary> run = try_first(middle);
-    if (!run.has_value()) return;
-    const bool does_pass = Reaches(bar, *run);
-    if (!does_pass) alike = FailsLike(trial_.summary, *run);
-    (does_pass ? passing : fails) = middle;
-  }
+  const Boundary found = FindBoundary({0, std::ssize(changes)}, [&](int64_t count) -> std::optional<bool> {
+    const std::optional<RunSummary> run = try_first(static_cast<size_t>(count));
+    if (!run.has_value()) return std::nullopt;
+    if (!Reaches(bar, *run)) alike = Sought().IsIn(*run);
+    return Reaches(bar, *run);
+  });
+  const auto fails = static_cast<size_t>(found.below);
+  const auto passing = static_cast<size_t>(found.from);
+  if (passing > fails + 1) return;
   if (!alike) {
     cause_.no_flip = NoFlip::kOtherFailure;
   } else {
@@ -429,7 +411,7 @@ void Bisector::FindOnTheWay(const Changes& changes, Bar bar) {
          {With(config_, changes, FirstOf(fails)), With(config_, changes, FirstOf(passing))});
   }
   if (passing == 1 || bar != Bar::kPasses) return;
-  FindAmong(changes, Minimize(FirstOf(passing), [&](size_t count, const std::function<Remaining(size_t)>& make) {
+  FindAmong(changes, Minimize(passing, [&](size_t count, const std::function<Remaining(size_t)>& make) {
               return FirstThatReaches(
                   Bar::kPasses, count, [&](size_t i) { return With(config_, changes, make(i)); });
             }));
@@ -442,7 +424,7 @@ void Bisector::FindAmong(const Changes& changes, std::vector<size_t> needed) {
   const auto without = [&](size_t i) { return WithoutPlace(needed, count - 1 - i); };
   const std::optional<size_t> found = trials_->First(
       count, [&](size_t i) { return With(config_, changes, without(i)); },
-      [&](const RunSummary& run) { return FailsLike(trial_.summary, run); });
+      [&](const Trial& run) { return Sought().IsIn(run.summary); });
   if (!found.has_value()) return;
   Keep({changes[needed[count - 1 - *found]], count - 1},
        {With(config_, changes, without(*found)), With(config_, changes, needed)});

@@ -46,7 +46,8 @@ class Bisector {
   const FirstFailure& location() const { return location_; }
 
  private:
-  bool Reaches(Bar bar, const RunSummary& run) const { return gyre::Reaches(bar, trial_.summary, run); }
+  FailureGate Sought() const { return FailureGate::Of(trial_.summary); }
+  bool Reaches(Bar bar, const RunSummary& run) const { return Sought().IsAbsentFrom(run, bar); }
   std::optional<size_t> FirstThatReaches(Bar bar, size_t count, absl::FunctionRef<RunConfig(size_t i)> make) const;
   Reruns Rerun(const RunConfig& base, Instant from, size_t times) const;
   std::optional<uint64_t> PassingSeed(Instant from, size_t times, uint64_t first) const;

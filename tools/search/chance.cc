@@ -39,7 +39,8 @@ absl::StatusOr<Chance> MeasureChance(const ZooRow& row, const Words& options, co
   Chance chance;
   for (uint64_t first = seeds.first; !trials->stopped() && chance.failures < kEnoughFailures;) {
     const uint64_t count = std::min(kBatch, seeds.last - first + 1);
-    for (const RunSummary& run : trials->All(count, [&](size_t i) { return runs->At(first + i); })) {
+    for (const auto& [number, trial] : trials->All(count, [&](size_t i) { return runs->At(first + i); })) {
+      const RunSummary& run = trial.summary;
       ++chance.runs;
       if (!(row.anomalies.empty() ? run.valid == Validity::kInvalid : IsExpected(row, run))) continue;
       if (chance.failures++ == 0) chance.first_failure = run.seed;

@@ -53,8 +53,36 @@ Changes ByTime(Changes changes) {
 
 }  // namespace
 
+RunConfig WithOverrides(RunConfig config, std::string_view kind, const std::vector<Decision>& overrides) {
+  std::erase_if(config.overrides, [&](const Decision& each) { return each.kind == kind; });
+  config.overrides.insert(config.overrides.end(), overrides.begin(), overrides.end());
+  return config;
+}
+
+RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
+  const auto clear = [&](std::string_view kind) {
+    config = WithOverrides(std::move(config), kind, {{std::string(kind), kAnyKey, 0, 0}});
+  };
+  std::ranges::for_each(kPauseKinds, clear);
+  if (config.docker.has_value()) std::ranges::for_each(kDisturbanceKinds, clear);
+  for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
+  return config;
+}
+
+bool IsReduced(const RunConfig& config) { return std::ranges::count(config.overrides, kAnyKey, &Decision::key) > 0; }
+
+std::vector<Decision> DelaysOfStart(const Trial& trial) {
+  std::vector<Decision> delays;
+  for (const TakenDecision& taken : trial.decisions) {
+    const bool is_of_start = trial.summary.packets > 0 && Instant(taken.decision.at) < trial.main_start;
+    if (is_of_start && taken.decision.kind == kDelay) delays.push_back(taken.decision);
+  }
+  return delays;
+}
+
 bool IsChance(const Decision& decision) {
-  return decision.kind != kOperationKind && decision.kind != kDrawKind && decision.kind != "reseed";
+  return decision.kind != kOperationKind && decision.kind != kClientKind && decision.kind != kDrawKind &&
+         decision.kind != "reseed";
 }
 
 Changes DifferencesByChance(const Trial& run, const Trial& other) {

@@ -9,15 +9,28 @@
 #include <string_view>
 #include <vector>
 
+#include "tools/search/aim.h"
 #include "tools/search/cause/cause.h"
-#include "tools/search/trials.h"
+#include "tools/search/trial.h"
 
 namespace gyre {
 
 // The kind of decision that delays a message.
 inline constexpr char kDelay[] = "delay";
 
-inline constexpr std::string_view kOperationKind = "operation";
+// The key of an override for all decisions of its kind.
+inline constexpr char kAnyKey[] = "*";
+
+// A copy of `config` in which the overrides of `kind` are `overrides`.
+RunConfig WithOverrides(RunConfig config, std::string_view kind, const std::vector<Decision>& overrides);
+// The run with these pauses and no others.
+RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses);
+// Whether a search has removed decisions from the run.
+bool IsReduced(const RunConfig& config);
+
+// The delays before the main phase, if the nodes use sockets. As overrides they keep the expensive start of real
+// servers unchanged when a search changes the network.
+std::vector<Decision> DelaysOfStart(const Trial& trial);
 
 // By time. REQUIRES of all functions here: a change's fault is one of the config that the change is applied to.
 using Changes = std::vector<Change>;

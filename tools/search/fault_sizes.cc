@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "tools/search/changes.h"
+#include "sim/clients/generator.h"
 
 namespace gyre {
 namespace {
@@ -58,16 +58,22 @@ std::vector<FaultSize> LargeSizesOf(const RunConfig& config) {
 RunConfig WithSize(RunConfig config, const FaultSize& fault, Duration size, Cut cut, Instant main_start) {
   if (fault.kind == FaultSize::Kind::kJump) return WithJump(std::move(config), fault, size);
   const Duration begin = config.faults[fault.fault].at;
-  const Duration end = begin + fault.size;
+  return WithStretch(std::move(config), {begin, begin + fault.size}, size, cut, main_start);
+}
+
+RunConfig WithStretch(RunConfig config, std::pair<Duration, Duration> span, Duration size, Cut cut,
+                      Instant main_start) {
+  const Duration begin = span.first;
+  const Duration end = span.second;
   const auto moved = [&](Duration time) {
     if (time <= begin) return time;
-    if (time >= end) return time - (fault.size - size);
+    if (time >= end) return time - (end - begin - size);
     if (cut == Cut::kTail) return std::min(time, begin + size);
-    return begin + Duration(static_cast<int64_t>(__int128_t{(time - begin).ns()} * size.ns() / fault.size.ns()));
+    return begin + Duration(static_cast<int64_t>(__int128_t{(time - begin).ns()} * size.ns() / (end - begin).ns()));
   };
   for (Fault& each : config.faults) each.at = moved(each.at);
   for (Duration& change : config.pace_changes) change = moved(change);
-  config.time_limit = moved(config.time_limit);
+  config.time_limit = Milliseconds((moved(config.time_limit).ns() + 999'999) / 1'000'000);
   for (Decision& decision : config.overrides) {
     // The value of an operation is the time of its invocation, unless it is 0 or 1.
     if (decision.kind != kOperationKind || decision.value <= 1) continue;

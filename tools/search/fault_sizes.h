@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tools/run/config.h"
@@ -36,6 +37,8 @@ enum class Cut : uint8_t {
 };
 // Later faults and operations move up by the removed time. `main_start` is when the main phase began.
 RunConfig WithSize(RunConfig config, const FaultSize& fault, Duration size, Cut cut, Instant main_start);
+// The same for any span of the main phase.
+RunConfig WithStretch(RunConfig config, std::pair<Duration, Duration> span, Duration size, Cut cut, Instant main_start);
 
 Threshold ThresholdOf(const RunConfig& config, const FaultSize& failing, Duration passing);
 

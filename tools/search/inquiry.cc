@@ -148,12 +148,10 @@ Cause Inquiry::Find(const std::vector<Census>& swept, const std::string& options
   return cause;
 }
 
-bool Inquiry::FailsAlike(const RunSummary& run) const { return IsSameFailure(trial_.summary, run); }
-
 // Whether the run passes, or at least lacks this failure. There are few keys, so a run that is only perturbed often
 // fails on a different key. That does not count as passing.
 bool Inquiry::IsMended(const Trial& run) const {
-  if (Passes(run.summary)) return true;
+  if (failure_.IsAbsentFrom(run.summary)) return true;
   const Json& object = trial_.first.object;
   const auto has = [](const Json::Array& all, const Json& one) { return std::count(all.begin(), all.end(), one) > 0; };
   if (object.is_null() || trial_.objects.size() < 2 || run.summary.valid != Validity::kInvalid) return false;
@@ -168,7 +166,7 @@ bool Inquiry::IsMended(const Trial& run) const {
 }
 
 Share Inquiry::RunCalmly() const {
-  const std::vector<RunSummary> runs = trials_->All(kCalmRuns, [&](size_t i) {
+  const std::vector<Trials::Numbered> runs = trials_->All(kCalmRuns, [&](size_t i) {
     RunConfig config = ConfigOf({Peer::Group::kMild, Instant(), false, {}}, i);
     config.faults.clear();
     config.network.latency = config_.network.latency + config_.network.jitter / 2;
@@ -176,17 +174,17 @@ Share Inquiry::RunCalmly() const {
     return config;
   });
   if (runs.size() < kCalmRuns) return {};
-  const auto fails = [&](const RunSummary& run) { return FailsAlike(run); };
+  const auto fails = [&](const Trials::Numbered& run) { return failure_.IsIn(run.trial.summary); };
   return {static_cast<uint64_t>(std::count_if(runs.begin(), runs.end(), fails)), kCalmRuns};
 }
 
 std::optional<Trace> Inquiry::TraceOf(const RunConfig& config, RunSummary* summary) const {
-  const std::vector<Trials::Examined> runs = trials_->Examine(
+  const std::vector<Trials::Numbered> runs = trials_->All(
       1, [&](size_t) { return config; },
       [](const Trace& trace) { return trace.events_left_out == 0 ? ToJson(trace) : Json(); });
-  if (runs.empty() || runs[0].report.is_null()) return std::nullopt;
+  if (runs.empty() || runs[0].trial.report.is_null()) return std::nullopt;
   if (summary != nullptr) *summary = runs[0].trial.summary;
-  return Linked(TraceFromJson(runs[0].report));
+  return Linked(TraceFromJson(runs[0].trial.report));
 }
 
 Symptom Inquiry::SymptomIn(const Trace& trace) const {
@@ -255,12 +253,12 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
   };
   runs_left_ -= static_cast<int64_t>(wanted.size());
   const auto make = [&, first = compared_](size_t i) { return ConfigOf(wanted[i], first + i); };
-  for (const Trials::Examined& run : trials_->Examine(wanted.size(), make, tally)) {
+  for (const Trials::Numbered& run : trials_->All(wanted.size(), make, tally)) {
     ++compared_;
     Peer& peer = wanted[run.number];
-    peer.fails = FailsAlike(run.trial.summary);
-    if (!peer.fails && !Passes(run.trial.summary)) continue;
-    const Json::Array& counts = run.report.AsArray();
+    peer.fails = failure_.IsIn(run.trial.summary);
+    if (!peer.fails && !failure_.IsAbsentFrom(run.trial.summary)) continue;
+    const Json::Array& counts = run.trial.report.AsArray();
     for (size_t i = 0; i < counts.size(); i += 3) {
       peer.tallies.push_back({counts[i].AsUint(), counts[i + 1].AsUint(), counts[i + 2].AsUint()});
     }
@@ -269,7 +267,7 @@ void Inquiry::Compare(const RunFacts& facts, std::vector<Peer> wanted) {
 }
 
 std::optional<size_t> Inquiry::FirstToMend(absl::Span<const Remedy> remedies) {
-  const std::optional<size_t> found = trials_->FirstTrial(
+  const std::optional<size_t> found = trials_->First(
       remedies.size(), [&](size_t i) { return remedies[i].AppliedTo(config_); },
       [&](const Trial& run) { return IsMended(run); });
   runs_left_ -= static_cast<int64_t>(found.has_value() ? *found + 1 : remedies.size());
@@ -333,11 +331,11 @@ std::optional<Blame> Inquiry::Confirm(const RunFacts& facts, const Suspect& susp
   const bool changes_answers = facts.trace()[remedy.about].kind == TraceEvent::Kind::kFault || remedy.how == "left-out";
   if (!suspect.stands_out && !changes_answers && !AnswersAsWell(*passing, facts)) return std::nullopt;
   Blame blame = BlameOf(suspect, remedy, facts, *passing);
-  blame.others_remain = !Passes(summary);
+  blame.others_remain = !failure_.IsAbsentFrom(summary);
   const std::vector<Remedy> controls = ControlsFor(suspect, remedy, facts, config_, kControls);
   const auto control = [&](size_t i) { return controls[i].AppliedTo(config_); };
   runs_left_ -= static_cast<int64_t>(controls.size());
-  for (const Trials::Examined& run : trials_->Examine(controls.size(), control, nullptr)) {
+  for (const Trials::Numbered& run : trials_->All(controls.size(), control)) {
     blame.control.count += IsMended(run.trial) ? 1 : 0;
     ++blame.control.of;
   }

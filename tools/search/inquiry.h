@@ -37,12 +37,11 @@ class Inquiry {
   std::optional<size_t> FirstToMend(absl::Span<const Remedy> remedies);
   std::optional<Blame> Confirm(const RunFacts& facts, const Suspect& suspect, const Remedy& remedy);
   Share RunCalmly() const;
-  bool FailsAlike(const RunSummary& run) const;
   bool IsMended(const Trial& run) const;
-  bool Passes(const RunSummary& run) const { return Reaches(Bar::kPasses, trial_.summary, run); }
 
   const RunConfig& config_;
   const Trial& trial_;
+  const FailureGate failure_ = FailureGate::Of(trial_.summary).AtAnyTime();
   const Duration whole_;
   Trials* const trials_;
   int64_t runs_left_ = 0;  // counted as if run one at a time, so that --jobs does not affect the result

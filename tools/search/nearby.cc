@@ -6,12 +6,11 @@
 #include <tuple>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/base/interrupt.h"
 #include "tools/run/cores.h"
-#include "tools/search/pauses.h"
+#include "tools/search/changes.h"
 #include "tools/search/source_text.h"
 
 namespace gyre {
@@ -45,16 +44,6 @@ void AddTexts(const RunConfig& config, const std::vector<SavedPause*>& pauses) {
     pauses[i]->line.file = events[i].line.file;
     pauses[i]->text = events[i].text;
   }
-}
-
-// An edit changes the line numbers in the site of a failure.
-bool IsSameAfterEdit(const RunSummary& failure, const RunSummary& run) {
-  const auto without_digits = [](std::string text) {
-    std::erase_if(text, absl::ascii_isdigit);
-    return text;
-  };
-  return run.valid == Validity::kInvalid && run.anomaly == failure.anomaly &&
-         without_digits(run.site) == without_digits(failure.site);
 }
 
 class NearbySearcher {
@@ -111,10 +100,12 @@ class NearbySearcher {
  private:
   void Try(const std::vector<RunConfig>& configs, uint64_t* count) {
     const uint64_t before = trials_.runs();
+    FailureGate failure = FailureGate::Of(recorded_.result).AtAnyTime();
+    failure.is_edited = true;
     const std::optional<size_t> found = trials_.First(
         configs.size(), [&](size_t i) { return configs[i]; },
-        [&](const RunSummary& run) { return IsSameAfterEdit(recorded_.result, run); });
-    *count += found.has_value() ? *found + 1 : std::min<uint64_t>(trials_.runs() - before, configs.size());
+        [&](const Trial& run) { return failure.IsIn(run.summary); });
+    *count += found.has_value() ? *found + 1 : trials_.stopped() ? trials_.runs() - before : configs.size();
     if (found.has_value()) result_.failing = configs[*found];
   }
 
@@ -127,7 +118,7 @@ class NearbySearcher {
     surroundings.interrupted = InterruptFlag();
     surroundings.needs_manifest = false;
     surroundings.at_line = [&](const LineVisit& visit, absl::FunctionRef<std::string()> function) {
-      if (all.size() < kMaxVisits && files.contains(FileName(visit.line.file))) {
+      if (all.size() < kMaxVisits && !visit.line.file.empty() && files.contains(FileName(visit.line.file))) {
         all.push_back({PauseAt(visit, function()), visit.site});
       }
     };
@@ -197,7 +188,7 @@ class NearbySearcher {
 PauseRecorder::PauseRecorder(const RunConfig* config, RunSurroundings* surroundings) : config_(*config) {
   if (config_.thread_schedule != kLateSchedule) return;
   surroundings->at_line = [this](const LineVisit& visit, absl::FunctionRef<std::string()> function) {
-    if (visit.pause == 0 || pauses_.size() == kMaxSavedPauses) return;
+    if (visit.pause == 0 || visit.line.file.empty() || pauses_.size() == kMaxSavedPauses) return;
     // Finding a function reads debug information, which is too slow for every seed of a sweep.
     pauses_.push_back(PauseAt(visit, config_.overrides.empty() ? "" : function()));
   };
@@ -215,9 +206,10 @@ bool MayBeRace(const RunRecord& recorded) {
   const RunConfig& config = recorded.config;
   if (recorded.result.valid != Validity::kInvalid || config.thread_schedule == "fifo") return false;
   if (config.thread_schedule != kLateSchedule) return true;
-  const std::vector<Decision> forced = OverridesOf(config, kPauseKind);
-  const bool draws = std::ranges::count(forced, "*", &Decision::key) == 0;
-  return config.late > Duration() && (draws || forced.size() > 1);
+  const bool is_forced = std::ranges::any_of(
+      config.overrides, [](const Decision& each) { return each.kind == kPauseKind && each.key == kAnyKey; });
+  return config.late > Duration() &&
+         (!is_forced || std::ranges::count(config.overrides, kPauseKind, &Decision::kind) > 1);
 }
 
 NearbySearch SearchNearby(const RunRecord& recorded, const RunRecord& replayed, const RunConfig& config,

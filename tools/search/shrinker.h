@@ -1,121 +1,108 @@
-// Shrinker: of a run that fails, a smaller one that fails the same way: fewer faults, operations and nodes, less time,
-// and no delay, loss or thread switch but those that matter. A search over RunConfigs. One thread.
+// Shrinker: makes a failing run smaller (docs/internals/search.md). Passes propose candidates, and Try accepts the
+// first one that has the same failure. One thread.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/search/delta_debugging.h"
 #include "tools/search/fault_sizes.h"
+#include "tools/search/minimize.h"
 #include "tools/search/trials.h"
 
 namespace gyre {
 
-// What there is of a run that can be taken away.
+// The parts of a run that can be removed.
 struct RunSize {
   size_t operations = 0;
   size_t faults = 0;      // a fault and its end count as one
   size_t fault_acts = 0;  // beginnings and ends
   size_t nodes = 0;
-  size_t losses = 0;    // messages lost by chance
-  size_t duplicates = 0;  // that arrive twice
-  size_t delays = 0;    // messages whose delay is one of their own
-  size_t switches = 0;  // thread switches out of turn
-  Duration time;        // of the main phase
+  size_t clients = 0;
+  size_t losses = 0;
+  size_t duplicates = 0;
+  size_t delays = 0;  // that are not the constant one
+  size_t stale_reads = 0;
+  size_t switches = 0;
+  size_t pauses = 0;
+  size_t disk_losses = 0;
+  size_t draws = 0;  // that are not zero
+  Duration time;     // of the main phase
 };
 
-// A stage of the search that changed the size of the run.
-struct ShrinkStage {
-  enum Kind {
-    kTime,
-    kFaults,
-    kOperations,
-    kNodes,
-    kLosses,
-    kDuplicates,
-    kStaleReads,
-    kThreadSwitches,
-    kThreadPauses,
-    kDiskLosses,
-    kDelays,
-    kClients,
-    kDraws
-  };
-  Kind kind;
-  int64_t before;  // a count, or nanoseconds for kTime
-  int64_t after;
-};
-
-struct ShrinkListener {
-  std::function<void(const ShrinkStage&)> shrank = [](const ShrinkStage&) {};
-  // A smaller run could not be measured. The search continues.
-  std::function<void(const absl::Status&)> failed = [](const absl::Status&) {};
+struct PassTally {
+  std::string name;
+  uint64_t runs = 0;
+  uint64_t successes = 0;
 };
 
 class Shrinker {
  public:
   // `trials` is borrowed.
-  Shrinker(RunConfig config, Trials* trials, ShrinkListener listener = {});
+  Shrinker(RunConfig config, Trials* trials) : best_(std::move(config)), trials_(trials) {}
 
-  // An error when the run cannot be done, or does not fail. That time is over is none: the best so far is kept.
-  // If it was `recorded` as a failure, it must fail as it did then: else the error is aborted.
-  absl::Status Shrink(const RunSummary* recorded = nullptr);
+  // Repeats the given run. The errors are those of CheckSearchable, and the machine's. `test` is as in FailureGate::Of.
+  absl::Status Begin(const RunSummary* recorded = nullptr, const std::string& test = "");
+  // Keeps the best run so far if time runs out. REQUIRES: Begin has succeeded.
+  void Shrink();
+  // The best run, with the given run's limits and checks. Candidates skip those that come after the failure.
+  RunConfig Result() const;
 
-  const RunConfig& best() const { return best_; }
-  const RunSummary& failure() const { return failure_; }
-  // The result of the best run so far.
-  const RunSummary& last() const { return trial_.summary; }
-  const RunSize& original_size() const { return original_; }
+  const FailureGate& failure() const { return failure_; }
+  const RunSize& original_size() const { return original_size_; }
   const RunSize& size() const { return size_; }
-  // Whether the search tried to remove each remaining fault before its time ran out.
-  bool has_minimal_faults() const { return has_minimal_faults_; }
-  // One threshold for each long outage or clock jump that the failure needs.
-  const std::vector<Threshold>& thresholds() const { return thresholds_; }
+  const std::vector<PassTally>& tallies() const { return tallies_; }
+  bool is_finished() const { return is_finished_; }
+
+  std::function<void(const RunSize& before)> after_pass = [](const RunSize&) {};
+  bool has_minimal_faults = false;    // each remaining fault was found to be needed
+  std::vector<Threshold> thresholds;  // of long outages and clock jumps
+
+  // The rest is for passes.
+  const RunConfig& best() const { return best_; }
+  const Trial& trial() const { return trial_; }  // of best()
+  bool stopped() const { return trials_->stopped(); }
+  // Makes a run only to learn from it. The trial is empty if there is no result.
+  Trial Observe(const RunConfig& config) { return trials_->Once(config).value_or(Trial()); }
+  // Whether the failure shows during the main phase, and so needs nothing after that phase.
+  bool shows_in_main_phase() const;
+
+  // Accepts the first of `count` candidates that has the failure, and returns its number.
+  std::optional<size_t> Try(size_t count, Trials::Make make);
+  bool Try(const RunConfig& config);
+  // The same for candidates that may shift everything after their change. Later rounds try several seeds of each.
+  std::optional<size_t> TryWithSeeds(size_t count, Trials::Make make);
+  // Minimizes `items`, as in Minimize. `keep` makes the candidate that has only some of them.
+  template <typename Item, typename Keep>
+  void Remove(const std::vector<Item>& items, std::vector<double> need, Keep keep) {
+    RemoveIndexes(std::move(need), [&](const Remaining& remaining) {
+      std::vector<Item> kept;
+      for (const size_t i : remaining) kept.push_back(items[i]);
+      return keep(std::move(kept));
+    });
+  }
 
  private:
-  // What can be taken from a run one by one: decisions of a kind, which else are `otherwise`.
-  struct Kind {
-    const char* kind;
-    ShrinkStage::Kind stage;
-    int64_t otherwise;
-  };
-
-  absl::Status Measure();
-  bool Take(size_t count, const std::function<RunConfig(size_t)>& make);
-  void ShortenTime();
-  bool MinimizeThings(size_t count, size_t variations,
-                      const std::function<RunConfig(const RunConfig& base, const Remaining&)>& make);
-  void ShrinkFaults(size_t variations);
-  void ShrinkFaultSizes();
-  void ShrinkFaultSize(FaultSize fault);
-  // `thoroughly`: until one fails, as often as that may take, and not only as there seems to be time for.
-  void GuessOperations(bool thoroughly);
-  void ShrinkOperations(size_t variations);
-  void ShrinkNodes();
-  // These two apply only to a workload program.
-  void ShrinkClients();
-  void ShrinkArguments();
-  void ShrinkDelays();
-  void ShrinkKind(const Kind& kind);
-  // All decisions of the kind `otherwise`, but as few of `items` as it takes.
-  void MinimizeItems(const Kind& kind, const std::vector<Decision>& items, size_t variations);
-  void Report(ShrinkStage::Kind kind, size_t before, size_t after) const;
-  // Reports the faults and operations that have gone since the last report. Any stage may remove some.
-  void ReportCounts();
+  struct Pass;
+  bool RunPass(const Pass& pass);
+  void RemoveIndexes(std::vector<double> need, absl::FunctionRef<RunConfig(const Remaining&)> keep);
+  bool HasFreeDecisions() const;
+  void Accept(RunConfig config, Trial trial);
 
   RunConfig best_;
   Trials* const trials_;
-  const ShrinkListener listener_;
-  RunSummary failure_;
-  Trial trial_;  // of best_
-  RunSize original_;
+  RunConfig given_;
+  FailureGate failure_;
+  Trial trial_;
+  RunSize original_size_;
   RunSize size_;
-  RunSize reported_;
-  bool has_minimal_faults_ = false;
-  std::vector<Threshold> thresholds_;
-  uint64_t drawn_anew_ = 0;  // numbers of reseeds that were tried
+  std::vector<PassTally> tallies_;
+  uint64_t accepted_ = 0;
+  size_t seeds_ = 1;          // for each candidate of TryWithSeeds
+  bool is_repeated_ = false;  // the current pass has run before in this round
+  bool is_finished_ = false;
 };
 
 }  // namespace gyre

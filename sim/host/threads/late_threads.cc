@@ -254,7 +254,7 @@ bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point) {
   const int64_t left = BudgetLeft(node, budget);
   const DrawnPause pause =
       ChoosePause(node, point.key, [&](Draw& draw) { return node.lines->draws().At(point, left, draw); });
-  if (node.config->at_line && point.is_line) node.lines->ReportVisit(thread, point, pause.span);
+  if (node.config->at_line) node.lines->ReportVisit(thread, point, pause.span);
   if (pause.span == 0) return false;
   budget.paused += std::min(pause.span, node.config->late.ns());
   if (pause.distance.steps == 0 || !point.may_step || !lateness.planned.empty()) {

@@ -361,7 +361,8 @@ LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) 
   LinePoint point = Visit(thread, site.name, goroutine.id);
   point.may_step = true;
   point.is_line = table.has_lines;
-  if (node_.config->at_line && point.is_line) visited_line_ = {table.files[site.file], site.line};
+  if (node_.config->at_line)
+    visited_line_ = point.is_line ? SourceLine{table.files[site.file], site.line} : SourceLine();
   return IsLateAtLine(node_, thread, point) ? Stop::kPaused : Stop::kHandled;
 }
 

@@ -37,14 +37,14 @@ struct PassedPoint {
   uint64_t site = 0;      // its name, if the point is a line
 };
 
-// A thread's arrival at one of the user's lines at which a pause could begin.
+// A thread's arrival at one of the user's lines, or at a sampled site, at which a pause could begin.
 struct LineVisit {
   uint64_t key = 0;    // of that decision
   uint64_t site = 0;   // its name
   uint64_t actor = 0;  // the thread or goroutine
   uint32_t visit = 0;  // of that actor to the site, from 1
   int64_t pause = 0;   // ns; 0: none
-  SourceLine line;     // without its function, which is slow to find
+  SourceLine line;     // without its function, which is slow to find; empty for a sampled site
 };
 
 // A Python expression to evaluate each time that a line begins.

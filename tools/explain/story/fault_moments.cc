@@ -10,6 +10,7 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/tellers.h"
+#include "tools/search/changes.h"
 
 namespace gyre {
 namespace {
@@ -44,12 +45,13 @@ void CrossTotalOutages(const Evidence& evidence, Story* story) {
   }
 }
 
-std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk) {
-  const std::string faults = count == 1 ? "1 fault" : Concat(count, " faults");
+std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk, const RunConfig& config) {
+  const std::string began = Concat(count == 1 ? "1 fault" : Concat(count, " faults"), " began before the failure");
   const std::string shrink = Concat("`", ProgramName(), " shrink`");
-  if (is_shrunk) return Concat(faults, " began before the failure. ", shrink, " could remove no more.");
-  return Concat(faults, " began before the failure", is_crossed ? ", and this one crossed its path. " : ". ", shrink,
-                " will tell ", count == 1 ? "whether it is needed." : "which are needed.");
+  if (is_shrunk) return Concat(began, ". ", shrink, " could remove no more.");
+  const std::string note = Concat(began, is_crossed ? ", and this one crossed its path." : ".");
+  if (IsReduced(config)) return note;
+  return Concat(note, " ", shrink, " will tell ", count == 1 ? "whether it is needed." : "which are needed.");
 }
 
 }  // namespace
@@ -77,7 +79,9 @@ void AddFaultMoments(const Evidence& evidence, bool is_shrunk, Story* story) {
     if (is_shrunk || without == FaultNeed::kPasses) needed.push_back(&fault);
     if (story->crossed.contains(i) && without != FaultNeed::kFails) crossed.push_back(&fault);
   }
-  if (count > 0 && !is_tested) story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk);
+  if (count > 0 && !is_tested) {
+    story->faults_note = NoteOnFaults(count, crossed.size() == 1, is_shrunk, evidence.config());
+  }
   if (needed.empty() && crossed.size() == 1) needed = crossed;
   if (needed.size() > kMaxFaultMoments) return;
   for (const FaultSpan* fault : needed) story->moments.insert(story->moments.begin(), MomentOfFault(*fault));

@@ -1,24 +1,24 @@
-#include "tools/search/delta_debugging.h"
+#include "tools/search/minimize.h"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "sim/base/concat.h"
 #include "sim/base/rng.h"
 
-namespace gyre::delta_debugging_test {
+namespace gyre::minimize_test {
 namespace {
 
 using Fails = std::function<bool(const Remaining&)>;
 
 // Minimizes 0 .. count-1, one candidate after the other. Counts the candidates that were tried.
 Remaining Minimized(size_t count, const Fails& fails, size_t* runs, size_t most_runs = SIZE_MAX) {
-  Remaining all(count);
-  for (size_t i = 0; i < count; ++i) all[i] = i;
-  return Minimize(all, [&](size_t pieces, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
+  return Minimize(count, [&](size_t pieces, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
     for (size_t i = 0; i < pieces; ++i) {
       if (*runs == most_runs) return std::nullopt;
       ++*runs;
@@ -104,5 +104,56 @@ TEST_CASE("when time is over what is left is what last failed") {
   CHECK(size < 20);
 }
 
+// Tries the candidates in order, and counts them.
+Remaining MinimizedWith(const std::vector<double>& need, const Remaining& needed, size_t patience, size_t* runs) {
+  const auto first_failing = [&](size_t count, const std::function<Remaining(size_t)>& make) -> std::optional<size_t> {
+    for (size_t i = 0; i < count; ++i) {
+      ++*runs;
+      if (HasAll(make(i), needed)) return i;
+    }
+    return std::nullopt;
+  };
+  return Minimize(need, first_failing, patience);
+}
+
+TEST_CASE("a right guess removes all other items in one run, and a wrong guess only costs runs") {
+  std::vector<double> need(1000, 1e-4);
+  need[10] = need[500] = 0.9;
+  size_t runs = 0;
+  CHECK(MinimizedWith(need, {10, 500}, SIZE_MAX, &runs) == Remaining{10, 500});
+  CHECK(runs == 3);
+  CHECK(MinimizedWith(need, {11, 999}, SIZE_MAX, &runs) == Remaining{11, 999});
+}
+
+TEST_CASE("patience limits the runs for a long list, but not for a short one") {
+  for (const size_t count : {kFewItems, size_t{100}}) {
+    Remaining all(count);
+    std::iota(all.begin(), all.end(), 0);
+    size_t runs = 0;
+    CHECK(MinimizedWith(std::vector<double>(count, 0.5), all, 5, &runs) == all);
+    CHECK(runs == (count == kFewItems ? count : 5));
+  }
+}
+
+TEST_CASE("a boundary is found exactly, whatever is tried first") {
+  for (const BoundaryOptions& options : {BoundaryOptions(), {.descent = 8}, {.likely = {-5, 1, 39, 20, 400}}}) {
+    for (int64_t least = 1; least <= 40; ++least) {
+      const Boundary found = FindBoundary({0, 40}, [&](int64_t value) { return value >= least; }, options);
+      CHECK(std::pair(found.below, found.from) == std::pair(least - 1, least));
+    }
+  }
+}
+
+TEST_CASE("the search for a boundary ends at its precision, at a likely value, or when it has no answer") {
+  size_t runs = 0;
+  const auto holds = [&](int64_t value) { return ++runs, value >= 56'000; };
+  const Boundary rough = FindBoundary({0, 3'600'000}, holds, {.precision = 32, .descent = 4});
+  CHECK((rough.below < 56'000 && rough.from >= 56'000 && rough.from - rough.below <= rough.from / 32));
+  CHECK(std::exchange(runs, 0) <= 11);
+  CHECK(FindBoundary({0, 56'000}, holds, {.likely = {55'999}}).from == 56'000);
+  CHECK(runs == 1);
+  CHECK(FindBoundary({0, 100}, [](int64_t) { return std::nullopt; }).from == 100);
+}
+
 }  // namespace
-}  // namespace gyre::delta_debugging_test
+}  // namespace gyre::minimize_test

@@ -1,0 +1,38 @@
+// FailureGate: the one gate of all searches. It decides whether a changed run has the same failure, or passes.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "absl/status/status.h"
+#include "tools/run/summary.h"
+
+namespace gyre {
+
+// The evidence that a run must give to count as passing.
+enum class Bar : uint8_t {
+  kPasses,        // it is valid, or its only new problem is that some kind of operation never succeeded
+  kShowsNothing,  // the same, or it checked nothing, such as a run without its only read
+};
+
+struct FailureGate {
+  // If `failed_test` is one of the run's failed tests, only that test's result counts.
+  static FailureGate Of(const RunSummary& run, const std::string& failed_test = "");
+
+  bool IsIn(const RunSummary& run) const;
+  bool IsAbsentFrom(const RunSummary& run, Bar bar = Bar::kPasses) const;
+  // The same failure, which any operation may show.
+  FailureGate AtAnyTime() const { return {anomaly, site, test, false, is_edited}; }
+
+  std::string anomaly;
+  std::string site;
+  std::string test;
+  bool needs_final = false;  // a final operation must show it, since a correct system may lag behind before that
+  bool is_edited = false;    // the program has changed, so line numbers in the site do not count
+};
+
+// Checks the first run of a search. The error is "aborted" if a run that was `recorded` as a failure no longer fails
+// that way. `recorded` may be nullptr. `command` names the search.
+absl::Status CheckSearchable(const RunSummary* recorded, const RunSummary& now, const std::string& command);
+
+}  // namespace gyre

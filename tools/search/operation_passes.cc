@@ -1,0 +1,237 @@
+// A kept operation is invoked at its original time by its original client, whatever became of the others.
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "tools/search/changes.h"
+#include "tools/search/passes.h"
+
+namespace gyre {
+namespace {
+
+struct Item {
+  Decision decision;
+  std::string name;
+  OpType outcome = OpType::kOk;
+  int64_t client = 0;  // the value of its override
+  Duration from = {};  // since the start of the main phase
+  Duration to = {};
+  bool is_final = false;
+  bool is_witness = false;
+  bool is_related = false;  // it uses a key of the witness
+  bool is_later = false;    // it begins after the failure has shown
+};
+using Items = std::vector<Item>;
+
+// [key, value], as in lin-kv; micro-operations [f, key, value]; or the "key" of a workload program's operation.
+std::vector<std::string> KeysOf(const Json& value) {
+  if (const Json* key = value.Find("key")) return {key->Dump()};
+  std::vector<std::string> keys;
+  if (!value.is_array() || value.AsArray().empty()) return keys;
+  if (!value.AsArray()[0].is_array()) return {value.AsArray()[0].Dump()};
+  for (const Json& each : value.AsArray()) {
+    if (each.is_array() && each.AsArray().size() > 1) keys.push_back(each.AsArray()[1].Dump());
+  }
+  return keys;
+}
+
+Items OperationsOf(const Shrinker& shrinker) {
+  const Trial& trial = shrinker.trial();
+  Items items;
+  std::vector<std::vector<std::string>> keys;
+  std::set<std::string> witness_keys;
+  for (const TakenDecision* taken : ItemsOf(shrinker.best(), trial, kOperationKind)) {
+    if (!taken->operation.has_value()) continue;
+    const Operation& op = *taken->operation;
+    Item& item = items.emplace_back(Item{taken->decision, std::string(op.name()), op.end});
+    item.client = op.process.value() % shrinker.best().concurrency + 1;
+    item.from = op.from - trial.main_start;
+    item.to = op.to - trial.main_start;
+    item.is_final = (*trial.history)[op.invoke].final || item.from >= shrinker.best().time_limit;
+    item.is_witness = std::ranges::binary_search(trial.witness.operations, PositionOf(*taken));
+    item.is_later = op.from > trial.witness.shown;
+    keys.push_back(KeysOf(*op.asked));
+    if (item.is_witness) witness_keys.insert(keys.back().begin(), keys.back().end());
+  }
+  for (size_t i = 0; i < items.size(); ++i) {
+    items[i].is_related =
+        std::ranges::any_of(keys[i], [&](const std::string& key) { return witness_keys.contains(key); });
+  }
+  return items;
+}
+
+RunConfig WithOperations(const Shrinker& shrinker, const Items& kept) {
+  std::vector<Decision> operations;
+  std::vector<Decision> clients;
+  for (const Item& item : kept) {
+    operations.push_back(item.decision);
+    if (item.is_final) continue;
+    operations.back().value = std::max<int64_t>(item.decision.at, 1);
+    clients.push_back({kClientKind, item.decision.key, item.client, 0});
+  }
+  RunConfig config = WithOnly(shrinker.best(), shrinker.trial(), kOperationKind, 0, std::move(operations));
+  if (shrinker.shows_in_main_phase() && std::ranges::none_of(kept, &Item::is_final)) {
+    config.converge_within = Duration();
+  }
+  return WithOverrides(std::move(config), kClientKind, clients);
+}
+
+Items Select(Items items, absl::FunctionRef<bool(const Item&)> is_kept) {
+  std::erase_if(items, [&](const Item& item) { return !is_kept(item); });
+  return items;
+}
+
+// The next whole millisecond.
+Duration Rounded(Duration time) { return Milliseconds(time.ns() / 1'000'000 + 1); }
+
+Duration ShownAt(const Shrinker& shrinker) {
+  return Rounded(shrinker.trial().witness.shown - shrinker.trial().main_start);
+}
+
+// The time of a fault that has ended an operation with an unknown outcome. A timeout would come later.
+std::optional<Duration> InterruptionOf(const Item& op, const RunConfig& config) {
+  const auto fault = std::ranges::find_if(config.faults, [&](const Fault& each) {
+    return IsBeginning(each) && each.at > std::max(op.from, op.to - Milliseconds(500)) && each.at <= op.to;
+  });
+  return fault == config.faults.end() || op.outcome != OpType::kInfo ? std::nullopt : std::optional(fault->at);
+}
+
+}  // namespace
+
+// Guesses that the failure needs only the operations of its witness, or those and a few that are related to them.
+void TryWitness(Shrinker& shrinker) {
+  enum class Faults : uint8_t { kNone, kNear, kAll };
+  const Items all = OperationsOf(shrinker);
+  const Duration whole = shrinker.best().time_limit;
+  std::vector<RunConfig> guesses;
+  const auto guess = [&](Faults faults, absl::FunctionRef<bool(const Item&)> is_added) {
+    const bool keeps_final = faults == Faults::kAll && shrinker.size().faults > 1;
+    const Items kept = Select(all, [&](const Item& op) {
+      return op.is_witness || (op.is_final && op.is_related && keeps_final) || (!op.is_later && is_added(op));
+    });
+    const Items main = Select(kept, [](const Item& op) { return !op.is_final; });
+    if (main.empty() || kept.size() == all.size() || std::ranges::none_of(kept, &Item::is_witness)) return;
+    const Duration soon = Rounded(std::ranges::max(main, {}, &Item::to).to) + Seconds(faults == Faults::kNone ? 0 : 1);
+    const Duration end = shrinker.shows_in_main_phase() ? ShownAt(shrinker) : faults == Faults::kAll ? whole : soon;
+    guesses.push_back(WithTimeSpan(WithOperations(shrinker, kept), faults == Faults::kNear ? main[0].from : Duration(),
+                                   std::min(end, whole)));
+    if (faults == Faults::kNone) guesses.back().faults.clear();
+  };
+  const auto none = [](const Item&) { return false; };
+  guess(Faults::kNone, none);
+  guess(Faults::kNear, none);
+  guess(Faults::kNear, [&](const Item& op) { return op.is_related && InterruptionOf(op, shrinker.best()); });
+  guess(Faults::kAll, none);
+  const auto is_recent = [&](const Item& op) { return op.to + Seconds(1) > ShownAt(shrinker); };
+  if (shrinker.shows_in_main_phase()) guess(Faults::kNear, is_recent);
+  guess(Faults::kAll, [](const Item& op) { return op.is_related && op.outcome != OpType::kFail; });
+  shrinker.TryWithSeeds(guesses.size(), [&](size_t i) { return guesses[i]; });
+}
+
+// A fault that interrupts an operation may have to hit a short window, which any removal shifts. So the operation runs
+// alone on a calm network, and the fault is tried after each of its last messages. The witness waits for a recovery.
+void AimFault(Shrinker& shrinker) {
+  constexpr size_t kMaxMoments = 10;
+  const RunConfig& best = shrinker.best();
+  const Items all = OperationsOf(shrinker);
+  const Items cut =
+      Select(all, [&](const Item& op) { return op.is_related && !op.is_later && InterruptionOf(op, best); });
+  if (cut.empty() || all.size() <= kFewOperations) return;
+  const Item& op = cut.back();
+  const Duration at = *InterruptionOf(op, best);
+  const Instant start = shrinker.trial().main_start;
+  const Items kept = Select(all, [&](const Item& each) { return each.is_witness || each.from == op.from; });
+  const Duration end = shrinker.shows_in_main_phase() ? ShownAt(shrinker) : best.time_limit;
+  RunConfig base = WithCalmNetwork(WithTimeSpan(WithOperations(shrinker, kept), at, end), shrinker.trial());
+  base = WithStretch(base, {at, at + Nanoseconds(1)}, Seconds(1), Cut::kScale, start);
+  RunConfig undisturbed = base;
+  undisturbed.faults.clear();
+  std::set<Duration> moments;  // since the invocation
+  int64_t answered = 0;
+  for (const TakenDecision& taken : shrinker.Observe(undisturbed).decisions) {
+    if (taken.decision.key == op.decision.key) answered = std::max(answered, AnsweredAt(taken));
+    if (taken.decision.kind != kDelay || taken.decision.at >= answered) continue;
+    moments.insert(Rounded(Instant(taken.decision.at) - start - op.from));
+  }
+  shrinker.Try(std::min(moments.size(), kMaxMoments), [&](size_t i) {
+    return WithStretch(base, {op.from, at}, *std::next(moments.rbegin(), static_cast<ptrdiff_t>(i)), Cut::kScale,
+                       start);
+  });
+}
+
+// Ends the main phase after the last operation or fault, or at the failure. Otherwise a fraction may fail too.
+void ShortenTime(Shrinker& shrinker) {
+  const RunConfig& best = shrinker.best();
+  const Items main = Select(OperationsOf(shrinker), [](const Item& op) { return !op.is_final; });
+  const bool is_located = shrinker.shows_in_main_phase();
+  std::set<Duration> limits;
+  if (is_located) limits.insert(ShownAt(shrinker));
+  if (main.size() <= kFewOperations) {
+    Duration last = main.empty() ? Duration() : main.back().from;
+    for (const Fault& fault : best.faults) last = std::max(last, IsBeginning(fault) ? fault.at : Duration());
+    limits.insert({Rounded(last), Rounded(last) + Seconds(1)});
+  }
+  if (!is_located && main.size() > kFewOperations) {
+    for (const int64_t parts : {16, 4, 2}) limits.insert(Rounded(best.time_limit / parts));
+  }
+  // Final reads show a loss whenever it happened, which helps with the removal of faults.
+  const bool drops_final = is_located && shrinker.size().faults <= 1;
+  std::vector<RunConfig> candidates;
+  for (const Duration limit : limits) {
+    if (limit > best.time_limit * 9 / 10) break;
+    const RunConfig base =
+        drops_final ? WithOperations(shrinker, Select(main, [&](const Item& op) { return op.from < limit; })) : best;
+    candidates.push_back(WithTimeSpan(base, Duration(), limit));
+  }
+  shrinker.Try(candidates.size(), [&](size_t i) { return candidates[i]; });
+}
+
+void RemoveOperations(Shrinker& shrinker) {
+  const Items all = OperationsOf(shrinker);
+  std::vector<double> weights;
+  for (size_t i = 0; i < all.size(); ++i) {
+    const double of_outcome = all[i].outcome == OpType::kFail ? 0.2 : all[i].outcome == OpType::kInfo ? 2 : 1;
+    const double recency = 1 / (1 + static_cast<double>(all.size() - i) / kFewOperations);
+    weights.push_back(all[i].is_later && !all[i].is_final ? 1e-4 : of_outcome * recency * (all[i].is_related ? 10 : 1));
+  }
+  std::vector<double> need = NeedOf(std::move(weights), 2);
+  for (size_t i = 0; i < all.size(); ++i) need[i] = all[i].is_witness ? 0.9 : need[i];
+  shrinker.Remove(all, need, [&](const Items& kept) { return WithOperations(shrinker, kept); });
+}
+
+// Client c asks node c modulo the number of nodes. Faults name nodes, so with faults an operation stays at its node.
+// Otherwise final operations, which cannot move, take their nodes first.
+RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
+  const std::vector<std::string> old_names = AskedNodes(shrinker.best());
+  const std::vector<std::string> names = AskedNodes(smaller);
+  const int64_t before = std::ssize(old_names);
+  const int64_t after = std::ssize(names);
+  std::map<int64_t, int64_t> moved;  // nodes
+  for (auto name = names.begin(); name != names.end() && !smaller.faults.empty(); ++name) {
+    moved.emplace(std::ranges::find(old_names, *name) - old_names.begin(), name - names.begin());
+  }
+  const Items all = OperationsOf(shrinker);
+  for (const Item& op : Select(all, &Item::is_final)) moved.emplace((op.client - 1) % before, (op.client - 1) % after);
+  int64_t next = moved.empty() ? 0 : moved.begin()->second + 1;
+  std::vector<Decision> clients;
+  for (const Item& op : Select(all, std::not_fn(&Item::is_final))) {
+    const auto [node, is_new] = moved.emplace((op.client - 1) % before, next % after);
+    next += is_new ? 1 : 0;
+    clients.push_back({kClientKind, op.decision.key, node->second + (op.client - 1) / before * after + 1, 0});
+  }
+  return after > 1 ? WithOverrides(std::move(smaller), kClientKind, clients) : smaller;
+}
+
+void RemoveClients(Shrinker& shrinker) {
+  if (WorkloadNodeOf(shrinker.best()) == nullptr) return;
+  constexpr uint32_t kMaxTried = 3;
+  shrinker.Try(std::min(shrinker.best().concurrency - 1, kMaxTried), [&](size_t i) {
+    RunConfig config = shrinker.best();
+    config.concurrency = static_cast<uint32_t>(i + 1);
+    return config;
+  });
+}
+
+}  // namespace gyre

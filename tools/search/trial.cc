@@ -1,0 +1,206 @@
+#include "tools/search/trial.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/history/history_files.h"
+#include "tools/base/console.h"
+#include "tools/resolve/run_options.h"
+#include "tools/run/workload_program.h"
+#include "tools/search/sweep/line_coverage.h"
+#include "tools/trace/recorder.h"
+
+namespace gyre {
+namespace {
+
+constexpr size_t kMessageColumns = 150;
+
+class DecisionLog {
+ public:
+  void Listen(bool keeps_messages, RunSurroundings* surroundings) {
+    surroundings->decided = [this](const Decision& decision) {
+      taken_.push_back(IsOfMessage(decision) ? message_ : TakenDecision());
+      taken_.back().decision = decision;
+      if (decision.kind == kPauseKind) last_pause_ = taken_.size() - 1;
+    };
+    surroundings->at_line = [this](const LineVisit& visit, absl::FunctionRef<std::string()>) {
+      if (visit.pause > 0) taken_[last_pause_].site = visit.site;
+    };
+    if (!keeps_messages) return;
+    surroundings->sent = [this](const Message& sent, const Roster& roster) {
+      message_.of_client = roster.role(sent.src) == NodeRole::kClient || roster.role(sent.dest) == NodeRole::kClient;
+      message_.message =
+          Shortened(Concat(roster.name(sent.src), " -> ", roster.name(sent.dest), " ", sent.body), kMessageColumns);
+    };
+  }
+
+  Json ToJson() const {
+    Json::Array all;
+    for (const auto& [decision, message, of_client, operation, site] : taken_) {
+      all.emplace_back(Json::Array{decision.kind, decision.key, decision.value, decision.at, message, of_client, site});
+    }
+    return all;
+  }
+
+ private:
+  TakenDecision message_;  // the last one that was sent
+  size_t last_pause_ = 0;
+  std::vector<TakenDecision> taken_;
+};
+
+Json ObjectOf(const Anomaly& anomaly) {
+  for (const char* name : {"element", "key"}) {
+    if (const Json* object = anomaly.witness.Find(name)) return Json::ObjectOf({{name, *object}});
+  }
+  return Json::ObjectOf({{"kind", anomaly.kind}});
+}
+
+Json ListOf(const std::vector<int64_t>& numbers) { return Json::Array(numbers.begin(), numbers.end()); }
+
+std::vector<int64_t> NumbersIn(const Json& list) {
+  std::vector<int64_t> numbers;
+  for (const Json& each : list.AsArray()) numbers.push_back(each.AsInt());
+  return numbers;
+}
+
+Json DetailsOf(const RunConfig& config, const RunResult& result, FailureLocator locate, const DecisionLog& log) {
+  const Anomaly* earliest = result.anomalies.empty() ? nullptr : EarliestOf(result.anomalies, result.anomalies[0].kind);
+  const Witness witness = WitnessOf(result);
+  FailureLocation first = locate == nullptr ? FailureLocation() : locate(config, result, earliest);
+  if (earliest == nullptr) {
+    const RunFinding* finding = FirstProblemOf(result).finding;
+    first = {finding == nullptr ? "" : finding->node, {}, witness.shown, first.headline};
+  }
+  return Json::ObjectOf({{"decisions", log.ToJson()},
+                         {"history", PrintHistory(result.simulation.history, HistoryFormat::kJsonLines)},
+                         {"main_start", result.simulation.main_start.ns()},
+                         {"witness", Json::Array{ListOf(witness.operations), witness.shown.ns()}},
+                         {"earliest_witness", ListOf(NamedOperations(earliest ? earliest->witness : Json()))},
+                         {"first", Json::Array{first.subject, ListOf(first.operations), first.shown.ns(),
+                                               first.headline, earliest ? ObjectOf(*earliest) : Json()}}});
+}
+
+absl::Status ParseDetails(const Json& json, const RunConfig& config, Trial* trial) {
+  std::vector<Operation> operations;
+  if (const std::string& text = json.Find("history")->AsString(); !text.empty()) {
+    absl::StatusOr<History> history = ParseHistory(text, HistoryFormat::kJsonLines);
+    if (!history.ok()) return history.status();
+    trial->history = std::make_shared<const History>(*std::move(history));
+    operations = OperationsIn(*trial->history, CheckOptionsOf(config));
+  }
+  size_t next = 0;
+  for (const Json& each : json.Find("decisions")->AsArray()) {
+    const Json::Array& parts = each.AsArray();
+    const Decision decision = {parts[0].AsString(), parts[1].AsString(), parts[2].AsInt(), parts[3].AsInt()};
+    trial->decisions.push_back({decision, parts[4].AsString(), parts[5].AsBool(), {}, parts[6].AsUint()});
+    // An operation is decided just before it is invoked, so both lists have the same order.
+    const bool invokes = decision.kind == kOperationKind && decision.value != 0;
+    if (invokes && next < operations.size()) trial->decisions.back().operation = std::move(operations[next++]);
+  }
+  const Json::Array& witness = json.Find("witness")->AsArray();
+  const Json::Array& first = json.Find("first")->AsArray();
+  trial->has_details = true;
+  trial->main_start = Instant(json.Find("main_start")->AsInt());
+  trial->witness = {NumbersIn(witness[0]), Instant(witness[1].AsInt())};
+  trial->earliest_witness = NumbersIn(*json.Find("earliest_witness"));
+  trial->first = {{first[0].AsString(), NumbersIn(first[1]), Instant(first[2].AsInt()), first[3].AsString()}, first[4]};
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+Witness WitnessOf(const RunResult& result) {
+  const FirstProblem problem = FirstProblemOf(result);
+  if (problem.finding != nullptr) return {{}, problem.finding->time};
+  const History& history = result.simulation.history;
+  Witness best;
+  for (const Anomaly& anomaly : result.anomalies) {
+    Witness witness = {NamedOperations(anomaly.witness), Instant()};
+    std::erase_if(witness.operations, [&](int64_t at) { return at < 0 || std::cmp_greater_equal(at, history.size()); });
+    if (anomaly.kind != result.anomalies[0].kind || witness.operations.empty()) continue;
+    for (const int64_t position : witness.operations) {
+      const auto own = static_cast<uint32_t>(position);
+      const uint32_t last = history.pair(own) == History::kNone ? own : std::max(own, history.pair(own));
+      witness.shown = std::max(witness.shown, history[last].time);
+    }
+    const auto rank = [](const Witness& each) { return std::pair(each.operations.size(), each.shown); };
+    if (best.operations.empty() || rank(witness) < rank(best)) best = std::move(witness);
+  }
+  return best;
+}
+
+std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, const TrialRequest& request) {
+  const RunSurroundings given = surroundings;
+  LineReport lines = request.lines == nullptr ? LineReport() : *request.lines;
+  surroundings.line_report = &lines;
+  surroundings.needs_manifest = false;
+  surroundings.command = ShellCommand(config);
+  DecisionLog log;
+  if (request.wants_details) log.Listen(request.only_for == nullptr, &surroundings);
+  TraceRecorder recorder;
+  if (request.report) RecordWith(&recorder, &surroundings);
+  absl::StatusOr<RunResult> result = Run(config, surroundings);
+  if (absl::IsDataLoss(result.status()) && given.saved_start != nullptr) {  // the snapshot could not be restored
+    surroundings = given;
+    surroundings.saved_start = nullptr;
+    return RunTrial(config, surroundings, request);
+  }
+  if (!result.ok()) {
+    const char* const field = IsWorkloadMistake(result.status()) ? "mistake" : "failure";
+    return Json::ObjectOf({{field, std::string(result.status().message())}}).Dump();
+  }
+  if (request.describe != nullptr) request.describe(config, "", &*result);
+  Json::Array objects;
+  for (const Anomaly& anomaly : result->anomalies) objects.push_back(ObjectOf(anomaly));
+  const RunSummary summary = Summarize(config, *result);
+  const bool has_details = request.wants_details && (request.only_for == nullptr || request.only_for->IsIn(summary));
+  return Json::ObjectOf({{"result", ToJson(summary)},
+                         {"at_end", summary.at_end},
+                         {"site_by_last_line", summary.site_by_last_line},
+                         {"failed_tests", ToJson(summary.failed_tests)},
+                         {"is_restored", result->is_restored},
+                         {"objects", std::move(objects)},
+                         {"lines", request.lines == nullptr ? Json() : NewLines(*request.lines, lines)},
+                         {"report", request.report ? request.report(recorder.Take()) : Json()},
+                         {"details", has_details ? DetailsOf(config, *result, request.locate, log) : Json()}})
+      .Dump();
+}
+
+absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& config, LineReport* lines) {
+  absl::StatusOr<Json> json = ParseJson(reply);
+  if (!json.ok()) return absl::InternalError("a trial run hit a bug in gyre; see the message above");
+  if (const Json* failure = json->Find("failure")) return absl::FailedPreconditionError(failure->AsString());
+  if (const Json* mistake = json->Find("mistake")) return absl::UnknownError(mistake->AsString());
+  absl::StatusOr<RunSummary> summary = SummaryFromJson(*json->Find("result"));
+  if (!summary.ok()) return summary.status();
+  Trial trial;
+  trial.summary = *std::move(summary);
+  trial.summary.at_end = json->Find("at_end")->AsBool();
+  trial.summary.site_by_last_line = json->Find("site_by_last_line")->AsString();
+  trial.summary.failed_tests = FailedTestsFromJson(*json->Find("failed_tests"));
+  trial.is_restored = json->Find("is_restored")->AsBool();
+  trial.objects = json->Find("objects")->AsArray();
+  trial.report = json->Take("report");
+  if (!json->Find("lines")->is_null()) MergeLines(*json->Find("lines"), lines);
+  const Json& details = *json->Find("details");
+  if (absl::Status status = details.is_null() ? absl::OkStatus() : ParseDetails(details, config, &trial);
+      !status.ok()) {
+    return status;
+  }
+  return trial;
+}
+
+const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind) {
+  const auto end = [](const Anomaly& anomaly) {
+    const std::vector<int64_t> named = NamedOperations(anomaly.witness);
+    return named.empty() ? INT64_MAX : named.back();
+  };
+  const Anomaly* earliest = nullptr;
+  for (const Anomaly& anomaly : anomalies) {
+    if (anomaly.kind == kind && (earliest == nullptr || end(anomaly) < end(*earliest))) earliest = &anomaly;
+  }
+  return earliest;
+}
+
+}  // namespace gyre

@@ -1,0 +1,93 @@
+// Trial: one run of a search. A child process makes the run, and sends its result as a line of JSON.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "sim/host/source/line_report.h"
+#include "tools/run/run.h"
+#include "tools/search/failure_gate.h"
+#include "tools/trace/operation.h"
+#include "tools/trace/trace.h"
+
+namespace gyre {
+
+// A decision that a run took, with its subject.
+struct TakenDecision {
+  Decision decision;
+  std::string message = {};                 // "n1 -> n2 {...}"; empty with TrialRequest::only_for
+  bool of_client = false;                   // the message is from or to a client, so it is never lost at random
+  std::optional<Operation> operation = {};  // that it invoked; points into Trial::history
+  uint64_t site = 0;                        // of a pause; 0: at a system call
+};
+// The position of the invocation in the history; -1 for other decisions.
+inline int64_t PositionOf(const TakenDecision& taken) {
+  return taken.operation ? int64_t{taken.operation->invoke} : -1;
+}
+// When the client learned whether the operation took effect, in ns; -1 if it never did.
+inline int64_t AnsweredAt(const TakenDecision& taken) {
+  return taken.operation && taken.operation->end != OpType::kInfo ? taken.operation->to.ns() : -1;
+}
+
+// Where a failure shows.
+struct FailureLocation {
+  std::string subject = {};              // "key 3"
+  std::vector<int64_t> operations = {};  // positions of their invocations; none for a finding
+  Instant shown = Instant::Max();
+  std::string headline = {};  // only passed on to the report
+};
+// Called in the child process. `anomaly` is nullptr if the run fails by a finding.
+using FailureLocator = FailureLocation (*)(const RunConfig& config, const RunResult& result, const Anomaly* anomaly);
+// `directory` has the run's files, or is empty.
+using Describer = void (*)(const RunConfig& config, const std::string& directory, RunResult* result);
+
+// The earliest failure of the kind that makes a run invalid.
+struct FirstFailure : FailureLocation {
+  Json object;  // {"key": 3}, {"element": 7}, or else {"kind": "G1a"}; null for a finding
+};
+
+// The anomaly with the fewest operations among those of the run's kind, or else the finding that makes the run invalid.
+struct Witness {
+  std::vector<int64_t> operations;  // positions in the history, ascending
+  Instant shown = Instant::Max();   // when the last of them completed; Max: unknown
+};
+Witness WitnessOf(const RunResult& result);
+
+struct Trial {
+  RunSummary summary;
+  Json::Array objects;  // of all anomalies, as FirstFailure::object
+  Json report;          // of TrialRequest::report
+  bool is_restored = false;
+  // The rest is set only if the request asked for details.
+  bool has_details = false;
+  std::shared_ptr<const History> history;
+  std::vector<TakenDecision> decisions;  // in order
+  Instant main_start;
+  Witness witness;
+  std::vector<int64_t> earliest_witness;  // the positions that the witness of the earliest anomaly names
+  FirstFailure first;                     // needs a locator
+};
+
+// The results that a search wants from a run. All pointers are borrowed.
+struct TrialRequest {
+  bool wants_details = false;
+  const FailureGate* only_for = nullptr;  // details of other runs are not wanted
+  FailureLocator locate = nullptr;
+  Describer describe = nullptr;                          // gives the summary its `text` and `leak`
+  std::function<Json(Trace recorded)> report = nullptr;  // REQUIRES: !wants_details
+  const LineReport* lines = nullptr;                     // the reply has the lines that are new
+};
+
+// Makes the run in this process, and returns the reply.
+std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, const TrialRequest& request);
+// `lines` gets the new lines, if the request asked for them.
+absl::StatusOr<Trial> ParseTrial(const std::string& reply, const RunConfig& config, LineReport* lines);
+
+// The anomaly of that kind whose witness ends first, or nullptr.
+const Anomaly* EarliestOf(const std::vector<Anomaly>& anomalies, const std::string& kind);
+
+}  // namespace gyre

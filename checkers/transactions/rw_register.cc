@@ -152,7 +152,7 @@ Verdict CheckRwRegister(const History& history, const CheckOptions& options, con
     return std::move(findings).ToVerdict(isolation, txns->CountReads());
   }
   if (!findings.kinds().empty() || !MayBeOrdered(*txns, accesses, order, &graph)) {
-    FindWeakIsolationAnomalies(*txns, accesses, cycles, isolation.sessions, &findings);
+    FindWeakIsolationAnomalies(*txns, accesses, cycles, isolation, &findings);
     FindSaturatedCycles(*txns, accesses, cycles, isolation, [&] { return registers.Make(); }, reasons, &findings);
   }
   return std::move(findings).ToVerdict(isolation, txns->CountReads());

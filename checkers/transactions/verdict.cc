@@ -64,6 +64,10 @@ Verdict TxnFindings::ToVerdict(const IsolationOptions& options, int64_t reads) &
     anomalies.emplace_back(kind, open ? Json(true) : Json(std::move(cases)));
     counts.emplace_back(kind, findings.count);
   }
+  for (const std::string& kind : unchecked_) {
+    if (verdict.valid != Validity::kValid || !prohibited.contains(kind)) continue;
+    return NotCheckable(Concat("the history is too large to check for ", kind, "; use a shorter one"));
+  }
   verdict.details = Json::ObjectOf({{"valid?", ToJson(verdict.valid)}});
   if (types.empty()) return verdict;
   const ModelBoundary boundary = RuledOut(all, options.sessions);

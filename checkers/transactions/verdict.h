@@ -23,6 +23,7 @@ struct IsolationOptions {
   bool linearizable_keys = false;    // each key is linearizable
   // Models are meant as testers of weak isolation mean them, where the order of processes is part of each of them.
   Sessions sessions = Sessions::kApart;
+  uint64_t max_clock_nodes = 8'000'000;  // the memory of the causal check, in nodes of SharedClocks
 };
 
 // One anomaly: as Elle has it in its result, and as ours.
@@ -37,6 +38,8 @@ class TxnFindings {
   bool WantsMore(std::string_view kind) const;
   void Add(std::string_view kind, TxnFinding finding);
   void Count(std::string_view kind) { ++Of(kind).count; }
+  // The search for that kind was incomplete. If the models forbid the kind, the history cannot be called valid.
+  void NoteUnchecked(const std::string& kind) { unchecked_.insert(kind); }
   AnomalySet kinds() const;
   // Whether no model would be ruled out by an anomaly of that kind that is not ruled out already.
   bool ShowsNothingNew(std::string_view kind, Sessions sessions = Sessions::kApart) const;
@@ -52,6 +55,7 @@ class TxnFindings {
   };
   Kind& Of(std::string_view kind);
   std::map<std::string, Kind, std::less<>> found_;
+  AnomalySet unchecked_;
 };
 
 // No dependency was found at all, so nothing was checked: the verdict is unknown.

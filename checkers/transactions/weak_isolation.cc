@@ -43,8 +43,6 @@ namespace {
 constexpr uint32_t kNoTxn = 0xffffffff;
 // In place of a transaction: what was there before all of them.
 constexpr uint32_t kInitialState = 0xfffffffe;
-// If what comes before transactions took more room than so many nodes of SharedClocks, causality is not judged.
-constexpr uint64_t kMostNodesBefore = 8'000'000;
 
 enum class Level : uint8_t { kReadCommitted, kReadAtomic, kCausal };
 enum class Processes : uint8_t { kIgnored, kOrdered };
@@ -90,12 +88,14 @@ class WeakIsolation {
     IndexReads();
   }
 
-  // A cycle that the level does not allow, or nothing; and its edges that no client saw.
-  std::optional<Cycle> FindCycle(Level level, Processes processes, std::vector<Overtaken>* overtaken) const {
+  // A cycle that the level does not allow, or nothing; and its edges that no client saw. If the clocks need more than
+  // `max_nodes`, only some edges are known, and `is_complete` becomes false.
+  std::optional<Cycle> FindCycle(Level level, Processes processes, uint64_t max_nodes,
+                                 std::vector<Overtaken>* overtaken, bool* is_complete) const {
     overtaken->clear();
     if (level == Level::kReadCommitted) KnownFromReadsSoFar(overtaken);
     if (level == Level::kReadAtomic) KnownFromReadsAndProcess(processes, overtaken);
-    if (level == Level::kCausal && !KnownCausally(processes, overtaken)) return std::nullopt;
+    *is_complete = level != Level::kCausal || KnownCausally(processes, max_nodes, overtaken);
     std::sort(overtaken->begin(), overtaken->end());
     // Nothing comes before the initial state.
     for (const Overtaken& edge : *overtaken) {
@@ -221,14 +221,14 @@ class WeakIsolation {
 
   // False: it would take more room than there is, or wr and so themselves have a cycle, which leaves nothing to be
   // known.
-  bool KnownCausally(Processes processes, std::vector<Overtaken>* out) const {
+  bool KnownCausally(Processes processes, uint64_t max_nodes, std::vector<Overtaken>* out) const {
     TxnGraph graph(static_cast<uint32_t>(txns_.txns().size()));
     LinkSeen(processes, &graph);
     graph.Freeze();
     const std::vector<bool> chained = Certain();
     ChainClocks clocks(graph, chained);
     std::vector<KeyWriters> writers(txns_.key_count());
-    return clocks.Run(ChainClocks::Keep::kWhileNeeded, kMostNodesBefore, [&](uint32_t txn) {
+    return clocks.Run(ChainClocks::Keep::kWhileNeeded, max_nodes, [&](uint32_t txn) {
       for (const OuterRead& read : ReadsOf(txn)) {
         if (read.from != kNoTxn) OvertakeCausally(clocks, txn, read, writers[read.key], out);
       }
@@ -327,15 +327,18 @@ class WeakExplainer {
 }  // namespace
 
 void FindWeakIsolationAnomalies(const TxnHistory& txns, const RegisterAccesses& accesses,
-                                const CyclesOptions& cycles, Sessions sessions, TxnFindings* findings) {
+                                const CyclesOptions& cycles, const IsolationOptions& isolation, TxnFindings* findings) {
   const WeakIsolation weak(txns, accesses);
   for (const Processes processes : {Processes::kIgnored, Processes::kOrdered}) {
     for (const Level level : {Level::kReadCommitted, Level::kReadAtomic, Level::kCausal}) {
       const std::string kind =
           Concat(kCycleKinds[static_cast<size_t>(level)], processes == Processes::kOrdered ? "-process" : "");
-      if (findings->ShowsNothingNew(kind, sessions)) continue;
+      if (findings->ShowsNothingNew(kind, isolation.sessions)) continue;
       std::vector<Overtaken> overtaken;
-      const std::optional<Cycle> cycle = weak.FindCycle(level, processes, &overtaken);
+      bool is_complete = true;
+      const std::optional<Cycle> cycle =
+          weak.FindCycle(level, processes, isolation.max_clock_nodes, &overtaken, &is_complete);
+      if (!cycle.has_value() && !is_complete) findings->NoteUnchecked(kind);
       if (!cycle.has_value()) continue;
       findings->Add(kind, WeakExplainer(txns, accesses, cycles, overtaken).Explain(*cycle));
       break;

@@ -15,6 +15,6 @@ namespace gyre {
 // the weakest of the three only, as it leaves no room for the others. With -process if there is one that does not
 // respect the order of processes. What rules out no model that is not ruled out already is left out.
 void FindWeakIsolationAnomalies(const TxnHistory& txns, const RegisterAccesses& accesses,
-                                const CyclesOptions& cycles, Sessions sessions, TxnFindings* findings);
+                                const CyclesOptions& cycles, const IsolationOptions& isolation, TxnFindings* findings);
 
 }  // namespace gyre

@@ -141,6 +141,19 @@ TEST_CASE("what cannot be judged is unknown, and why") {
         Golden("@key-value-written-more"));
 }
 
+TEST_CASE("registers: a causal check that runs out of memory leaves the verdict unknown") {
+  const History correct = ParseTxns("0=wx1 1=rx1,wx2 2=rx2,wy1 3=ry1,rx2", Notes::kRegisters);
+  const History wrong = ParseTxns("0=wx1 1=rx1,wx2 2=rx2,wy1 3=ry1,rx1", Notes::kRegisters);
+  IsolationOptions isolation = Under({"causal-cerone"});
+  CHECK(CheckRwRegister(correct, {}, isolation).valid == Validity::kValid);
+  CHECK(Names(CheckRwRegister(wrong, {}, isolation).details, "anomaly-types") == "causal-cycle");
+  isolation.max_clock_nodes = 0;
+  CHECK(CheckRwRegister(correct, {}, isolation).valid == Validity::kUnknown);
+  CHECK(CheckRwRegister(wrong, {}, isolation).valid == Validity::kUnknown);
+  isolation.models = {"read-atomic"};
+  CHECK(CheckRwRegister(correct, {}, isolation).valid == Validity::kValid);
+}
+
 TEST_CASE("a cycle is explained step by step") {
   const History history = ParseTxns("0+rx_,ay1 1+ry_,ax1 0. 1. 2=rx1,ry1");
   const Verdict verdict = CheckListAppend(history, {});

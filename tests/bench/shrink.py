@@ -168,7 +168,7 @@ def measure(failure: Failure, scratch: Path, gyre: str, budget: float) -> float 
     if readable is None and all(after[what] <= most for what, most in READABLE.items()):
         readable = whole
     end = "unfinished" if re.search("budget ran out|did not finish", output) else "finished"
-    sizes = ", ".join(f"{before[what]} -> {after[what]} {what}s" for what in before if before[what] > 1)
+    sizes = ", ".join(f"{before[what]} -> {after[what]} {what}s" for what in before if before[what] > 0)
     print(f"{failure.name:13} {str(readable or 'never'):>14}  {whole}  {end:10}  {sizes}", flush=True)
     return whole.cpu_seconds
 

@@ -45,7 +45,8 @@ class Shrink(runs.RunsTestCase):
                 left = (after["result"]["operations"], len(config["faults"]), len(config["nodes"]))
                 self.assertLessEqual(left[0] + left[1], most, str(done))
                 Message("shrinking", store=store).assert_in(done.out)
-                Message("operation-fault-node-operations", operations=left[0], faults=left[1], nodes=left[2]).assert_in(
+                begun = sum("kind" in fault for fault in config["faults"])  # The summary counts a fault and its end as one.
+                Message("operation-fault-node-operations", operations=left[0], faults=begun, nodes=left[2]).assert_in(
                     done.out)
                 # The story fits a screen.
                 self.assertLess(done.out.count("\n"), 60, done.out)

@@ -142,7 +142,7 @@ for count, line in enumerate(sys.stdin):
     @runs.long
     def test_the_time_budget(self):
         store = self.convict(*RAFT)
-        done = self.gyre("shrink", store, "--time-budget", "1", status=1)
+        done = self.gyre("shrink", store, "--time-budget", "0.1", status=1)
         Message("time-budget-best-far").assert_in(done.out)
         self.assertLess(float(re.search(r"\d+ runs\D+(\d+\.\d) s", done.out).group(1)), 10)
 
@@ -173,6 +173,8 @@ exit 1
         self.assertEqual(result["passes"][0], {"name": "witness", "runs": 1, "successes": 1})
         self.assertEqual((result["after"]["operations"], result["after"]["nodes"], result["finished"]), (2, 2, True))
         self.assertNotIn(" shrink", self.gyre("replay", "--strict", status=1).out)
+        self.write("losses.jsonl", '{"kind": "loss", "key": "*", "value": 0}\n')
+        self.assertNotRegex(self.gyre("replay", "--override", "losses.jsonl", status=1).out, '"kind":"(loss|client)"')
         self.assertNotIn("will tell", self.gyre("explain", status=0).out)
 
     def crashing_service(self, exits):

@@ -151,7 +151,10 @@ std::string Unmatched(const RunResult& result) {
   for (const Decision& decision : result.unmatched_overrides) {
     // Searches write those of pauses, for points that a run may not come to.
     if (IsOfPause(decision.kind) || decision.kind == kAimedSiteKind) continue;
-    if (decision.key == "*" && std::ranges::count(kDisturbanceKinds, decision.kind) > 0) continue;
+    // The shrinker clears whole kinds, of which a run may have no decision. A client belongs to its operation.
+    const bool is_cleared = decision.kind == kOperationKind || IsOfMessage(decision) ||
+                            std::ranges::count(kDisturbanceKinds, decision.kind) > 0;
+    if ((decision.key == "*" && is_cleared) || decision.kind == kClientKind) continue;
     text += Concat("Skipped a saved choice that this run never reached: ", ToJsonLine(decision), "\n");
   }
   return text;

@@ -19,7 +19,9 @@
 #include <set>
 #include <utility>
 
+#include "checkers/witness.h"
 #include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "sim/test_output/test_failure.h"
 #include "workloads/registry.h"
 #include "workloads/repeated_test.h"
@@ -66,6 +68,27 @@ Templates TemplatesOf(const WorkloadOptions& options) {
     }
   }
   return templates;
+}
+
+// Keeps the templates that have all commands of the script, without their other first and last commands.
+absl::Status KeepScripted(const Script& script, Templates* templates) {
+  for (const std::vector<ScriptedOp>* phase : {&script.first, &script.main, &script.last}) {
+    for (const ScriptedOp& op : *phase) {
+      std::erase_if(*templates, [&](const auto& each) {
+        return op.f != "run" || std::ranges::count(each.second, op.value, &TestCommand::Value) == 0;
+      });
+      if (!templates->empty()) continue;
+      return absl::InvalidArgumentError(Concat("The saved run has the test command ", Quoted(op.value),
+                                               ", which no longer exists. Rename it in the seed file."));
+    }
+  }
+  const auto is_other = [&](const TestCommand& command) {
+    const bool is_last = command.kind == Kind::kEventually || command.kind == Kind::kFinally;
+    const std::vector<ScriptedOp>& saved = is_last ? script.last : script.first;
+    return (is_last || command.kind == Kind::kFirst) && !saved.empty() && saved[0].value != command.Value();
+  };
+  for (auto& [path, commands] : *templates) std::erase_if(commands, is_other);
+  return absl::OkStatus();
 }
 
 // Returns the commands of the given kinds from the run's template.
@@ -170,6 +193,12 @@ class DriverGenerator : public Generator {
     singleton_taken_ = true;
   }
 
+  void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    Emit own = emit;
+    own.path = path_;
+    progress_->random_key = RandomKeyOf(own);
+  }
+
   void Update(const GeneratorContext&, const Op& op, int32_t thread) override {
     if (op.type == OpType::kInvoke) {
       ++progress_->open;
@@ -233,7 +262,7 @@ class CommandClient : public Client {
       if (command.Value() != op.value) continue;
       Json request = Json::ObjectOf({{"type", "run"}, {"command", command.place}, {"random", progress_->random_key}});
       must_end_ = !IsRepeated(command.kind);
-      const Duration limit = progress_->drivers_until + progress_->slow_time - op.time;
+      const Duration limit = std::max(progress_->drivers_until + progress_->slow_time - op.time, Duration());
       if (!must_end_) request.Set("limit_ms", limit.ns() / 1'000'000);
       return Rpc{std::move(request), command.node};
     }
@@ -281,11 +310,13 @@ const Protocol& CommandsProtocol() {
 
 Workload MakeCommands(const WorkloadOptions& options) {
   if (options.repeats_command) return MakeRepeatedTest(options);
-  const Templates templates = TemplatesOf(options);
+  Workload workload;
+  Templates templates = TemplatesOf(options);
+  if (options.script != nullptr) workload.script_error = KeepScripted(*options.script, &templates);
   const auto shared = std::make_shared<const Templates>(templates);
   const auto progress = std::make_shared<Progress>();
-  Workload workload;
   workload.name = "commands";
+  workload.scripting = options.command.empty() ? Workload::Scripting::kOrdered : Workload::Scripting::kNever;
   workload.client.make = [shared, progress](const ClientContext&) {
     return std::make_unique<CommandClient>(shared, progress);
   };

@@ -102,6 +102,7 @@ Workload MakeLock(const WorkloadOptions& options) {
   workload.name = "lock";
   workload.client.make = [table](const ClientContext& context) { return MakeRpcClient(table, context); };
   workload.generator = EachThread("lock", std::make_unique<HolderGenerator>("lock"));
+  workload.scripting = Workload::Scripting::kNever;
   workload.census = table->census;
   return workload;
 }

@@ -16,6 +16,7 @@
 #include "sim/base/concat.h"
 #include "workloads/program_check.h"
 #include "workloads/registry.h"
+#include "workloads/scripts.h"
 
 namespace gyre {
 namespace {
@@ -33,14 +34,6 @@ const WorkloadRow* GeneratingRowOf(const WorkloadDescription& description) {
     if (description.checker == name) return nullptr;
   }
   return FindWorkload(description.checker);
-}
-
-// The `f` and the value of an invocation (checkers/user_call.h). REQUIRES: CheckUserOp accepts `op`.
-std::pair<Atom, Json> InvocationOf(Json op, const WorkloadDescription& description) {
-  const Atom f(op.Find("f")->AsString());
-  if (!description.checker.empty()) return {f, op.Find("value") == nullptr ? Json() : op.Take("value")};
-  std::erase_if(op.AsObject(), [](const Json::Member& member) { return member.first == "f"; });
-  return {f, std::move(op)};
 }
 
 // Half of all seeds choose uniformly. The others give each option a weight of 1, 3 or 9, as in swarm testing.
@@ -76,6 +69,11 @@ class ProgramGenerator : public Generator {
     in_flight_[emit.thread].index = current_;
   }
 
+  void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    index_ = std::max(index_, emit.index + 1);
+    in_flight_[emit.thread].index = emit.index;
+  }
+
   void Update(const GeneratorContext&, const Op& op, int32_t thread) override {
     Invoked& invoked = in_flight_[thread];
     if (op.type == OpType::kInvoke) invoked.op = op.value;
@@ -94,7 +92,7 @@ class ProgramGenerator : public Generator {
   };
 
   // A successful operation with that `f`, or null. Recent operations are more likely.
-  Json Earlier(const std::string& f, uint64_t key) {
+  Json Earlier(const std::string& f, uint64_t key, uint64_t position) {
     const std::vector<Invoked>& candidates = succeeded_[f];
     const Invoked* best = nullptr;
     uint64_t best_score = UINT64_MAX;
@@ -105,12 +103,15 @@ class ProgramGenerator : public Generator {
       best_score = score;
       best = &candidates[i];
     }
+    if (best != nullptr) sources_.emplace_back(position, best->index);
     return best == nullptr ? Json() : best->op;
   }
 
   absl::StatusOr<Json> Answer(const Json& question, uint64_t position) {
     const uint64_t key = Key(kDrawKind).Add(current_).Add(position).hash();
-    if (const Json* f = question.Find("earlier"); f != nullptr && f->is_string()) return Earlier(f->AsString(), key);
+    if (const Json* f = question.Find("earlier"); f != nullptr && f->is_string()) {
+      return Earlier(f->AsString(), key, position);
+    }
     const absl::StatusOr<uint64_t> bound = BoundOfDraw(question);
     if (!bound.ok()) return bound.status();
     const uint64_t seed = load_.decisions->seed();
@@ -125,6 +126,7 @@ class ProgramGenerator : public Generator {
   absl::StatusOr<Json> Generate() {
     const Json request = Json::ObjectOf({{"type", "generate"}, {"index", current_}});
     std::vector<std::pair<Json, Json>> answered;
+    sources_.clear();
     absl::StatusOr<Json> op = load_.program->Ask(request, "op", [&](const Json& question) {
       absl::StatusOr<Json> value = Answer(question, answered.size());
       if (value.ok()) answered.emplace_back(question, *value);
@@ -132,6 +134,10 @@ class ProgramGenerator : public Generator {
     });
     if (!op.ok()) return op;
     if (absl::Status status = CheckUserOp(*op, load_.program->description(), "generate"); !status.ok()) return status;
+    if (load_.derived != nullptr && !sources_.empty()) {
+      load_.derived->push_back({current_, {}, sources_});
+      for (const auto& [question, answer] : answered) load_.derived->back().answers.push_back(answer);
+    }
     if (generated_++ >= kRepeatedGenerates) return op;
     const absl::Status is_impure = absl::InvalidArgumentError(
         "The workload's generate gave two different operations for the same draws. It must take all randomness from "
@@ -150,6 +156,7 @@ class ProgramGenerator : public Generator {
   uint64_t current_ = 0;  // of the operation that was taken last
   uint64_t generated_ = 0;
   Instant now_;
+  std::vector<std::pair<size_t, uint64_t>> sources_;       // as in DerivedOp, of the current operation
   std::map<int32_t, Invoked> in_flight_;                   // by thread; `op` is the invocation's value
   std::map<std::string, std::vector<Invoked>> succeeded_;  // by f
 };
@@ -270,6 +277,29 @@ class ProgramClient : public Client {
   std::string replaces_;
 };
 
+// Adds the saved final operations that the program no longer lists, since they may show the failure.
+absl::Status AddScripted(const Script& script, const WorkloadDescription& description,
+                         std::vector<std::pair<Atom, Json>>* final_ops) {
+  for (const std::vector<ScriptedOp>* phase : {&script.main, &script.last}) {
+    for (const ScriptedOp& op : *phase) {
+      if (!description.checker.empty() || op.value.is_object()) continue;
+      return absl::InvalidArgumentError(
+          Concat("The workload does not accept the saved operation ", Quoted(Json(op.f)), " with the value ",
+                 Quoted(op.value), ", which is not an object. Correct it in the seed file."));
+    }
+  }
+  for (const ScriptedOp& op : script.last) {
+    const std::pair<Atom, Json> saved(Atom(op.f), op.value);
+    const bool has_kind = std::ranges::count(*final_ops, saved.first, &std::pair<Atom, Json>::first) > 0;
+    if (!has_kind) {
+      return absl::InvalidArgumentError(Concat("The workload no longer has the saved final operation ", Quoted(Json(op.f)),
+                                               ". Rename the operation in the seed file, or remove it there."));
+    }
+    if (std::ranges::count(*final_ops, saved) == 0) final_ops->push_back(saved);
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::Status CheckCanRun(const WorkloadDescription& description, bool has_protocol_nodes) {
@@ -300,9 +330,12 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
     Workload built_in = GeneratingRowOf(description)->make(options);
     workload.generator = std::move(built_in.generator);
     workload.final_generator = std::move(built_in.final_generator);
+    if (options.script != nullptr) workload.script_error = CheckScriptFits(*options.script, *GeneratingRowOf(description));
   }
   std::vector<std::pair<Atom, Json>> final_ops;
   for (const Json& op : description.final_ops) final_ops.push_back(InvocationOf(op, description));
+  if (options.script != nullptr) workload.script_error.Update(AddScripted(*options.script, description, &final_ops));
+  if (!final_ops.empty()) workload.scripting = Workload::Scripting::kOwn;
   if (!final_ops.empty()) workload.final_generator = std::make_unique<FinalOperations>(std::move(final_ops));
   workload.client.make = [load](const ClientContext& context) {
     return std::make_unique<ProgramClient>(load, context);

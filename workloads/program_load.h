@@ -2,10 +2,12 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "sim/net/decisions.h"
 #include "workloads/program.h"
+#include "workloads/program_script.h"
 #include "workloads/workload.h"
 
 namespace gyre {
@@ -19,6 +21,7 @@ struct ProgramLoad {
   std::string driver;  // the node on which the program invokes operations
   Decisions* decisions = nullptr;
   absl::Status* mistake = nullptr;  // gets the first error of `generate`, which ends the main phase
+  std::vector<DerivedOp>* derived = nullptr;  // optional
 };
 
 // Rejects a workload that has no source of operations, or no way to invoke them.

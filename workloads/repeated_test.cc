@@ -124,6 +124,7 @@ Workload MakeRepeatedTest(const WorkloadOptions& options) {
   workload.generator =
       std::make_unique<TestGenerator>("during", name, UINT64_MAX, options.time_limit / kMostRunsDuringFaults, state);
   workload.probes_per_node = 1;
+  workload.scripting = Workload::Scripting::kNever;
   return workload;
 }
 

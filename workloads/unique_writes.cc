@@ -54,6 +54,11 @@ class UniqueWritesGenerator : public Generator {
     following_.erase(std::ranges::find(following_, emit.index, &FollowingRead::node));
   }
 
+  void OnScripted(const GeneratorContext&, const Emit& emit) override {
+    index_of_[emit.thread] = index_++;
+    following_.clear();
+  }
+
   void Update(const GeneratorContext& context, const Op& op, int32_t thread) override {
     const uint64_t key = op.value.AsArray()[0].AsUint();
     const uint32_t node = NodeOf(context, thread);

@@ -39,12 +39,13 @@ GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload) {
                                            : Stagger("clients", MeanGap(options.rate), std::move(workload)));
 }
 
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload) {
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, const ScriptFeed* script) {
   SimulationLoad load;
   load.client = std::move(workload.client);
   load.opening = std::move(workload.opening);
   const std::shared_ptr<Generator> generator = std::move(workload.generator);
-  load.generator = MainPhase(options, std::make_unique<SharedGenerator>(generator));
+  load.generator =
+      script == nullptr ? MainPhase(options, std::make_unique<SharedGenerator>(generator)) : Scripted(script, generator);
   if (workload.probes_per_node > 0) load.probes = generator;
   load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);

@@ -10,6 +10,7 @@
 
 #include "sim/base/rng.h"
 #include "sim/base/time.h"
+#include "sim/clients/script.h"
 #include "sim/loop/simulation.h"
 #include "workloads/txn_generator.h"
 
@@ -40,6 +41,7 @@ struct WorkloadOptions {
   std::string command;            // instead of these: the name of one that the first node runs once
   bool repeats_command = false;   // it runs before, during and after the faults (repeated_test.h)
   bool parity_maelstrom = false;  // errors end operations as there, where we differ
+  const Script* script = nullptr;  // borrowed; nullptr: the generator decides the main phase
 
   std::string ValueOf(const OwnOption& option) const {
     const auto found = own.find(option.name);
@@ -64,13 +66,22 @@ struct Workload {
   uint64_t probes_per_node = 10;       // as in SimulationLoad; 0: the recovery check does not use `generator`
   std::vector<SetupRequest> setup;     // after init
   std::shared_ptr<const ReplyCensus> census;
+  // How a script (sim/clients/script.h) can replace the generator.
+  enum class Scripting : uint8_t {
+    kGenerated,  // the final phase follows from the main phase, so the script has only the main phase
+    kOwn,        // the user wrote the operations, so the script also lists those before and after the main phase
+    kOrdered,    // the same, and some operations must never overlap
+    kNever,      // each operation follows from the last response, and not from the seed
+  };
+  Scripting scripting = Scripting::kGenerated;
+  absl::Status script_error;  // WorkloadOptions::script has an operation that the workload does not accept
 };
 
 // Stagger(1 / rate) under the time limit: how every workload's main phase is wrapped.
 // REQUIRES: rate.den <= 10^9.
 GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload);
 
-// The workload as the simulation takes it.
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload);
+// The workload as the simulation takes it. If `script` is given, it replaces the generator in the main phase.
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, const ScriptFeed* script = nullptr);
 
 }  // namespace gyre

@@ -4,6 +4,7 @@
 // + concurrency. Owned by the simulation. One thread.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,6 +29,8 @@ class ClientThreads {
 
   // Lets `generator` decide from `at` on: a StepClients event comes then.
   void StartPhase(GeneratorPtr generator, Instant at);
+  // Asks the generator again at `at`, unless that happens earlier.
+  void StepBy(Instant at) { queue_->SetAlarm(step_, std::min(at, queue_->TimeOf(step_))); }
   // Invokes no more operations in this phase.
   void Drain() { is_draining_ = true; }
   // Must be called before the main phase if the run may have slow periods.

@@ -57,6 +57,11 @@ class EventQueue {
   void SetAlarm(AlarmId alarm, Instant at);
   // The same, and orders it by `hash` in place of its name.
   void SetAlarm(AlarmId alarm, Instant at, uint64_t hash);
+  // Max() if the alarm is not set.
+  Instant TimeOf(AlarmId alarm) const {
+    const uint32_t position = alarms_[alarm.value()].position;
+    return position == kNone ? Instant::Max() : heap_[position].at;
+  }
   // Idempotent.
   void ClearAlarm(AlarmId alarm);
 

@@ -32,8 +32,14 @@ FaultInjector::FaultInjector(const SimulationConfig* config, const std::vector<s
   clients->watch().Listen([this](const Attempt& attempt) { outages_.OnAttempt(attempt); });
 }
 
-void FaultInjector::Start(Instant now) {
+void FaultInjector::AddToPlan(const std::vector<Fault>& faults, Instant now) {
+  plan_ = Merged(std::move(plan_), faults);
+  Arm(now);
+}
+
+void FaultInjector::Start(Instant now, bool keeps_plan) {
   start_ = now;
+  if (!keeps_plan) plan_.clear();
   for (Fault& early : requested_) early.at = Duration();
   outages_.BeginMainPhase();
   Arm(now);
@@ -82,11 +88,10 @@ void FaultInjector::RunScheduler(Instant last) {
     const Instant earliest = std::max(now, system_.servers->horizon()) + Microseconds(1);
     const FaultOrders planned = scheduler_->Look(ViewAt(now), earliest - start_);
     if (planned.faults.empty() && planned.pace_changes.empty()) continue;
-    plan_ = Merged(std::move(plan_), planned.faults);
     for (const Duration change : planned.pace_changes) {
       pace_changes_.push_back(pace_changes_.empty() ? change : std::max(change, pace_changes_.back()));
     }
-    Arm(now);
+    AddToPlan(planned.faults, now);
   }
 }
 

@@ -25,8 +25,10 @@ class FaultInjector {
                 EventQueue* queue, Transit* transit, PacketTransit* packets, Servers* servers, Harness* harness,
                 ClientThreads* clients);
 
-  // The main phase begins.
-  void Start(Instant now);
+  // The main phase begins. Without `keeps_plan`, the plan has only the faults of AddToPlan.
+  void Start(Instant now, bool keeps_plan);
+  // REQUIRES: the faults are beyond the reach of all past steps.
+  void AddToPlan(const std::vector<Fault>& faults, Instant now);
   void OnEvent(const ApplyFault& event, Instant now);
   // Must be called after anything else that may have added a later act.
   void ArmLaterActs();

@@ -17,6 +17,7 @@
 #include "sim/clients/client_threads.h"
 #include "sim/clients/recovery.h"
 #include "sim/events/event_queue.h"
+#include "sim/loop/director.h"
 #include "sim/loop/engine_link.h"
 #include "sim/loop/failure_watch.h"
 #include "sim/loop/fault_injector.h"
@@ -110,6 +111,7 @@ class Simulation {
   enum class Phase : uint8_t { kInit, kSetup, kOpening, kMain, kRecovery, kFinal, kAwaitTests, kProbe, kHealth, kEnd };
 
   void ServeLive();
+  void Direct(Instant earliest);
   void Dispatch(Instant now, const Event& event);
   void Arrive(Instant now, uint32_t slot);
   void ArriveInFlow(Instant now, uint32_t flow);
@@ -184,6 +186,7 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
   harness_.SendInit(Instant());
   while (phase_ != Phase::kEnd) {
     if (phase_ == Phase::kMain) faults_.RunScheduler(instant_);
+    if (phase_ == Phase::kMain && hooks_.director) Direct(std::max(instant_, servers_.horizon()) + Nanoseconds(1));
     // Clients have time-outs and phases have ends, so something always lies ahead.
     CHECK_THAT(!queue_.empty(), "the run waits for nothing");
     if (queue_.NextTime() > hooks_.until) {
@@ -206,6 +209,12 @@ absl::StatusOr<SimulationResult> Simulation::Run() {
   servers_.EndAll(end_);
   if (!machine_.ok()) return machine_;
   return Result();
+}
+
+void Simulation::Direct(Instant earliest) {
+  const Director::Orders orders = hooks_.director->Look(queue_.NextTime() - main_start_, earliest - main_start_);
+  if (!orders.faults.empty()) faults_.AddToPlan(orders.faults, instant_);
+  if (orders.wakes_clients.has_value()) clients_.StepBy(main_start_ + *orders.wakes_clients);
 }
 
 void Simulation::ServeLive() {
@@ -460,7 +469,9 @@ void Simulation::Enter(Phase phase, Instant now) {
       main_start_ = now;
       transit_.network().EndCalm();
       clients_.StartPhase(std::move(main_generator_), now);
-      faults_.Start(now);
+      faults_.Start(now, hooks_.director == nullptr);
+      if (hooks_.director) hooks_.director->Begin(now, hooks_.decisions);
+      if (hooks_.director) Direct(now);
       break;
     case Phase::kRecovery:
       record.text = "recovery";

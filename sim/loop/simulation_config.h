@@ -24,6 +24,7 @@
 namespace gyre {
 
 class ContainerEngine;
+class Director;
 
 struct SimulationConfig {
   uint64_t seed = 0;
@@ -100,6 +101,7 @@ struct SimulationHooks : TransitHooks {
   std::function<absl::StatusOr<std::optional<Fault>>(std::string_view text)> parse_fault_request;
   // Optional. REQUIRES: the run has one server, and the first kEngineNode of the other nodes are null.
   ContainerEngine* engine = nullptr;
+  Director* director = nullptr;  // optional; its faults replace SimulationConfig::faults
   // Optional: a node's stderr and non-protocol output, for node-logs.
   std::function<void(size_t node, Instant time, std::string_view bytes)> log;
 };

@@ -156,7 +156,12 @@ int64_t Decisions::OverrideOf(std::string_view kind, uint64_t key, Instant now) 
 int64_t Decisions::Choose(std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                           absl::FunctionRef<int64_t(Draw&)> draw) {
   int64_t value;
-  if (Override* override = Find(kind, key, now); override != nullptr) {
+  if (const auto next = std::ranges::find(next_, kind, &Decision::kind); next != next_.end()) {
+    value = next->value;
+    forced_.push_back({std::string(kind), "", value, now.ns()});
+    SetHexKey(key, &forced_.back().key);
+    next_.erase(next);
+  } else if (Override* override = Find(kind, key, now); override != nullptr) {
     override->matched = true;
     value = override->decision.value;
   } else {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -46,6 +47,11 @@ class Decisions {
   int64_t Choose(std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                  absl::FunctionRef<int64_t(Draw&)> draw);
 
+  // Gives the next decision of each of these kinds that value, whatever its key is. Replaces the last such list.
+  void ForceNext(std::vector<Decision> values) { next_ = std::move(values); }
+  // The overrides that repeat the effects of ForceNext.
+  const std::vector<Decision>& forced() const { return forced_; }
+
   // What an override says of the decision, which is not taken by that; 0 if there is none.
   int64_t OverrideOf(std::string_view kind, uint64_t key, Instant now);
 
@@ -71,6 +77,8 @@ class Decisions {
   std::vector<Override> overrides_;                        // in file order
   absl::flat_hash_map<uint64_t, size_t> by_key_;           // by hash of kind and key; looked up only
   std::vector<size_t> reseeds_;                            // indices into overrides_, by `at`
+  std::vector<Decision> next_;
+  std::vector<Decision> forced_;
 };
 
 }  // namespace gyre

@@ -10,7 +10,7 @@ foreach name : [
   'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_tests', 'own_workloads', 'power', 'races',
   'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
-  'verdicts', 'zoo'
+  'variants', 'verdicts', 'zoo'
 ]
   test('runs_' + name, as_user, args: ['python3', files(name + '_test.py')], env: runs_env, depends: gyre, suite: 'runs',
     timeout: 1800)

@@ -32,7 +32,7 @@ HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "fi
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
     "secrets", "base", "containers/images", "containers/compose", "containers/engine", "wire", "trace", "run", "resolve", "run/store", "pack", "debug", "search/cause",
-    "search/sweep", "search", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
+    "search/sweep", "search", "variants", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
     "checkers/kafka": ["sim/base", "sim/history", "checkers", "checkers/transactions"],
@@ -65,7 +65,7 @@ BANS = [
     (r"std::hash<", "checkers sim workloads", "", "differs between standard libraries: use Hash64 (sim/base/digest.h)"),
     (r"(?<=[.>])(text|headline|reason|why)(\.text)?\.(r?find|starts_with|ends_with|contains)\((?!')"
      r"|\b(r?find|starts_with|ends_with|contains|StartsWith|EndsWith|StrContains)\(([^\"()]*, )?\" ?[a-z]+ [^\"]*\"",
-     "tools/explain tools/resolve tools/run tools/search tools/web", "tools/explain/words tools/run/histories tools/web/plot",
+     "tools/explain tools/resolve tools/run tools/search tools/variants tools/web", "tools/explain/words tools/run/histories tools/web/plot",
      "a text is not searched for what it says: ask tools/explain/words for the part, or whoever wrote it for the fact"),
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",

@@ -4,7 +4,7 @@ tools_test = executable('tools_test',
   'cycle_picture_test.cc', 'decimal_test.cc', 'documents_test.cc', 'fault_file_test.cc', 'golden.cc', 'index_test.cc',
   'interpreter_test.cc', 'journal_text_test.cc', 'kinds_test.cc', 'messages_test.cc', 'minimize_test.cc', 'options_test.cc', 'plot_test.cc',
   'results_test.cc', 'run_record_test.cc', 'same_again_test.cc', 'seed_file_test.cc',
-  'store_test.cc', 'story_test.cc', 'sweep_test.cc', 'trials_test.cc', 'words_test.cc',
+  'store_test.cc', 'story_test.cc', 'sweep_test.cc', 'trials_test.cc', 'variants_test.cc', 'words_test.cc',
   kwargs: tool_code, dependencies: [cli, test_histories, doctest])
 test('tools', tools_test, timeout: 300,
   env: {'GYRE_SOURCE': meson.project_source_root(),

@@ -1,7 +1,6 @@
 // `gyre replay`: Run on a stored configuration, and compare with what was stored. A directory of seed files is
 // replay_seeds.cc.
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 
 #include "absl/strings/str_join.h"
@@ -16,13 +15,14 @@
 #include "tools/cli/look_in.h"
 #include "tools/cli/named_tests.h"
 #include "tools/cli/replay_seeds.h"
+#include "tools/cli/replay_variants.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/results.h"
+#include "tools/explain/variant_text.h"
 #include "tools/pack/overlay.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/run_options.h"
-#include "tools/run/cores.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
@@ -32,7 +32,6 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxPcapBytes = 1u << 30;
-constexpr std::chrono::seconds kTimeForNearbySeed(3);
 
 struct ReplayOptions {
   JobOptions pool;
@@ -65,10 +64,11 @@ struct ReplayOptions {
                                             .takes = "NODE",
                                             .help = "Print the system calls of this node"});
   bool strict = Option(&strict, false, {.name = "strict", .help = "Fail if the system calls differ"});
-  uint64_t nearby = Option(&nearby, 20, {.name = "nearby",
-                                         .takes = "N",
-                                         .help = "Seeds to try if a recorded race now passes",
-                                         .max = 100'000});
+  std::optional<uint64_t> nearby = Option(&nearby, {}, {.name = "nearby",
+                                                        .takes = "N",
+                                                        .help = "Variants to try if a saved failure now passes",
+                                                        .max = 100'000});
+  bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
   std::string project = Option(&project, "", {.name = "project",
                                               .takes = "DIR",
                                               .help = "Use the files of this checkout"});
@@ -189,9 +189,12 @@ absl::Status CopyNodeFiles(const std::string& directory, const std::string& to) 
   return error ? FileError("copy files to", to, error.value()) : absl::OkStatus();
 }
 
-// What `git bisect run` needs: 125 for a program that could not be judged.
-ExitStatus ForBisect(ExitStatus status, const StoredRun& run) {
+// What `git bisect run` needs: 125 for a program that could not be judged, or that has another bug.
+ExitStatus ForBisect(ExitStatus status, const Recorded& recorded, const StoredRun& run) {
   if (run.result.simulation.reason == EndReason::kSetupFailed) return ExitStatus::kSkip;
+  if (status == ExitStatus::kInvalid && recorded.failure && !GateOf(*recorded.failure).IsIn(run.record.result)) {
+    return ExitStatus::kSkip;
+  }
   const bool nothing = status == ExitStatus::kUnknown || status == ExitStatus::kNotReproduced;
   return nothing ? ExitStatus::kSkip : status;
 }
@@ -214,7 +217,7 @@ class Replay {
     if (absl::Status status = look_.Check(*config); !status.ok()) return Refuse(status, ExitStatus::kUsage);
     if (absl::Status status = LayOverPack(recorded->record, &*config); !status.ok()) return Refuse(status, Cannot());
     const std::optional<ExitStatus> status = RunOnce(*recorded, *config);
-    return status.has_value() ? *status : *RunOnce(*recorded, *nearby_->failing);
+    return status.has_value() ? *status : *RunOnce(*recorded, variant_->config);
   }
 
  private:
@@ -234,10 +237,15 @@ class Replay {
     return absl::OkStatus();
   }
 
-  // Returns nullopt if the run passes, but a nearby run fails.
+  // Returns nullopt if a variant takes the place of the run.
   std::optional<ExitStatus> RunOnce(const Recorded& recorded, const RunConfig& config) {
     std::optional<absl::StatusOr<StoreEntry>> entry;
     if (!flags_.store.empty()) entry.emplace(StoreEntry::Create(flags_.store, config.workload));
+    // No options repeat a variant, so one that fails is stored if that is possible.
+    if (!entry.has_value() && variant_ != nullptr && !variant_->passes && !overlay_.has_value()) {
+      entry.emplace(StoreEntry::Create(DefaultStore(), config.workload));
+      if (!entry->ok()) entry.reset();
+    }
     if (entry.has_value() && !entry->ok()) return Refuse(entry->status(), ExitStatus::kUsage);
     std::optional<absl::StatusOr<OwnedDirectory>> scratch;
     if (!entry.has_value()) scratch.emplace(OwnedDirectory::CreateTemporary("gyre-replay-"));
@@ -252,31 +260,33 @@ class Replay {
                                "your checkout, and replay FILE."));
       return flags_.bisect ? ExitStatus::kSkip : ExitStatus::kUnknown;
     }
-    if (FindsNearbyFailure(recorded, config, *run)) return std::nullopt;
+    if (FindsDecidingVariant(recorded, config, *run)) return std::nullopt;
     if (entry.has_value()) return Store(recorded, config, &**entry, &*run);
     // The stored run is only named if this was the same run.
-    if (IsTheRecordedRun() && run->record.result.digest == recorded.record.result.digest) {
+    if (IsTheRecordedRun() && variant_ == nullptr && run->record.result.digest == recorded.record.result.digest) {
       run->record.result.store = recorded.store;
     }
     return Report(recorded, config, *run, directory);
   }
 
-  bool FindsNearbyFailure(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
+  bool FindsDecidingVariant(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
+    if (search_.has_value() || !flags_.override_file.empty()) return false;
+    const ReplayOutcome outcome = OutcomeOfReplay(recorded, run, JudgeReplay(recorded.record, "", run.record, "", false));
+    // Outside git bisect, another failure is an answer.
+    if (outcome == ReplayOutcome::kDecided || (run.status == ExitStatus::kInvalid && !flags_.bisect)) return false;
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
-    if (nearby_.has_value() || run.status != ExitStatus::kValid || !MayBeRace(recorded.record) ||
-        !flags_.override_file.empty() ||
-        JudgeReplay(recorded.record, "", run.record, "", false).reproduction == Reproduction::kNotReproduced) {
-      return false;
-    }
-    StatusLine progress(console_);
-    progress.Show("The run passes. Trying nearby schedules");
-    Unpin();
-    Trials trials(flags_.pool, Trials::Clock::now() + flags_.nearby * kTimeForNearbySeed);
-    nearby_ = SearchNearby(recorded.record, run.record, config, run.result.unmatched_overrides,
-                           is_inspected ? 0 : flags_.nearby, &trials);
-    progress.Clear();
-    if (nearby_->failing.has_value()) console_.Print(Concat("\n", DescribeNearbySearch(*nearby_, config), "\n"));
-    return nearby_->failing.has_value();
+    replayed_ = config;
+    search_ = RunVariantsOfReplay(recorded, config,
+                                  {flags_.pool, is_inspected ? 0 : flags_.nearby, run.result.wall_seconds}, console_);
+    missed_ = DescribeMissedPauses(PausesMissedBy(recorded.record, run.record, run.result.unmatched_overrides));
+    variant_ = Interrupted() ? nullptr : DecidingVariant(*search_, outcome, flags_.bisect);
+    if (variant_ == nullptr) return false;
+    const char* const saved_run = outcome == ReplayOutcome::kPasses          ? "passes"
+                                  : outcome == ReplayOutcome::kChecksNothing ? "checks nothing now"
+                                                                             : "has another problem";
+    const std::string next = variant_->number == 0 ? "A run with a moved pause" : Concat("Variant ", variant_->number);
+    console_.Print(Concat("\n", std::exchange(missed_, ""), "The saved run ", saved_run, ". ", next, " follows.\n\n"));
+    return true;
   }
 
   absl::StatusOr<StoredRun> RunIn(const RunConfig& config, const std::string& directory) {
@@ -297,8 +307,8 @@ class Replay {
     if (!run->files.ok()) return Refuse(run->files, Cannot());
     const absl::StatusOr<std::string> path = entry->Commit(config.seed);
     if (!path.ok()) return Refuse(path.status(), ExitStatus::kUsage);
-    const absl::Status latest = PointLatest(flags_.store, *path);
-    is_latest_ = latest.ok();
+    const absl::Status latest = flags_.store.empty() ? absl::OkStatus() : PointLatest(flags_.store, *path);
+    is_latest_ = latest.ok() && !flags_.store.empty();
     if (!latest.ok()) console_.Complain(latest);
     run->record.result.store = *path;
     return Report(recorded, config, *run, *path);
@@ -356,17 +366,16 @@ class Replay {
                     const std::string& directory) const {
     const bool forced = !flags_.override_file.empty();
     // Options cannot express the forced decisions of a seed file or a shrunk run.
-    const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty();
+    const bool told_by_options = !recorded.expect.has_value() && config.overrides.empty() && !config.script.has_value();
     const std::string again = told_by_options || forced || !run.record.result.store.empty() ? "" : AgainCommand();
     console_.Print(FormatResults(config, run.result, run.record.result, run.comparison, console_.colour,
                                  {is_latest_ ? LatestIn(flags_.store) : "", again, KeepCommand(), run.picture}));
-    console_.Print(Unmatched(run.result));
+    if (!search_.has_value()) console_.Print(Unmatched(run.result));
     if (run.status == ExitStatus::kInterrupted) return run.status;
-    const bool is_nearby = nearby_.has_value() && nearby_->failing.has_value();
     const ReplayJudgement judgement =
-        JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || is_nearby);
+        JudgeReplay(recorded.record, recorded.store, run.record, directory, forced || variant_ != nullptr);
     console_.Print(judgement.text);
-    if (nearby_.has_value() && !nearby_->failing.has_value()) console_.Print(DescribeNearbySearch(*nearby_, config));
+    const Json variants = ReportVariants(recorded, run);
     if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
       const SeedExpectation got = ExpectationOf(run.record.result);
@@ -377,8 +386,29 @@ class Replay {
     }
     const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
                         (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);
-    const ExitStatus status = failed ? ExitStatus::kNotReproduced : run.status;
-    return flags_.bisect ? ForBisect(status, run) : status;
+    ExitStatus status = failed ? ExitStatus::kNotReproduced : run.status;
+    if (flags_.bisect) status = ForBisect(status, recorded, run);
+    if (flags_.json) {
+      Json json = ToJson(run.record.result);
+      json.Set("status", static_cast<int>(status));
+      json.Set("variants", variants);
+      console_.PrintLines(Concat(json.Dump(), "\n"));
+    }
+    return status;
+  }
+
+  // Returns the same facts as JSON, or null if no variants were called for.
+  Json ReportVariants(const Recorded& recorded, const StoredRun& run) const {
+    if (recorded.failure.has_value()) console_.Print(DescribeOtherFailure(*recorded.failure, run.record.result));
+    if (!search_.has_value() || Interrupted()) return {};
+    std::string store = variant_ == nullptr || variant_->passes ? "" : run.record.result.store;
+    console_.Print(Concat(missed_, HeadlineOf(*search_, *recorded.failure), "\n"));
+    if (run.status != ExitStatus::kInvalid && search_->different.has_value() && !overlay_.has_value()) {
+      store = StoreVariant(search_->different->config);
+      if (!store.empty()) console_.Print(Concat("That run: ", ProgramName(), " explain ", ShellWord(store), "\n"));
+    }
+    if (run.status == ExitStatus::kValid) console_.Print(EvidenceOf(*search_, recorded, replayed_));
+    return ToJson(*search_, *recorded.failure, replayed_, store);
   }
 
   const CommandLine<ReplayOptions>& line_;
@@ -389,7 +419,10 @@ class Replay {
   Payloads payloads_{kMaxPcapBytes};
   LookIn look_{&flags_.look, &console_, flags_.keep_files.empty() && flags_.pcap.empty()};
   std::optional<OwnedDirectory> overlay_;  // of a pack with new files
-  std::optional<NearbySearch> nearby_;
+  std::optional<VariantSearch> search_;
+  RunConfig replayed_;                   // before the search
+  std::string missed_;                   // lines about saved pauses
+  const VariantRun* variant_ = nullptr;  // of search_; it has taken the place of the replay
   bool is_latest_ = false;  // the new run, of the store that it was written to
 };
 
@@ -402,10 +435,11 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
       options.as_recorded || !options.project.empty() || !options.keep_files.empty() || !options.pcap.empty()) {
     return Refuse(absl::InvalidArgumentError(
                       Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
-                             "--jobs and --strict apply to all of them; give one file to use other options.")),
+                             "--jobs, --json, --nearby and --strict apply to all of them; give one file to use other options.")),
                   console);
   }
-  return ReplaySeeds(line.positional[0], options.pool, options.strict, {options.images}, console);
+  return ReplaySeeds(line.positional[0], {options.pool, options.strict, {options.images}, options.nearby, options.json},
+                     console);
 }
 
 ExitStatus ReplayOneOrAll(CommandLine<ReplayOptions>& line, const Console& console) {
@@ -429,7 +463,8 @@ const Subcommand<ReplayOptions> kReplayCommand(
      .about = "Replays the stored run in DIR (default: store/latest) or the seed file or pack FILE, and compares the "
               "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), "
               "otherwise with 3. "
-              "If the program or gyre's rules have changed, only the verdict counts. Given a directory of seed files, "
+              "If the program or gyre's rules have changed, only the verdict counts. If a saved failure then passes, "
+              "gyre looks for it in variants of the run, and says how strong the pass is. Given a directory of seed files, "
               "gyre replays them all, and exits with 0 if each has its expected verdict, otherwise with 4. Arguments "
               "after -- replace the program's arguments. A Compose run uses the current services, "
               "images and mounted files.",

@@ -6,12 +6,15 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
 #include "tools/base/program_name.h"
+#include "tools/cli/replay_variants.h"
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
+#include "tools/explain/variant_text.h"
 #include "tools/run/store/seed_file.h"
 #include "tools/run/worker_pool.h"
 
@@ -20,13 +23,18 @@ namespace {
 
 constexpr size_t kChangedNamed = 3;
 
-// What a child sends: the result, and the line to print.
 struct SeedOutcome {
-  ExitStatus status = ExitStatus::kUsage;
-  Reproduction reproduction = Reproduction::kReproduced;
+  // A child sends these.
+  ExitStatus status = ExitStatus::kUsage;  // of the replay itself, until Conclude compares the result with `expect`
+  Reproduction reproduction = Reproduction::kIncomparable;
   std::string text;
+  ReplayOutcome replay = ReplayOutcome::kDecided;
+  RunSummary result = {};
+
   bool fixed = false;     // another program than the recorded one is valid where that was not
   bool outdated = false;  // it does not fail as expected, and need not, since gyre's rules have changed
+  bool is_weak = false;
+  Json variants = {};
 };
 
 std::string ChangedNames(const std::vector<std::string>& changed) {
@@ -58,39 +66,39 @@ std::string JudgementInWords(const ReplayJudgement& judgement) {
   return "";
 }
 
-SeedOutcome Replayed(const std::string& path, int core, bool strict, const StackOfReplay& stack) {
-  absl::StatusOr<SeedFile> seed = ReadSeedFile(path);
-  if (!seed.ok()) return {ExitStatus::kUsage, Reproduction::kIncomparable, std::string(seed.status().message())};
+struct OpenedSeed {
+  Recorded recorded;
+  RunConfig config;
   std::vector<std::string> notes;
-  const absl::StatusOr<RunConfig> current = ConfigOfReplay(seed->record.config, stack, &notes);
-  if (!current.ok()) return {ExitStatus::kUsage, Reproduction::kIncomparable, std::string(current.status().message())};
-  const RunConfig& config = *current;
-  for (const Program* program : ProgramsOf(config)) {
+};
+
+absl::StatusOr<OpenedSeed> OpenSeed(const std::string& path, const StackOfReplay& stack) {
+  absl::StatusOr<Recorded> recorded = IsSeedFile(path) ? ReadRecorded(path) : ReadSeedFile(path).status();
+  if (!recorded.ok()) return recorded.status();
+  std::vector<std::string> notes;
+  absl::StatusOr<RunConfig> config = ConfigOfReplay(recorded->record.config, stack, &notes);
+  if (!config.ok()) return config.status();
+  for (const Program* program : ProgramsOf(*config)) {
     if (Exists(program->bin)) continue;
-    return {ExitStatus::kUsage, Reproduction::kIncomparable,
-            Concat("its program, ", EscapeForTerminal(program->bin), ", does not exist")};
+    return absl::NotFoundError(Concat("its program, ", EscapeForTerminal(program->bin), ", does not exist"));
   }
+  return OpenedSeed{*std::move(recorded), *std::move(config), std::move(notes)};
+}
+
+SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions& given) {
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, given.stack);
+  if (!seed.ok()) return {.text = std::string(seed.status().message())};
   StoredRunOptions options;
   options.surroundings.core = core;
   options.surroundings.command = Concat(ProgramName(), " replay ", ShellWord(path));
-  const absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
-  if (!run.ok()) return {ExitStatus::kUsage, Reproduction::kIncomparable, std::string(run.status().message())};
-  const ReplayJudgement judgement = JudgeReplay(seed->record, "", run->record, "", false);
-  const SeedExpectation got = ExpectationOf(run->record.result);
-  SeedOutcome outcome{ExitStatus::kValid, judgement.reproduction, ""};
-  outcome.fixed = judgement.reproduction == Reproduction::kChanged && got.valid == Validity::kValid &&
-                   seed->expect.valid == Validity::kInvalid;
-  const bool as_expected = got == seed->expect;
-  outcome.outdated = !as_expected && !MustHold(seed->expect, seed->record);
-  const std::string other =
-      Concat(outcome.outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(seed->expect));
-  outcome.text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", JudgementInWords(judgement));
-  for (const std::string& note : notes) outcome.text += Concat(". ", note);
-  if (judgement.reproduction == Reproduction::kNotReproduced ||
-      (judgement.reproduction == Reproduction::kOtherCalls && strict)) {
-    outcome.status = ExitStatus::kNotReproduced;
-  }
-  if (!as_expected && !outcome.outdated) outcome.status = Worst(outcome.status, ExitStatus::kDisagrees);
+  const absl::StatusOr<StoredRun> run = RunAndWrite(seed->config, options);
+  if (!run.ok()) return {.text = std::string(run.status().message())};
+  const ReplayJudgement judgement = JudgeReplay(seed->recorded.record, "", run->record, "", false);
+  const bool differs = judgement.reproduction == Reproduction::kNotReproduced ||
+                       (judgement.reproduction == Reproduction::kOtherCalls && given.strict);
+  SeedOutcome outcome{differs ? ExitStatus::kNotReproduced : ExitStatus::kValid, judgement.reproduction,
+                      JudgementInWords(judgement), OutcomeOfReplay(seed->recorded, *run, judgement), run->record.result};
+  for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
 
@@ -98,19 +106,73 @@ std::string Send(const SeedOutcome& outcome) {
   return Json::ObjectOf({{"status", static_cast<int>(outcome.status)},
                          {"reproduction", static_cast<int>(outcome.reproduction)},
                          {"text", outcome.text},
-                         {"fixed", outcome.fixed},
-                         {"outdated", outcome.outdated}})
+                         {"replay", static_cast<int>(outcome.replay)},
+                         {"result", ToJson(outcome.result)}})
       .Dump();
 }
 
 SeedOutcome Receive(const std::string& line) {
   const absl::StatusOr<Json> json = ParseJson(line);
-  if (!json.ok()) {
-    return {ExitStatus::kBug, Reproduction::kIncomparable, "ended by a bug in gyre; see the message above"};
-  }
+  if (!json.ok()) return {.status = ExitStatus::kBug, .text = "ended by a bug in gyre; see the message above"};
   return {static_cast<ExitStatus>(json->Find("status")->AsInt()),
           static_cast<Reproduction>(json->Find("reproduction")->AsInt()), json->Find("text")->AsString(),
-          json->Find("fixed")->AsBool(), json->Find("outdated")->AsBool()};
+          static_cast<ReplayOutcome>(json->Find("replay")->AsInt()), *SummaryFromJson(*json->Find("result"))};
+}
+
+bool NeedsVariants(const SeedOutcome& outcome) {
+  return outcome.replay != ReplayOutcome::kDecided && outcome.result.valid != Validity::kInvalid;
+}
+
+// Returns the lines about them.
+std::string TryVariants(const OpenedSeed& seed, const ReplaySeedsOptions& options, const Console& console,
+                        SeedOutcome* outcome) {
+  const SavedFailure& saved = *seed.recorded.failure;
+  const VariantSearch search = RunVariantsOfReplay(
+      seed.recorded, seed.config, {options.jobs, options.variants, outcome->result.wall_seconds}, console);
+  if (const VariantRun* deciding = DecidingVariant(search, outcome->replay, false)) outcome->result = deciding->summary;
+  const std::optional<VariantRun>& failed = search.same.has_value() ? search.same : search.different;
+  outcome->result.store = failed.has_value() ? StoreVariant(failed->config) : "";
+  outcome->variants = ToJson(search, saved, seed.config, outcome->result.store);
+  outcome->is_weak = outcome->result.valid == Validity::kValid && !search.is_strong;
+  std::string lines = Concat(HeadlineOf(search, saved), "\n");
+  if (!outcome->result.store.empty()) {
+    lines += Concat("That run: ", ProgramName(), " explain ", ShellWord(outcome->result.store), "\n");
+  }
+  return outcome->is_weak ? lines + EvidenceOf(search, seed.recorded, seed.config) : lines;
+}
+
+// Runs the variants that the replay calls for, and compares the result with the file's expectation.
+void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console, SeedOutcome* outcome) {
+  if (outcome->status == ExitStatus::kUsage || outcome->status == ExitStatus::kBug) return;
+  const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.stack);
+  if (!seed.ok()) {
+    *outcome = {.text = std::string(seed.status().message())};
+    return;
+  }
+  std::string lines = NeedsVariants(*outcome) ? TryVariants(*seed, options, console, outcome) : "";
+  const Recorded& recorded = seed->recorded;
+  if (recorded.failure.has_value()) lines.insert(0, DescribeOtherFailure(*recorded.failure, outcome->result));
+  const SeedExpectation got = ExpectationOf(outcome->result);
+  const bool as_expected = got == *recorded.expect;
+  outcome->fixed = outcome->reproduction == Reproduction::kChanged && got.valid == Validity::kValid &&
+                   recorded.expect->valid == Validity::kInvalid;
+  outcome->outdated = !as_expected && !MustHold(*recorded.expect, recorded.record);
+  if (!as_expected && !outcome->outdated) outcome->status = Worst(outcome->status, ExitStatus::kDisagrees);
+  const std::string other =
+      Concat(outcome->outdated ? ", formerly " : ", NOT AS EXPECTED: should be ", ToString(*recorded.expect));
+  outcome->text = Concat(ToString(got), as_expected ? ", as expected" : other, "; ", outcome->text);
+  for (const absl::string_view line : absl::StrSplit(lines, '\n', absl::SkipEmpty())) {
+    outcome->text += Concat("\n  ", ToStd(line));
+  }
+}
+
+Json ToJson(const std::string& path, const SeedOutcome& outcome) {
+  const bool has_run = outcome.status != ExitStatus::kUsage && outcome.status != ExitStatus::kBug;
+  Json json = has_run ? ToJson(outcome.result) : Json::ObjectOf({{"error", outcome.text}});
+  json.Set("file", path);
+  json.Set("status", static_cast<int>(outcome.status));
+  json.Set("variants", outcome.variants);
+  return json;
 }
 
 // What all came to: counts of what happened, nothing of what did not.
@@ -128,6 +190,7 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
       {"with a changed program (digests not compared)",
        [](const SeedOutcome& o) { return o.reproduction == Reproduction::kChanged; }},
       {"outdated by a change of gyre's rules", [](const SeedOutcome& o) { return o.outdated; }},
+      {"with only weak evidence of a fix", [](const SeedOutcome& o) { return o.is_weak; }},
   };
   std::vector<std::string> parts;
   for (const Row& row : kRows) {
@@ -150,29 +213,30 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
 
 }  // namespace
 
-ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const StackOfReplay& stack,
-                       const Console& console) {
+ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& options, const Console& console) {
   const absl::StatusOr<std::vector<std::string>> paths = SeedFilesIn(directory);
   absl::Status status = paths.status();
   if (!status.ok()) {
     console.Complain(status);
     return ExitStatus::kUsage;
   }
-  WorkerPool pool(jobs.count(),
-                 [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, strict, stack)); });
+  WorkerPool pool(options.jobs.count(), [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
+  std::map<size_t, SeedOutcome> replayed;
   std::map<size_t, SeedOutcome> outcomes;
+  Json::Array files;
   size_t started = 0;
-  size_t told = 0;
-  while (status.ok() && !Interrupted() && (started < paths->size() || !pool.idle())) {
-    if (started < paths->size() && !pool.full()) {
+  while (status.ok() && !Interrupted() && outcomes.size() < paths->size()) {
+    const size_t next = outcomes.size();
+    // Variants use all jobs, so they wait until the pool is idle.
+    if (replayed.contains(next) && (pool.idle() || !NeedsVariants(replayed[next]))) {
+      Conclude((*paths)[next], options, console, &replayed[next]);
+      if (Interrupted()) break;
+      files.push_back(ToJson((*paths)[next], outcomes[next] = replayed[next]));
+      console.PrintLines(Concat(EscapeForTerminal((*paths)[next]), "  ", outcomes[next].text, "\n"));
+    } else if (started < paths->size() && !pool.full() && !replayed.contains(next)) {
       status = pool.Start(started++);
-      continue;
-    }
-    WorkerPool::Ended ended;
-    if (!pool.WaitOne(&ended)) continue;
-    outcomes[ended.job] = Receive(ended.line);
-    for (; outcomes.contains(told); ++told) {
-      console.PrintLines(Concat(EscapeForTerminal((*paths)[told]), "  ", outcomes[told].text, "\n"));
+    } else if (WorkerPool::Ended ended; pool.WaitOne(&ended)) {
+      replayed[ended.job] = Receive(ended.line);
     }
   }
   pool.KillAll();
@@ -184,6 +248,9 @@ ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, boo
   }
   if (Interrupted()) worst = Worst(worst, ExitStatus::kInterrupted);
   console.Print(Summary(outcomes));
+  if (options.json) {
+    console.PrintLines(Concat(Json::ObjectOf({{"status", static_cast<int>(worst)}, {"files", files}}).Dump(), "\n"));
+  }
   return worst;
 }
 

@@ -1,6 +1,8 @@
 // `gyre replay DIRECTORY`: all seed files of a directory, side by side, each compared with what it expects. One thread.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "tools/base/console.h"
@@ -10,10 +12,16 @@
 
 namespace gyre {
 
+struct ReplaySeedsOptions {
+  JobOptions jobs;
+  bool strict = false;  // a run with other system calls did something else
+  StackOfReplay stack;
+  std::optional<uint64_t> variants;
+  bool json = false;
+};
+
 // Prints a line for each file, in their order, and one that counts them. The status is 0 when all are as expected, else
 // the worst: 254 a file or a program that cannot be used, 3 the same program did something else, 4 not as expected.
-// `strict`: a run with other system calls did something else.
-ExitStatus ReplaySeeds(const std::string& directory, const JobOptions& jobs, bool strict, const StackOfReplay& stack,
-                       const Console& console);
+ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& options, const Console& console);
 
 }  // namespace gyre

@@ -18,7 +18,7 @@
 #include "tools/run/run_files.h"
 #include "tools/run/store/call_file.h"
 #include "tools/run/store/requests_file.h"
-#include "tools/search/nearby.h"
+#include "tools/variants/moved_pauses.h"
 #include "tools/web/plot/cycle_picture.h"
 
 namespace gyre {

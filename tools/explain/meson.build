@@ -1,7 +1,7 @@
 explain_lib = static_library('explain',
   'command_hints.cc', 'comparison.cc', 'connection_table.cc', 'describe.cc', 'hints.cc', 'journal_text.cc',
   'replay_judgement.cc', 'request_table.cc', 'results.cc', 'search_text.cc', 'sweep_report.cc', 'timeline.cc',
-  'told_run.cc',
+  'told_run.cc', 'variant_text.cc',
   'suite_report.cc',
-  kwargs: tool_code, dependencies: [search, story])
-explain = declare_dependency(link_with: explain_lib, dependencies: [search, story])
+  kwargs: tool_code, dependencies: [variants, story])
+explain = declare_dependency(link_with: explain_lib, dependencies: [variants, story])

@@ -120,34 +120,4 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   return judgement;
 }
 
-std::string DescribeNearbySearch(const NearbySearch& search, const RunConfig& config) {
-  constexpr size_t kMissedShown = 3;
-  const auto counted = [](uint64_t count, const char* noun) { return Concat(count, " ", noun, count == 1 ? "" : "s"); };
-  std::string text;
-  for (size_t i = 0; i < std::min(search.missed.size(), kMissedShown); ++i) {
-    const auto& [file, number, function] = search.missed[i].line;
-    const std::string& source = search.missed[i].text;
-    text += EscapeForTerminal(Concat("The saved pause at ", file.substr(file.rfind('/') + 1), ":", number,
-                                     function.empty() ? "" : " in ", function, " was not reached",
-                                     source.empty() ? "." : ": ", source)) + "\n";
-  }
-  const uint64_t unnamed = search.other_missed + search.missed.size() - std::min(search.missed.size(), kMissedShown);
-  if (unnamed > 0) {
-    const char* const noun = text.empty() ? "saved pause" : "more saved pause";
-    text += Concat("The replay did not reach ", counted(unnamed, noun), ".\n");
-  }
-  if (search.failing.has_value()) {
-    return Concat(text, "The saved schedule passes, but the same failure occurs with ",
-                  search.failing->seed == config.seed ? Concat("a pause at ", EscapeForTerminal(search.place))
-                                                      : Concat("seed ", search.failing->seed),
-                  ". That run follows.\n");
-  }
-  if (search.places + search.seeds == 0 && !search.is_cut_short) {
-    return text + "One passing run does not show that a race is fixed. No other schedule was tried.\n";
-  }
-  return Concat(text, "The failure also did not occur with ",
-                search.places == 0 ? "" : Concat(counted(search.places, "nearby pause"), " or with "),
-                counted(search.seeds, "nearby seed"), search.is_cut_short ? ", after which time ran out.\n" : ".\n");
-}
-
 }  // namespace gyre

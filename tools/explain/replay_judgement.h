@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "tools/run/store/run_record.h"
-#include "tools/search/nearby.h"
 
 namespace gyre {
 
@@ -28,8 +27,5 @@ struct ReplayJudgement {
 // `forced`: decisions were, so that digests are not compared. Directories have the files of the two; empty: not kept.
 ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
                             const std::string& again_directory, bool forced);
-
-// The pauses that a replay has missed, and the result of the search for its race.
-std::string DescribeNearbySearch(const NearbySearch& search, const RunConfig& config);
 
 }  // namespace gyre

@@ -119,10 +119,10 @@ absl::Status SetOptions(const Words& words, RunConfig* config);
 RunConfig DefaultsOf(const RunConfig& run);
 
 // The shell line that does a run again, for instance `gyre test -w echo --bin /x/echo --seed 7`. It leaves out what has
-// its default when this gyre is called here.
-std::string ShellCommand(const RunConfig& config);
+// its default when this gyre is called here. With `seeds`, such as "1-100", the line sweeps those instead.
+std::string ShellCommand(const RunConfig& config, std::string_view seeds = "");
 // The same line for another checkout: what lies below the current directory is named from there.
-std::string RelativeShellCommand(RunConfig config);
+std::string RelativeShellCommand(RunConfig config, std::string_view seeds = "");
 // Whether such a line does the run: no decision is forced, no fault was taken out, no variable is missing that nodes
 // have here.
 bool HasShellCommand(const RunConfig& config);

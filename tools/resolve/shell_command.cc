@@ -120,7 +120,7 @@ std::string WithSecretsByName(const std::string& line, const std::vector<Secret>
 }  // namespace
 
 bool HasShellCommand(const RunConfig& config) {
-  if (!config.overrides.empty() || !HasScheduledFaults(config)) return false;
+  if (!config.overrides.empty() || config.script.has_value() || !HasScheduledFaults(config)) return false;
   if (!config.compose.empty() || !config.typed.run_words.empty()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;
@@ -130,13 +130,18 @@ bool HasShellCommand(const RunConfig& config) {
   return std::all_of(usual.program.env.begin(), usual.program.env.end(), has);
 }
 
-std::string ShellCommand(const RunConfig& config) {
-  if (!config.typed.run_words.empty()) return WithSecretsByName(ShellLineOfCommand(config), config.secrets);
+std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
+  const std::string seed = seeds.empty() ? Concat(" --seed ", config.seed) : Concat(" --seeds ", seeds);
+  if (!config.typed.run_words.empty()) {
+    std::string line = Concat(ProgramName(), " run", seed);
+    for (const std::string& word : config.typed.run_words) line += Concat(" ", ShellWord(word));
+    return WithSecretsByName(line, config.secrets);
+  }
   Described<RunConfig> given, otherwise;
   given.value = config;
   given.value.time_limit = LoadTimeOf(config);
   otherwise.value = DefaultsOf(given.value);
-  std::string command = Concat(VariableWords(config), ProgramName(), " test");
+  std::string command = Concat(VariableWords(config), ProgramName(), seeds.empty() ? " test" : " sweep");
   for (const std::string& file : config.compose) command += Concat(" --compose ", ShellWord(file));
   if (!config.stack.archives.empty()) {
     command += Concat(" --images ", ShellWord(absl::StrJoin(config.stack.archives, ",")));
@@ -170,17 +175,17 @@ std::string ShellCommand(const RunConfig& config) {
     const std::string argument = field.argument == nullptr ? "" : field.argument(config);
     if (!argument.empty()) command += Concat(" --", field.name, " ", ShellWord(argument));
   }
-  command += Concat(" --seed ", config.seed);
+  command += seed;
   const std::vector<std::string> args = has_bin ? config.program.args : std::vector<std::string>();
   if (!args.empty()) command += " --";
   for (const std::string& arg : args) command += Concat(" ", ShellWord(arg));
   return WithSecretsByName(command, config.secrets);
 }
 
-std::string RelativeShellCommand(RunConfig config) {
+std::string RelativeShellCommand(RunConfig config, std::string_view seeds) {
   std::error_code error;
   const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
-  if (error || !config.typed.run_words.empty()) return ShellCommand(config);
+  if (error || !config.typed.run_words.empty()) return ShellCommand(config, seeds);
   const auto shorten = [&](std::string& path) {
     if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
   };
@@ -188,7 +193,7 @@ std::string RelativeShellCommand(RunConfig config) {
   for (std::string* path : PathsOfFields(config)) shorten(*path);
   shorten(config.faults_file);
   if (config.serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
-  if (!config.compose.empty() || config.serves || config.program.args.empty()) return ShellCommand(config);
+  if (!config.compose.empty() || config.serves || config.program.args.empty()) return ShellCommand(config, seeds);
   // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;
   for (const std::string& arg : config.program.args) {
@@ -196,7 +201,7 @@ std::string RelativeShellCommand(RunConfig config) {
         arg.starts_with(here) ? Concat(" \"$PWD\"/", ShellWord(arg.substr(here.size()))) : Concat(" ", ShellWord(arg));
   }
   config.program.args.clear();
-  return Concat(ShellCommand(config), " --", WithSecretsByName(arguments, config.secrets));
+  return Concat(ShellCommand(config, seeds), " --", WithSecretsByName(arguments, config.secrets));
 }
 
 }  // namespace gyre

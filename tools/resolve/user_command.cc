@@ -151,10 +151,4 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   return config;
 }
 
-std::string ShellLineOfCommand(const RunConfig& config) {
-  std::string line = Concat(ProgramName(), " run --seed ", config.seed);
-  for (const std::string& word : config.typed.run_words) line += Concat(" ", ShellWord(word));
-  return line;
-}
-
 }  // namespace gyre

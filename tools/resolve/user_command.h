@@ -65,7 +65,4 @@ absl::Status Prepare(const UserCommandOptions& options);
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
                                              const std::string& store);
 
-// The shell command that reproduces the run. REQUIRES: LoneTestOf(config).
-std::string ShellLineOfCommand(const RunConfig& config);
-
 }  // namespace gyre

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/clients/script.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/host/tracee/relocation.h"
 #include "sim/net/decisions.h"
@@ -453,6 +454,7 @@ struct RunConfig {
                                                                 .min = 1,
                                                                 .max = 1u << 20});
   std::vector<Decision> overrides;
+  std::optional<Script> script;  // the saved operations; the main phase ends at time_limit
 };
 
 inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_varied}; }

@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/node_json.h"
+#include "tools/run/script_json.h"
 
 namespace gyre {
 namespace {
@@ -167,6 +168,7 @@ constexpr ConfigField kConfigFields[] = {
      .argument = [](const RunConfig& config) { return absl::StrJoin(config.files, ","); },
      .paths = [](RunConfig& config) { return PathsIn({&config.files}); },
      .is_safe = true},
+    {.name = "operations", .write = WriteScript, .read = ReadScript, .argument = nullptr},
     {.name = "overrides", .write = WriteOverrides, .read = ReadOverrides, .argument = nullptr, .is_safe = true},
     {.name = "faults",
      .write = WriteFaults,

@@ -23,6 +23,7 @@
 #include "tools/run/pack_root.h"
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
+#include "tools/run/run_script.h"
 #include "tools/run/serve.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
@@ -185,6 +186,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     const std::string& path = node.test.words.empty() ? ProgramOf(config, node).bin : node.test.words[0];
     options.command = path.substr(path.rfind('/') + 1);
   }
+  if (config.script.has_value()) options.script = &*config.script;
   options.repeats_command = config.repeats_client;
   options.parity_maelstrom = config.parity == "maelstrom";
   return options;
@@ -197,6 +199,7 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
   hooks.journal = &files.journal();
   hooks.journal->Listen(surroundings.recorded);
   hooks.decisions = &decisions;
+  hooks.director = surroundings.director;
   hooks.until = surroundings.until;
   hooks.live_node = surroundings.live_node;
   hooks.is_live = surroundings.is_live;
@@ -370,7 +373,10 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   CheckScope scope({config.seed, Instant(), surroundings.command});
   const auto start = std::chrono::steady_clock::now();
   const WorkloadOptions options = WorkloadOptionsOf(config);
-  Workload workload = program == nullptr ? row->make(options) : program->MakeWorkload(options, &decisions);
+  Workload workload =
+      program == nullptr ? row->make(options) : program->MakeWorkload(options, &decisions, surroundings.records_script);
+  RunScript script(&config, &surroundings);
+  if (absl::Status status = script.Check(workload); !status.ok()) return status;
   if (config.rpc_timeout > Duration()) workload.client.rpc_timeout = config.rpc_timeout;
   workload.setup = SetupWithContainers(config, std::move(workload.setup));
   const std::shared_ptr<const ReplyCensus> census = workload.census;
@@ -383,7 +389,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (docker != nullptr) docker->AddTo(&host.host(), &files, &hooks);
   if (docker != nullptr) docker->AddTo(&settings, &nodes);
   absl::StatusOr<SimulationResult> simulation =
-      Simulate(settings, nodes, MakeLoad(options, std::move(workload)), hooks);
+      Simulate(settings, nodes, script.LoadOf(options, std::move(workload)), hooks);
   if (!simulation.ok()) return simulation.status();
   if (host.only_compares()) return absl::NotFoundError("the run ended during its start");
 
@@ -398,6 +404,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   if (result.valid == Validity::kInvalid) result.failed_tests = FailedTestsOf(tests.results, config.program);
   result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
   result.unmatched_overrides = decisions.Unmatched();
+  script.Report(program, &result);
   Report(host, config, &result);
   if (surroundings.needs_manifest) result.manifest = host.host().Manifest();
   return result;

@@ -31,6 +31,7 @@ struct RunSurroundings {
   bool differ = false;
   bool omits_breakpoints = false;  // a control for gyre's own breakpoints. REQUIRES: the run has no pauses.
   bool needs_manifest = true;      // it hashes every file that the nodes read
+  bool records_script = false;     // REQUIRES: no `workload_program`
   bool keep_files = false;
   size_t keep_calls = 0;  // so many of each node's system calls, in the result
   bool log_stderr = false;
@@ -54,6 +55,7 @@ struct RunSurroundings {
   std::vector<LinePrint> prints;
   PrintListener printed;
   ThreadDriver* driver = nullptr;
+  Director* director = nullptr;  // borrowed; the one exception: it changes the run, and can list its changes
   // Called in the child process that becomes the workload program outside the simulation.
   std::function<void()> before_workload;
   WorkloadProgram* workload_program = nullptr;  // borrowed; nullptr: the run starts that program itself

@@ -53,6 +53,9 @@ struct RunResult {
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;
+  // With RunSurroundings::records_script, unless the workload cannot be scripted.
+  std::optional<Script> script;
+  Duration main_phase;  // its length, if there is a script
   FailedTests failed_tests;
   // These are set if the test had a Docker engine.
   std::optional<DockerUse> docker;

@@ -46,8 +46,9 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
   return program;
 }
 
-Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions) {
-  return MakeProgramWorkload({program_, WorkloadNodeOf(config_)->name, decisions, &mistake_}, options);
+Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions, bool records_script) {
+  return MakeProgramWorkload(
+      {program_, WorkloadNodeOf(config_)->name, decisions, &mistake_, records_script ? &derived_ : nullptr}, options);
 }
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {
@@ -62,6 +63,9 @@ void ProgramRun::WatchLog(SimulationHooks* hooks) {
 
 absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
   mistake_.Update(CheckWorkloadNode(*simulation));
+  if (mistake_.ok() && config_.script.has_value() && program_->description().generates) {
+    mistake_ = CheckStillGenerated(*program_, *config_.script, simulation->history);
+  }
   if (!mistake_.ok()) return EscapedMistake(mistake_);
   // The user's checks may rely on the final operations. A crash has decided the verdict anyway.
   if (simulation->skips_final) {

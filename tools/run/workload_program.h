@@ -4,11 +4,13 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "checkers/verdict.h"
 #include "tools/run/config.h"
 #include "workloads/program.h"
+#include "workloads/program_script.h"
 #include "workloads/workload.h"
 
 namespace gyre {
@@ -25,12 +27,14 @@ class ProgramRun {
   // Both are borrowed.
   ProgramRun(const RunConfig* config, WorkloadProgram* program) : config_(*config), program_(program) {}
 
-  // The workload and the hooks refer to this object.
-  Workload MakeWorkload(const WorkloadOptions& options, Decisions* decisions);
+  // The workload and the hooks refer to this object. `records_script` prepares for LinkResults.
+  Workload MakeWorkload(const WorkloadOptions& options, Decisions* decisions, bool records_script);
   void WatchLog(SimulationHooks* hooks);
   // The verdict of the program's checks. An error is a mistake in the workload, at any time of the run.
   // Adds the lines of the model to the coverage.
   absl::StatusOr<Verdict> Check(SimulationResult* simulation);
+  // REQUIRES: Check has returned, and no other run uses the program.
+  void LinkResults(Script* script) { gyre::LinkResults(*program_, derived_, script); }
 
  private:
   // Fails if the workload's node exited, or never got ready although the servers were fine.
@@ -39,6 +43,7 @@ class ProgramRun {
   const RunConfig& config_;
   WorkloadProgram* const program_;
   absl::Status mistake_;
+  std::vector<DerivedOp> derived_;
   std::string log_;  // the end of the log of the workload's node
 };
 

@@ -7,6 +7,7 @@
 #include "sim/faults/nemesis.h"
 #include "tools/trace/faults.h"
 #include "workloads/program_load.h"
+#include "workloads/scripts.h"
 
 namespace gyre {
 namespace {
@@ -69,7 +70,15 @@ RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
   return config;
 }
 
-bool IsReduced(const RunConfig& config) { return std::ranges::count(config.overrides, kAnyKey, &Decision::key) > 0; }
+bool IsReduced(const RunConfig& config) {
+  return HasShortScript(config) || std::ranges::count(config.overrides, kAnyKey, &Decision::key) > 0;
+}
+
+bool HasShortScript(const RunConfig& config) { return config.script && config.script->main.size() <= kMaxOrderedOperations; }
+
+bool HasUsersTest(const RunConfig& config) {
+  return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;
+}
 
 std::vector<Decision> DelaysOfStart(const Trial& trial) {
   std::vector<Decision> delays;

@@ -27,6 +27,8 @@ RunConfig WithOverrides(RunConfig config, std::string_view kind, const std::vect
 RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses);
 // Whether a search has removed decisions from the run.
 bool IsReduced(const RunConfig& config);
+bool HasShortScript(const RunConfig& config);
+bool HasUsersTest(const RunConfig& config);
 
 // The delays before the main phase, if the nodes use sockets. As overrides they keep the expensive start of real
 // servers unchanged when a search changes the network.

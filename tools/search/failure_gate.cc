@@ -27,7 +27,7 @@ FailureGate FailureGate::Of(const RunSummary& run, const std::string& failed_tes
 
 bool FailureGate::IsIn(const RunSummary& run) const {
   if (!test.empty()) return HasFailed(run, test);
-  const bool has_site = is_edited ? WithoutDigits(run.site) == WithoutDigits(site) : run.site == site;
+  const bool has_site = is_edited ? site.empty() || WithoutDigits(run.site) == WithoutDigits(site) : run.site == site;
   return run.valid == Validity::kInvalid && run.anomaly == anomaly && has_site && (run.at_end || !needs_final);
 }
 

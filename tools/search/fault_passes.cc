@@ -5,14 +5,11 @@
 #include <map>
 #include <utility>
 
+#include "tools/search/changes.h"
 #include "tools/search/passes.h"
 
 namespace gyre {
 namespace {
-
-bool HasUsersTest(const RunConfig& config) {
-  return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;
-}
 
 // The faults of one slot, from a beginning to the next beginning that follows an end.
 struct Episode {

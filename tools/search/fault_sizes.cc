@@ -73,6 +73,9 @@ RunConfig WithStretch(RunConfig config, std::pair<Duration, Duration> span, Dura
   };
   for (Fault& each : config.faults) each.at = moved(each.at);
   for (Duration& change : config.pace_changes) change = moved(change);
+  for (size_t i = 0; config.script && i < config.script->main.size(); ++i) {
+    config.script->main[i].at = moved(config.script->main[i].at);
+  }
   config.time_limit = Milliseconds((moved(config.time_limit).ns() + 999'999) / 1'000'000);
   for (Decision& decision : config.overrides) {
     // The value of an operation is the time of its invocation, unless it is 0 or 1.

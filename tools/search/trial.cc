@@ -140,7 +140,9 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   if (request.wants_details) log.Listen(request.only_for == nullptr, &surroundings);
   TraceRecorder recorder;
   if (request.report) RecordWith(&recorder, &surroundings);
-  absl::StatusOr<RunResult> result = Run(config, surroundings);
+  Json report;
+  absl::StatusOr<RunResult> result =
+      request.run ? request.run(request.number, config, surroundings, &report) : Run(config, surroundings);
   if (absl::IsDataLoss(result.status()) && given.saved_start != nullptr) {  // the snapshot could not be restored
     surroundings = given;
     surroundings.saved_start = nullptr;
@@ -162,7 +164,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
                          {"is_restored", result->is_restored},
                          {"objects", std::move(objects)},
                          {"lines", request.lines == nullptr ? Json() : NewLines(*request.lines, lines)},
-                         {"report", request.report ? request.report(recorder.Take()) : Json()},
+                         {"report", request.report ? request.report(recorder.Take()) : std::move(report)},
                          {"details", has_details ? DetailsOf(config, *result, request.locate, log) : Json()}})
       .Dump();
 }

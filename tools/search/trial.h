@@ -72,6 +72,10 @@ struct Trial {
   FirstFailure first;                     // needs a locator
 };
 
+// Replaces Run in the child process. `report` becomes Trial::report.
+using TrialRunner =
+    std::function<absl::StatusOr<RunResult>(size_t number, const RunConfig& config, RunSurroundings given, Json* report)>;
+
 // The results that a search wants from a run. All pointers are borrowed.
 struct TrialRequest {
   bool wants_details = false;
@@ -80,6 +84,8 @@ struct TrialRequest {
   Describer describe = nullptr;                          // gives the summary its `text` and `leak`
   std::function<Json(Trace recorded)> report = nullptr;  // REQUIRES: !wants_details
   const LineReport* lines = nullptr;                     // the reply has the lines that are new
+  TrialRunner run = nullptr;
+  size_t number = 0;  // of the candidate
 };
 
 // Makes the run in this process, and returns the reply.

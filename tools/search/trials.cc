@@ -106,7 +106,7 @@ std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config) {
 
 const Trial* Trials::Cached(const std::string& key, const TrialRequest& request) const {
   const auto found = cache_.find(key);
-  if (found == cache_.end() || request.report) return nullptr;
+  if (found == cache_.end() || request.report || request.run) return nullptr;
   const Trial& trial = found->second;
   const bool needs_details = request.wants_details && (!request.only_for || request.only_for->IsIn(trial.summary));
   return needs_details && !trial.has_details ? nullptr : &trial;
@@ -134,7 +134,9 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
     surroundings.core = core;
     surroundings.saved_start = start_.get();
     surroundings.workload_program = open.at(number).program.get();
-    return RunTrial(open.at(number).config, surroundings, request);
+    TrialRequest numbered = request;
+    numbered.number = number;
+    return RunTrial(open.at(number).config, surroundings, numbered);
   });
   const auto deliver = [&](size_t number, const Trial* trial) {
     if (trial != nullptr && number < count && receive(number, *trial)) count = number;

@@ -67,6 +67,9 @@ class Trials {
   std::optional<Numbered> FirstWith(const FailureGate& failure, size_t count, Make make);
   // The results of all candidates, or fewer if time runs out. `report` is called in the child process.
   std::vector<Numbered> All(size_t count, Make make, const std::function<Json(Trace recorded)>& report = nullptr);
+  // The base of all the above. Results come in any order. `receive` returns whether later candidates are not needed.
+  using Receiver = absl::FunctionRef<bool(size_t number, const Trial& trial)>;
+  void RunEach(size_t count, Make make, const TrialRequest& request, Receiver receive, bool is_required = false);
 
   // Until the next phase, no run starts after `share` of the time that is left now.
   void BeginPhase(double share);
@@ -89,10 +92,6 @@ class Trials {
 
  private:
   struct Job;
-  // Returns whether later candidates are no longer needed.
-  using Receiver = absl::FunctionRef<bool(size_t number, const Trial& trial)>;
-
-  void RunEach(size_t count, Make make, const TrialRequest& request, Receiver receive, bool is_required = false);
   absl::StatusOr<Trial> RunOne(const RunConfig& config, FailureLocator locate, bool is_required);
   const Trial* Cached(const std::string& key, const TrialRequest& request) const;
   const Trial* Finish(Job job, const WorkerPool::Ended& ended);

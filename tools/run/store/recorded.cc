@@ -9,16 +9,25 @@
 #include "tools/run/docker_run.h"
 
 namespace gyre {
+namespace {
+
+std::optional<SavedFailure> FailureOf(const RunSummary& run) {
+  return run.valid == Validity::kInvalid ? std::optional(SavedFailure{run.anomaly, run.site}) : std::nullopt;
+}
+
+}  // namespace
 
 absl::StatusOr<Recorded> ReadRecorded(const std::string& place, const std::string& project) {
   if (IsSeedFile(place)) {
     absl::StatusOr<SeedFile> seed = ReadSeedFile(place);
     if (!seed.ok()) return seed.status();
-    return Recorded{std::move(seed->record), "", seed->expect};
+    if (!seed->failure.has_value()) seed->failure = FailureOf(seed->record.result);
+    return Recorded{std::move(seed->record), "", seed->expect, std::move(seed->failure)};
   }
   absl::StatusOr<RunRecord> record = ReadRecord(place, project);
   if (!record.ok()) return record.status();
-  return Recorded{*std::move(record), place, std::nullopt};
+  std::optional<SavedFailure> failure = FailureOf(record->result);
+  return Recorded{*std::move(record), place, std::nullopt, std::move(failure)};
 }
 
 absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,

@@ -14,6 +14,7 @@ struct Recorded {
   RunRecord record;
   std::string store;                      // its directory; empty: it is a seed file
   std::optional<SeedExpectation> expect;  // of a seed file
+  std::optional<SavedFailure> failure;    // of the seed file, or else of the run if it is invalid
 };
 
 // `place` is a directory of the store or a seed file. `project` is as for Relocate. Errors are one sentence.

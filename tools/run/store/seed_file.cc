@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 void AppendPretty(const Json& json, int depth, const std::string& indent, std::string* out) {
   const std::string deeper = indent + "  ";
   const bool is_object = json.is_object() && !json.AsObject().empty();
-  const bool is_array = json.is_array() && !json.AsArray().empty();
+  const bool is_array = json.is_array() && !json.AsArray().empty() && !json.AsArray()[0].is_number();
   if (depth == 0 || (!is_object && !is_array)) {
     *out += json.Dump();
     return;
@@ -99,6 +99,7 @@ std::string ToText(const SeedFile& seed, const std::string& path) {
   Json json = Json::ObjectOf({{"story", seed.story},
                               {"expect", Json::ObjectOf({{"valid", ToJson(seed.expect.valid)},
                                                          {"anomaly", anomaly.empty() ? Json() : Json(anomaly)}})}});
+  if (seed.failure.has_value()) json.Set("failure", ToJson(*seed.failure));
   const Json run = ToJson(record);
   for (const auto& [name, value] : run.AsObject()) {
     json.Set(name, name == "config" ? WithoutDefaults(value) : value);
@@ -120,6 +121,10 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   seed.story = story->AsString();
   if (!ReadExpectation(json->Find("expect"), &seed.expect)) {
     return NotASeed(path, R"(it has no "expect" such as {"valid": false, "anomaly": "lost"})");
+  }
+  if (const Json* failure = json->Find("failure")) {
+    seed.failure = SavedFailureFromJson(*failure);
+    if (!seed.failure.has_value()) return NotASeed(path, R"(its "failure" has a missing or invalid field)");
   }
   absl::StatusOr<RunRecord> record = RecordFromJson(*json);
   if (!record.ok()) return NotASeed(path, ToStd(record.status().message()));

@@ -2,11 +2,13 @@
 // the file are relative to it, so that it can be kept beside the program. Its reader and writer. Plain values.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "tools/run/store/run_record.h"
+#include "tools/run/store/saved_failure.h"
 
 namespace gyre {
 
@@ -27,6 +29,7 @@ struct SeedFile {
   RunRecord record;  // its paths absolute; its environment without what is the caller's
   SeedExpectation expect;
   std::string story;
+  std::optional<SavedFailure> failure;  // stays when a passing run replaces the failing one
 };
 
 // The text of a seed file at `path`, a line for each member so that changes can be read.

@@ -1,4 +1,4 @@
-#include "tools/search/nearby.h"
+#include "tools/variants/moved_pauses.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -46,10 +46,11 @@ void AddTexts(const RunConfig& config, const std::vector<SavedPause*>& pauses) {
   }
 }
 
-class NearbySearcher {
+class PauseMover {
  public:
-  NearbySearcher(const RunRecord& recorded, const RunConfig& config, Trials* trials, NearbySearch* result)
-      : recorded_(recorded), config_(config), trials_(*trials), result_(*result) {
+  PauseMover(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure, Trials* trials,
+             PauseSearch* result)
+      : recorded_(recorded), config_(config), failure_(failure), trials_(*trials), result_(*result) {
     for (const SavedPause& pause : recorded.pauses) hits_ = std::max(hits_, 2 * static_cast<int64_t>(pause.visit));
   }
 
@@ -67,7 +68,7 @@ class NearbySearcher {
       }
     }
     configs.resize(std::min(configs.size(), 2 * kPlacesTried));
-    Try(configs, &result_.places);
+    Try(configs);
     if (!result_.failing.has_value() || recorded_.pauses.size() != 1) return;
     for (const Candidate& each : all) {
       if (std::ranges::count(result_.failing->overrides, each.pause.key, &Decision::key) == 0) continue;
@@ -80,33 +81,17 @@ class NearbySearcher {
     for (const Pause& pause : LikelyPauses(WithPauses(config_, {}), kLikelyPausesTried)) {
       configs.push_back(WithPauses(config_, {pause}));
     }
-    Try(configs, &result_.places);
-  }
-
-  void TrySeeds(uint64_t count) {
-    RunConfig drawn = config_;
-    std::erase_if(drawn.overrides,
-                  [](const Decision& each) { return IsOfPause(each.kind) || each.kind == kAimedSiteKind; });
-    drawn.has_aimed_pauses = false;
-    PauseAimer aimer(drawn);
-    std::vector<RunConfig> configs;
-    for (uint64_t seed = config_.seed + 1; configs.size() < count; ++seed) {
-      drawn.seed = seed;
-      configs.push_back(LoneTestOf(drawn) != nullptr ? aimer.ConfigOf(seed) : drawn);
-    }
-    Try(configs, &result_.seeds);
+    Try(configs);
   }
 
  private:
-  void Try(const std::vector<RunConfig>& configs, uint64_t* count) {
+  void Try(const std::vector<RunConfig>& configs) {
     const uint64_t before = trials_.runs();
-    FailureGate failure = FailureGate::Of(recorded_.result).AtAnyTime();
-    failure.is_edited = true;
-    const std::optional<size_t> found = trials_.First(
-        configs.size(), [&](size_t i) { return configs[i]; },
-        [&](const Trial& run) { return failure.IsIn(run.summary); });
-    *count += found.has_value() ? *found + 1 : trials_.stopped() ? trials_.runs() - before : configs.size();
-    if (found.has_value()) result_.failing = configs[*found];
+    const auto found = trials_.FirstWith(failure_, configs.size(), [&](size_t i) { return configs[i]; });
+    result_.runs += found.has_value() ? found->number + 1 : trials_.stopped() ? trials_.runs() - before : configs.size();
+    if (!found.has_value()) return;
+    result_.failing = configs[found->number];
+    result_.summary = found->trial.summary;
   }
 
   // Runs without pauses, and lists the visits to the files of the saved pauses.
@@ -178,8 +163,9 @@ class NearbySearcher {
 
   const RunRecord& recorded_;
   const RunConfig& config_;
+  const FailureGate& failure_;
   Trials& trials_;
-  NearbySearch& result_;
+  PauseSearch& result_;
   int64_t hits_ = kMinHits;
 };
 
@@ -202,37 +188,30 @@ std::vector<SavedPause> PauseRecorder::Finish() {
   return std::move(pauses_);
 }
 
-bool MayBeRace(const RunRecord& recorded) {
-  const RunConfig& config = recorded.config;
-  if (recorded.result.valid != Validity::kInvalid || config.thread_schedule == "fifo") return false;
-  if (config.thread_schedule != kLateSchedule) return true;
-  const bool is_forced = std::ranges::any_of(
-      config.overrides, [](const Decision& each) { return each.kind == kPauseKind && each.key == kAnyKey; });
-  return config.late > Duration() &&
-         (!is_forced || std::ranges::count(config.overrides, kPauseKind, &Decision::kind) > 1);
-}
-
-NearbySearch SearchNearby(const RunRecord& recorded, const RunRecord& replayed, const RunConfig& config,
-                          const std::vector<Decision>& unmatched, uint64_t seeds, Trials* trials) {
-  NearbySearch result;
+MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed, const std::vector<Decision>& unmatched) {
+  MissedPauses missed;
   // After an edit, the same key may name another statement.
-  std::ranges::copy_if(recorded.pauses, std::back_inserter(result.missed), [&](const SavedPause& saved) {
+  std::ranges::copy_if(recorded.pauses, std::back_inserter(missed.at_lines), [&](const SavedPause& saved) {
     const auto is_same = [&](const SavedPause& made) { return made.key == saved.key && made.text == saved.text; };
     return std::ranges::none_of(replayed.pauses, is_same);
   });
   for (const Decision& each : unmatched) {
     const bool is_at_line = std::ranges::count(recorded.pauses, each.key, &SavedPause::key) > 0;
-    if (each.kind == kPauseKind && each.value > 0 && !is_at_line) ++result.other_missed;
+    if (each.kind == kPauseKind && each.value > 0 && !is_at_line) ++missed.others;
   }
-  if (seeds == 0) return result;
-  NearbySearcher searcher(recorded, config, trials, &result);
-  const auto continues = [&] { return !result.failing.has_value() && !trials->stopped(); };
-  trials->BeginPhase(0.5);
-  if (!recorded.pauses.empty()) searcher.TryMovedPauses();
-  if (continues() && recorded.pauses.empty() && LoneTestOf(config) != nullptr) searcher.TryLikelyPauses();
-  trials->BeginPhase(1);
-  if (continues()) searcher.TrySeeds(seeds);
-  result.is_cut_short = !result.failing.has_value() && result.seeds < seeds;
+  return missed;
+}
+
+PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config, const FailureGate& failure,
+                              Trials* trials) {
+  PauseSearch result;
+  const auto is_wildcard = [](const Decision& each) { return each.kind == kPauseKind && each.key == kAnyKey; };
+  const bool has_none = std::ranges::any_of(config.overrides, is_wildcard) &&
+                        std::ranges::count(config.overrides, kPauseKind, &Decision::kind) == 1;
+  if (config.thread_schedule != kLateSchedule || config.late == Duration() || has_none) return result;
+  PauseMover mover(recorded, config, failure, trials, &result);
+  if (!recorded.pauses.empty()) mover.TryMovedPauses();
+  if (recorded.pauses.empty() && LoneTestOf(config) != nullptr) mover.TryLikelyPauses();
   return result;
 }
 

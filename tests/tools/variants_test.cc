@@ -1,0 +1,171 @@
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <numeric>
+#include <string>
+#include <vector>
+
+#include "tools/variants/calibration.h"
+#include "tools/variants/node_map.h"
+#include "workloads/scripts.h"
+
+namespace gyre::variants_test {
+namespace {
+
+SavedFailure Measured(uint64_t failing, uint64_t variants) {
+  SavedFailure failure = {"lost", "", variants, std::vector<uint64_t>(failing)};
+  std::iota(failure.failing.begin(), failure.failing.end(), 1);
+  return failure;
+}
+
+Fault Kill(const std::string& node, const char* kind = "one") {
+  return {Seconds(1), "kill", kind, Json::ObjectOf({{"nodes", Json::Array{Json(node)}}})};
+}
+
+RunConfig Cluster() {
+  RunConfig config;
+  config.nodes = ServersNamed({"n0", "n1", "n2"});
+  config.concurrency = 6;
+  config.time_limit = Seconds(4);
+  config.nemesis.faults = {"kill"};
+  config.faults = {Kill("n0"), {Seconds(3), "start", "", Json::ObjectOf({{"files", "kept"}})}};
+  config.script = Script{{{.at = Seconds(2), .client = 3, .f = "read", .value = Json::Array{0, nullptr}}}};
+  return config;
+}
+
+TEST_CASE("rarer failures need more passes") {
+  CHECK(PassesNeeded(Measured(8, 8)) == 7);
+  CHECK(PassesNeeded(Measured(8, 16)) == 17);
+  CHECK(PassesNeeded(Measured(1, 48)) > 100);
+  CHECK(PassesNeeded(Measured(0, 48)) == std::nullopt);
+}
+
+TEST_CASE("a node takes over a part, with its faults and its clients") {
+  const RunConfig config = Cluster();
+  NodeMap map(&config);
+  CHECK_FALSE(map.Bind("n0", "n2", {Kill("n2")}));
+  REQUIRE(map.Bind("n0", "n2", {Kill("n1")}));
+  CHECK(map.Mapped(config.faults[0]) == Kill("n2"));
+  CHECK(map.Mapped(config.script->main[0]).client == 5);
+  CHECK_FALSE(map.Bind("n1", "n2", {}));
+}
+
+TEST_CASE("variants stay within the faults that the user asked for") {
+  RunConfig config = Cluster();
+  const SavedFailure failure = Measured(1, 1);
+  bool may_move = true;
+  bool may_lengthen = true;
+  SUBCASE("drawn faults") {}
+  SUBCASE("named targets") {
+    config.nemesis.targets = {"n0"};
+    may_move = false;
+  }
+  SUBCASE("faults by hand") {
+    config.faults[0] = Kill("n0", "by-hand");
+    may_move = false;
+  }
+  SUBCASE("a user's test") {
+    AddNode({.name = "test", .role = NodeConfig::Role::kClient}, &config.nodes);
+    may_lengthen = false;
+  }
+  VariantMaker maker(&config, &failure);
+  bool has_moved = false;
+  bool has_lengthened = false;
+  for (uint64_t number = 1; number <= 64; ++number) {
+    const std::vector<Fault> faults = maker.Make(number).config.faults;
+    has_moved = has_moved || faults[0].details != config.faults[0].details;
+    has_lengthened = has_lengthened || faults[1].at - faults[0].at > Seconds(2);
+  }
+  CHECK(has_moved == may_move);
+  CHECK(has_lengthened == may_lengthen);
+}
+
+TEST_CASE("a built-in workload accepts its own operations as a script, and no others") {
+  for (const WorkloadRow& row : Workloads()) {
+    for (const char* load : {"contended", "unique"}) {
+      WorkloadOptions options;
+      options.nodes = {"n0", "n1"};
+      options.concurrency = 4;
+      options.own["kv-load"] = load;
+      options.txn.max_length = 9;
+      const Workload workload = row.make(options);
+      if (workload.scripting != Workload::Scripting::kGenerated) continue;
+      const std::string name = row.protocol->workload;
+      CAPTURE(name);
+      GeneratorContext context = {77, Instant(), 4, 2, {0, 1, 2, 3}, {0, 1, 2, 3}, std::vector(4, ProcessId(0))};
+      Script script;
+      for (uint64_t id = 0; id < 500; ++id) {
+        std::ranges::rotate(context.free_threads, context.free_threads.begin() + 1);
+        const Emit emit = std::get<Emit>(workload.generator->Next(context));
+        workload.generator->Taken(context, emit);
+        script.main.push_back({id, Duration(), 0, std::string(emit.f.text()), emit.value});
+      }
+      CHECK(CheckScriptFits(script, row).ok());
+      for (const Json& wrong : {Json(Json::Object()), Json(Json::Array{true, 1, 2, 3}), Json(1.5)}) {
+        script.main.back().value = wrong;
+        CHECK_FALSE(CheckScriptFits(script, row).ok());
+      }
+    }
+  }
+}
+
+// Invokes the ready operations at that time, and returns their values.
+class ScriptPlayer {
+ public:
+  explicit ScriptPlayer(std::vector<ScriptedOp> ops) : feed_{std::move(ops), Seconds(9)} { At(0); }
+
+  std::string At(int64_t seconds) {
+    context_.now = Instant() + Seconds(seconds);
+    std::string values;
+    for (Generated next = script_->Next(context_); std::holds_alternative<Emit>(next); next = script_->Next(context_)) {
+      const Emit& emit = std::get<Emit>(next);
+      script_->Taken(context_, emit);
+      Notify(emit.thread, OpType::kInvoke, emit.value);
+      values += emit.value.Dump();
+    }
+    return values;
+  }
+  void Notify(int32_t thread, OpType type, const Json& value = {}) {
+    Op op;
+    op.type = type;
+    op.value = value;
+    script_->Update(context_, op, thread);
+  }
+
+ private:
+  const ScriptFeed feed_;
+  const GeneratorPtr script_ = Scripted(&feed_, Sleep(Duration()));
+  GeneratorContext context_ = {1, Instant(), 3, 1, {}, {}, {}};
+};
+
+TEST_CASE("a script keeps the order of operations that did not overlap") {
+  ScriptPlayer player({{0, Seconds(1), 0, "a", 1, OpType::kOk, 1},
+                       {1, Seconds(2), 1, "a", 2, OpType::kOk, 1},
+                       {2, Seconds(3), 2, "a", 3, OpType::kOk, 0}});
+  CHECK(player.At(1) == "1");
+  CHECK(player.At(4) == "2");
+  player.Notify(0, OpType::kInfo);
+  CHECK(player.At(5) == "3");
+}
+
+TEST_CASE("a busy client of a steady load keeps only its latest operation") {
+  ScriptPlayer player({{0, Seconds(1), 0, "a", 1}, {1, Seconds(2), 0, "a", 2}, {2, Seconds(3), 0, "a", 3}});
+  CHECK(player.At(1) == "1");
+  CHECK(player.At(4).empty());
+  player.Notify(0, OpType::kOk);
+  CHECK(player.At(5) == "3");
+}
+
+TEST_CASE("an argument follows its result, or its operation is skipped") {
+  const std::vector<ResultLink> links = {{{0}, 0, {"id"}, 17}, {{1}, 0, {"id"}, 17}};
+  for (const OpType outcome : {OpType::kOk, OpType::kFail}) {
+    ScriptPlayer player({{0, Seconds(1), 0, "a", 1}, {1, Seconds(2), 1, "b", Json::Array{18, "/job/17"}, {}, {}, links}});
+    player.At(1);
+    CHECK(player.At(3).empty());
+    player.Notify(0, outcome, Json::ObjectOf({{"id", 40}}));
+    CHECK(player.At(4) == (outcome == OpType::kOk ? R"([41,"/job/40"])" : ""));
+  }
+}
+
+}  // namespace
+}  // namespace gyre::variants_test

@@ -1,0 +1,102 @@
+#include "tools/cli/scenario.h"
+
+#include <algorithm>
+#include <chrono>
+#include <numeric>
+#include <utility>
+#include <vector>
+
+#include "sim/base/concat.h"
+#include "tools/base/interrupt.h"
+#include "tools/base/progress.h"
+#include "tools/cli/stored_run.h"
+#include "tools/run/cores.h"
+#include "tools/run/run_script.h"
+#include "tools/search/changes.h"
+#include "tools/variants/calibration.h"
+#include "tools/variants/cues.h"
+
+namespace gyre {
+namespace {
+
+constexpr double kMinBudgetSeconds = 20;
+constexpr double kMinBudgetRuns = 16;
+constexpr uint64_t kFewPasses = 20;  // a scenario that needs more has rivals
+constexpr size_t kMaxRivals = 2;
+
+struct RecordedScenario {
+  Scenario scenario;
+  RunConfig config;
+  RunConfig scripted;  // with the script of this run
+  bool fails = false;
+};
+
+absl::StatusOr<RecordedScenario> RecordScenario(const RunConfig& config, const FailureGate& failure) {
+  StoredRunOptions options;
+  options.surroundings.interrupted = InterruptFlag();
+  options.surroundings.records_script = true;
+  CueRecorder cues(&config, &options.surroundings);
+  absl::StatusOr<StoredRun> run = RunAndWrite(config, options);
+  Unpin();
+  if (!run.ok()) return run.status();
+  const RunSummary& result = run->record.result;
+  RecordedScenario recorded = {{run->record, {result.anomaly, result.site}}, config,
+                               WithRecordedScript(config, run->result), failure.IsIn(result)};
+  cues.Finish(&recorded.scenario.failure);
+  return recorded;
+}
+
+// The script has fewer events than the generator had, and gyre's rules may have changed. Either can shift a failure.
+absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, const SavedFailure& saved, uint64_t variants,
+                                                    Trials* trials) {
+  const FailureGate failure = GateOf(saved);
+  std::vector<uint64_t> numbers(variants);
+  std::iota(numbers.begin(), numbers.end(), 1);
+  VariantMaker maker(&config, &saved);
+  const std::vector<VariantRun> runs = RunVariants(maker, numbers, &failure, trials);
+  if (runs.empty() || !failure.IsIn(runs.back().summary)) return absl::AbortedError("");
+  return RecordScenario(runs.back().config, failure);
+}
+
+// A shrunk run is often at the edge of its failure. A variant with longer faults is as small, and may be far from it.
+void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants, Trials* trials, RecordedScenario* best) {
+  const auto needed = [](const RecordedScenario& each) { return PassesNeeded(each.scenario.failure).value_or(UINT64_MAX); };
+  const auto pinned = [](const RunConfig& config) { return std::ranges::count(config.overrides, kAnyKey, &Decision::key); };
+  size_t rivals = 0;
+  for (const VariantRun& run : failing) {
+    if (needed(*best) <= kFewPasses || rivals == kMaxRivals || trials->stopped()) return;
+    // A variant that draws its decisions again is less readable.
+    if (pinned(run.config) < pinned(best->config) || LoneTestOf(run.config) != nullptr) continue;
+    ++rivals;
+    absl::StatusOr<RecordedScenario> rival = RecordScenario(run.config, GateOf(best->scenario.failure));
+    if (!rival.ok() || !rival->fails) continue;
+    Calibrate(rival->config, variants, trials, &rival->scenario.failure);
+    // The best of several measurements is too high, so a rival must be clearly better.
+    if (needed(*rival) < needed(*best) / 3 * 2) *best = *std::move(rival);
+  }
+}
+
+}  // namespace
+
+absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary& recorded, uint64_t variants,
+                                      const JobOptions& pool, const Console& console) {
+  const SavedFailure saved = {recorded.anomaly, recorded.site};
+  StatusLine progress(console);
+  progress.Show("Recording the operations");
+  absl::StatusOr<RecordedScenario> best = RecordScenario(config, GateOf(saved));
+  if (!best.ok()) return best.status();
+  const RunConfig scripted = best->scripted;
+  const bool is_complete = std::ranges::count(config.overrides, kOperationKind, &Decision::kind) == 0;
+  if (scripted.script.has_value() && !(config.script.has_value() && is_complete)) best = RecordScenario(scripted, GateOf(saved));
+  if (!best.ok()) return best.status();
+  const std::chrono::duration<double> budget(
+      std::max(kMinBudgetSeconds, kMinBudgetRuns * best->scenario.record.result.wall_seconds));
+  Trials trials(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
+  trials.progress = [&] { progress.ShowOrLog(Concat("Measuring how often variants fail: ", trials.runs(), " runs")); };
+  if (!best->fails) best = FindFailingVariant(scripted, saved, variants, &trials);
+  if (!best.ok() || !best->fails) return best.ok() ? absl::AbortedError("") : best.status();
+  PreferSturdyRival(Calibrate(best->config, variants, &trials, &best->scenario.failure), variants, &trials, &*best);
+  return std::move(best->scenario);
+}
+
+}  // namespace gyre

@@ -1,0 +1,64 @@
+#include "tools/run/run_script.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/concat.h"
+#include "sim/loop/director.h"
+#include "tools/base/console.h"
+#include "workloads/program_load.h"
+#include "workloads/scripts.h"
+
+namespace gyre {
+
+absl::Status RunScript::Check(const Workload& workload) const {
+  if (!config_.script.has_value()) return absl::OkStatus();
+  if (workload.scripting == Workload::Scripting::kNever) {
+    return absl::InvalidArgumentError("This kind of run cannot have saved operations. Remove \"operations\" from its file.");
+  }
+  const bool is_built_in = WorkloadNodeOf(config_) == nullptr && workload.scripting == Workload::Scripting::kGenerated;
+  const absl::Status status =
+      is_built_in ? CheckScriptFits(*config_.script, *FindWorkload(config_.workload)) : workload.script_error;
+  return status.ok() ? status : absl::InvalidArgumentError(EscapeLines(ToStd(status.message())));
+}
+
+SimulationLoad RunScript::LoadOf(const WorkloadOptions& options, Workload workload) {
+  if (surroundings_.records_script) scripting_ = workload.scripting;
+  const ScriptFeed* feed = nullptr;
+  if (config_.script.has_value()) {
+    played_ = {config_.script->main, config_.time_limit};
+    feed = surroundings_.director == nullptr ? &played_ : &surroundings_.director->feed();
+  }
+  SimulationLoad load = MakeLoad(options, std::move(workload), feed);
+  if (scripting_ != Workload::Scripting::kNever) load.generator = Recording(std::move(load.generator), &recorded_);
+  return load;
+}
+
+void RunScript::Report(ProgramRun* program, RunResult* result) {
+  if (scripting_ == Workload::Scripting::kNever || result->simulation.reason == EndReason::kSetupFailed) return;
+  Script script = ScriptOf(std::move(recorded_.ops), result->simulation, scripting_);
+  for (ScriptedOp& op : script.main) {
+    const auto played = std::ranges::lower_bound(played_.ops, op.id, {}, &ScriptedOp::id);
+    if (played == played_.ops.end()) continue;
+    op.value = played->value;  // which its links describe
+    op.follows = played->follows;
+  }
+  if (program != nullptr) program->LinkResults(&script);
+  result->script = std::move(script);
+  result->main_phase = recorded_.end;
+}
+
+RunConfig WithRecordedScript(RunConfig config, const RunResult& result) {
+  if (!result.script.has_value()) return config;
+  config.script = result.script;
+  const std::vector<ScriptedOp>& main = config.script->main;
+  const Duration last = main.empty() ? Duration() : main.back().at;
+  config.time_limit = std::max(std::min(config.time_limit, result.main_phase), last + Nanoseconds(1));
+  config.pace_changes.clear();
+  std::erase_if(config.overrides, [](const Decision& each) {
+    return each.kind == kOperationKind || each.kind == kClientKind || each.kind == kDrawKind;
+  });
+  return config;
+}
+
+}  // namespace gyre

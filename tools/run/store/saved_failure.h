@@ -1,0 +1,48 @@
+// SavedFailure: what a seed file knows about its failure, so that a replay can look for it in a changed program.
+// Plain values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/base/json.h"
+#include "sim/base/time.h"
+
+namespace gyre {
+
+// An event of the failing run that only one node showed, and that the next fault or operation came after.
+struct Cue {
+  enum class Kind : uint8_t { kSends, kReplies, kLogs };
+  Duration at;  // after the main phase began
+  std::string node;
+  Kind kind = Kind::kSends;
+  std::string text;  // the type of the message, or the plain words of the log line
+};
+
+// A message that the failure needs to be lost, late or duplicated. Unlike an override's key, this survives a change of
+// the message's content.
+struct AimedMessage {
+  std::string from;
+  std::string to;
+  std::string type;
+  uint64_t number = 0;  // among the main phase's messages with that sender, receiver and type, from 1
+  std::string decision;
+  int64_t value = 0;
+};
+
+struct SavedFailure {
+  std::string anomaly;  // as in RunSummary
+  std::string site;
+  uint64_t variants = 0;               // that were run on the failing program, numbered from 1
+  std::vector<uint64_t> failing = {};  // those that had the failure
+  std::vector<Cue> cues = {};          // by time
+  std::vector<AimedMessage> messages = {};
+};
+
+Json ToJson(const SavedFailure& failure);
+// Returns nullopt if a field is missing or invalid.
+std::optional<SavedFailure> SavedFailureFromJson(const Json& json);
+
+}  // namespace gyre

@@ -1,0 +1,126 @@
+#include "tools/variants/calibration.h"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <utility>
+
+#include "sim/base/check.h"
+#include "tools/run/config_fields.h"
+#include "tools/variants/follower.h"
+
+namespace gyre {
+namespace {
+
+constexpr uint64_t kRound = 8;  // one variant of each style
+constexpr uint64_t kEnoughFailures = 6;
+constexpr double kMissProbability = 0.01;
+// Calibration measures the unchanged program. An edit may make the failure rarer.
+constexpr double kShareAfterEdit = 2.0 / 3;
+// The fields of a configuration that a Follower decides, in addition to the time limit.
+constexpr std::string_view kFollowedFields[] = {"operations", "overrides", "faults"};
+
+Json FollowedToJson(const RunConfig& config) {
+  Json json = Json::ObjectOf({{"time-limit", config.time_limit.ns()}});
+  for (const ConfigField& field : ConfigFields()) {
+    if (std::ranges::count(kFollowedFields, field.name) > 0) json.Set(field.name, field.write(config));
+  }
+  return json;
+}
+
+RunConfig WithFollowed(RunConfig config, const Json& json) {
+  config.time_limit = Duration(json.Find("time-limit")->AsInt());
+  config.overrides.clear();
+  config.faults.clear();
+  for (const ConfigField& field : ConfigFields()) {
+    const Json* value = json.Find(field.name);
+    if (value != nullptr && !value->is_null()) CHECK(field.read(*value, &config).ok());
+  }
+  return config;
+}
+
+bool HasExercisedScript(const RunConfig& config, const SimulationResult& simulation) {
+  const auto succeeds = [&](const Op& op) {
+    return op.type == OpType::kOk && !op.final && op.time >= simulation.main_start;
+  };
+  return !config.script.has_value() || std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) == 0 ||
+         std::ranges::any_of(simulation.history.ops(), succeeds);
+}
+
+absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings surroundings, Json* report) {
+  std::optional<Follower> follower;
+  if (variant.needs_follower()) follower.emplace(&variant, &surroundings);
+  absl::StatusOr<RunResult> result = Run(variant.config, surroundings);
+  if (!result.ok()) return result;
+  const bool has_begun = result->simulation.reason != EndReason::kSetupFailed;
+  *report = Json::ObjectOf({{"exercised", HasExercisedScript(variant.config, result->simulation)},
+                            {"followed", follower && has_begun ? FollowedToJson(follower->Followed()) : Json()}});
+  return result;
+}
+
+}  // namespace
+
+FailureGate GateOf(const SavedFailure& failure) {
+  return {.anomaly = failure.anomaly, .site = failure.site, .test = "", .is_edited = true};
+}
+
+std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,
+                                    Trials* trials) {
+  std::map<size_t, Variant> started;
+  const auto make = [&](size_t i) { return (started[i] = maker.Make(numbers[i])).config; };
+  TrialRequest request = {.describe = trials->describe};
+  request.run = [&](size_t i, const RunConfig&, RunSurroundings surroundings, Json* report) {
+    return RunVariant(started.at(i), std::move(surroundings), report);
+  };
+  std::map<size_t, VariantRun> finished;
+  trials->RunEach(numbers.size(), make, request, [&](size_t i, const Trial& trial) {
+    const bool passes = trial.summary.valid == Validity::kValid && trial.report.Find("exercised")->AsBool();
+    RunConfig config = std::move(started.extract(i).mapped().config);
+    const Json& followed = *trial.report.Find("followed");
+    if (!followed.is_null()) config = WithFollowed(std::move(config), followed);
+    finished[i] = {numbers[i], trial.summary, std::move(config), passes, !followed.is_null()};
+    return last != nullptr && last->IsIn(trial.summary);
+  });
+  // Only an unbroken prefix counts, so that the result does not depend on the number of jobs.
+  std::vector<VariantRun> runs;
+  while (finished.contains(runs.size()) && (runs.empty() || last == nullptr || !last->IsIn(runs.back().summary))) {
+    runs.push_back(std::move(finished.at(runs.size())));
+  }
+  return runs;
+}
+
+std::vector<VariantRun> Calibrate(const RunConfig& config, uint64_t most, Trials* trials, SavedFailure* failure) {
+  failure->variants = 0;
+  failure->failing.clear();
+  std::vector<VariantRun> failing;
+  if (most == 0) return failing;
+  VariantMaker maker(&config, failure);
+  while (failure->variants < most && failing.size() < kEnoughFailures && !trials->stopped()) {
+    std::vector<uint64_t> numbers(std::min(kRound, most - failure->variants));
+    std::iota(numbers.begin(), numbers.end(), failure->variants + 1);
+    std::vector<VariantRun> runs = RunVariants(maker, numbers, nullptr, trials);
+    failure->variants += runs.size();
+    for (VariantRun& run : runs) {
+      if (!GateOf(*failure).IsIn(run.summary)) continue;
+      failure->failing.push_back(run.number);
+      failing.push_back(std::move(run));
+    }
+    if (runs.size() < numbers.size()) break;
+  }
+  return failing;
+}
+
+// By Laplace's rule of succession, the next variant passes with a probability of (passes + 1) / (runs + 2).
+std::optional<uint64_t> PassesNeeded(const SavedFailure& failure) {
+  constexpr uint64_t kLimit = 100'000;
+  if (failure.failing.empty()) return std::nullopt;
+  const auto runs = static_cast<double>(failure.variants);
+  const double passes = runs - kShareAfterEdit * static_cast<double>(failure.failing.size());
+  uint64_t count = 0;
+  for (double all_pass = 1; all_pass > kMissProbability && count < kLimit; ++count) {
+    all_pass *= (passes + static_cast<double>(count) + 1) / (runs + static_cast<double>(count) + 2);
+  }
+  return count;
+}
+
+}  // namespace gyre

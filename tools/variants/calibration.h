@@ -1,0 +1,35 @@
+// Runs variants, measures how often they fail, and derives how many must pass to show a fix. One thread.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "tools/search/trials.h"
+#include "tools/variants/variant.h"
+
+namespace gyre {
+
+// The gate for a program that may have been edited.
+FailureGate GateOf(const SavedFailure& failure);
+
+struct VariantRun {
+  uint64_t number = 0;
+  RunSummary summary;
+  RunConfig config;  // repeats the run without a Follower
+  // The run is valid, and a saved operation that had succeeded did so again. Other runs are no evidence of a fix.
+  bool passes = false;
+  bool was_followed = false;
+};
+// Returns the runs in the given order. It stops after the first one that `last` accepts, if that is given.
+std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,
+                                    Trials* trials);
+
+// Sets `variants` and `failing`. A failure that is rare gets more runs, up to `most`. Returns the failing runs.
+std::vector<VariantRun> Calibrate(const RunConfig& config, uint64_t most, Trials* trials, SavedFailure* failure);
+
+// The number of variants that a program with the bug passes with a probability of at most 1%. Returns nullopt if no
+// variant was seen to fail.
+std::optional<uint64_t> PassesNeeded(const SavedFailure& failure);
+
+}  // namespace gyre

@@ -1,0 +1,60 @@
+// Finds what the faults and operations of a failing run were aimed at. One thread.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "tools/run/run.h"
+#include "tools/run/store/saved_failure.h"
+
+namespace gyre {
+
+// Reports what the nodes send and log during the main phase.
+class NodeWatch {
+ public:
+  // `config` is borrowed. The watch must outlive the run.
+  void Listen(const RunConfig* config, RunSurroundings* surroundings);
+
+  std::function<void(const Cue& event)> on_event;
+  // Called before the network decides about the message. `decision` and `value` are not set.
+  std::function<void(const AimedMessage& message)> on_message;
+
+ private:
+  std::optional<Instant> main_start_;
+  Instant now_;
+  std::map<std::tuple<std::string, std::string, std::string>, uint64_t> sent_;  // by sender, receiver and type
+};
+
+// The times of the faults, and of the operations if the script is short. Ascending, each once.
+std::vector<Duration> StepTimesOf(const RunConfig& config);
+
+class CueRecorder {
+ public:
+  // Both are borrowed. The recorder must outlive the run.
+  CueRecorder(const RunConfig* config, RunSurroundings* surroundings);
+  // Sets the cues and the messages.
+  void Finish(SavedFailure* failure);
+
+ private:
+  struct FirstEvent {
+    Cue cue;
+    bool is_shared = false;  // another node showed it too
+  };
+  void EndWindow();
+
+  const RunConfig& config_;
+  const std::vector<Duration> steps_;
+  NodeWatch watch_;
+  size_t next_step_ = 0;
+  std::map<std::pair<Cue::Kind, std::string>, FirstEvent> window_;  // the events since the last step
+  std::vector<Cue> cues_;
+  std::optional<AimedMessage> sending_;
+  std::vector<AimedMessage> messages_;
+};
+
+}  // namespace gyre

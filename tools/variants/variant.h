@@ -1,0 +1,35 @@
+// Variant: the scenario of a saved failure with another seed, other times or other nodes. One thread.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "tools/run/store/saved_failure.h"
+#include "tools/search/aim.h"
+
+namespace gyre {
+
+struct Variant {
+  RunConfig config;
+  // If either has an entry, the run needs a Follower.
+  std::vector<Cue> cues = {};
+  std::vector<AimedMessage> messages = {};
+
+  bool needs_follower() const { return !cues.empty() || !messages.empty(); }
+};
+
+class VariantMaker {
+ public:
+  // Both are borrowed. For a user's command, this makes a calibration run, as in PauseAimer.
+  VariantMaker(const RunConfig* config, const SavedFailure* failure);
+
+  // The same number always gives the same variant. Variant 0 keeps the seed, and only follows the cues.
+  Variant Make(uint64_t number);
+
+ private:
+  const RunConfig& config_;
+  const SavedFailure& failure_;
+  PauseAimer aimer_;
+};
+
+}  // namespace gyre

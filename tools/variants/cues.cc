@@ -70,7 +70,7 @@ CueRecorder::CueRecorder(const RunConfig* config, RunSurroundings* surroundings)
   watch_.Listen(config, surroundings);
   watch_.on_event = [this](const Cue& event) {
     for (; next_step_ < steps_.size() && steps_[next_step_] <= event.at; ++next_step_) EndWindow();
-    const bool is_at_step = next_step_ > 0 && steps_[next_step_ - 1] == event.at;
+    const bool is_at_step = event.at == (next_step_ == 0 ? Duration() : steps_[next_step_ - 1]);
     const bool is_of_load = event.kind == Cue::Kind::kReplies && !HasShortScript(config_);
     if (next_step_ == steps_.size() || is_at_step || is_of_load) return;
     FirstEvent& first = window_.try_emplace({event.kind, event.text}, FirstEvent{event}).first->second;

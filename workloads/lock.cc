@@ -1,7 +1,9 @@
 // Lock: clients take turns at holding a lock, and write while they hold it.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "checkers/lock.h"
 #include "sim/base/concat.h"
@@ -61,6 +63,17 @@ class HolderGenerator : public Generator {
   Instant next_;
 };
 
+// A write and a release have the token of their client's last acquire.
+void LinkTokens(std::vector<ScriptedOp>* ops) {
+  std::map<uint32_t, uint64_t> acquired;  // by client
+  for (ScriptedOp& op : *ops) {
+    if (op.f == "acquire") acquired[op.client] = op.id;
+    if (op.f == "acquire" || !op.follows.empty() || !acquired.contains(op.client)) continue;
+    const int place = op.f == "write" ? 0 : 1;
+    op.follows = {{{place}, acquired[op.client], {1}, op.value.AsArray()[place]}};
+  }
+}
+
 const Protocol& LockProtocol() {
   static const Protocol* const protocol = new Protocol{
       "lock",
@@ -102,7 +115,8 @@ Workload MakeLock(const WorkloadOptions& options) {
   workload.name = "lock";
   workload.client.make = [table](const ClientContext& context) { return MakeRpcClient(table, context); };
   workload.generator = EachThread("lock", std::make_unique<HolderGenerator>("lock"));
-  workload.scripting = Workload::Scripting::kNever;
+  workload.link_results = LinkTokens;
+  workload.dependent_ops = {{"write", Json::Array{1, 1}}, {"release", Json::Array{"client0", 1}}};
   workload.census = table->census;
   return workload;
 }

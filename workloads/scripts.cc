@@ -1,7 +1,6 @@
 #include "workloads/scripts.h"
 
 #include <algorithm>
-#include <numeric>
 #include <set>
 #include <utility>
 
@@ -38,13 +37,15 @@ std::set<std::string> GeneratedShapesOf(const WorkloadRow& row) {
   WorkloadOptions options;
   options.nodes = {"n0"};
   options.concurrency = kThreads;
-  const GeneratorPtr generator = row.make(options).generator;
+  const Workload workload = row.make(options);
+  const GeneratorPtr& generator = workload.generator;
   GeneratorContext context;
   context.concurrency = kThreads;
   context.nodes = 1;
   context.all_threads = context.free_threads = {0, 1};
   context.process_of = {ProcessId(0), ProcessId(1)};
   std::set<std::string> shapes;
+  for (const auto& [f, value] : workload.dependent_ops) AddShapes(value, f, &shapes);
   for (uint64_t i = 0; i < kSampledOperations; ++i) {
     std::ranges::reverse(context.free_threads);
     const Emit emit = std::get<Emit>(generator->Next(context));
@@ -76,7 +77,8 @@ absl::Status CheckScriptFits(const Script& script, const WorkloadRow& row) {
   for (const ScriptedOp& op : script.main) {
     std::set<std::string> shapes;
     AddShapes(op.value, op.f, &shapes);
-    if (std::ranges::includes(known, shapes) && op.follows.empty()) continue;
+    const auto keeps_type = [](const ResultLink& link) { return link.was.is_int(); };
+    if (std::ranges::includes(known, shapes) && std::ranges::all_of(op.follows, keeps_type)) continue;
     return absl::InvalidArgumentError(Concat("The workload ", row.protocol->workload, " has no operation ",
                                              Quoted(Json(op.f)), " with the value ", Quoted(op.value),
                                              ". Correct operation ", op.id, " in the seed file."));

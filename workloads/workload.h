@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/base/rng.h"
@@ -71,9 +72,12 @@ struct Workload {
     kGenerated,  // the final phase follows from the main phase, so the script has only the main phase
     kOwn,        // the user wrote the operations, so the script also lists those before and after the main phase
     kOrdered,    // the same, and some operations must never overlap
-    kNever,      // each operation follows from the last response, and not from the seed
+    kNever,      // the only operation is the user's test
   };
   Scripting scripting = Scripting::kGenerated;
+  // For a built-in generator that makes operations from results: adds the links, and gives an example of each kind.
+  void (*link_results)(std::vector<ScriptedOp>* ops) = nullptr;
+  std::vector<std::pair<std::string, Json>> dependent_ops;
   absl::Status script_error;  // WorkloadOptions::script has an operation that the workload does not accept
 };
 

@@ -22,7 +22,7 @@ class Director {
   virtual ~Director() = default;
 
   // Called when the main phase begins. `decisions` is borrowed until the run ends.
-  virtual void Begin(Instant now, Decisions* decisions) = 0;
+  virtual void Begin(Decisions* decisions) = 0;
   // Called after Begin, and before each event of the main phase. Nothing in the result is before `earliest`.
   virtual Orders Look(Duration next_event, Duration earliest) = 0;
   virtual const ScriptFeed& feed() const = 0;

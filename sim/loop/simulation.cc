@@ -470,7 +470,7 @@ void Simulation::Enter(Phase phase, Instant now) {
       transit_.network().EndCalm();
       clients_.StartPhase(std::move(main_generator_), now);
       faults_.Start(now, hooks_.director == nullptr);
-      if (hooks_.director) hooks_.director->Begin(now, hooks_.decisions);
+      if (hooks_.director) hooks_.director->Begin(hooks_.decisions);
       if (hooks_.director) Direct(now);
       break;
     case Phase::kRecovery:

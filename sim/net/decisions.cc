@@ -158,8 +158,6 @@ int64_t Decisions::Choose(std::string_view kind, uint64_t key, Instant now, int6
   int64_t value;
   if (const auto next = std::ranges::find(next_, kind, &Decision::kind); next != next_.end()) {
     value = next->value;
-    forced_.push_back({std::string(kind), "", value, now.ns()});
-    SetHexKey(key, &forced_.back().key);
     next_.erase(next);
   } else if (Override* override = Find(kind, key, now); override != nullptr) {
     override->matched = true;

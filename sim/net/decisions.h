@@ -49,8 +49,6 @@ class Decisions {
 
   // Gives the next decision of each of these kinds that value, whatever its key is. Replaces the last such list.
   void ForceNext(std::vector<Decision> values) { next_ = std::move(values); }
-  // The overrides that repeat the effects of ForceNext.
-  const std::vector<Decision>& forced() const { return forced_; }
 
   // What an override says of the decision, which is not taken by that; 0 if there is none.
   int64_t OverrideOf(std::string_view kind, uint64_t key, Instant now);
@@ -78,7 +76,6 @@ class Decisions {
   absl::flat_hash_map<uint64_t, size_t> by_key_;           // by hash of kind and key; looked up only
   std::vector<size_t> reseeds_;                            // indices into overrides_, by `at`
   std::vector<Decision> next_;
-  std::vector<Decision> forced_;
 };
 
 }  // namespace gyre

@@ -118,7 +118,7 @@ ETCD = ("etcd --name $1 --initial-cluster $2 --listen-peer-urls http://0.0.0.0:2
 FOLDER, QUEUE = "exists_then_mkdir.py", "queue_not_flushed.py"
 
 PROJECTS = [
-    *map(durable_raft, ("answers-before-saving", "compares-terms-only", "forgets-term", "reads-at-once")),
+    *map(durable_raft, ("compares-terms-only", "lease-too-long", "reads-at-once")),
     *map(python_raft, ("leader-reads-locally", "elects-outdated", "commits-without-majority")),
     cpp_node("log-on-disk", "log-kv.cc", "-w lin-kv --node-count 1 --time-limit 10 --nemesis kill,power,disk --disk-faults fsync-error "
              "--disk posix --crash-at call", "syncs-again", [

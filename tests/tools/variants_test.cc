@@ -54,7 +54,7 @@ TEST_CASE("variants stay within the faults that the user asked for") {
   RunConfig config = Cluster();
   const SavedFailure failure = Measured(1, 1);
   bool may_move = true;
-  bool may_lengthen = true;
+  Duration longest = Seconds(6);
   SUBCASE("drawn faults") {}
   SUBCASE("named targets") {
     config.nemesis.targets = {"n0"};
@@ -66,18 +66,25 @@ TEST_CASE("variants stay within the faults that the user asked for") {
   }
   SUBCASE("a user's test") {
     AddNode({.name = "test", .role = NodeConfig::Role::kClient}, &config.nodes);
-    may_lengthen = false;
+    longest = Seconds(5);
+  }
+  SUBCASE("a user's test with faults by hand") {
+    AddNode({.name = "test", .role = NodeConfig::Role::kClient}, &config.nodes);
+    config.faults[0] = Kill("n0", "by-hand");
+    may_move = false;
+    longest = Seconds(2);
   }
   VariantMaker maker(&config, &failure);
   bool has_moved = false;
-  bool has_lengthened = false;
+  Duration length;
   for (uint64_t number = 1; number <= 64; ++number) {
     const std::vector<Fault> faults = maker.Make(number).config.faults;
     has_moved = has_moved || faults[0].details != config.faults[0].details;
-    has_lengthened = has_lengthened || faults[1].at - faults[0].at > Seconds(2);
+    length = std::max(length, faults[1].at - faults[0].at);
   }
   CHECK(has_moved == may_move);
-  CHECK(has_lengthened == may_lengthen);
+  CHECK(length <= longest);
+  CHECK(length > longest - Seconds(1));
 }
 
 TEST_CASE("a built-in workload accepts its own operations as a script, and no others") {

@@ -72,7 +72,7 @@ void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants
     if (!rival.ok() || !rival->fails) continue;
     Calibrate(rival->config, variants, trials, &rival->scenario.failure);
     // The best of several measurements is too high, so a rival must be clearly better.
-    if (needed(*rival) < needed(*best) / 3 * 2) *best = *std::move(rival);
+    if (!trials->stopped() && needed(*rival) < needed(*best) / 3 * 2) *best = *std::move(rival);
   }
 }
 

@@ -24,6 +24,7 @@ absl::Status RunScript::Check(const Workload& workload) const {
 
 SimulationLoad RunScript::LoadOf(const WorkloadOptions& options, Workload workload) {
   if (surroundings_.records_script) scripting_ = workload.scripting;
+  link_results_ = workload.link_results;
   const ScriptFeed* feed = nullptr;
   if (config_.script.has_value()) {
     played_ = {config_.script->main, config_.time_limit};
@@ -43,6 +44,7 @@ void RunScript::Report(ProgramRun* program, RunResult* result) {
     op.value = played->value;  // which its links describe
     op.follows = played->follows;
   }
+  if (link_results_ != nullptr) link_results_(&script.main);
   if (program != nullptr) program->LinkResults(&script);
   result->script = std::move(script);
   result->main_phase = recorded_.end;

@@ -23,6 +23,7 @@ class RunScript {
   const RunConfig& config_;
   const RunSurroundings& surroundings_;
   Workload::Scripting scripting_ = Workload::Scripting::kNever;
+  decltype(Workload::link_results) link_results_ = nullptr;
   ScriptFeed played_;
   ScriptFeed recorded_;
 };

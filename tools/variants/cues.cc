@@ -15,6 +15,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxWords = 8;
+constexpr size_t kMaxRoleCues = 8;
 constexpr size_t kMaxAimedMessages = 32;  // more than these are noise that the shrinker could not remove
 
 // Numbers, ids and paths differ between runs.
@@ -31,27 +32,28 @@ std::string PlainWordsOf(absl::string_view line) {
 
 }  // namespace
 
-void NodeWatch::Listen(const RunConfig* config, RunSurroundings* surroundings) {
+void NodeWatch::Listen(const RunConfig* config, const std::vector<Duration>* steps, RunSurroundings* surroundings) {
   surroundings->recorded = [this](const JournalRecord& record) {
     now_ = record.time;
-    if (record.kind != JournalRecord::Kind::kPhase) return;
-    main_start_ = record.text == "main" ? std::optional(record.time) : std::nullopt;
+    if (record.kind == JournalRecord::Kind::kPhase && record.text == "main") main_start_ = record.time;
   };
-  surroundings->sent = [this, config](const Message& message, const Roster& roster) {
-    if (!main_start_.has_value()) return;
+  surroundings->sent = [this, config, steps](const Message& message, const Roster& roster) {
     const std::string& from = roster.name(message.src);
     const std::string& to = roster.name(message.dest);
-    on_message({from, to, message.type, ++sent_[{from, to, message.type}], "", 0});
+    if (main_start_.has_value()) {
+      for (; step_ < steps->size() && (*steps)[step_] <= now_ - *main_start_; ++step_) sent_.clear();
+      on_message({from, to, message.type, step_, ++sent_[{from, to, message.type}], "", 0});
+    }
     if (message.type.empty() || FindNode(config->nodes, from) == nullptr) return;
     // A node reports its role to c0.
     const bool is_reply = IsClientName(to) && to != ClientName(0);
-    on_event({now_ - *main_start_, from, is_reply ? Cue::Kind::kReplies : Cue::Kind::kSends, message.type});
+    on_event({now_ - main_start_.value_or(now_), from, is_reply ? Cue::Kind::kReplies : Cue::Kind::kSends, message.type});
   };
   surroundings->logged = [this, config](size_t node, Instant time, std::string_view bytes) {
-    if (!main_start_.has_value() || node >= config->nodes.size()) return;
+    if (node >= config->nodes.size()) return;
     for (const absl::string_view line : absl::StrSplit(ToAbsl(bytes), '\n')) {
       std::string words = PlainWordsOf(line);
-      if (!words.empty()) on_event({time - *main_start_, config->nodes[node].name, Cue::Kind::kLogs, std::move(words)});
+      if (!words.empty()) on_event({time - main_start_.value_or(time), config->nodes[node].name, Cue::Kind::kLogs, std::move(words)});
     }
   };
 }
@@ -67,11 +69,12 @@ std::vector<Duration> StepTimesOf(const RunConfig& config) {
 
 CueRecorder::CueRecorder(const RunConfig* config, RunSurroundings* surroundings)
     : config_(*config), steps_(StepTimesOf(*config)) {
-  watch_.Listen(config, surroundings);
+  watch_.Listen(config, &steps_, surroundings);
   watch_.on_event = [this](const Cue& event) {
-    for (; next_step_ < steps_.size() && steps_[next_step_] <= event.at; ++next_step_) EndWindow();
-    const bool is_at_step = event.at == (next_step_ == 0 ? Duration() : steps_[next_step_ - 1]);
-    const bool is_of_load = event.kind == Cue::Kind::kReplies && !HasShortScript(config_);
+    if (event.at > Duration() && !std::exchange(has_begun_, true)) EndSetup();
+    for (; has_begun_ && next_step_ < steps_.size() && steps_[next_step_] <= event.at; ++next_step_) EndWindow();
+    const bool is_at_step = next_step_ > 0 && event.at == steps_[next_step_ - 1];
+    const bool is_of_load = event.kind == Cue::Kind::kReplies && !(has_begun_ && HasShortScript(config_));
     if (next_step_ == steps_.size() || is_at_step || is_of_load) return;
     FirstEvent& first = window_.try_emplace({event.kind, event.text}, FirstEvent{event}).first->second;
     first.is_shared = first.is_shared || first.cue.node != event.node;
@@ -93,6 +96,20 @@ CueRecorder::CueRecorder(const RunConfig* config, RunSurroundings* surroundings)
   };
 }
 
+// A real cluster elects its leader during the setup. That node then logs the most lines that no other node logs.
+void CueRecorder::EndSetup() {
+  std::map<std::string, std::vector<Cue>> by_node;
+  for (const auto& [what, first] : std::exchange(window_, {})) {
+    if (!first.is_shared && FindNode(config_.nodes, first.cue.node)->role == NodeConfig::Role::kServer) {
+      by_node[first.cue.node].push_back(first.cue);
+    }
+  }
+  const auto leader = std::ranges::max_element(by_node, {}, [](const auto& each) { return each.second.size(); });
+  if (leader == by_node.end() || ServerNames(config_.nodes).size() < 2) return;
+  cues_ = leader->second;
+  cues_.resize(std::min(cues_.size(), kMaxRoleCues));
+}
+
 void CueRecorder::EndWindow() {
   const Cue* last = nullptr;
   // A message is preferred to a log line of the same moment, since logs change more often.
@@ -104,7 +121,7 @@ void CueRecorder::EndWindow() {
 }
 
 void CueRecorder::Finish(SavedFailure* failure) {
-  EndWindow();
+  has_begun_ ? EndWindow() : EndSetup();
   failure->cues = std::move(cues_);
   if (messages_.size() > kMaxAimedMessages) messages_.clear();
   failure->messages = std::move(messages_);

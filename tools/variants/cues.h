@@ -14,11 +14,11 @@
 
 namespace gyre {
 
-// Reports what the nodes send and log during the main phase.
+// Reports what the nodes send and log during a run. Events before the main phase have the time 0.
 class NodeWatch {
  public:
-  // `config` is borrowed. The watch must outlive the run.
-  void Listen(const RunConfig* config, RunSurroundings* surroundings);
+  // All are borrowed. The watch must outlive the run. `steps` are as from StepTimesOf, and may grow.
+  void Listen(const RunConfig* config, const std::vector<Duration>* steps, RunSurroundings* surroundings);
 
   std::function<void(const Cue& event)> on_event;
   // Called before the network decides about the message. `decision` and `value` are not set.
@@ -27,7 +27,8 @@ class NodeWatch {
  private:
   std::optional<Instant> main_start_;
   Instant now_;
-  std::map<std::tuple<std::string, std::string, std::string>, uint64_t> sent_;  // by sender, receiver and type
+  uint64_t step_ = 0;
+  std::map<std::tuple<std::string, std::string, std::string>, uint64_t> sent_;  // since that step, by link and type
 };
 
 // The times of the faults, and of the operations if the script is short. Ascending, each once.
@@ -45,11 +46,13 @@ class CueRecorder {
     Cue cue;
     bool is_shared = false;  // another node showed it too
   };
+  void EndSetup();
   void EndWindow();
 
   const RunConfig& config_;
   const std::vector<Duration> steps_;
   NodeWatch watch_;
+  bool has_begun_ = false;  // the main phase
   size_t next_step_ = 0;
   std::map<std::pair<Cue::Kind, std::string>, FirstEvent> window_;  // the events since the last step
   std::vector<Cue> cues_;

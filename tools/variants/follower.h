@@ -2,7 +2,10 @@
 // cue's part in this run. One thread.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "sim/loop/director.h"
@@ -17,7 +20,7 @@ class Follower : public Director {
   // Both are borrowed. The follower must outlive the run.
   Follower(const Variant* variant, RunSurroundings* surroundings);
 
-  void Begin(Instant now, Decisions* decisions) override;
+  void Begin(Decisions* decisions) override;
   Orders Look(Duration next_event, Duration earliest) override;
   const ScriptFeed& feed() const override { return feed_; }
 
@@ -34,9 +37,13 @@ class Follower : public Director {
   const Variant& variant_;
   const RunConfig& config_;
   NodeMap map_;
+  const std::vector<Duration> saved_steps_;
+  std::vector<Duration> steps_;  // that were handed out, with their times in this run
   NodeWatch watch_;
-  Decisions* decisions_ = nullptr;
-  std::vector<Decision> forced_;
+  std::map<std::string, std::set<size_t>> role_cues_;  // that each node has shown during the setup
+  Decisions* decisions_ = nullptr;                     // from the main phase on
+  std::vector<Decision> forcing_;  // for the message that is being sent
+  std::vector<Decision> forced_;   // with their keys
   ScriptFeed feed_;
   std::vector<Fault> faults_;  // that were handed out
   std::vector<ScriptedOp> waiting_;
@@ -44,7 +51,6 @@ class Follower : public Director {
   size_t next_cue_ = 0;
   bool has_begun_ = false;
   Duration shift_;      // of this run's times against the saved ones
-  Duration last_step_;  // in this run
   Duration deadline_;   // for the next cue
   std::optional<Duration> seen_;
 };

@@ -38,13 +38,13 @@ Renaming SwapOf(const std::string& a, const std::string& b) {
   return {{a, b}, {b, a}, {a + kAdapterEnding, b + kAdapterEnding}, {b + kAdapterEnding, a + kAdapterEnding}};
 }
 
+}  // namespace
+
 bool HasFaultsByHand(const RunConfig& config) {
   return std::ranges::any_of(config.faults, [&](const Fault& fault) {
     return fault.kind == "by-hand" || std::ranges::count(config.nemesis.faults, NemesisOf(fault).name) == 0;
   });
 }
-
-}  // namespace
 
 NodeMap::NodeMap(const RunConfig* config) : config_(*config), asked_(AskedNodes(*config)) {
   for (const NodeConfig& node : config_.nodes) actors_[node.name] = node.name;
@@ -107,13 +107,14 @@ Fault NodeMap::Mapped(Fault fault) const {
   return fault;
 }
 
-// Client c uses node c modulo the number of nodes.
-ScriptedOp NodeMap::Mapped(ScriptedOp op) const {
+// Client c uses node c modulo the number of nodes. A client has a session, so it moves only before its first operation.
+ScriptedOp NodeMap::Mapped(ScriptedOp op) {
   const auto nodes = static_cast<uint32_t>(asked_.size());
   const uint32_t client = op.client % config_.concurrency;
   const auto node = static_cast<uint32_t>(std::ranges::find(asked_, ActorOf(asked_[client % nodes])) - asked_.begin());
   const uint32_t moved = client - client % nodes + node;
-  if (node < nodes && node < config_.concurrency) op.client = moved < config_.concurrency ? moved : moved - nodes;
+  const bool can_move = node < nodes && node < config_.concurrency;
+  op.client = clients_.emplace(client, !can_move ? client : moved < config_.concurrency ? moved : moved - nodes).first->second;
   return op;
 }
 

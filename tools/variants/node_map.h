@@ -10,6 +10,9 @@
 
 namespace gyre {
 
+// Whether the user has written some of the faults, so that a sweep might not draw similar ones.
+bool HasFaultsByHand(const RunConfig& config);
+
 class NodeMap {
  public:
   // Each node starts with its own part. `config` is borrowed.
@@ -23,7 +26,7 @@ class NodeMap {
   void Shuffle(Draw& draw);
 
   Fault Mapped(Fault fault) const;
-  ScriptedOp Mapped(ScriptedOp op) const;
+  ScriptedOp Mapped(ScriptedOp op);
 
  private:
   bool AreInterchangeable(const std::string& a, const std::string& b) const;
@@ -33,6 +36,7 @@ class NodeMap {
   const std::vector<std::string> asked_;
   std::map<std::string, std::string> actors_;  // by part
   std::set<std::string> bound_;                // actors
+  std::map<uint32_t, uint32_t> clients_;       // by saved client
 };
 
 }  // namespace gyre

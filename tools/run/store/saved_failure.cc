@@ -16,8 +16,8 @@ static void ListFields(Cue& of, auto visit) {
 }
 
 static void ListFields(AimedMessage& of, auto visit) {
-  visit("from", of.from), visit("to", of.to), visit("type", of.type), visit("number", of.number);
-  visit("decision", of.decision), visit("value", of.value);
+  visit("from", of.from), visit("to", of.to), visit("type", of.type), visit("step", of.step);
+  visit("number", of.number), visit("decision", of.decision), visit("value", of.value);
 }
 
 static void ListFields(SavedFailure& of, auto visit) {
@@ -34,7 +34,7 @@ std::optional<SavedFailure> SavedFailureFromJson(const Json& json) {
   const bool has_numbers = std::ranges::adjacent_find(failing, std::greater_equal()) == failing.end() &&
                            (failing.empty() || (failing.front() > 0 && failing.back() <= failure.variants));
   const bool has_times =
-      std::ranges::is_sorted(failure.cues, {}, &Cue::at) && (failure.cues.empty() || failure.cues[0].at > Duration());
+      std::ranges::is_sorted(failure.cues, {}, &Cue::at) && (failure.cues.empty() || failure.cues[0].at >= Duration());
   const auto is_known = [](const AimedMessage& each) { return IsOfMessage({each.decision, ""}); };
   return has_numbers && has_times && std::ranges::all_of(failure.messages, is_known) ? std::optional(failure) : std::nullopt;
 }

@@ -15,7 +15,7 @@ namespace gyre {
 // An event of the failing run that only one node showed, and that the next fault or operation came after.
 struct Cue {
   enum class Kind : uint8_t { kSends, kReplies, kLogs };
-  Duration at;  // after the main phase began
+  Duration at;  // after the main phase began; 0 for an event of the setup, which only shows the role of its node
   std::string node;
   Kind kind = Kind::kSends;
   std::string text;  // the type of the message, or the plain words of the log line
@@ -27,7 +27,8 @@ struct AimedMessage {
   std::string from;
   std::string to;
   std::string type;
-  uint64_t number = 0;  // among the main phase's messages with that sender, receiver and type, from 1
+  uint64_t step = 0;    // the number of different times with a fault or an operation, up to the message
+  uint64_t number = 0;  // among the messages with that sender, receiver and type since the last of those times, from 1
   std::string decision;
   int64_t value = 0;
 };

@@ -1,0 +1,116 @@
+#include "tools/variants/timing.h"
+
+#include <algorithm>
+#include <set>
+#include <span>
+#include <vector>
+
+#include "sim/faults/active_faults.h"
+#include "tools/search/changes.h"
+#include "tools/variants/cues.h"
+#include "tools/variants/node_map.h"
+
+namespace gyre {
+namespace {
+
+constexpr Duration kTightGap = Milliseconds(50);  // a shorter gap is probably part of a race, so it is not stretched
+constexpr Duration kMaxRoom = Milliseconds(300);
+constexpr Duration kLongestDrawnFault = Seconds(5);  // that every schedule draws
+
+// The time between two steps or cues.
+struct TimeGap {
+  Duration from;
+  Duration saved;
+  Duration length;  // in the variant
+  bool has_fault = false;
+};
+
+bool HasFaultAt(const RunConfig& config, Duration time) {
+  ActiveFaults active;
+  for (const Fault& fault : config.faults) {
+    if (fault.at > time) break;
+    if (IsBeginning(fault)) active.Begin(fault);
+    if (!IsBeginning(fault)) active.End(fault);
+  }
+  return std::ranges::any_of(Nemeses(), [&](const Nemesis& nemesis) { return !active.Of(nemesis).empty(); });
+}
+
+std::vector<TimeGap> GapsOf(const Variant& variant) {
+  const RunConfig& config = variant.config;
+  const std::vector<Duration> steps = StepTimesOf(config);
+  std::set<Duration> times(steps.begin(), steps.end());
+  times.insert({Duration(), config.time_limit});
+  for (const Fault& fault : config.faults) times.insert(fault.at);
+  for (const Cue& cue : variant.cues) times.insert(cue.at);
+  std::vector<TimeGap> gaps;
+  for (auto from = times.begin(), to = std::next(from); to != times.end(); from = to++) {
+    gaps.push_back({*from, *to - *from, *to - *from, HasFaultAt(config, *from)});
+  }
+  return gaps;
+}
+
+// An operation may have succeeded only just, such as right after an election.
+void AddRoom(const RunConfig& config, Draw& draw, std::vector<TimeGap>* gaps) {
+  std::set<Duration> roomy;
+  for (size_t i = 0; HasShortScript(config) && i < config.script->main.size(); ++i) {
+    if (i == 0 || config.script->main[i - 1].overlaps == 0) roomy.insert(config.script->main[i].at);
+  }
+  const int64_t percent = draw.Between(110, 200);
+  for (TimeGap& gap : *gaps) {
+    if (gap.saved >= kTightGap) gap.length = gap.saved / 100 * percent;
+    if (roomy.contains(gap.from + gap.saved)) gap.length = gap.length + Duration(draw.Between(0, kMaxRoom.ns()));
+  }
+}
+
+// `outage` has the gaps from the start of a fault until no fault is active. A user's test may rightly fail if that
+// lasts longer than any fault that it was written for.
+void SetOutageLength(const RunConfig& config, Duration extra, std::span<TimeGap> outage) {
+  Duration saved;
+  Duration length;
+  for (const TimeGap& gap : outage) {
+    saved = saved + gap.saved;
+    length = length + gap.length;
+  }
+  if (HasUsersTest(config)) {
+    const Duration drawn = config.nemesis.interval.has_value() ? *config.nemesis.interval * 2 : kLongestDrawnFault;
+    const Duration limit = HasFaultsByHand(config) ? saved : std::max(saved, drawn);
+    for (TimeGap& gap : outage) gap.length = length > limit ? gap.saved : gap.length;
+    extra = std::min(extra, limit - (length > limit ? saved : length));
+  }
+  TimeGap& widest = *std::ranges::max_element(outage, {}, &TimeGap::saved);
+  widest.length = widest.length + extra;
+}
+
+}  // namespace
+
+bool MayWaitAt(const RunConfig& config, Duration time) { return !HasUsersTest(config) || !HasFaultAt(config, time); }
+
+void Retime(Timing timing, Draw& draw, Variant* variant) {
+  RunConfig& config = variant->config;
+  std::vector<TimeGap> gaps = GapsOf(*variant);
+  if (timing == Timing::kRoomy) AddRoom(config, draw, &gaps);
+  for (TimeGap& gap : gaps) {
+    if (timing == Timing::kJittered) gap.length = std::max(gap.saved / 100 * draw.Between(75, 133), Nanoseconds(1));
+  }
+  const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, 4000)) : Duration();
+  for (auto from = gaps.begin(); (from = std::ranges::find(from, gaps.end(), true, &TimeGap::has_fault)) != gaps.end();) {
+    const auto to = std::ranges::find(from, gaps.end(), false, &TimeGap::has_fault);
+    SetOutageLength(config, extra, {from, to});
+    from = to;
+  }
+  std::vector<Duration> starts = {Duration()};
+  for (const TimeGap& gap : gaps) starts.push_back(starts.back() + gap.length);
+  const auto move = [&](Duration* time) {
+    if (gaps.empty()) return;
+    const auto gap = std::ranges::upper_bound(gaps, *time, {}, &TimeGap::from) - 1;
+    const __int128_t part = __int128_t{(*time - gap->from).ns()} * gap->length.ns() / gap->saved.ns();
+    *time = starts[gap - gaps.begin()] + Duration(static_cast<int64_t>(part));
+  };
+  for (Fault& fault : config.faults) move(&fault.at);
+  for (Duration& change : config.pace_changes) move(&change);
+  for (Cue& cue : variant->cues) move(&cue.at);
+  for (size_t i = 0; config.script.has_value() && i < config.script->main.size(); ++i) move(&config.script->main[i].at);
+  move(&config.time_limit);
+}
+
+}  // namespace gyre

@@ -1,0 +1,22 @@
+// Moves the faults, operations and cues of a variant in time, and keeps their order. Pure functions.
+#pragma once
+
+#include <cstdint>
+
+#include "tools/variants/variant.h"
+
+namespace gyre {
+
+enum class Timing : uint8_t {
+  kSaved,
+  kJittered,    // each gap is up to a third longer or shorter
+  kRoomy,       // gaps are up to twice as long, and operations come a little later
+  kLongFaults,  // each fault lasts seconds longer
+};
+
+void Retime(Timing timing, Draw& draw, Variant* variant);
+
+// Whether the run may wait for a cue at that time. Waiting would prolong a fault, which a user's test may not survive.
+bool MayWaitAt(const RunConfig& config, Duration time);
+
+}  // namespace gyre

@@ -102,7 +102,7 @@ TEST_CASE("a built-in workload accepts its own operations as a script, and no ot
       GeneratorContext context = {77, Instant(), 4, 2, {0, 1, 2, 3}, {0, 1, 2, 3}, std::vector(4, ProcessId(0))};
       Script script;
       for (uint64_t id = 0; id < 500; ++id) {
-        std::ranges::rotate(context.free_threads, context.free_threads.begin() + 1);
+        std::rotate(context.free_threads.begin(), context.free_threads.begin() + 1, context.free_threads.end());
         const Emit emit = std::get<Emit>(workload.generator->Next(context));
         workload.generator->Taken(context, emit);
         script.main.push_back({id, Duration(), 0, std::string(emit.f.text()), emit.value});

@@ -11,7 +11,7 @@ import runs
 from golden import Message
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
-RESTART = '{"at": "0.5s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.51s", "f": "start"}\n'
+RESTART = '{"at": "0.5s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.51s", "f": "start", "files": "kept"}\n'
 FIX = ('order["version"] += 1', 'order["version"] += 1; save()')
 
 
@@ -37,8 +37,9 @@ class Orders(Changes):
         self.write("restart.jsonl", RESTART)
 
     def find(self):
-        self.gyre("test", "-w", "./customers.py", "--bin", "./shop.py", "--node-count", "1", "--concurrency", "1", "--rate", "20",
-                  "--time-limit", "1", "--faults", "restart.jsonl", "--recover-within", "0", "--seed", "1", status=1)
+        self.gyre("sweep", *runs.FIRST_FAILURE, "--seeds", "1-30", "--fixed", "-w", "./customers.py", "--bin", "./shop.py",
+                  "--node-count", "1", "--concurrency", "1", "--rate", "20", "--time-limit", "1", "--faults", "restart.jsonl",
+                  "--recover-within", "0", status=1)
 
     @runs.long
     def test_operations_outlive_the_generator_and_follow_results(self):
@@ -121,7 +122,8 @@ class StaleLeader(Changes):
         self.assertEqual(os.path.realpath(self.path("store/latest")), latest)
 
         os.mkdir(self.path("seeds"))
-        self.write("seeds/bug.json", self.read("bug.json").replace('"node"', '"../node"', 1))
+        seed = self.seed()
+        self.write("seeds/bug.json", json.dumps({**seed, "config": {**seed["config"], "bin": "../node"}}))
         (file,) = self.gyre("replay", "seeds", "--json", status=4).json()["files"]
         self.assertEqual((file["valid"], file["variants"]["failed_in"]), (False, 1))
 

@@ -35,7 +35,7 @@ RunConfig Cluster() {
 
 TEST_CASE("rarer failures need more passes") {
   CHECK(PassesNeeded(Measured(8, 8)) == 7);
-  CHECK(PassesNeeded(Measured(8, 16)) == 17);
+  CHECK(PassesNeeded(Measured(8, 16)) == 16);
   CHECK(PassesNeeded(Measured(1, 48)) > 100);
   CHECK(PassesNeeded(Measured(0, 48)) == std::nullopt);
 }

@@ -283,16 +283,17 @@ absl::Status AddScripted(const Script& script, const WorkloadDescription& descri
   for (const std::vector<ScriptedOp>* phase : {&script.main, &script.last}) {
     for (const ScriptedOp& op : *phase) {
       if (!description.checker.empty() || op.value.is_object()) continue;
-      return absl::InvalidArgumentError(
-          Concat("The workload does not accept the saved operation ", Quoted(Json(op.f)), " with the value ",
-                 Quoted(op.value), ", which is not an object. Correct it in the seed file."));
+      return absl::InvalidArgumentError(Concat("The workload does not accept the saved operation ", Quoted(Json(op.f)),
+                                               " with the value ", Quoted(op.value),
+                                               ", which is not an object. Correct it in the seed file."));
     }
   }
   for (const ScriptedOp& op : script.last) {
     const std::pair<Atom, Json> saved(Atom(op.f), op.value);
     const bool has_kind = std::ranges::count(*final_ops, saved.first, &std::pair<Atom, Json>::first) > 0;
     if (!has_kind) {
-      return absl::InvalidArgumentError(Concat("The workload no longer has the saved final operation ", Quoted(Json(op.f)),
+      return absl::InvalidArgumentError(Concat("The workload no longer has the saved final operation ",
+                                               Quoted(Json(op.f)),
                                                ". Rename the operation in the seed file, or remove it there."));
     }
     if (std::ranges::count(*final_ops, saved) == 0) final_ops->push_back(saved);
@@ -330,7 +331,9 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
     Workload built_in = GeneratingRowOf(description)->make(options);
     workload.generator = std::move(built_in.generator);
     workload.final_generator = std::move(built_in.final_generator);
-    if (options.script != nullptr) workload.script_error = CheckScriptFits(*options.script, *GeneratingRowOf(description));
+    if (options.script != nullptr) {
+      workload.script_error = CheckScriptFits(*options.script, *GeneratingRowOf(description));
+    }
   }
   std::vector<std::pair<Atom, Json>> final_ops;
   for (const Json& op : description.final_ops) final_ops.push_back(InvocationOf(op, description));

@@ -20,7 +20,7 @@ struct ProgramLoad {
   WorkloadProgram* program = nullptr;
   std::string driver;  // the node on which the program invokes operations
   Decisions* decisions = nullptr;
-  absl::Status* mistake = nullptr;  // gets the first error of `generate`, which ends the main phase
+  absl::Status* mistake = nullptr;            // gets the first error of `generate`, which ends the main phase
   std::vector<DerivedOp>* derived = nullptr;  // optional
 };
 

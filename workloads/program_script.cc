@@ -72,7 +72,8 @@ class ResultLinker {
         const std::optional<Json> value = Generate(changed);
         for (const Json::Array& argument : arguments) {
           if (!Follows(*op, argument, was, value)) continue;
-          op->follows.push_back({argument, source, Json::Array(path.begin() + (has_arguments ? 0 : 1), path.end()), was});
+          op->follows.push_back(
+              {argument, source, Json::Array(path.begin() + (has_arguments ? 0 : 1), path.end()), was});
         }
       }
     }
@@ -83,7 +84,9 @@ class ResultLinker {
   static bool Follows(const ScriptedOp& op, const Json::Array& argument, const Json& was,
                       const std::optional<Json>& changed) {
     const Json& before = *FindByPath(op.value, argument);
-    if (!changed.has_value()) return before == was && std::ranges::count(op.follows, argument, &ResultLink::argument) == 0;
+    if (!changed.has_value()) {
+      return before == was && std::ranges::count(op.follows, argument, &ResultLink::argument) == 0;
+    }
     const Json* after = FindByPath(*changed, argument);
     return after != nullptr && FollowedArgument(before, was, ChangedLeaf(was)) == *after;
   }
@@ -142,9 +145,13 @@ absl::Status CheckStillGenerated(WorkloadProgram& program, const Script& script,
     const absl::StatusOr<Json> op = program.Ask(request, "op", [&](const Json& question) -> absl::StatusOr<Json> {
       const Json* f = question.Find("earlier");
       const absl::StatusOr<uint64_t> bound = BoundOfDraw(question);
-      if (f == nullptr || !f->is_string()) return bound.ok() ? absl::StatusOr<Json>(draw.Below(*bound)) : bound.status();
+      if (f == nullptr || !f->is_string()) {
+        return bound.ok() ? absl::StatusOr<Json>(draw.Below(*bound)) : bound.status();
+      }
       const Json::Array& earlier = succeeded[f->AsString()];
-      const auto had_succeeded = [&](const ScriptedOp& each) { return Json(each.f) == *f && each.outcome == OpType::kOk; };
+      const auto had_succeeded = [&](const ScriptedOp& each) {
+        return Json(each.f) == *f && each.outcome == OpType::kOk;
+      };
       // The samples cannot show the operations that need a result which this run lacks.
       if (earlier.empty() && std::ranges::any_of(script.main, had_succeeded)) missing.clear();
       const uint64_t pick = draw.Below(earlier.size() + 1);

@@ -17,7 +17,7 @@ std::pair<Atom, Json> InvocationOf(Json op, const WorkloadDescription& descripti
 // A call of `generate` that got earlier operations.
 struct DerivedOp {
   uint64_t index = 0;
-  std::vector<Json> answers;                        // to its questions, in order
+  std::vector<Json> answers;                         // to its questions, in order
   std::vector<std::pair<size_t, uint64_t>> sources;  // the position of each earlier operation there, and its index
 };
 

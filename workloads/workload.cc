@@ -45,7 +45,8 @@ SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, const
   load.opening = std::move(workload.opening);
   const std::shared_ptr<Generator> generator = std::move(workload.generator);
   load.generator =
-      script == nullptr ? MainPhase(options, std::make_unique<SharedGenerator>(generator)) : Scripted(script, generator);
+      script == nullptr ? MainPhase(options, std::make_unique<SharedGenerator>(generator))
+                        : Scripted(script, generator);
   if (workload.probes_per_node > 0) load.probes = generator;
   load.probes_per_node = workload.probes_per_node;
   load.final_generator = std::move(workload.final_generator);

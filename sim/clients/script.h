@@ -37,7 +37,8 @@ struct ScriptedOp {
 
 struct Script {
   std::vector<ScriptedOp> main;  // by time
-  // The different operations before and after the main phase. Only `f` and `value` are set. The workload schedules them.
+  // The different operations before and after the main phase. Only `f` and `value` are set. The workload schedules
+  // them.
   std::vector<ScriptedOp> first = {};
   std::vector<ScriptedOp> last = {};
 

@@ -11,7 +11,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/container/flat_hash_set.h"
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
 #include "sim/clients/client_threads.h"
@@ -22,6 +21,7 @@
 #include "sim/loop/failure_watch.h"
 #include "sim/loop/fault_injector.h"
 #include "sim/loop/harness.h"
+#include "sim/loop/node_names.h"
 #include "sim/loop/servers.h"
 #include "sim/net/envelope.h"
 #include "sim/net/packet_transit.h"
@@ -33,21 +33,6 @@ namespace {
 constexpr uint64_t kProgressEvery = 4096;  // events
 
 Instant current_virtual_time;
-
-absl::Status CheckNames(const std::vector<std::string>& names) {
-  absl::flat_hash_set<std::string> seen;
-  for (const std::string& name : names) {
-    if (name.empty()) return absl::InvalidArgumentError("a node's name is empty: give every node a name");
-    if (IsClientName(name)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "the node name \"", name, "\" is reserved: c0, c1, ... are the clients; choose another, such as n1"));
-    }
-    if (!seen.insert(name).second) {
-      return absl::InvalidArgumentError(absl::StrCat("the node name \"", name, "\" is given twice: names must differ"));
-    }
-  }
-  return absl::OkStatus();
-}
 
 // The nodes that are no services.
 std::vector<std::string> ProgramsIn(const SimulationConfig& config) {
@@ -596,7 +581,7 @@ absl::StatusOr<SimulationResult> Simulate(const SimulationConfig& config, std::v
   CHECK(hooks.journal != nullptr && hooks.decisions != nullptr);
   CHECK(nodes.size() == config.nodes.size() + config.others.size() && !config.nodes.empty());
   CHECK(config.concurrency > 0 && load.generator != nullptr && load.client.make != nullptr);
-  if (absl::Status names = CheckNames(config.nodes); !names.ok()) return names;
+  if (absl::Status names = CheckNodeNames(config.nodes); !names.ok()) return names;
   return Simulation(config, nodes, std::move(load), hooks).Run();
 }
 

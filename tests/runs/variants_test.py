@@ -12,6 +12,7 @@ from golden import Message
 
 ROOT = os.path.dirname(os.path.dirname(runs.HERE))
 RESTART = '{"at": "0.5s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.51s", "f": "start", "files": "kept"}\n'
+CUT = {"at": "1s", "f": "start-partition", "grudge": {"n0": ["n1", "n2"], "n1": ["n0"], "n2": ["n0"]}}
 FIX = ('order["version"] += 1', 'order["version"] += 1; save()')
 
 
@@ -79,14 +80,29 @@ class Orders(Changes):
         self.assertRegex(printed, r"is the first bad commit\n(?:.*\n){3}\n +commit 2\n")
 
 
+class RefusedWrite(Changes):
+    def test_a_fix_may_refuse_the_only_write(self):
+        self.write("cut.jsonl", json.dumps(CUT) + "\n")
+        self.gyre("test", "-w", "lin-kv", "--bin", runs.built("cpp-raft"), "--node-count", "3", "--concurrency", "6", "--rate", "5",
+                  "--time-limit", "3", "--faults", "cut.jsonl", "--seed", "1")
+        self.gyre("save", "store/latest", "bug.json", status=0)
+        seed = self.seed()
+        read = {"id": 0, "at": 900_000_000, "client": 1, "f": "read", "value": [0, None]}
+        write = {"id": 1, "at": 1_100_000_000, "client": 0, "f": "write", "value": [0, 1]}
+        # Only the recovery check shows that the faults refused the write, and not a defect.
+        for recover_within, status in (("30", 0), ("0", 2)):
+            config = {**seed["config"], "operations": [read, write], "recover-within": recover_within}
+            self.write("bug.json", json.dumps({**seed, "rules": 1, "config": config}))
+            self.assertRegex(self.replay(status=status).out, "0 fail, 1 unknown|1 fail, 0 unknown")
+
+
 class StaleLeader(Changes):
     """The leader is cut off, and serves a read after the others have accepted a write."""
 
     def setUp(self):
         super().setUp()
         self.link("leader-reads-locally")
-        cut = {"at": "1s", "f": "start-partition", "grudge": {"n0": ["n1", "n2"], "n1": ["n0"], "n2": ["n0"]}}
-        self.write("cut.jsonl", json.dumps(cut) + "\n")
+        self.write("cut.jsonl", json.dumps(CUT) + "\n")
         self.gyre("sweep", *runs.FIRST_FAILURE, "--seeds", "1-30", "--fixed", "-w", "lin-kv", "--bin", "./node", "--node-count", "3",
                   "--concurrency", "6", "--rate", "15", "--time-limit", "2.5", "--faults", "cut.jsonl", "--converge-within", "1",
                   "--recover-within", "0", "--latency", "2", status=1)

@@ -10,7 +10,7 @@ CONSTANTS = FAULTS + "fault_names.h"
 HELP = "tools/cli/help.cc"  # shows examples of what users type
 CONFIG = "tools/run/config.h"
 CONFIG_TABLE = ("tools/run/config_fields.cc", "tools/run/config_json.cc", "tools/run/node_json.cc",
-                "tools/run/docker_run.cc")
+                "tools/run/docker_run.cc", "tools/run/script_json.cc")
 # Where a word such as "stop" or "disk" means a fault, and not a message or a finding.
 ABOUT_FAULTS = re.compile(r"(?i)\bf [!=]=|nemesis|\bfaults?_?\b[.\[]|Fault\b|asked_for|StruckBy")
 

@@ -166,7 +166,8 @@ TEST_CASE("a busy client of a steady load keeps only its latest operation") {
 TEST_CASE("an argument follows its result, or its operation is skipped") {
   const std::vector<ResultLink> links = {{{0}, 0, {"id"}, 17}, {{1}, 0, {"id"}, 17}};
   for (const OpType outcome : {OpType::kOk, OpType::kFail}) {
-    ScriptPlayer player({{0, Seconds(1), 0, "a", 1}, {1, Seconds(2), 1, "b", Json::Array{18, "/job/17"}, {}, {}, links}});
+    ScriptPlayer player(
+        {{0, Seconds(1), 0, "a", 1}, {1, Seconds(2), 1, "b", Json::Array{18, "/job/17"}, {}, {}, links}});
     player.At(1);
     CHECK(player.At(3).empty());
     player.Notify(0, outcome, Json::ObjectOf({{"id", 40}}));

@@ -38,7 +38,8 @@ Json EncodeFields(T value) {
     return all;
   } else {
     Json::Object fields;
-    ListFields(value, [&](const char* name, auto& field) { fields.emplace_back(name, EncodeFields(std::move(field))); });
+    ListFields(value,
+               [&](const char* name, auto& field) { fields.emplace_back(name, EncodeFields(std::move(field))); });
     return fields;
   }
 }

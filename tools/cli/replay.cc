@@ -271,7 +271,8 @@ class Replay {
 
   bool FindsDecidingVariant(const Recorded& recorded, const RunConfig& config, const StoredRun& run) {
     if (search_.has_value() || !flags_.override_file.empty()) return false;
-    const ReplayOutcome outcome = OutcomeOfReplay(recorded, run, JudgeReplay(recorded.record, "", run.record, "", false));
+    const ReplayJudgement judgement = JudgeReplay(recorded.record, "", run.record, "", false);
+    const ReplayOutcome outcome = OutcomeOfReplay(recorded, run, judgement);
     // Outside git bisect, another failure is an answer.
     if (outcome == ReplayOutcome::kDecided || (run.status == ExitStatus::kInvalid && !flags_.bisect)) return false;
     const bool is_inspected = flags_.look.is_given() || !flags_.strace.empty() || !flags_.keep_files.empty();
@@ -435,7 +436,8 @@ ExitStatus ReplayAll(CommandLine<ReplayOptions>& line, const Console& console) {
       options.as_recorded || !options.project.empty() || !options.keep_files.empty() || !options.pcap.empty()) {
     return Refuse(absl::InvalidArgumentError(
                       Concat(EscapeForTerminal(line.positional[0]), " is a directory of seed files. Only --images, "
-                             "--jobs, --json, --nearby and --strict apply to all of them; give one file to use other options.")),
+                             "--jobs, --json, --nearby and --strict apply to all of them; "
+                             "give one file to use other options.")),
                   console);
   }
   return ReplaySeeds(line.positional[0], {options.pool, options.strict, {options.images}, options.nearby, options.json},
@@ -464,10 +466,10 @@ const Subcommand<ReplayOptions> kReplayCommand(
               "replay with the recording. If they match, gyre exits with the verdict's status (0, 1 or 2), "
               "otherwise with 3. "
               "If the program or gyre's rules have changed, only the verdict counts. If a saved failure then passes, "
-              "gyre looks for it in variants of the run, and says how strong the pass is. Given a directory of seed files, "
-              "gyre replays them all, and exits with 0 if each has its expected verdict, otherwise with 4. Arguments "
-              "after -- replace the program's arguments. A Compose run uses the current services, "
-              "images and mounted files.",
+              "gyre looks for it in variants of the run, and says how strong the pass is. "
+              "Given a directory of seed files, gyre replays them all, and exits with 0 if each has its expected "
+              "verdict, otherwise with 4. Arguments after -- replace the program's arguments. A Compose run uses the "
+              "current services, images and mounted files.",
      .example = "gyre replay\ngyre replay seeds/\n"
                 "git bisect run gyre replay --bisect seeds/lost.json --bin ./node",
      .takes_run = true,

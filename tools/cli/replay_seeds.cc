@@ -97,7 +97,8 @@ SeedOutcome Replayed(const std::string& path, int core, const ReplaySeedsOptions
   const bool differs = judgement.reproduction == Reproduction::kNotReproduced ||
                        (judgement.reproduction == Reproduction::kOtherCalls && given.strict);
   SeedOutcome outcome{differs ? ExitStatus::kNotReproduced : ExitStatus::kValid, judgement.reproduction,
-                      JudgementInWords(judgement), OutcomeOfReplay(seed->recorded, *run, judgement), run->record.result};
+                      JudgementInWords(judgement), OutcomeOfReplay(seed->recorded, *run, judgement),
+                      run->record.result};
   for (const std::string& note : seed->notes) outcome.text += Concat(". ", note);
   return outcome;
 }
@@ -142,7 +143,8 @@ std::string TryVariants(const OpenedSeed& seed, const ReplaySeedsOptions& option
 }
 
 // Runs the variants that the replay calls for, and compares the result with the file's expectation.
-void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console, SeedOutcome* outcome) {
+void Conclude(const std::string& path, const ReplaySeedsOptions& options, const Console& console,
+              SeedOutcome* outcome) {
   if (outcome->status == ExitStatus::kUsage || outcome->status == ExitStatus::kBug) return;
   const absl::StatusOr<OpenedSeed> seed = OpenSeed(path, options.stack);
   if (!seed.ok()) {
@@ -220,7 +222,8 @@ ExitStatus ReplaySeeds(const std::string& directory, const ReplaySeedsOptions& o
     console.Complain(status);
     return ExitStatus::kUsage;
   }
-  WorkerPool pool(options.jobs.count(), [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
+  WorkerPool pool(options.jobs.count(),
+                  [&](uint64_t i, int core) { return Send(Replayed((*paths)[i], core, options)); });
   std::map<size_t, SeedOutcome> replayed;
   std::map<size_t, SeedOutcome> outcomes;
   Json::Array files;

@@ -24,7 +24,8 @@ ReplayOutcome OutcomeOfReplay(const Recorded& recorded, const StoredRun& run, co
   }
   if (result.valid == Validity::kValid) return ReplayOutcome::kPasses;
   const bool has_doubt = std::ranges::any_of(run.result.simulation.findings, &RunFinding::casts_doubt);
-  return result.valid == Validity::kUnknown && !has_doubt ? ReplayOutcome::kChecksNothing : ReplayOutcome::kOtherProblem;
+  return result.valid == Validity::kUnknown && !has_doubt ? ReplayOutcome::kChecksNothing
+                                                          : ReplayOutcome::kOtherProblem;
 }
 
 VariantSearch RunVariantsOfReplay(const Recorded& recorded, const RunConfig& config, VariantSearchOptions options,

@@ -1,5 +1,5 @@
-// The part of `gyre replay` that a single run and a directory of seed files share: when variants are run, and what their
-// result does to the verdict. One thread.
+// The part of `gyre replay` that a single run and a directory of seed files share: when variants are run, and what
+// their result does to the verdict. One thread.
 #pragma once
 
 #include <cstdint>

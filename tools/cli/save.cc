@@ -50,7 +50,8 @@ void RemovePrivateCues(const std::vector<PrivateVariable>& variables, const std:
     const std::vector<std::string> words = absl::StrSplit(cue.text, ' ');
     const auto is_quoted = [&](const auto& variable) {
       return std::ranges::any_of(words, [&](const std::string& word) {
-        return word == variable.value || (word.size() >= kMinSearchedSecretBytes && absl::StrContains(variable.value, word));
+        return word == variable.value ||
+               (word.size() >= kMinSearchedSecretBytes && absl::StrContains(variable.value, word));
       });
     };
     return std::ranges::any_of(variables, is_quoted) || std::ranges::any_of(secrets, is_quoted);
@@ -125,7 +126,8 @@ absl::StatusOr<SeedFile> ReadSource(const std::string& place) {
   if (!std::exchange(record->config.pack, "").empty()) Relocate(place, "", &*record);
   if (record->result.digest.empty()) {
     return absl::FailedPreconditionError(Concat("The run in ", EscapeForTerminal(place), " was cut short (",
-                                                record->result.reason, "): it cannot be replayed, so it is not saved."));
+                                                record->result.reason,
+                                                "): it cannot be replayed, so it is not saved."));
   }
   SeedFile seed;
   seed.expect = ExpectationOf(record->result);
@@ -164,7 +166,9 @@ ExitStatus Save(CommandLine<SaveOptions>& line, const Console& console) {
   seed->story = StoryOf(options, options.update ? *before : *seed, seed->record);
   std::error_code ignored;  // what cannot be made cannot be written to
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
-  if (const absl::Status status = WriteFileAtomically(path, ToText(*seed, path)); !status.ok()) return Refuse(status, console);
+  if (const absl::Status status = WriteFileAtomically(path, ToText(*seed, path)); !status.ok()) {
+    return Refuse(status, console);
+  }
   const bool changed = options.update && !(before->expect == seed->expect);
   const std::string expected = Concat(", expected ", ToString(seed->expect),
                                       changed ? Concat(", no longer ", ToString(before->expect)) : "", ". ");

@@ -40,15 +40,17 @@ absl::StatusOr<RecordedScenario> RecordScenario(const RunConfig& config, const F
   Unpin();
   if (!run.ok()) return run.status();
   const RunSummary& result = run->record.result;
-  RecordedScenario recorded = {{run->record, {result.anomaly, result.site}}, config,
-                               WithRecordedScript(config, run->result), failure.IsIn(result)};
+  RecordedScenario recorded = {{run->record, {result.anomaly, result.site}},
+                               config,
+                               WithRecordedScript(config, run->result),
+                               failure.IsIn(result)};
   cues.Finish(&recorded.scenario.failure);
   return recorded;
 }
 
 // The script has fewer events than the generator had, and gyre's rules may have changed. Either can shift a failure.
-absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, const SavedFailure& saved, uint64_t variants,
-                                                    Trials* trials) {
+absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, const SavedFailure& saved,
+                                                    uint64_t variants, Trials* trials) {
   const FailureGate failure = GateOf(saved);
   std::vector<uint64_t> numbers(variants);
   std::iota(numbers.begin(), numbers.end(), 1);
@@ -59,9 +61,14 @@ absl::StatusOr<RecordedScenario> FindFailingVariant(const RunConfig& config, con
 }
 
 // A shrunk run is often at the edge of its failure. A variant with longer faults is as small, and may be far from it.
-void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants, Trials* trials, RecordedScenario* best) {
-  const auto needed = [](const RecordedScenario& each) { return PassesNeeded(each.scenario.failure).value_or(UINT64_MAX); };
-  const auto pinned = [](const RunConfig& config) { return std::ranges::count(config.overrides, kAnyKey, &Decision::key); };
+void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants, Trials* trials,
+                       RecordedScenario* best) {
+  const auto needed = [](const RecordedScenario& each) {
+    return PassesNeeded(each.scenario.failure).value_or(UINT64_MAX);
+  };
+  const auto pinned = [](const RunConfig& config) {
+    return std::ranges::count(config.overrides, kAnyKey, &Decision::key);
+  };
   size_t rivals = 0;
   for (const VariantRun& run : failing) {
     if (needed(*best) <= kFewPasses || rivals == kMaxRivals || trials->stopped()) return;
@@ -87,7 +94,9 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
   if (!best.ok()) return best.status();
   const RunConfig scripted = best->scripted;
   const bool is_complete = std::ranges::count(config.overrides, kOperationKind, &Decision::kind) == 0;
-  if (scripted.script.has_value() && !(config.script.has_value() && is_complete)) best = RecordScenario(scripted, GateOf(saved));
+  if (scripted.script.has_value() && !(config.script.has_value() && is_complete)) {
+    best = RecordScenario(scripted, GateOf(saved));
+  }
   if (!best.ok()) return best.status();
   const std::chrono::duration<double> budget(
       std::max(kMinBudgetSeconds, kMinBudgetRuns * best->scenario.record.result.wall_seconds));

@@ -287,8 +287,9 @@ std::string FaultCounts(const RunConfig& config, const SimulationResult& simulat
 std::string Time(const RunSummary& summary) {
   const double virtual_seconds = static_cast<double>(summary.virtual_time.ns()) / 1e9;
   std::string out = absl::StrFormat("%.3f s virtual in %.2f s", virtual_seconds, summary.wall_seconds);
-  if (summary.wall_seconds > 0)
+  if (summary.wall_seconds > 0) {
     absl::StrAppendFormat(&out, ", %.1fx real time", virtual_seconds / summary.wall_seconds);
+  }
   return out;
 }
 
@@ -326,9 +327,14 @@ std::string FormatStart(const RunConfig& config) {
     return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
                   ShellWord(test->workspace->directory), "\n");
   }
+  // Saved operations have their own times, so the rate does not apply.
+  const std::string load =
+      config.script.has_value()
+          ? Count(config.script->main.size(), "saved operation")
+          : Concat(FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s");
   return Concat("Seed ", ToString(SeedOf(config)), ": ", config.workload, ", ",
                 Count(ServerNames(config.nodes).size(), "node"), ", ", Count(config.concurrency, "client"), ", ",
-                FormatDuration(config.time_limit, Seconds(1)), " s at ", FormatDecimal(config.rate), "/s\n",
+                load, "\n",
                 HasShellCommand(config) ? Concat("Run it again: ", ShellCommand(config), "\n") : "");
 }
 

@@ -62,11 +62,13 @@ std::string DescribeMissedPauses(const MissedPauses& missed) {
     const std::string& source = missed.at_lines[i].text;
     text += EscapeForTerminal(Concat("The saved pause at ", file.substr(file.rfind('/') + 1), ":", number,
                                      function.empty() ? "" : " in ", function, " was not reached",
-                                     source.empty() ? "." : ": ", source)) + "\n";
+                                     source.empty() ? "." : ": ", source)) +
+            "\n";
   }
   const uint64_t unnamed = missed.others + missed.at_lines.size() - shown;
   if (unnamed == 0) return text;
-  return Concat(text, "The replay did not reach ", WithPlural(unnamed, shown == 0 ? "saved pause" : "more saved pause"), ".\n");
+  return Concat(text, "The replay did not reach ", WithPlural(unnamed, shown == 0 ? "saved pause" : "more saved pause"),
+                ".\n");
 }
 
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run) {
@@ -81,12 +83,13 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
   }
   if (search.same.has_value()) return Concat("Still fails, in variant ", search.same->number, ".");
   if (search.tried + search.pauses.runs == 0) return "No variant was tried.";
-  std::string text = Concat("0 of ", WithPlural(search.tried, "variant"), search.different ? " have the saved failure" : " fail");
+  std::string text =
+      Concat("0 of ", WithPlural(search.tried, "variant"), search.different ? " have the saved failure" : " fail");
   if (search.pauses.runs > 0) text += Concat(", nor do ", WithPlural(search.pauses.runs, "run"), " with moved pauses");
   if (saved.variants > 0) text += Concat("; before the change, ", saved.failing.size(), " of ", saved.variants, " did");
   if (!search.different.has_value()) return text + ".";
-  return Concat(text, ". Variant ", search.different->number, " fails differently: ",
-                EscapeForTerminal(NameOfFailure(search.different->summary)), ".");
+  return Concat(text, ". Variant ", search.different->number,
+                " fails differently: ", EscapeForTerminal(NameOfFailure(search.different->summary)), ".");
 }
 
 std::string EvidenceOf(const VariantSearch& search, const Recorded& recorded, const RunConfig& config) {
@@ -111,16 +114,21 @@ std::string DescribeCalibration(const SavedFailure& saved) {
 Json ToJson(const VariantSearch& search, const SavedFailure& saved, const RunConfig& config, const std::string& store) {
   const std::optional<VariantRun>& failed = search.same.has_value() ? search.same : search.different;
   const bool is_weak = !search.same.has_value() && !search.is_strong;
-  Json json = Json::ObjectOf({{"result", search.same ? "still-fails" : failed ? "fails-differently" : "no-failure"},
-                              {"evidence", search.same ? Json() : is_weak ? "weak" : "strong"},
+  Json json = Json::ObjectOf({{"result", search.same ? "still-fails"
+                                         : failed    ? "fails-differently"
+                                                     : "no-failure"},
+                              {"evidence", search.same ? Json()
+                                           : is_weak   ? "weak"
+                                                       : "strong"},
                               {"tried", search.tried},
                               {"passed", search.passed},
                               {"moved_pauses", search.pauses.runs},
                               {"failed_in", failed.has_value() && failed->number > 0 ? Json(failed->number) : Json()},
                               {"store", store.empty() ? Json() : Json(store)},
                               {"sweep", is_weak ? Json(SweepFor(config)) : Json()}});
-  json.Set("before", saved.variants == 0 ? Json()
-                                         : Json::ObjectOf({{"tried", saved.variants}, {"failed", saved.failing.size()}}));
+  json.Set("before", saved.variants == 0
+                         ? Json()
+                         : Json::ObjectOf({{"tried", saved.variants}, {"failed", saved.failing.size()}}));
   return json;
 }
 

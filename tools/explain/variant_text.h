@@ -12,7 +12,8 @@ std::string DescribeMissedPauses(const MissedPauses& missed);
 // Empty if `run` is not invalid, or has the saved failure.
 std::string DescribeOtherFailure(const SavedFailure& saved, const RunSummary& run);
 
-// One sentence without a newline: "Still fails, in variant 3." or "0 of 8 variants fail; before the change, 7 of 8 did."
+// One sentence without a newline: "Still fails, in variant 3." or "0 of 8 variants fail; before the change, 7 of 8
+// did."
 std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved);
 // Lines on how far a search without a failure can be trusted, and on what would strengthen it. `config` is the replay.
 std::string EvidenceOf(const VariantSearch& search, const Recorded& recorded, const RunConfig& config);

@@ -42,6 +42,13 @@ std::set<std::string_view> OperationsWithoutExcuse(const History& history) {
   return names;
 }
 
+bool IsBlockedByFaults(const SimulationResult& simulation, const std::string& f) {
+  const std::vector<Op>& ops = simulation.history.ops();
+  const auto is_final = [&](const Op& op) { return op.final && op.f.text() == f; };
+  return simulation.answered_kinds.contains(f) && std::ranges::count(ops, kNemesis, &Op::process) > 0 &&
+         std::ranges::none_of(ops, is_final);
+}
+
 // Under faults, a kind of operation may never succeed in a correct system. That raises no doubt if the system answered
 // such an operation, at the latest in the recovery check. A user's operation may also be rare, or may usually fail, so
 // it takes many attempts to raise a doubt. A sweep reports the operations that no seed got to succeed.
@@ -57,7 +64,8 @@ Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, con
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
     const std::string& f = each.witness.Find("f")->AsString();
     if (has_program && each.witness.Find("count")->AsInt() < kManyAttempts && !strict.contains(f)) return true;
-    return IsExcusedByFaults(simulation, f);
+    // A fix often refuses the only write of a saved failure.
+    return config.script.has_value() ? IsBlockedByFaults(simulation, f) : IsExcusedByFaults(simulation, f);
   });
   stats.valid = stats.anomalies.empty() ? Validity::kValid : Validity::kUnknown;
   stats.details.Set("valid?", ToJson(stats.valid));
@@ -148,12 +156,9 @@ Json AssertionsOf(const SimulationResult& simulation) {
 }  // namespace
 
 bool IsExcusedByFaults(const SimulationResult& simulation, const std::string& f) {
-  const std::vector<Op>& ops = simulation.history.ops();
-  const auto is_final = [&](const Op& op) { return op.final && op.f.text() == f; };
   // Reads of a system that never changed test nothing.
   const auto is_change = [](const Op& op) { return op.type == OpType::kOk && !op.final && op.f.text() != "read"; };
-  return simulation.answered_kinds.contains(f) && std::ranges::count(ops, kNemesis, &Op::process) > 0 &&
-         std::ranges::none_of(ops, is_final) && std::ranges::any_of(ops, is_change);
+  return IsBlockedByFaults(simulation, f) && std::ranges::any_of(simulation.history.ops(), is_change);
 }
 
 CheckOptions CheckOptionsOf(const RunConfig& config) {

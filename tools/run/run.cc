@@ -334,28 +334,34 @@ absl::Status CheckMachine(const RunResult& result) {
   return absl::OkStatus();
 }
 
+absl::Status CheckLoad(const RunConfig& config, bool has_workload) {
+  if (!has_workload) return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
+  return ParseAvailability(config.availability).status();
+}
+
+void AddChooser(const RunConfig& config, const Chooser& choose, HostConfig* host) {
+  const bool has_no_pauses = config.thread_schedule == kLateSchedule && config.late == Duration();
+  if (config.thread_schedule != "fifo" && !has_no_pauses) host->choose = choose;
+  host->decide_loss = choose;
+}
+
 // `docker` is nullptr for a run without a Docker engine.
 absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const RunSurroundings& surroundings,
                                 DockerRun* docker = nullptr) {
-  const WorkloadRow* row = FindWorkload(config.workload);
   std::optional<ProgramRun> own;
   if (surroundings.workload_program != nullptr) own.emplace(&config, surroundings.workload_program);
   ProgramRun* const program = own.has_value() ? &*own : nullptr;
-  if (row == nullptr && program == nullptr) {
-    return absl::InvalidArgumentError(Concat("There is no workload ", config.workload, "."));
-  }
-  if (const auto goal = ParseAvailability(config.availability); !goal.ok()) return goal.status();
+  const WorkloadRow* row = FindWorkload(config.workload);
+  if (absl::Status status = CheckLoad(config, row != nullptr || program != nullptr); !status.ok()) return status;
   Decisions* door = nullptr;  // open as soon as nodes run
   absl::StatusOr<std::vector<NodeSpec>> specs = StartingNodesOf(config);
   if (!specs.ok()) return specs.status();
-  HostConfig host_config = HostConfigOf(config, surroundings);
   const Chooser choose = [&door](std::string_view kind, uint64_t key, Instant now, int64_t otherwise,
                                  absl::FunctionRef<int64_t(Draw&)> draw) {
     return door->Choose(kind, key, now, otherwise, draw);
   };
-  const bool has_no_pauses = config.thread_schedule == kLateSchedule && config.late == Duration();
-  if (config.thread_schedule != "fifo" && !has_no_pauses) host_config.choose = choose;
-  host_config.decide_loss = choose;
+  HostConfig host_config = HostConfigOf(config, surroundings);
+  AddChooser(config, choose, &host_config);
   if (docker != nullptr) docker->AddTo(&host_config);
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();

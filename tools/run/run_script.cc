@@ -14,7 +14,8 @@ namespace gyre {
 absl::Status RunScript::Check(const Workload& workload) const {
   if (!config_.script.has_value()) return absl::OkStatus();
   if (workload.scripting == Workload::Scripting::kNever) {
-    return absl::InvalidArgumentError("This kind of run cannot have saved operations. Remove \"operations\" from its file.");
+    return absl::InvalidArgumentError(
+        "This kind of run cannot have saved operations. Remove \"operations\" from its file.");
   }
   const bool is_built_in = WorkloadNodeOf(config_) == nullptr && workload.scripting == Workload::Scripting::kGenerated;
   const absl::Status status =

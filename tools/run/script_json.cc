@@ -10,7 +10,8 @@
 namespace gyre {
 namespace {
 
-constexpr std::string_view kFields[] = {"id", "at", "phase", "client", "node", "f", "value", "was", "overlaps", "follows"};
+constexpr std::string_view kFields[] = {"id", "at",    "phase", "client",   "node",
+                                        "f",  "value", "was",   "overlaps", "follows"};
 
 // The node that the client sends its requests to. Empty for test commands, whose values name their nodes.
 std::string NodeOfClient(const RunConfig& config, const std::vector<std::string>& asked, uint64_t client) {
@@ -56,7 +57,8 @@ bool ReadLinks(const Json& json, ScriptedOp* op) {
 
 // Returns the problem as a clause, or an empty text.
 std::string ReadSchedule(const Json& json, const ScriptedOp* previous, ScriptedOp* op) {
-  if (!HasCount(json, "id", INT64_MAX) || !HasCount(json, "at", INT64_MAX / 8) || !HasCount(json, "client", INT32_MAX)) {
+  if (!HasCount(json, "id", INT64_MAX) || !HasCount(json, "at", INT64_MAX / 8) ||
+      !HasCount(json, "client", INT32_MAX)) {
     return R"(needs "id", "at" (nanoseconds) and "client", each a number from 0)";
   }
   op->id = json.Find("id")->AsUint();
@@ -81,7 +83,9 @@ std::string ReadOperation(const Json& json, const RunConfig& config, const std::
   const Json* f = json.Find("f");
   if (f == nullptr || !f->is_string() || json.Find("value") == nullptr) return R"(needs "f" and "value")";
   for (const auto& [name, value] : json.AsObject()) {
-    if (std::ranges::count(kFields, name) == 0) return Concat("has the unknown field \"", EscapeForTerminal(name), "\"");
+    if (std::ranges::count(kFields, name) == 0) {
+      return Concat("has the unknown field \"", EscapeForTerminal(name), "\"");
+    }
   }
   ScriptedOp op = {.at = {}, .f = f->AsString(), .value = *json.Find("value")};
   if (const Json* phase = json.Find("phase")) {
@@ -106,7 +110,9 @@ Json WriteScript(const RunConfig& config) {
   const std::vector<std::string> asked = AskedNodes(config);
   Json::Array all;
   const auto add = [&](const std::vector<ScriptedOp>& ops, const char* phase) {
-    for (const ScriptedOp& op : ops) all.push_back(Json::ObjectOf({{"phase", phase}, {"f", op.f}, {"value", op.value}}));
+    for (const ScriptedOp& op : ops) {
+      all.push_back(Json::ObjectOf({{"phase", phase}, {"f", op.f}, {"value", op.value}}));
+    }
   };
   add(config.script->first, "first");
   for (const ScriptedOp& op : config.script->main) {
@@ -122,7 +128,9 @@ absl::Status ReadScript(const Json& json, RunConfig* config) {
   Script script;
   for (size_t i = 0; i < json.AsArray().size(); ++i) {
     const std::string problem = ReadOperation(json.AsArray()[i], *config, asked, &script);
-    if (!problem.empty()) return absl::InvalidArgumentError(Concat("has an operation, number ", i + 1, ", that ", problem));
+    if (!problem.empty()) {
+      return absl::InvalidArgumentError(Concat("has an operation, number ", i + 1, ", that ", problem));
+    }
   }
   config->script = std::move(script);
   return absl::OkStatus();

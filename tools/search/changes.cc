@@ -74,7 +74,9 @@ bool IsReduced(const RunConfig& config) {
   return HasShortScript(config) || std::ranges::count(config.overrides, kAnyKey, &Decision::key) > 0;
 }
 
-bool HasShortScript(const RunConfig& config) { return config.script && config.script->main.size() <= kMaxOrderedOperations; }
+bool HasShortScript(const RunConfig& config) {
+  return config.script && config.script->main.size() <= kMaxOrderedOperations;
+}
 
 bool HasUsersTest(const RunConfig& config) {
   return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;

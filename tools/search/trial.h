@@ -73,8 +73,8 @@ struct Trial {
 };
 
 // Replaces Run in the child process. `report` becomes Trial::report.
-using TrialRunner =
-    std::function<absl::StatusOr<RunResult>(size_t number, const RunConfig& config, RunSurroundings given, Json* report)>;
+using TrialRunner = std::function<absl::StatusOr<RunResult>(size_t number, const RunConfig& config,
+                                                            RunSurroundings given, Json* report)>;
 
 // The results that a search wants from a run. All pointers are borrowed.
 struct TrialRequest {

@@ -43,7 +43,8 @@ bool HasExercisedScript(const RunConfig& config, const SimulationResult& simulat
   const auto succeeds = [&](const Op& op) {
     return op.type == OpType::kOk && !op.final && op.time >= simulation.main_start;
   };
-  return !config.script.has_value() || std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) == 0 ||
+  return !config.script.has_value() ||
+         std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) == 0 ||
          std::ranges::any_of(simulation.history.ops(), succeeds);
 }
 

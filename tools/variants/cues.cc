@@ -47,13 +47,16 @@ void NodeWatch::Listen(const RunConfig* config, const std::vector<Duration>* ste
     if (message.type.empty() || FindNode(config->nodes, from) == nullptr) return;
     // A node reports its role to c0.
     const bool is_reply = IsClientName(to) && to != ClientName(0);
-    on_event({now_ - main_start_.value_or(now_), from, is_reply ? Cue::Kind::kReplies : Cue::Kind::kSends, message.type});
+    on_event(
+        {now_ - main_start_.value_or(now_), from, is_reply ? Cue::Kind::kReplies : Cue::Kind::kSends, message.type});
   };
   surroundings->logged = [this, config](size_t node, Instant time, std::string_view bytes) {
     if (node >= config->nodes.size()) return;
     for (const absl::string_view line : absl::StrSplit(ToAbsl(bytes), '\n')) {
       std::string words = PlainWordsOf(line);
-      if (!words.empty()) on_event({time - main_start_.value_or(time), config->nodes[node].name, Cue::Kind::kLogs, std::move(words)});
+      if (!words.empty()) {
+        on_event({time - main_start_.value_or(time), config->nodes[node].name, Cue::Kind::kLogs, std::move(words)});
+      }
     }
   };
 }

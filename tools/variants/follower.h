@@ -42,16 +42,16 @@ class Follower : public Director {
   NodeWatch watch_;
   std::map<std::string, std::set<size_t>> role_cues_;  // that each node has shown during the setup
   Decisions* decisions_ = nullptr;                     // from the main phase on
-  std::vector<Decision> forcing_;  // for the message that is being sent
-  std::vector<Decision> forced_;   // with their keys
+  std::vector<Decision> forcing_;                      // for the message that is being sent
+  std::vector<Decision> forced_;                       // with their keys
   ScriptFeed feed_;
   std::vector<Fault> faults_;  // that were handed out
   std::vector<ScriptedOp> waiting_;
   size_t next_op_ = 0;
   size_t next_cue_ = 0;
   bool has_begun_ = false;
-  Duration shift_;      // of this run's times against the saved ones
-  Duration deadline_;   // for the next cue
+  Duration shift_;     // of this run's times against the saved ones
+  Duration deadline_;  // for the next cue
   std::optional<Duration> seen_;
 };
 

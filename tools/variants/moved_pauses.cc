@@ -88,7 +88,9 @@ class PauseMover {
   void Try(const std::vector<RunConfig>& configs) {
     const uint64_t before = trials_.runs();
     const auto found = trials_.FirstWith(failure_, configs.size(), [&](size_t i) { return configs[i]; });
-    result_.runs += found.has_value() ? found->number + 1 : trials_.stopped() ? trials_.runs() - before : configs.size();
+    result_.runs += found.has_value()   ? found->number + 1
+                    : trials_.stopped() ? trials_.runs() - before
+                                        : configs.size();
     if (!found.has_value()) return;
     result_.failing = configs[found->number];
     result_.summary = found->trial.summary;
@@ -188,7 +190,8 @@ std::vector<SavedPause> PauseRecorder::Finish() {
   return std::move(pauses_);
 }
 
-MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed, const std::vector<Decision>& unmatched) {
+MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed,
+                            const std::vector<Decision>& unmatched) {
   MissedPauses missed;
   // After an edit, the same key may name another statement.
   std::ranges::copy_if(recorded.pauses, std::back_inserter(missed.at_lines), [&](const SavedPause& saved) {

@@ -29,7 +29,8 @@ struct MissedPauses {
   uint64_t others = 0;
 };
 // The saved pauses that a replay did not make. `unmatched` are its overrides that matched nothing.
-MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed, const std::vector<Decision>& unmatched);
+MissedPauses PausesMissedBy(const RunRecord& recorded, const RunRecord& replayed,
+                            const std::vector<Decision>& unmatched);
 
 struct PauseSearch {
   uint64_t runs = 0;

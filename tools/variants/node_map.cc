@@ -84,7 +84,9 @@ bool NodeMap::Bind(const std::string& part, const std::string& actor, const std:
   if (const std::string current = ActorOf(part); current != actor) {
     if (bound_.contains(current) || bound_.contains(actor)) return false;
     const Renaming swap = SwapOf(current, actor);
-    const auto is_symmetric = [&](const Fault& fault) { return Renamed(fault.details, swap) == Renamed(fault.details, {}); };
+    const auto is_symmetric = [&](const Fault& fault) {
+      return Renamed(fault.details, swap) == Renamed(fault.details, {});
+    };
     if (!std::ranges::all_of(past, is_symmetric) || !AreInterchangeable(current, actor)) return false;
     Swap(current, actor);
   }
@@ -114,7 +116,10 @@ ScriptedOp NodeMap::Mapped(ScriptedOp op) {
   const auto node = static_cast<uint32_t>(std::ranges::find(asked_, ActorOf(asked_[client % nodes])) - asked_.begin());
   const uint32_t moved = client - client % nodes + node;
   const bool can_move = node < nodes && node < config_.concurrency;
-  op.client = clients_.emplace(client, !can_move ? client : moved < config_.concurrency ? moved : moved - nodes).first->second;
+  op.client = clients_.emplace(client, !can_move                     ? client
+                                       : moved < config_.concurrency ? moved
+                                                                     : moved - nodes)
+                  .first->second;
   return op;
 }
 

@@ -93,7 +93,8 @@ void Retime(Timing timing, Draw& draw, Variant* variant) {
     if (timing == Timing::kJittered) gap.length = std::max(gap.saved / 100 * draw.Between(75, 133), Nanoseconds(1));
   }
   const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, 4000)) : Duration();
-  for (auto from = gaps.begin(); (from = std::ranges::find(from, gaps.end(), true, &TimeGap::has_fault)) != gaps.end();) {
+  for (auto from = gaps.begin();
+       (from = std::ranges::find(from, gaps.end(), true, &TimeGap::has_fault)) != gaps.end();) {
     const auto to = std::ranges::find(from, gaps.end(), false, &TimeGap::has_fault);
     SetOutageLength(config, extra, {from, to});
     from = to;

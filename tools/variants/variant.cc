@@ -21,8 +21,9 @@ struct VariantStyle {
   bool frees_decisions = false;  // those that the shrinker has pinned are drawn again
 };
 constexpr VariantStyle kStyles[] = {
-    {true, Timing::kSaved},        {true, Timing::kRoomy},           {false, Timing::kLongFaults}, {true, Timing::kJittered},
-    {false, Timing::kRoomy, true}, {true, Timing::kLongFaults, true}, {true, Timing::kRoomy, true}, {false, Timing::kSaved, true},
+    {true, Timing::kSaved},       {true, Timing::kRoomy},        {false, Timing::kLongFaults},
+    {true, Timing::kJittered},    {false, Timing::kRoomy, true}, {true, Timing::kLongFaults, true},
+    {true, Timing::kRoomy, true}, {false, Timing::kSaved, true},
 };
 
 bool IsOfDelayedThread(const Decision& decision) {
@@ -82,7 +83,8 @@ Variant VariantMaker::Make(uint64_t number) {
   if (style.frees_decisions) FreeDecisions(&config);
   // The delays of a real server's start, and the messages that are aimed at, have other keys now.
   std::erase_if(config.overrides, [&](const Decision& each) {
-    const bool is_stale = each.key != kAnyKey && (each.kind == kDelay || (IsOfMessage(each) && !failure_.messages.empty()));
+    const bool is_stale =
+        each.key != kAnyKey && (each.kind == kDelay || (IsOfMessage(each) && !failure_.messages.empty()));
     return is_stale || each.kind == "reseed";
   });
   if (!variant.needs_follower() && draw.Below(2) == 0) ShuffleNodes(draw, &config);

@@ -49,7 +49,10 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
 // show, and the search goes on.
 bool IsRepeatable(const VariantRun& run, Trials* trials) {
   const auto fails = [&](const Trial& trial) { return IsSameFailure(run.summary, trial.summary); };
-  return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
+  return !run.was_followed || trials
+                                  ->First(
+                                      1, [&](size_t) { return run.config; }, fails)
+                                  .has_value();
 }
 
 void Tally(std::vector<VariantRun> runs, const FailureGate& failure, Trials* trials, VariantSearch* search) {
@@ -61,7 +64,9 @@ void Tally(std::vector<VariantRun> runs, const FailureGate& failure, Trials* tri
     } else if (failure.IsIn(run.summary)) {
       search->same = std::move(run);
     } else if (run.summary.valid == Validity::kInvalid) {
-      if (!search->different || (!IsDecisive(*search->different) && IsDecisive(run))) search->different = std::move(run);
+      if (!search->different || (!IsDecisive(*search->different) && IsDecisive(run))) {
+        search->different = std::move(run);
+      }
     } else if (run.passes) {
       ++search->passed;
       if (!search->passing.has_value()) search->passing = std::move(run);
@@ -105,13 +110,15 @@ VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const V
     const uint64_t size = std::min(count - (search.passed - extra), limit - next);
     const uint64_t before = search.tried;
     const uint64_t unrepeated = search.unrepeated;
-    Tally(RunVariants(maker, {from, from + static_cast<ptrdiff_t>(size)}, &failure, &trials), failure, &trials, &search);
+    Tally(RunVariants(maker, {from, from + static_cast<ptrdiff_t>(size)}, &failure, &trials), failure, &trials,
+          &search);
     search.is_cut_short = !search.same && search.unrepeated == unrepeated && search.tried - before < size;
     next += search.tried - before;
     if (search.different.has_value()) break;
   }
   search.error = trials.failure();
-  search.is_strong = needed && search.passed - extra >= *needed && !search.same && !search.different && search.unrepeated == 0;
+  search.is_strong =
+      needed && search.passed - extra >= *needed && !search.same && !search.different && search.unrepeated == 0;
   return search;
 }
 

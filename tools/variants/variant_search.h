@@ -24,7 +24,7 @@ struct VariantSearch {
   uint64_t tried = 0;
   uint64_t passed = 0;
   uint64_t unrepeated = 0;  // failed with a Follower, but not without
-  bool is_strong = false;  // a program with the bug would almost certainly have failed
+  bool is_strong = false;   // a program with the bug would almost certainly have failed
   bool is_cut_short = false;
   absl::Status error;  // why a variant could not run
 };

@@ -36,7 +36,8 @@ std::optional<SavedFailure> SavedFailureFromJson(const Json& json) {
   const bool has_times =
       std::ranges::is_sorted(failure.cues, {}, &Cue::at) && (failure.cues.empty() || failure.cues[0].at >= Duration());
   const auto is_known = [](const AimedMessage& each) { return IsOfMessage({each.decision, ""}); };
-  return has_numbers && has_times && std::ranges::all_of(failure.messages, is_known) ? std::optional(failure) : std::nullopt;
+  return has_numbers && has_times && std::ranges::all_of(failure.messages, is_known) ? std::optional(failure)
+                                                                                     : std::nullopt;
 }
 
 }  // namespace gyre

@@ -20,7 +20,9 @@ static const auto& NamesOfValues(Disturbance::Kind) { return kDisturbanceKinds; 
 
 static void ListFields(Share& of, auto visit) { visit("count", of.count), visit("of", of.of); }
 static void ListFields(ValueLane& of, auto visit) { visit("node", of.node), visit("values", of.values); }
-static void ListFields(std::pair<Instant, int64_t>& of, auto visit) { visit("from", of.first), visit("value", of.second); }
+static void ListFields(std::pair<Instant, int64_t>& of, auto visit) {
+  visit("from", of.first), visit("value", of.second);
+}
 
 static void ListFields(FaultNeed& of, auto visit) {
   visit("at", of.at), visit("fault", of.fault), visit("without", of.without);
@@ -53,7 +55,8 @@ static void ListFields(Cause& of, auto visit) {
 
 static void ListFields(ThreadEvent& of, auto visit) {
   visit("kind", of.kind), visit("time_ns", of.time), visit("span_ns", of.span), visit("thread", of.thread);
-  visit("name", of.name), visit("file", of.line.file), visit("line", of.line.number), visit("function", of.line.function);
+  visit("name", of.name), visit("file", of.line.file), visit("line", of.line.number),
+      visit("function", of.line.function);
   visit("call", of.call), visit("goroutine", of.goroutine), visit("text", of.text), visit("code", of.code);
 }
 
@@ -78,7 +81,9 @@ Json ToJson(const Cause& cause) {
 
 absl::StatusOr<Cause> CauseFromJson(const Json& json) {
   const Json* format = json.Find("format");
-  if (format == nullptr || *format != kCauseFormat) return absl::DataLossError(Concat("its \"format\" is not ", kCauseFormat));
+  if (format == nullptr || *format != kCauseFormat) {
+    return absl::DataLossError(Concat("its \"format\" is not ", kCauseFormat));
+  }
   Cause cause;
   if (std::string wrong; !DecodeFields(json, &cause, &wrong)) {
     return absl::DataLossError(Concat("its field \"", wrong, "\" is damaged"));

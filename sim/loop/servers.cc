@@ -10,8 +10,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
 #include "sim/base/check.h"
+#include "sim/base/colors.h"
 #include "sim/loop/assertion_line.h"
 #include "sim/net/port_unreachable.h"
+#include "sim/test_output/error_line.h"
 #include "sim/test_output/test_failure.h"
 
 namespace gyre {
@@ -19,6 +21,7 @@ namespace {
 
 constexpr int kStatusOfSignals = 128;  // as in a shell
 constexpr size_t kLogTailBytes = 1000;
+constexpr size_t kMaxCrashReportBytes = 64 << 10;
 constexpr uint32_t kMostSenders = 1u << 21;  // message ids stay below 2^53
 constexpr size_t kKeptLineBytes = 4096;    // a longer line's buffer is not kept
 constexpr Duration kLongUnread = Seconds(1);
@@ -385,8 +388,10 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
     if (!line.empty() && (!is_client || LooksLikeMessage(line))) last_lines.emplace_back(Excerpt(line));
   }
   if (!last_lines.empty()) facts.Set("stdout", std::move(last_lines));
-  const std::string& log = server.log_tail;
+  const std::string log = WithoutColors(server.log_tail);
   if (!log.empty()) facts.Set("stderr", log.substr(log.size() - std::min(log.size(), kLogTailBytes)));
+  const std::string_view assertion = is_client ? "" : FailedAssertionOf(log);
+  if (!assertion.empty() && assertion != LastLineOf(log)) facts.Set("assertion", Excerpt(assertion));
   if (Json failure = is_client && !is_excused ? ToJson(FindTestFailure(log)) : Json(); !failure.is_null()) {
     facts.Set("what", "client-failed");
     facts.Set("headline", *failure.Find("headline"));
@@ -492,7 +497,7 @@ void Servers::Log(uint32_t node, std::string_view bytes, Instant now) {
   if (hooks_->log) hooks_->log(node, now, bytes);
   if (log_listener_) log_listener_(node, bytes, now);
   std::string& tail = servers_[node].log_tail;
-  const size_t kept = servers_[node].role == NodeRole::kClient ? kMaxSearchedOutput : kLogTailBytes;
+  const size_t kept = servers_[node].role == NodeRole::kClient ? kMaxSearchedOutput : kMaxCrashReportBytes;
   tail.append(bytes.substr(bytes.size() - std::min(bytes.size(), kept)));
   if (tail.size() > 2 * kept) tail.erase(0, tail.size() - kept);
 }

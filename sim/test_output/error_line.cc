@@ -1,6 +1,7 @@
 #include "sim/test_output/error_line.h"
 
 #include <algorithm>
+#include <array>
 #include <vector>
 
 #include "absl/strings/ascii.h"
@@ -29,6 +30,18 @@ bool IsRuntimeRemark(absl::string_view line) {
          (absl::StartsWith(line, "note: ") && absl::StrContains(line, "RUST_BACKTRACE"));
 }
 
+bool HasSourceLocation(absl::string_view line) {
+  return std::ranges::any_of(std::array{".c:", ".cc:", ".cpp:", ".cxx:", ".h:", ".hpp:"}, [&](absl::string_view end) {
+    const size_t at = line.find(end);
+    return at != line.npos && at + end.size() < line.size() && absl::ascii_isdigit(line[at + end.size()]);
+  });
+}
+
+bool MentionsAssertion(absl::string_view line) {
+  const std::string lower = absl::AsciiStrToLower(line);
+  return absl::StrContains(lower, "assertion") || absl::StrContains(lower, "check failed");
+}
+
 }  // namespace
 
 std::string_view LastLineOf(std::string_view log) {
@@ -47,6 +60,17 @@ std::string_view ErrorLineOf(std::string_view log) {
   });
   const bool has_trace = is_go || IsRuntimeRemark(lines.back()) || std::any_of(lines.rbegin(), error, IsStackFrame);
   return error != lines.rend() && has_trace ? ToStd(absl::StripAsciiWhitespace(*error)) : LastLineOf(log);
+}
+
+std::string_view FailedAssertionOf(std::string_view log) {
+  if (ErrorLineOf(log) != LastLineOf(log)) return "";
+  const std::vector<absl::string_view> lines = FilledLinesOf(log);
+  for (size_t i = lines.size(); i-- > 0;) {
+    if (HasSourceLocation(lines[i]) && (MentionsAssertion(lines[i]) || (i > 0 && MentionsAssertion(lines[i - 1])))) {
+      return ToStd(absl::StripAsciiWhitespace(lines[i]));
+    }
+  }
+  return "";
 }
 
 }  // namespace gyre

@@ -12,4 +12,9 @@ std::string_view LastLineOf(std::string_view log);
 // error last. Go, Java, Node.js, Ruby and Rust do not.
 std::string_view ErrorLineOf(std::string_view log);
 
+// A server's crash handler may print a long report after a failed assertion. Returns the last line with a source
+// location that mentions an assertion or follows such a line. Returns "" if there is none, or if the log ends with a
+// stack trace that ErrorLineOf knows.
+std::string_view FailedAssertionOf(std::string_view log);
+
 }  // namespace gyre

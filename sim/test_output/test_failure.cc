@@ -9,6 +9,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/colors.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/error_line.h"
 #include "sim/test_output/runners.h"
@@ -19,17 +20,8 @@ namespace {
 
 constexpr size_t kMaxAssertionBytes = 300;
 
-std::string WithoutColors(std::string_view text) {
-  std::string plain;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text.substr(i, 2) == "\x1b[") {
-      i = std::min(text.find_first_not_of("0123456789;", i + 2), text.size());
-    } else {
-      plain.push_back(text[i]);
-    }
-  }
-  return plain;
-}
+// Test runners also move the cursor.
+std::string PlainText(std::string_view output) { return WithoutColors(output, "mKABCDEFGHJSTfsu"); }
 
 // Whether the line says only that something failed: "FAIL", "2 tests failed", "make: *** [test] Error 1".
 bool IsSummary(std::string_view line) {
@@ -121,18 +113,18 @@ TestResults ReadResults(Lines lines, const std::vector<std::string>& reports) {
 }  // namespace test_output
 
 TestResults ReadTestResults(std::string_view output, const std::vector<std::string>& reports) {
-  const std::string plain = test_output::WithoutColors(output);
+  const std::string plain = test_output::PlainText(output);
   TestResults results = test_output::ReadResults(test_output::SplitLines(plain), reports);
   for (TestFailure& failure : results.failures) failure = test_output::Truncated(std::move(failure));
   return results;
 }
 
 bool ReportsNoTests(std::string_view output) {
-  return test_output::CountTestsThatRan(test_output::SplitLines(test_output::WithoutColors(output))) == 0;
+  return test_output::CountTestsThatRan(test_output::SplitLines(test_output::PlainText(output))) == 0;
 }
 
 TestFailure FindTestFailure(std::string_view output, const std::vector<std::string>& reports) {
-  const std::string plain = test_output::WithoutColors(output);
+  const std::string plain = test_output::PlainText(output);
   const std::vector<std::string_view> lines = test_output::SplitLines(plain);
   const TestResults results = test_output::ReadResults(lines, reports);
   return test_output::Truncated(results.failures.empty() ? test_output::ReadScript(lines) : results.failures[0]);

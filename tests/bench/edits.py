@@ -197,7 +197,7 @@ def main() -> None:
 
         if args.histories:
             results = list(pool.map(lambda project: measure_history(checkout(project), control), chosen))
-            print("right:", ", ".join(f"{sum(column)} of {len(column)}" for column in zip(*results, strict=True)))
+            print("right:", ", ".join(f"{sum(column)} of {len(column)}" for column in zip(*results)))
         else:
             print(f"{'':33} {'ops':>4} {'rate':5} {'contr.':6} edits {'fix':6} runs {'save s':>6} {'edit s':>6} {'fix s':>6}", flush=True)
             report_edits(list(pool.map(lambda project: measure_edits(checkout(project), control), chosen)))

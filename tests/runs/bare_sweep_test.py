@@ -66,7 +66,9 @@ class BareSweep(runs.RunsTestCase):
 
     def test_it_stops_at_a_failure_without_faults(self):
         self.project(CONSTANT)
-        result = self.gyre("sweep", "--json", "-j1", "--p-loss=0.5", "--stop-after", 2, status=1).json()
+        done = self.gyre("sweep", "--json", "-j1", "--p-loss=0.5", "--nemesis=kill", "--crash-at=call", "--stop-after", 2, status=1)
+        self.assertNotIn("no effect", done.out + done.err)
+        result = done.json()
         self.assertEqual((result["stage"], result["failures"][0]["group"], result["exercised"]), ("without-faults", "duplicated", None))
         config = json.loads(self.read("store/latest/run.json"))["config"]
         self.assertEqual((config["nemesis"], config["p-loss"], config["rate"]), ("", "0", "5"))

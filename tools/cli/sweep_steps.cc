@@ -126,9 +126,11 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>
 }
 
 SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console) {
+  // Options that only tune faults are dropped too, because the run would warn that they have no effect.
   Words test = AppendOptions(
-      WordsOfTest(line.typed, {"faults", "json", "longest-outage", "nemesis", "p-duplicate", "p-loss", "prepare",
-                               "reorder", "repeat-client", "seed", "seeds-per-start", "upgrade-from"}),
+      WordsOfTest(line.typed, {"crash-at", "disk", "disk-faults", "fault-targets", "faults", "json", "largest-jump",
+                               "longest-outage", "nemesis", "p-duplicate", "p-loss", "partition-kinds", "prepare",
+                               "reorder", "repeat-client", "restart-files", "seed", "seeds-per-start", "upgrade-from"}),
       {"--seed", "1"});
   test.insert(test.begin(), "test");
   WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) { return RunCaptured(test, console); });

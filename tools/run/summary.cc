@@ -65,7 +65,9 @@ void NameFirst(const RunResult& result, RunSummary* summary) {
     summary->anomaly = summary->reason;
   } else if (first.finding != nullptr) {
     summary->anomaly = first.finding->kind;
-    summary->site = SiteOf(*first.finding, ErrorLineOf);
+    const std::string& assertion = TextIn(first.finding->facts, "assertion");
+    summary->site = assertion.empty() ? SiteOf(*first.finding, ErrorLineOf)
+                                      : SiteOf(TextIn(first.finding->facts, "how"), assertion);
     summary->site_by_last_line = SiteOf(*first.finding, LastLineOf);
   } else if (result.valid != Validity::kValid) {
     summary->anomaly = std::string(ToString(result.valid));

@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/colors.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
+#include "tools/base/decimal.h"
 #include "tools/run/containers.h"
 #include "tools/run/pack_root.h"
 #include "tools/run/run.h"
@@ -20,6 +24,12 @@ namespace {
 // REQUIRES: `status` is an error of workloads/program.h.
 absl::Status EscapedMistake(const absl::Status& status) {
   return absl::UnknownError(EscapeLines(ToStd(status.message())));
+}
+
+std::string LastLines(const std::string& log) {
+  constexpr ptrdiff_t kShownLines = 8;
+  const std::vector<absl::string_view> lines = absl::StrSplit(log, '\n', absl::SkipWhitespace());
+  return absl::StrJoin(lines.end() - std::min(std::ssize(lines), kShownLines), lines.end(), "\n");
 }
 
 }  // namespace
@@ -53,11 +63,12 @@ Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* dec
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {
   constexpr size_t kKeptBytes = 8192;
-  const auto own = static_cast<size_t>(WorkloadNodeOf(config_) - config_.nodes.data());
-  hooks->log = [this, own, log = std::move(hooks->log)](size_t node, Instant time, std::string_view bytes) {
+  logs_.resize(config_.nodes.size());
+  hooks->log = [this, log = std::move(hooks->log)](size_t node, Instant time, std::string_view bytes) {
     log(node, time, bytes);
-    if (node == own) log_ += bytes;
-    if (log_.size() > 2 * kKeptBytes) log_.erase(0, log_.size() - kKeptBytes);
+    if (node >= logs_.size()) return;
+    logs_[node] += bytes;
+    if (logs_[node].size() > 2 * kKeptBytes) logs_[node].erase(0, logs_[node].size() - kKeptBytes);
   };
 }
 
@@ -85,7 +96,7 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
 
 absl::Status ProgramRun::CheckWorkloadNode(const SimulationResult& simulation) const {
   const std::string& name = WorkloadNodeOf(config_)->name;
-  const std::string tail = IndentedTail(log_);
+  const std::string tail = IndentedTail(logs_[own_node()]);
   bool has_server_failed = false;
   for (const RunFinding& finding : simulation.findings) {
     // An assertion in the workload is about the system.
@@ -106,9 +117,22 @@ absl::Status ProgramRun::CheckWorkloadNode(const SimulationResult& simulation) c
   if (simulation.reason != EndReason::kSetupFailed || has_server_failed) return absl::OkStatus();
   const Json::Array& failures = simulation.end_facts.Find("failures")->AsArray();
   if (failures.empty() || *failures[0].Find("node") != Json(name)) return absl::OkStatus();
-  return absl::InvalidArgumentError(Concat("The workload's setup did not succeed within ",
-                                           ToString(config_.init_timeout), " of virtual time (--init-timeout)",
-                                           tail.empty() ? "." : ":", tail));
+  return absl::InvalidArgumentError(DescribeFailedSetup());
+}
+
+// The run is not stored, so the message has what its logs would show. A sweep may have drawn the latency.
+std::string ProgramRun::DescribeFailedSetup() const {
+  const std::string tail = IndentedTail(logs_[own_node()]);
+  std::string text = Concat("The workload's setup did not succeed within ", ToString(config_.init_timeout),
+                            " of virtual time (--init-timeout), in seed ", ToString(SeedOf(config_)),
+                            " with a latency of ", FormatDuration(config_.network.latency, Milliseconds(1)),
+                            " ms (--latency)", tail.empty() ? "." : ":", tail);
+  for (size_t node = 0; node < logs_.size(); ++node) {
+    const std::string lines = IndentedTail(LastLines(WithoutColors(logs_[node])));
+    if (node == own_node() || lines.empty()) continue;
+    text += Concat("\nThe last lines of ", config_.nodes[node].name, ":", lines);
+  }
+  return text;
 }
 
 }  // namespace gyre

@@ -39,12 +39,14 @@ class ProgramRun {
  private:
   // Fails if the workload's node exited, or never got ready although the servers were fine.
   absl::Status CheckWorkloadNode(const SimulationResult& simulation) const;
+  std::string DescribeFailedSetup() const;
+  size_t own_node() const { return static_cast<size_t>(WorkloadNodeOf(config_) - config_.nodes.data()); }
 
   const RunConfig& config_;
   WorkloadProgram* const program_;
   absl::Status mistake_;
   std::vector<DerivedOp> derived_;
-  std::string log_;  // the end of the log of the workload's node
+  std::vector<std::string> logs_;  // the end of each configured node's log
 };
 
 // Whether an error of Run is a mistake in the workload, and not a problem of the machine.

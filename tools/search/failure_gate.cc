@@ -50,7 +50,9 @@ absl::Status CheckSearchable(const RunSummary* recorded, const RunSummary& now, 
   if (!has_failed) return absl::OkStatus();
   // Seed files do not keep the site.
   const std::string& site = recorded->site;
-  const bool has_site = site.empty() || site == now.site || site == now.site_by_last_line;
+  // Earlier releases kept color codes in a site.
+  const bool is_comparable = !site.empty() && site.find('\x1b') == std::string::npos;
+  const bool has_site = !is_comparable || site == now.site || site == now.site_by_last_line;
   if (recorded->anomaly == now.anomaly && has_site) return absl::OkStatus();
   return absl::AbortedError(Concat("The run now fails differently: it was ", NameOfFailure(*recorded), ", and is ",
                                    NameOfFailure(now), " now: ", now.text));

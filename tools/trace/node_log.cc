@@ -7,6 +7,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/colors.h"
 #include "sim/base/concat.h"
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
@@ -59,7 +60,7 @@ void AddLines(const std::string& path, uint32_t node, std::vector<LogLine>* line
     while (next < times.size() && times[next].offset <= at) ++next;
     if (end > at) {
       const int64_t time = next == 0 ? 0 : times[next - 1].time;
-      lines->push_back({Instant(time), node, log->substr(at, end - at), 0});
+      lines->push_back({Instant(time), node, WithoutColors(log->substr(at, end - at)), 0});
     }
     at = end + 1;
   }

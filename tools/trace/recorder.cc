@@ -1,4 +1,5 @@
 #include "tools/trace/recorder.h"
+#include "sim/base/colors.h"
 #include "tools/trace/linker.h"
 
 #include <algorithm>
@@ -59,7 +60,7 @@ void TraceRecorder::Log(size_t node, Instant time, std::string_view bytes) {
     Add({.kind = TraceEvent::Kind::kLog,
          .time = time,
          .node = static_cast<uint32_t>(node),
-         .text = LogLineInWords(line)});
+         .text = LogLineInWords(WithoutColors(line))});
     line.clear();
   }
 }

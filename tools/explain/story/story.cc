@@ -147,6 +147,9 @@ void AddSurroundings(const Evidence& evidence, bool is_finding, Story* story) {
 
 // What a node logged last before it died.
 std::string LastWords(const RunFinding& finding, const Evidence& evidence) {
+  if (const Json* assertion = finding.facts.Find("assertion"); assertion != nullptr && assertion->is_string()) {
+    return Concat("It logged this failed assertion: ", EscapeForTerminal(assertion->AsString()));
+  }
   const LogLine* last = nullptr;
   std::string log;
   for (const LogLine& line : evidence.log()) {

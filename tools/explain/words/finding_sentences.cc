@@ -13,7 +13,8 @@ namespace {
 #define BUSIEST "The busiest node was {busiest}, which sent {most}"
 #define SET_IN_REPLY_TO "Set in_reply_to to the msg_id of the request, here {msg_id}."
 #define SOURCE_LINE "< at {file}:{number}><, in {function}>"
-#define LAST_LINES "<\nlast lines on stdout:{stdout}><\nlast lines on stderr:\n{stderr}>"
+#define LAST_LINES \
+  "<\nfailed assertion: {assertion}><\nlast lines on stdout:{stdout}><\nlast lines on stderr:\n{stderr}>"
 
 #define RECOVERY_LIMIT "<\nThis may be correct after {excuse}.>\nIf recovery needs more time, raise --recover-within."
 #define FLOAT64                                                                                                     \

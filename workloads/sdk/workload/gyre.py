@@ -333,8 +333,10 @@ def _causes(error: BaseException | None) -> Iterable[BaseException]:
 
 
 def _summary(error: BaseException) -> str:
-    """The root cause, without memory addresses."""
-    root = error if isinstance(error, Fail) and error.args else list(_causes(error))[-1]
+    """The root cause, without memory addresses. `raise ... from None` marks a context as irrelevant."""
+    causes = list(_causes(error))
+    root = next((cause for cause in causes if cause.__suppress_context__ and not cause.__cause__), causes[-1])
+    root = error if isinstance(error, Fail) and error.args else root
     text = str(root) if isinstance(root, Fail) else f"{type(root).__name__}: {root}"
     return re.sub(r" at 0x[0-9a-f]+", "", text)[:200].encode(errors="replace").decode()
 

@@ -6,6 +6,7 @@ namespace gyre {
 
 // Nemesis::name
 namespace nemesis_name {
+inline constexpr char kChildProcess[] = "child-process";
 inline constexpr char kClock[] = "clock";
 inline constexpr char kDisk[] = "disk";
 inline constexpr char kKill[] = "kill";
@@ -14,6 +15,8 @@ inline constexpr char kMember[] = "member";
 inline constexpr char kPartition[] = "partition";
 inline constexpr char kPause[] = "pause";
 inline constexpr char kPower[] = "power";
+inline constexpr char kReset[] = "reset";
+inline constexpr char kRestart[] = "restart";
 }  // namespace nemesis_name
 
 // NemesisAct::f

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -80,7 +81,7 @@ absl::StatusOr<NemesisRecord> ResumeProcesses(const Fault&, Cluster& cluster) {
 }  // namespace
 
 extern constinit const Nemesis kProcessNemesis{
-    .name = "child-process",
+    .name = nemesis_name::kChildProcess,
     .noun = "process fault",
     .excluded_by = "kill",
     .coverage =

@@ -1,6 +1,7 @@
 // Connection resets: both ends of every open TCP connection of some nodes get an RST, as when a load balancer or a NAT
 // gateway loses its state. The nodes keep running, and new connections work.
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -42,7 +43,7 @@ absl::StatusOr<NemesisRecord> StopResets(const Fault&, Cluster&) { return Nemesi
 }  // namespace
 
 extern constinit const Nemesis kResetNemesis{
-    .name = "reset",
+    .name = nemesis_name::kReset,
     .noun = "reset",
     .excluded_by = "network",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("reset", options); },

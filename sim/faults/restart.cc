@@ -2,6 +2,7 @@
 // A replacement also gives them new addresses, a reassignment the old addresses of other nodes, and an upgrade a new
 // version.
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -81,7 +82,7 @@ extern constinit const Nemesis kReplaceNemesis{
 };
 
 extern constinit const Nemesis kRestartNemesis{
-    .name = "restart",
+    .name = nemesis_name::kRestart,
     .noun = "restart",
     .excluded_by = "stop",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("restart", options); },

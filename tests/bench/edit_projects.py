@@ -142,7 +142,7 @@ PROJECTS = [
         constant("sessions.py", "KEEPALIVE = {}", 10.0, 8.0, 13.0),
         Edit("ledger.py", '"entry": draw.index}', '"entry": draw.index, "tag": draw.integer(0, {})}', NUMBERS),
         constant("sessions.py", "os.urandom({})", 8, 12, 16)]),
-    Project("seats", "$GYRE new python workload", "sweep --seeds 1-200", [
+    Project("seats", "$GYRE new python workload", "sweep --seeds 1-200 --nemesis kill", [
         Edit(SEATS, '["ann", "bob"]', '["ann", "bob", "{}"]', ("cy", "dee")), constant(SEATS, "integer(0, {})", 2, 5, 9),
         Edit(SEATS, '["hold", "release"]', '["release", "hold"]'),
         Edit(SEATS, '        return {"f": draw', '        draw.integer(0, {})\n        return {"f": draw', NUMBERS),

@@ -74,6 +74,17 @@ class BareSweep(runs.RunsTestCase):
         self.assertEqual((config["nemesis"], config["p-loss"], config["rate"]), ("", "0", "5"))
         self.assertFalse(os.path.exists(self.path("seeds")))
 
+    def test_standard_faults_fit_the_nodes(self):
+        self.project(CORRECT)
+        for count, partition in (3, "partition,"), (1, ""):
+            done = self.gyre("test", "--seed", 1, "--nemesis", "standard,clock", "--node-count", count)
+            self.assertNotIn("no effect:", done.err)
+            self.assertEqual(json.loads(self.read("store/latest/run.json"))["config"]["nemesis"],
+                             f"child-process,clock,kill,lag,{partition}pause,reset,restart")
+        self.assertNotIn("majority", self.gyre("sweep", "default", "--seeds", "1-1", "--node-count", 1, "--fixed").out)
+        self.write("store/latest/run.json", self.read("store/latest/run.json").replace("child-process,", "standard,"))
+        self.assertIn("must list its kinds", self.gyre("replay", status=254).err)
+
     def test_a_named_sweep_takes_no_other_steps(self):
         self.project(CONSTANT)
         result = self.gyre("sweep", "default", "--json", "--seeds", "1-2", "--nemesis", "clock", "--fixed", status=1).json()

@@ -153,9 +153,9 @@ WorkloadSample MakeWorkloadSample(std::string_view language, const std::string& 
   if (project == nullptr) {
     keys +=
         "serve = \"$dir/seatd.py 8000\"\n"
-        "nemesis = [\"kill\"]  # `gyre help faults` lists the others\n"
-        "time-limit = 10     # seconds of virtual time for each seed\n"
-        "time-budget = 60    # seconds of real time for all seeds\n";
+        "nemesis = [\"standard\"]  # faults that need no operator: `gyre help faults`\n"
+        "time-limit = 10         # seconds of virtual time for each seed\n"
+        "time-budget = 60        # seconds of real time for all seeds\n";
   }
   sample.test_keys = absl::StrReplaceAll(keys, {{"$dir", directory}});
   if (project != nullptr) sample.test_keys += ComposeKeys(*project);

@@ -39,6 +39,7 @@
 #include "tools/run/fault_file.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run.h"
+#include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -373,10 +374,8 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
                                              "': the program's arguments go after --, at the end."));
   }
   run.program.args = words->program_arguments;
-  // In one order, so that equal runs have equal records.
-  std::vector<std::string>& faults = run.nemesis.faults;
-  std::sort(faults.begin(), faults.end());
-  faults.erase(std::unique(faults.begin(), faults.end()), faults.end());
+  const bool names_partition = std::ranges::count(run.nemesis.faults, nemesis_name::kPartition) > 0;
+  run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
   if (IsWorkloadCommand(run.workload)) run.typed.workload = run.workload;
   if (!options->serve.empty()) {
     if (absl::Status status = ReadServeCommand(*words, options); !status.ok()) return status;
@@ -403,6 +402,9 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
+  if (!names_partition && StruckBy(nemesis_name::kPartition, run).size() < 2) {
+    std::erase(run.nemesis.faults, nemesis_name::kPartition);
+  }
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;

@@ -17,6 +17,7 @@
 #include "tools/containers/engine/docker_engine.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/run/standard_faults.h"
 
 namespace gyre {
 namespace {
@@ -80,7 +81,9 @@ absl::Status AddDocker(const UserCommandOptions& options, RunConfig* config) {
   }
   config->program.env.assign(variables.begin(), variables.end());
   config->docker.emplace();
-  config->nemesis.faults = options.nemesis;
+  // The order of the kinds decides what a seed draws.
+  const bool has_standard = std::ranges::count(options.nemesis, kStandardFaults) > 0;
+  config->nemesis.faults = has_standard ? WithStandardFaults(options.nemesis) : options.nemesis;
   // All variation comes from disturbances, so that a search can remove it (sim/loop/disturber.h).
   config->network.latency = Microseconds(50);
   config->network.jitter = Duration();

@@ -12,6 +12,7 @@
 #include "tools/base/decimal.h"
 #include "tools/run/containers.h"
 #include "tools/run/serve.h"
+#include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -113,7 +114,12 @@ std::vector<std::string> ConsistencyModelChoices() {
   return {ConsistencyModelNames().begin(), ConsistencyModelNames().end()};
 }
 std::vector<std::string> DiskFaultChoices() { return NamesOf(DiskFaultKinds()); }
-std::vector<std::string> NemesisChoices() { return NamesOf(Nemeses()); }
+std::vector<std::string> NemesisChoices() {
+  std::vector<std::string> names = NamesOf(Nemeses());
+  names.insert(names.begin(), kStandardFaults);
+  return names;
+}
+
 std::vector<std::string> PartitionKindChoices() { return NamesOf(PartitionKinds()); }
 
 static void ShowRecordedPaths(const Relocation& relocation, NodeSpec* spec) {

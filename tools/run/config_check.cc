@@ -10,6 +10,7 @@
 #include "tools/base/console.h"
 #include "tools/run/config.h"
 #include "tools/run/docker_run.h"
+#include "tools/run/standard_faults.h"
 #include "workloads/registry.h"
 
 namespace gyre {
@@ -149,6 +150,9 @@ absl::Status CheckIsNode(std::string_view option, const std::string& name, const
 }
 
 absl::Status CheckRun(const RunConfig& run) {
+  if (std::ranges::count(run.nemesis.faults, kStandardFaults) > 0) {
+    return absl::InvalidArgumentError("A stored run must list its kinds of faults, and cannot have \"standard\".");
+  }
   for (const auto check :
        {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {
     if (absl::Status status = check(run); !status.ok()) return status;

@@ -165,7 +165,8 @@ bool HasScheduledFaults(const RunConfig& config) {
 }
 
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
-  if (!UsesEpisodes(config)) return FaultNames(config.nemesis, ServerNames(config.nodes).size());
+  const size_t count = ServerNames(config.nodes).size();
+  if (!UsesEpisodes(config) && count > 1) return FaultNames(config.nemesis, count);
   const std::map<std::string, NodeNameList> allowed = AllowedNodesOf(config);
   size_t replicas = 1;
   for (const NodeNameList& group : GroupsOf(config, allowed)) replicas = std::max(replicas, group.size());
@@ -173,7 +174,7 @@ std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
   const bool hits_one = replicas == 1 || IsAmong(options.targets, kLeaders) || IsAmong(options.targets, kMinority);
   options.targets.clear();
   if (replicas == 1 && options.partition_kinds.empty()) options.partition_kinds = {"isolated-pair", "one"};
-  std::vector<std::string> names = FaultNames(options, replicas == 1 ? ServerNames(config.nodes).size() : replicas);
+  std::vector<std::string> names = FaultNames(options, replicas == 1 ? count : replicas);
   std::erase_if(names, [&](const std::string& name) {
     const bool is_of_several = name.ends_with(" all") || name.ends_with(" majority") || name.ends_with(" minority");
     return hits_one && is_of_several && !name.starts_with(nemesis_name::kPartition);

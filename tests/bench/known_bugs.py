@@ -2,7 +2,7 @@
 """Measures the CPU time that an untuned sweep needs to find each known bug (docs/results.md).
 
 Install the systems first: workloads/adapters/install clusters etcd leveldb nats patroni prometheus pysyncobj redis zookeeper
-The row `consul` also needs that program in PATH.
+The rows `consul`, `garage`, `litestream` and `valkey` also need those programs in PATH.
 """
 
 from __future__ import annotations
@@ -46,6 +46,7 @@ BUGS = [
     Bug("redis", f"{adapter('lin-kv', 'redis.py')} {QUORUM}"),
     Bug("zookeeper", f"{adapter('lin-kv', 'zookeeper.py')} {QUORUM}"),
     *(Bug(f"web/{bug}", WEB, cluster="web", planted=bug) for bug in ("no-reconnect", "no-requeue")),
+    *(Bug(f"new/{name}", "default --nemesis standard", sources=f"failures/{name}") for name in ("garage", "litestream", "valkey")),
     Bug("celery", f"{STACK} --client test --repeat-client", True, "celery"),
     Bug("leveldb", f"{adapter('g-set', 'leveldb.py')} --node-count 1 --nemesis kill,disk --disk-faults full", True),
     Bug("zookeeper-snapshot", f"{adapter('lin-kv', 'zookeeper.py')} --node-count 3 --nemesis power", True),
@@ -96,7 +97,7 @@ def prepare(gyre: str, bug: Bug, scratch: Path) -> Path:
     return project
 
 
-def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str], block: int) -> str:
+def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str], block: int, first: int) -> str:
     """Sweeps in batches, because a sweep's own budget is wall time. `block` seeds share a start."""
     if block > 1:
         options = [*options, "--seeds-per-start", str(block)]
@@ -106,8 +107,8 @@ def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str
         batch = max(1, min(len(runs), int((budget - used) * len(runs) / max(used, 0.001))))
         batch += -batch % block
         done = subprocess.run(
-            [gyre, "sweep", "--seeds", f"{len(runs) + 1}-{len(runs) + batch}", "--stop-after", "1", "--jobs", "1", "--out", "runs.jsonl",
-             "--doublecheck-ratio", "0", *options, *shlex.split(bug.options)],
+            [gyre, "sweep", "--seeds", f"{first + len(runs)}-{first + len(runs) + batch - 1}", "--stop-after", "1", "--jobs", "1",
+             "--out", "runs.jsonl", "--doublecheck-ratio", "0", *options, *shlex.split(bug.options)],
             cwd=project, env={**os.environ, "BUG": bug.planted}, capture_output=True, text=True, check=False)
         if done.returncode > 2:
             return f"error: {done.stderr.strip()}"
@@ -120,12 +121,13 @@ def measure(gyre: str, bug: Bug, project: Path, budget: float, options: list[str
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("gyre")
-    parser.add_argument("bugs", nargs="*", help="names, or the groups web, slow and rare (default: all)")
+    parser.add_argument("bugs", nargs="*", help="names, or the groups web, slow, new and rare (default: all)")
     parser.add_argument("--budget", type=float, default=120, help="CPU seconds for each bug (default: 120)")
     parser.add_argument("--held-out", action="store_true", help="run the held-out bugs instead of the others")
     parser.add_argument("--options", default="", help="more options for each sweep")
     parser.add_argument("--directory", help="keeps projects and failed runs (default: a temporary directory)")
     parser.add_argument("--seeds-per-start", type=int, default=1, metavar="N", help="share starts (default: 1)")
+    parser.add_argument("--first-seed", type=int, default=1, metavar="N", help="for another trial (default: 1)")
     args = parser.parse_intermixed_args()
     gyre = os.path.abspath(args.gyre)
     with tempfile.TemporaryDirectory() as temporary:
@@ -134,7 +136,7 @@ def main() -> None:
         for bug in BUGS + rare_bugs():
             if bug.is_held_out == args.held_out and (not args.bugs or {bug.name, bug.name.split("/")[0]} & set(args.bugs)):
                 result = measure(gyre, bug, prepare(gyre, bug, scratch), args.budget, shlex.split(args.options),
-                                 args.seeds_per_start)
+                                 args.seeds_per_start, args.first_seed)
                 print(f"{bug.name:27} {result}", flush=True)
 
 

@@ -40,7 +40,7 @@ class Failure(NamedTuple):
 
 
 def system(name: str) -> str:
-    return f"cp -r $ROOT/tests/bench/failures/{name}/. . && {LIBRARY} workload"
+    return f"cp -rL $ROOT/tests/bench/failures/{name}/. ."
 
 
 FAILURES = [
@@ -54,7 +54,7 @@ FAILURES = [
             f"--bin {NODES}/cpp-durable-raft -- --bug compares-terms-only"),
     Failure("log-on-disk", "test --seed s{seed} -w lin-kv --node-count 1 --time-limit 10 --nemesis kill,power,disk "
             f"--disk-faults fsync-error --disk posix --crash-at call --bin {NODES}/cpp-log-kv -- --bug syncs-again"),
-    Failure("sample", "test --seed s{seed}", setup="$GYRE new python workload"),
+    Failure("sample", "test --seed s{seed} --nemesis kill", setup="$GYRE new python workload"),
     Failure("lease", "test --seed s{seed} -w lin-kv --bin ./lease.py --node-count 3 --env BUG=no-expiry "
             "--nemesis kill,partition,pause,clock", "40-100", "cp $ROOT/tests/bench/leases/*.py ."),
     Failure("garage", "test --seed s{seed}", "3-100", system("garage")),

@@ -390,7 +390,7 @@ void Servers::Bury(uint32_t node, const NodeDeath& death, Instant now) {
   if (!last_lines.empty()) facts.Set("stdout", std::move(last_lines));
   const std::string log = WithoutColors(server.log_tail);
   if (!log.empty()) facts.Set("stderr", log.substr(log.size() - std::min(log.size(), kLogTailBytes)));
-  const std::string_view assertion = is_client ? "" : FailedAssertionOf(log);
+  const std::string_view assertion = is_client || !death.by_signal ? "" : FailedAssertionOf(log);
   if (!assertion.empty() && assertion != LastLineOf(log)) facts.Set("assertion", Excerpt(assertion));
   if (Json failure = is_client && !is_excused ? ToJson(FindTestFailure(log)) : Json(); !failure.is_null()) {
     facts.Set("what", "client-failed");

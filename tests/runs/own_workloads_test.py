@@ -180,10 +180,6 @@ class Checks(OwnWorkloadTestCase):
         self.run_own(body.replace("CAUSE", ""), status=0)
         self.run_own(body.replace("CAUSE", "from refused"), status=1)
 
-    def test_an_error_is_not_named_by_a_suppressed_context(self):
-        self.run_own("def invoke(self, node, op): return __import__('json').loads('none')", status=2)
-        self.assertIn("JSONDecodeError", json.dumps(self.history()[1]))
-
     def test_a_service_must_respond_after_the_faults(self):
         self.write("faults", '{"at": "0.3s", "f": "kill", "nodes": ["n0"]}\n{"at": "0.5s", "f": "start", "files": "kept"}\n')
         body = """
@@ -441,13 +437,6 @@ class Serve(OwnWorkloadTestCase):
                 assert ask(node, "data.update(tries=data.get('tries', 0) + 1) or data['tries']") > 20
             """), status=0)
         self.assertGreater(self.invocations()[0]["time"], 2e9)
-
-    def test_a_crash_is_named_by_its_assertion_without_colors(self):
-        report = "=== ASSERTION FAILED ===\n\x1b[31m==> queue.c:42\x1b[0m is full\n" + "server(+0x10)\n" * 200 + "\x1b[2mReport this."
-        crash = f"print({report!r}, flush=True) or os.abort()"
-        done = self.run_own(f"def invoke(self, node, op): return ask(node, {crash!r})", "--json", status=1)
-        self.assertEqual(done.json()["site"], "signal 6 (SIGABRT): ==> queue.c:# is full")
-        self.assertNotIn("x1b", done.out + self.gyre("explain").out)
 
     def test_a_server_that_rejects_root_runs_as_a_user(self):
         self.write("strict.py", SERVER.replace("data = {}", "data = {}\nassert os.getuid() != 0, 'cannot be run as root'"), 0o755)

@@ -54,6 +54,12 @@ std::string RunCaptured(const Words& words, Console console) {
   return Json::ObjectOf({{"status", static_cast<int>(status)}, {"output", std::string(bytes, size)}}).Dump();
 }
 
+// The sweep has printed the notes about its options. Without the faults, some of the test's notes are wrong.
+std::string_view WithoutNotes(std::string_view output) {
+  const size_t start = output.starts_with("gyre: ") ? output.find("\nSeed ") : std::string_view::npos;
+  return start == std::string_view::npos ? output : output.substr(start + 1);
+}
+
 void AddLatestFailure(const std::string& store, SweepEnd* end) {
   const std::string run = BehindLink(LatestIn(store));
   const absl::StatusOr<RunRecord> record = ReadRecord(run);
@@ -126,11 +132,9 @@ absl::StatusOr<std::optional<OldVersion>> OldVersionOf(CommandLine<SweepOptions>
 }
 
 SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& console) {
-  // Options that only tune faults are dropped too, because the run would warn that they have no effect.
   Words test = AppendOptions(
-      WordsOfTest(line.typed, {"crash-at", "disk", "disk-faults", "fault-targets", "faults", "json", "largest-jump",
-                               "longest-outage", "nemesis", "p-duplicate", "p-loss", "partition-kinds", "prepare",
-                               "reorder", "repeat-client", "restart-files", "seed", "seeds-per-start", "upgrade-from"}),
+      WordsOfTest(line.typed, {"faults", "json", "longest-outage", "nemesis", "p-duplicate", "p-loss", "prepare",
+                               "reorder", "repeat-client", "seed", "seeds-per-start", "upgrade-from"}),
       {"--seed", "1"});
   test.insert(test.begin(), "test");
   WorkerPool pool(1, [&](uint64_t /*job*/, int /*core*/) { return RunCaptured(test, console); });
@@ -147,7 +151,7 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
   }
   Console report = console;
   if (end.status == ExitStatus::kUsage) report.out = console.err;
-  if (result.ok()) report.PrintRaw(result->Find("output")->AsString());
+  if (result.ok()) report.PrintRaw(WithoutNotes(result->Find("output")->AsString()));
   if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
     AddLatestFailure(line.options.place.store, &end);
   }

@@ -17,6 +17,7 @@ inline constexpr char kPause[] = "pause";
 inline constexpr char kPower[] = "power";
 inline constexpr char kReset[] = "reset";
 inline constexpr char kRestart[] = "restart";
+inline constexpr char kSlow[] = "slow";
 }  // namespace nemesis_name
 
 // NemesisAct::f

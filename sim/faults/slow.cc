@@ -1,6 +1,7 @@
 // Slow nodes: for a while each step of some nodes takes 10 to 100 times as long, as on an overloaded machine. Their
 // clocks and the network are as before.
 #include "sim/base/concat.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -43,7 +44,7 @@ absl::StatusOr<NemesisRecord> SpeedUp(const Fault&, Cluster& cluster) {
 }  // namespace
 
 extern constinit const Nemesis kSlowNemesis{
-    .name = "slow",
+    .name = nemesis_name::kSlow,
     .noun = "slow",
     .excluded_by = "throttle",
     .coverage = [](const NemesisOptions& options, size_t) { return CoverageOfChoices("slow", options); },

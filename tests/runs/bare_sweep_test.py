@@ -80,7 +80,7 @@ class BareSweep(runs.RunsTestCase):
             done = self.gyre("test", "--seed", 1, "--nemesis", "standard,clock", "--node-count", count)
             self.assertNotIn("no effect:", done.err)
             self.assertEqual(json.loads(self.read("store/latest/run.json"))["config"]["nemesis"],
-                             f"child-process,clock,kill,lag,{partition}pause,reset,restart")
+                             f"child-process,clock,kill,lag,{partition}pause,reset,restart,slow")
         self.assertNotIn("majority", self.gyre("sweep", "default", "--seeds", "1-1", "--node-count", 1, "--fixed").out)
         self.write("store/latest/run.json", self.read("store/latest/run.json").replace("child-process,", "standard,"))
         self.assertIn("must list its kinds", self.gyre("replay", status=254).err)

@@ -174,11 +174,11 @@ class StaleLeader(Changes):
         self.replay("--bisect", "--nearby", "1", status=125)
 
         self.link("")
-        for name, change in (("unknown-operation", {"f": "erase"}), ("operation-too-late", {"at": 10**12}),
-                             ("operation-at-other-node", {"node": "n9"})):
+        for message, change in ((Message("unknown-operation"), {"f": "erase"}), (Message("operation-too-late"), {"at": 10**12}),
+                                (Message("operation-at-other-node"), {"node": "n9"})):
             *rest, last = seed["config"]["operations"]
             self.write("bug.json", json.dumps({**seed, "config": {**seed["config"], "operations": [*rest, {**last, **change}]}}))
-            Message(name).assert_in(self.replay(status=254).err)
+            message.assert_in(self.replay(status=254).err)
 
 
 if __name__ == "__main__":

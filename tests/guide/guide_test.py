@@ -17,7 +17,7 @@ Each page runs in a copy of its directory, with gyre on PATH.
 
     exit=1    the expected exit status, 0 by default; --write never changes it
     varies    the output depends on the machine or the date, so only the status and the anchors are checked
-    quick     the command shrinks for 60 s; unless it writes the page, the test adds a small --shrink-budget
+    quick     the command shrinks, or runs variants; unless it writes the page, the test adds a small limit
     all, none show the whole output, or no output
     ANCHOR    show that line: top, end, verdict, or /REGEX/ for the first match
     ANCHOR+2  also show the next 2 lines, not counting blank and wrapped lines
@@ -179,7 +179,7 @@ class Page:
         typed = [line for line in expected if line.startswith("(gdb) ")]
         script = [word for line in typed for word in ("-ex", f"echo {line}\\n", "-ex", line[6:])]
         if "quick" in words and not WRITE:
-            command += " --shrink-budget 0.1"
+            command += " --nearby 2" if command.startswith("gyre replay") else " --shrink-budget 0.1"
         status, printed = self.run(f"{command} -- -batch {shlex.join(script)}" if typed else command)
         whole = textwrap.indent("\n".join(printed), "  ")
         if status != wanted:

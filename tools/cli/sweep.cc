@@ -553,7 +553,7 @@ ExitStatus RunSweep(CommandLine<SweepOptions>& line, const Console& console) {
   SweepEnd end = takes_all_steps ? RunWithoutFaults(line, console) : SweepEnd();
   if (end.status == ExitStatus::kValid) end = Sweep(options, line.typed, *runs, *old, console).RunAll();
   if (options.shrink) ShrinkAndExplain(options, console, &end);
-  if (takes_all_steps) SaveAsRegressionTest(console, &end);
+  if (takes_all_steps) SaveAsRegressionTest(line.options, console, &end);
   if (options.json) console.PrintLines(end.JsonLine());
   return end.status;
 }

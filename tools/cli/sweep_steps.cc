@@ -177,7 +177,7 @@ void ShrinkAndExplain(const SweepOptions& options, const Console& console, Sweep
   RunCommand({"explain", end->shrunk}, console);
 }
 
-void SaveAsRegressionTest(const Console& console, SweepEnd* end) {
+void SaveAsRegressionTest(const SweepOptions& options, const Console& console, SweepEnd* end) {
   if (end->shrunk.empty()) return;
   const absl::StatusOr<RunRecord> found = ReadRecord(end->first_invalid);
   if (!found.ok()) return console.Complain(found.status());
@@ -185,10 +185,13 @@ void SaveAsRegressionTest(const Console& console, SweepEnd* end) {
   constexpr size_t kDigestCharacters = 8;
   const std::string path =
       Concat("seeds/", found->result.anomaly, "-", found->result.digest.substr(0, kDigestCharacters), ".json");
+  Words save = {"save", end->shrunk, path, "--regression", "--jobs", Concat(options.pool.count())};
+  // With so little time for shrinking, the user wants a quick answer, and variants of the large run are slow.
+  if (options.shrink_budget < Seconds(1)) save.insert(save.end(), {"--nearby", "0"});
   console.Print("\n");
   if (Exists(path)) {
     console.Print(Concat("This failure is already saved as ", EscapeForTerminal(path), ".\n"));
-  } else if (RunCommand({"save", end->shrunk, path, "--regression"}, console) != ExitStatus::kValid) {
+  } else if (RunCommand(save, console) != ExitStatus::kValid) {
     return;
   }
   end->seed_file = path;

@@ -43,6 +43,6 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
 
 // Both do nothing unless the previous step has left a run in `end`.
 void ShrinkAndExplain(const SweepOptions& options, const Console& console, SweepEnd* end);
-void SaveAsRegressionTest(const Console& console, SweepEnd* end);
+void SaveAsRegressionTest(const SweepOptions& options, const Console& console, SweepEnd* end);
 
 }  // namespace gyre

@@ -189,7 +189,7 @@ absl::Status CopyNodeFiles(const std::string& directory, const std::string& to) 
   return error ? FileError("copy files to", to, error.value()) : absl::OkStatus();
 }
 
-// What `git bisect run` needs: 125 for a program that could not be judged, or that has another bug.
+// Returns the exit status for `git bisect run`: 125 if the replay has no verdict, or has another failure.
 ExitStatus ForBisect(ExitStatus status, const Recorded& recorded, const StoredRun& run) {
   if (run.result.simulation.reason == EndReason::kSetupFailed) return ExitStatus::kSkip;
   if (status == ExitStatus::kInvalid && recorded.failure && !GateOf(*recorded.failure).IsIn(run.record.result)) {

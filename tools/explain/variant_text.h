@@ -1,4 +1,4 @@
-// What the variants of a saved failure have shown, as text and as JSON. Pure functions.
+// Formats the result of a variant search as text and as JSON. Pure functions.
 #pragma once
 
 #include <string>

@@ -1,8 +1,6 @@
 #include "workloads/key_groups.h"
 
 #include <algorithm>
-#include <deque>
-#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -108,63 +106,7 @@ class KeyGroupsGenerator : public Generator {
   std::set<uint32_t> simple_nodes_;  // that do not support some operation
 };
 
-class FinalReadsGenerator : public Generator {
- public:
-  FinalReadsGenerator(std::string path, std::shared_ptr<const UsedKeys> used)
-      : path_(std::move(path)), used_(std::move(used)) {}
-
-  Generated Next(const GeneratorContext& context) override {
-    if (!started_) {
-      started_ = true;
-      for (const uint64_t key : *used_) waiting_.push_back({key, 0});
-    }
-    if (waiting_.empty() && reading_.empty()) return Exhausted{};
-    if (waiting_.empty() || context.free_threads.empty()) return Pending{};
-    const Try& next = waiting_.front();
-    return Emit{context.now, context.free_threads.front(), "read", Json(Json::Array{Json(next.key), Json()}), true,
-                Concat(path_, "/", next.key), next.index};
-  }
-
-  void Taken(const GeneratorContext&, const Emit&) override {
-    last_ = waiting_.front();
-    waiting_.pop_front();
-  }
-
-  void Update(const GeneratorContext&, const Op& op, int32_t thread) override {
-    if (op.type == OpType::kInvoke) {
-      reading_[thread] = last_;
-      return;
-    }
-    const auto read = reading_.extract(thread);
-    if (read.empty() || op.type == OpType::kOk) return;
-    const Try again{read.mapped().key, read.mapped().index + 1};
-    if (again.index < kTries) waiting_.push_back(again);
-  }
-
-  GeneratorPtr Clone(std::string path) const override {
-    return std::make_unique<FinalReadsGenerator>(std::move(path), used_);
-  }
-
- private:
-  static constexpr uint64_t kTries = 3;
-  struct Try {
-    uint64_t key = 0;
-    uint64_t index = 0;
-  };
-
-  const std::string path_;
-  const std::shared_ptr<const UsedKeys> used_;
-  bool started_ = false;
-  std::deque<Try> waiting_;
-  Try last_;                         // that was taken
-  std::map<int32_t, Try> reading_;  // by thread
-};
-
 }  // namespace
-
-GeneratorPtr FinalReads(std::string path, std::shared_ptr<const UsedKeys> used) {
-  return std::make_unique<FinalReadsGenerator>(std::move(path), std::move(used));
-}
 
 GeneratorPtr KeyGroups(std::string path, KeyGroupsOptions options) {
   return std::make_unique<KeyGroupsGenerator>(std::move(path), std::move(options));

@@ -8,14 +8,12 @@
 
 #include <cstdint>
 #include <memory>
-#include <set>
 #include <string>
 
 #include "sim/clients/generator.h"
+#include "workloads/final_reads.h"
 
 namespace gyre {
-
-using UsedKeys = std::set<uint64_t>;
 
 struct KeyGroupsOptions {
   uint32_t group_size = 2;      // threads; the last group takes what is left over
@@ -29,8 +27,5 @@ struct KeyGroupsOptions {
 
 // Values are [key, value]. REQUIRES: group_size > 0.
 GeneratorPtr KeyGroups(std::string path, KeyGroupsOptions options);
-
-// One final `read` of each key, by any thread. One that does not succeed is tried again, three times in all.
-GeneratorPtr FinalReads(std::string path, std::shared_ptr<const UsedKeys> used);
 
 }  // namespace gyre

@@ -104,7 +104,9 @@ Workload MakeLinKv(const WorkloadOptions& options) {
   if (!options.parity_maelstrom) {
     groups.simple_write = MakeSimpleWriteOp;
     groups.used = std::make_shared<UsedKeys>();
-    workload.final_generator = FinalReads("final", groups.used);
+    workload.final_generator = FinalReads("final", groups.used, [](uint64_t key) {
+      return std::pair(Atom("read"), Json(Json::Array{Json(key), Json()}));
+    });
     workload.converges = false;
   }
   const std::shared_ptr<UsedKeys> used = groups.used == nullptr ? std::make_shared<UsedKeys>() : groups.used;

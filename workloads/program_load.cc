@@ -340,6 +340,9 @@ Workload MakeProgramWorkload(const ProgramLoad& load, const WorkloadOptions& opt
   if (options.script != nullptr) workload.script_error.Update(AddScripted(*options.script, description, &final_ops));
   if (!final_ops.empty()) workload.scripting = Workload::Scripting::kOwn;
   if (!final_ops.empty()) workload.final_generator = std::make_unique<FinalOperations>(std::move(final_ops));
+  // A final operation often reads everything, with a request for each item.
+  constexpr int64_t kFinalMessages = 1000;
+  workload.client.final_extra = std::min(options.mean_latency, Seconds(1)) * kFinalMessages;
   workload.client.make = [load](const ClientContext& context) {
     return std::make_unique<ProgramClient>(load, context);
   };

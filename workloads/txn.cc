@@ -99,6 +99,12 @@ Json Filled(const Json& value, Json reply) {
   return filled;
 }
 
+std::pair<Atom, Json> ReadOf(uint64_t key) {
+  Json::Array txn;
+  txn.emplace_back(Json::Array{kRead, key, nullptr});
+  return {"txn", std::move(txn)};
+}
+
 template <const TxnKind& kind>
 Workload MakeTxn(const Protocol& protocol, const WorkloadOptions& options) {
   auto table = std::make_shared<RpcClientTable>();
@@ -113,7 +119,10 @@ Workload MakeTxn(const Protocol& protocol, const WorkloadOptions& options) {
   workload.name = protocol.workload;
   workload.client.make = [table](const ClientContext& context) { return MakeRpcClient(table, context); };
   workload.client.reusable = true;
-  workload.generator = Transactions("txn", options.txn, kind.write);
+  const auto written = std::make_shared<UsedKeys>();
+  workload.generator = Transactions("txn", options.txn, kind.write, written);
+  if (!options.parity_maelstrom) workload.final_generator = FinalReads("final", written, ReadOf);
+  workload.converges = false;
   workload.census = table->census;
   return workload;
 }
@@ -180,6 +189,7 @@ std::pair<Atom, Json> MakeLongForkOp(uint64_t index, const GeneratorContext&, Dr
 Workload MakeLongFork(const WorkloadOptions& options) {
   Workload workload = MakeTxn<kRwRegister>(LongForkProtocol(), options);
   workload.generator = Repeat("long-fork", MakeLongForkOp);
+  workload.final_generator = nullptr;
   return workload;
 }
 
@@ -203,7 +213,8 @@ constexpr char kOptions[] =
 const RegisteredWorkload kTxnListAppend(
     {.protocol = &TxnListAppendProtocol(),
      .make = MakeTxnListAppend,
-     .operations = "`txn` of 1 to 4 micro-operations, half of them `r`, the others `append`",
+     .operations = "`txn` of 1 to 4 micro-operations, half of them `r`, the others `append`; "
+                   "one final read of each key",
      .check = CheckListAppend,
      .wrong_history = "0:txn[['append','x',1]] 0:ok[['append','x',1]] 1:txn[['r','x',null]] 1:ok[['r','x',[1,3]]]",
      .form = "[append] [r]",
@@ -218,7 +229,7 @@ const RegisteredWorkload kTxnListAppend(
 const RegisteredWorkload kTxnRwRegister(
     {.protocol = &TxnRwRegisterProtocol(),
      .make = MakeTxnRwRegister,
-     .operations = "`txn` of 1 to 4 micro-operations, half of them `r`, the others `w`",
+     .operations = "`txn` of 1 to 4 micro-operations, half of them `r`, the others `w`; one final read of each key",
      .check = CheckRwRegister,
      .wrong_history = "0:txn[['w','x',1]] 0:ok[['w','x',1]] 1:txn[['r','x',null]] 1:ok[['r','x',7]]",
      .form = "[r] [w]",

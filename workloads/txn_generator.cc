@@ -35,8 +35,8 @@ Json ToJson(const MicroOp& op, const char* write) {
 
 class TxnGenerator : public Generator {
  public:
-  TxnGenerator(std::string path, const TxnLoad& options, const char* write)
-      : path_(std::move(path)), options_(options), write_(write), pool_(options) {}
+  TxnGenerator(std::string path, const TxnLoad& options, const char* write, std::shared_ptr<UsedKeys> written)
+      : path_(std::move(path)), options_(options), write_(write), written_(std::move(written)), pool_(options) {}
 
   Generated Next(const GeneratorContext& context) override {
     if (context.free_threads.empty()) return Pending{};
@@ -49,8 +49,16 @@ class TxnGenerator : public Generator {
     ++index_;
   }
 
+  void Update(const GeneratorContext&, const Op& op, int32_t) override {
+    if (written_ == nullptr || op.type != OpType::kInvoke) return;
+    for (const Json& step : op.value.AsArray()) {
+      const Json::Array& parts = step.AsArray();
+      if (parts[0] == Json(write_) && parts[1].is_int()) written_->insert(parts[1].AsUint());
+    }
+  }
+
   GeneratorPtr Clone(std::string path) const override {
-    return std::make_unique<TxnGenerator>(std::move(path), options_, write_);
+    return std::make_unique<TxnGenerator>(std::move(path), options_, write_, written_);
   }
 
  private:
@@ -64,6 +72,7 @@ class TxnGenerator : public Generator {
   std::string path_;
   TxnLoad options_;
   const char* write_;
+  std::shared_ptr<UsedKeys> written_;
   TxnPool pool_;
   std::optional<Json> made_;  // the operation of index_, from when it was first asked for; pool_ is past it then
   uint64_t index_ = 0;
@@ -112,8 +121,9 @@ std::vector<MicroOp> TxnPool::Next(Draw& draw) {
   return txn;
 }
 
-GeneratorPtr Transactions(std::string path, const TxnLoad& options, const char* write) {
-  return std::make_unique<TxnGenerator>(std::move(path), options, write);
+GeneratorPtr Transactions(std::string path, const TxnLoad& options, const char* write,
+                          std::shared_ptr<UsedKeys> written) {
+  return std::make_unique<TxnGenerator>(std::move(path), options, write, std::move(written));
 }
 
 }  // namespace gyre

@@ -4,12 +4,14 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/base/rng.h"
 #include "sim/clients/generator.h"
+#include "workloads/final_reads.h"
 
 namespace gyre {
 
@@ -67,6 +69,8 @@ class TxnPool {
 };
 
 // Transactions without end, as operations of f "txn" with the value [["r", 8, null], [write, 9, 1], ...].
-GeneratorPtr Transactions(std::string path, const TxnLoad& options, const char* write);
+// If `written` is given, it collects the keys that invoked transactions write.
+GeneratorPtr Transactions(std::string path, const TxnLoad& options, const char* write,
+                          std::shared_ptr<UsedKeys> written = nullptr);
 
 }  // namespace gyre

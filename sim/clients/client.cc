@@ -49,6 +49,15 @@ bool IsAnswered(const Op& completion) {
          name == Json("precondition-failed");
 }
 
+bool IsRejection(const Op& completion) {
+  if (completion.type != OpType::kFail || !completion.error.is_array() || completion.error.AsArray().empty()) {
+    return false;
+  }
+  return std::ranges::any_of(kErrorCodes, [&](const ErrorCode& known) {
+    return known.is_rejection && completion.error.AsArray()[0] == Json(known.name);
+  });
+}
+
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault) {
   Json exception = Json::ObjectOf({{"class", "malformed-reply"}, {"node", node}, {"facts", fault.facts}});
   return {OpType::kInfo, value, Json(), std::move(exception), std::move(fault)};

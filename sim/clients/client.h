@@ -64,6 +64,7 @@ class Client {
 struct ClientSpec {
   std::function<std::unique_ptr<Client>(const ClientContext&)> make;
   Duration rpc_timeout = Milliseconds(5000);
+  Duration final_extra = {};  // added to the timeout of a final operation
   // A new process of the same thread keeps the client (and its name) instead of getting a fresh one.
   bool reusable = false;
   // Whether a completed operation shows that the system works. Unset: IsAnswered.
@@ -85,6 +86,8 @@ const ErrorCode* FindErrorCode(int64_t code);
 Completion ErrorCompletion(const Json& reply, const Json& value, bool idempotent);
 // Whether the operation succeeded, or failed because of the data, as a compare-and-set does.
 bool IsAnswered(const Op& completion);
+// Whether its error is one with ErrorCode::is_rejection. Unlike IsAnswered, that includes conflicts and aborts.
+bool IsRejection(const Op& completion);
 // An answer that does not fit: kInfo, with an exception that has the fault's facts. tools/explain/words makes its
 // message.
 Completion MalformedReply(const Json& value, const std::string& node, ReplyFault fault);

@@ -197,7 +197,7 @@ void ClientThreads::SendRequest(Thread& thread, Rpc rpc, Instant now) {
   thread.request = std::move(rpc.body);
   SetRequestBody(thread.request, thread.awaited, &message);
   thread.sent = transit_->Send(slot, thread.endpoint, now);
-  queue_->SetAlarm(thread.timeout, now + spec_.rpc_timeout);
+  queue_->SetAlarm(thread.timeout, now + spec_.rpc_timeout + (thread.op.final ? spec_.final_extra : Duration()));
 }
 
 void ClientThreads::OnMessage(uint32_t slot, Instant now) {
@@ -275,7 +275,8 @@ void ClientThreads::Complete(Thread& thread, Completion completion, Instant now)
     const bool is_declined = is_probing_ && completion.is_rejection && !watch_.IsDriverIgnoredSince(op.time);
     const bool is_served = is_declined || (spec_.is_served ? spec_.is_served(op) : IsAnswered(op));
     const auto node = static_cast<uint32_t>(thread.index % servers_.size());
-    watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json()});
+    watch_.Add({node, std::string(op.f.text()), op.time, is_served, is_probing_ ? op.error : Json(),
+                completion.is_rejection || IsRejection(op)});
   }
   Record(std::move(op), now);
   thread.busy = false;

@@ -45,6 +45,14 @@ std::set<std::string> ServiceWatch::AnsweredKinds() const {
 void ServiceWatch::Add(const Attempt& attempt) {
   activity_[attempt.f].is_failing = !attempt.is_served;
   if (listener_ && !is_probing_) listener_(attempt);
+  if (!is_probing_) {
+    Tally& tally = tallies_[attempt.f];
+    ++tally.completed;
+    tally.is_failing = !attempt.is_served && !attempt.is_rejected;
+    tally.served += tally.is_failing ? 0 : 1;
+    if (!tally.is_failing) tally.last_served = std::max(tally.last_served, attempt.invoked);
+    served_ += attempt.is_served ? 1 : 0;
+  }
   Update(attempt, attempt.f, &anywhere_);
   Update(attempt, std::pair(attempt.node, attempt.f), &at_node_);
 }
@@ -64,8 +72,27 @@ std::optional<Instant> ServiceWatch::ServedSince() const {
   return times[std::min<size_t>(1, times.size() - 1)];
 }
 
+// The comparison is with the start of the run, because followers may reject most requests by design.
+bool ServiceWatch::IsBehind() const {
+  return std::ranges::any_of(before_faults_, [&](const auto& kind) {
+    const auto& [f, before] = kind;
+    const Tally& now = tallies_.at(f);
+    // One more success is assumed, so that a single failure of a rare operation does not stop the faults.
+    return 2 * (now.served + 1) * before.completed < before.served * now.completed;
+  });
+}
+
+std::optional<Instant> ServiceWatch::FailingSince() const {
+  std::optional<Instant> since;
+  for (const auto& [f, tally] : tallies_) {
+    if (tally.is_failing && tally.served > 0) since = std::min(since.value_or(tally.last_served), tally.last_served);
+  }
+  return since;
+}
+
 void ServiceWatch::OnFault() {
   if (served_by_all_.has_value()) return;
+  before_faults_ = tallies_;
   served_by_all_.emplace();
   std::map<std::string, size_t> serving;
   for (const auto& [key, record] : at_node_) {

@@ -24,6 +24,7 @@ struct Attempt {
   Instant invoked;
   bool is_served = false;  // the system gave a real answer, and not a timeout or "unavailable"
   Json error;
+  bool is_rejected = false;  // as in Completion
 };
 
 // A kind of operation that worked before the recovery check, and has only failed during the check.
@@ -37,6 +38,15 @@ struct Outage {
 
 class ServiceWatch {
  public:
+  // The operations of one kind before the recovery check.
+  struct Tally {
+    uint64_t completed = 0;
+    uint64_t served = 0;      // rejections included
+    Instant last_served;      // when that operation was invoked
+    bool is_failing = false;  // the last one was not served
+  };
+  using Tallies = std::map<std::string, Tally, std::less<>>;
+
   explicit ServiceWatch(size_t nodes) : nodes_(nodes) {}
 
   void OnInvoke(std::string_view f);
@@ -49,6 +59,13 @@ class ServiceWatch {
   // cluster without a leader may still serve reads: it takes two kinds of operation, if the workload has two. A kind
   // that the workload no longer invokes, such as a single `create`, does not count as the second.
   std::optional<Instant> ServedSince() const;
+
+  // Whether some kind of operation is served less than half as often as before the first fault, over the whole run.
+  bool IsBehind() const;
+  // The earliest last success of the kinds that have succeeded before and are failing now.
+  std::optional<Instant> FailingSince() const;
+  const Tallies& tallies() const { return tallies_; }
+  uint64_t served() const { return served_; }
 
   // A packet from the driver of a workload program has reached a server, or data has reached the driver.
   void OnDriverRequest(Instant now) { last_request_ = now; }
@@ -94,6 +111,9 @@ class ServiceWatch {
   std::map<std::pair<uint32_t, std::string>, Record> at_node_;
   // The kinds that every node served before the first fault. Where followers reject requests by design, there are none.
   std::optional<std::vector<std::string>> served_by_all_;
+  Tallies tallies_;
+  Tallies before_faults_;
+  uint64_t served_ = 0;
   bool is_probing_ = false;
   Instant last_request_;
   Instant last_response_;

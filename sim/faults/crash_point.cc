@@ -31,7 +31,7 @@ std::string ProblemWithCrashPoint(const Fault& fault) {
 std::string CrashInWords(const Fault& fault) {
   const uint64_t changes = CrashPointOf(fault);
   return changes == 0 ? NodesInWords(fault)
-                      : Concat(NodesInWords(fault), ", each before its file change ", changes);
+                      : Concat(NodesInWords(fault), ", just before file change ", changes, " from now");
 }
 
 DiskUse DiskUseOf(const std::vector<Fault>& faults) {

@@ -15,6 +15,7 @@ constexpr std::string_view kStartUpgrade = "start-upgrade";
 constexpr Duration kLookEvery = Milliseconds(10);
 constexpr size_t kMostKinds = 3;
 constexpr uint64_t kSeedsPerLongOutage = 3;
+constexpr uint64_t kWarmUpOctaves = 8;
 
 bool Lists(const NodeNameList& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -27,6 +28,7 @@ Episodes::Episodes(uint64_t seed, EpisodeConfig config)
       config_(std::move(config)),
       unit_(std::clamp(config_.time_limit / 12, Milliseconds(250), Seconds(5))),
       spares_majority_(HasTarget(config_, kMinority)),
+      warm_up_(uint64_t{1} << Draw(seed, "warm-up", 0).Below(kWarmUpOctaves)),
       draw_(seed, kEpisodeStream, 0),
       kinds_(UsableKinds(config_)),
       until_(config_.time_limit / 3),
@@ -87,6 +89,13 @@ void Episodes::AwaitService(const SystemView& view) {
   const bool may_be_stuck = config_.groups.size() > 1 && view.served_since.has_value();
   if (!works) longest_wait_ = std::max(longest_wait_, view.now - changed_);
   if (!works && (view.now < until_ || spares_majority_ || may_be_stuck)) return;
+  // A fault can only damage state that exists, and only a later operation shows the damage.
+  const bool lacks_state = episodes_ == 0 && view.served < warm_up_ && view.now < until_ / 2;
+  const bool catches_up = view.is_behind && view.now < until_;
+  // Writes may come back long after reads, for example when a new leader has warmed up.
+  const bool is_stalled =
+      episodes_ > 0 && view.failing_since.value_or(changed_) < changed_ && view.now < changed_ + kLongestOrdinaryHold;
+  if (view.served_since.has_value() && (lacks_state || catches_up || is_stalled)) return;
   draw_ = Draw(seed_, kEpisodeStream, ++episodes_);
   // Without operations to watch, only time shows that the system has recovered.
   const Duration longest = view.served_since.has_value() ? unit_ / 2 : unit_ * 2;

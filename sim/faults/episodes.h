@@ -51,6 +51,7 @@ class Episodes final : public FaultScheduler {
   const EpisodeConfig config_;
   const Duration unit_;  // the typical length of a fault
   const bool spares_majority_;
+  const uint64_t warm_up_;  // operations that succeed before the first fault
   Draw draw_;
   std::vector<const Nemesis*> kinds_;
   uint64_t episodes_ = 0;

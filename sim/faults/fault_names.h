@@ -2,6 +2,8 @@
 // message. Prefer a trait in Nemesis (nemesis.h), which also covers future faults.
 #pragma once
 
+#include "sim/net/hang_ups.h"
+
 namespace gyre {
 
 // Nemesis::name
@@ -9,6 +11,7 @@ namespace nemesis_name {
 inline constexpr char kChildProcess[] = "child-process";
 inline constexpr char kClock[] = "clock";
 inline constexpr char kDisk[] = "disk";
+inline constexpr const char* kHangUp = kHangUpKind;  // its decisions have the same name
 inline constexpr char kKill[] = "kill";
 inline constexpr char kLag[] = "lag";
 inline constexpr char kMember[] = "member";

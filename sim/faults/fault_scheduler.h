@@ -23,11 +23,14 @@ struct SystemView {
   Duration now;
   std::optional<Duration> served_since;  // as in ServiceWatch
   std::map<std::string, NodeView> nodes;
-  Duration setup_time = {};  // before the main phase
-  bool has_written = false;  // an operation other than a read has succeeded
-  uint64_t events = 0;       // in the main phase; a deterministic measure of CPU time
-  uint64_t takeovers = 0;    // a new leader, or operations that succeed again, during an outage
-  uint64_t other_signs = 0;  // a new kind of log line, or traffic on a new link, during an outage
+  Duration setup_time = {};                    // before the main phase
+  bool has_written = false;                    // an operation other than a read has succeeded
+  uint64_t served = 0;                         // operations
+  bool is_behind = false;                      // as in ServiceWatch
+  std::optional<Duration> failing_since = {};  // as in ServiceWatch
+  uint64_t events = 0;                         // in the main phase; a deterministic measure of CPU time
+  uint64_t takeovers = 0;                      // a new leader, or operations that succeed again, during an outage
+  uint64_t other_signs = 0;                    // a new kind of log line, or traffic on a new link, during an outage
 };
 
 struct FaultOrders {

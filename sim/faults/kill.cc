@@ -130,6 +130,7 @@ extern constinit const Nemesis kKillNemesis{
             .problem = ProblemWithStart,
             .words = StartInWords},
     .strikes_again = true,
+    .is_standard = true,
     .is_outage = true,
     .restarts_nodes = true,
     .needs_operator = [](const Fault& fault) {

@@ -158,6 +158,7 @@ extern constinit const Nemesis kLagNemesis{
               .words = [](const Fault& fault) { return LagInWords(LagOf(fault)); },
               .lasts = Lasts},
     .end = {.f = act_name::kStopLag, .example = R"({"at": 0, "f": "stop-lag"})", .apply = StopLag},
+    .is_standard = true,
     .is_of_network = true,
     .verb = "lag",
 };

@@ -7,15 +7,15 @@
 namespace gyre {
 
 // Each in its file.
-extern const Nemesis kClockNemesis, kDiskNemesis, kKillNemesis, kLagNemesis, kMemberNemesis, kPartitionNemesis,
-    kPauseNemesis, kPowerNemesis, kProcessNemesis, kReassignNemesis, kReplaceNemesis, kResetNemesis, kRestartNemesis,
-    kSlowNemesis, kUpgradeNemesis;
+extern const Nemesis kClockNemesis, kDiskNemesis, kHangUpNemesis, kKillNemesis, kLagNemesis, kMemberNemesis,
+    kPartitionNemesis, kPauseNemesis, kPowerNemesis, kProcessNemesis, kReassignNemesis, kReplaceNemesis, kResetNemesis,
+    kRestartNemesis, kSlowNemesis, kUpgradeNemesis;
 
 absl::Span<const Nemesis> Nemeses() {
-  static const Nemesis kNemeses[] = {kProcessNemesis, kClockNemesis,    kDiskNemesis,      kKillNemesis,
-                                     kLagNemesis,     kMemberNemesis,   kPartitionNemesis, kPauseNemesis,
-                                     kPowerNemesis,   kReassignNemesis, kReplaceNemesis,   kResetNemesis,
-                                     kRestartNemesis, kSlowNemesis,      kUpgradeNemesis};
+  static const Nemesis kNemeses[] = {kProcessNemesis, kClockNemesis,   kDiskNemesis,     kHangUpNemesis,
+                                     kKillNemesis,    kLagNemesis,     kMemberNemesis,   kPartitionNemesis,
+                                     kPauseNemesis,   kPowerNemesis,   kReassignNemesis, kReplaceNemesis,
+                                     kResetNemesis,   kRestartNemesis, kSlowNemesis,     kUpgradeNemesis};
   return kNemeses;
 }
 

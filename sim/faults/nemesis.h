@@ -87,6 +87,8 @@ class Cluster {
   virtual bool IsStoppedFor(uint32_t node, Successor successor) = 0;
   // Returns whether the node had a connection.
   virtual bool ResetConnections(uint32_t node) = 0;
+  // Whether clients abandon some of their requests to the node. Returns false if that is so already.
+  virtual bool SetHangUps(uint32_t node, bool is_on) = 0;
   virtual bool Pause(uint32_t node) = 0;
   virtual bool Resume(uint32_t node) = 0;
   virtual bool IsKilled(uint32_t node) = 0;
@@ -146,6 +148,7 @@ struct Nemesis {
   NemesisAct end;
   // Whether a beginning sometimes follows an end so soon that nodes are still busy with it.
   bool strikes_again = false;
+  bool is_standard = false;      // any correct system survives it without an operator
   bool is_outage = false;        // other nodes or clients cannot reach its nodes
   bool restarts_nodes = false;
   bool is_of_network = false;    // it affects only links and connections, so it may name the test's own node

@@ -117,6 +117,7 @@ extern constinit const Nemesis kPartitionNemesis{
               .problem = ProblemWithGrudge,
               .words = PartitionInWords},
     .end = {.f = act_name::kStopPartition, .example = R"({"at": 0, "f": "stop-partition"})", .apply = StopPartition},
+    .is_standard = true,
     .is_outage = true,
     .is_of_network = true,
     .verb = "partition",

@@ -31,6 +31,7 @@ extern constinit const Nemesis kPauseNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = act_name::kResume, .example = R"({"at": 0, "f": "resume"})", .apply = Resume},
+    .is_standard = true,
     .is_outage = true,
     .verb = "pause",
 };

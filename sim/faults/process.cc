@@ -97,6 +97,7 @@ extern constinit const Nemesis kProcessNemesis{
               .problem = ProblemWithProcess,
               .words = ProcessInWords},
     .end = {.f = "stop-process-fault", .example = R"({"at": 0, "f": "stop-process-fault"})", .apply = ResumeProcesses},
+    .is_standard = true,
     .is_outage = true,
 };
 

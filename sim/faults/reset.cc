@@ -55,6 +55,7 @@ extern constinit const Nemesis kResetNemesis{
               .problem = ProblemWithResets,
               .words = ResetsInWords},
     .end = {.f = "stop-resets", .example = R"({"at": 0, "f": "stop-resets"})", .apply = StopResets},
+    .is_standard = true,
     .is_of_network = true,
     .verb = "reset",
 };

@@ -94,6 +94,7 @@ extern constinit const Nemesis kRestartNemesis{
               .problem = ProblemWithNodes,
               .words = NodesInWords},
     .end = {.f = "restart", .example = R"({"at": 0, "f": "restart"})", .apply = StartStopped<Successor::kSame>},
+    .is_standard = true,
     .is_outage = true,
     .restarts_nodes = true,
     .verb = "stop",

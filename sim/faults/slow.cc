@@ -56,6 +56,7 @@ extern constinit const Nemesis kSlowNemesis{
               .problem = ProblemWithSlowness,
               .words = SlownessInWords},
     .end = {.f = "stop-slow", .example = R"({"at": 0, "f": "stop-slow"})", .apply = SpeedUp},
+    .is_standard = true,
     .sets_level = [](const Fault&) { return true; },
 };
 

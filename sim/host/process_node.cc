@@ -448,6 +448,9 @@ void ProcessNode::TakeFindings(StepResult* result) {
                                     {"thread", *node.stuck},
                                     {"limit_ns", config_.step_wall_limit.ns()},
                                     {"now_ns", node.now()}});
+    constexpr int64_t kManyClockReads = 500'000;  // nanoseconds
+    const int64_t advance = node.now() - node.clock.step_start;
+    if (advance >= kManyClockReads) result->stuck->Set("advance_ns", advance);
   }
 }
 

@@ -68,6 +68,7 @@ void WriteExercise(const Coverage& coverage, Json* json) {
     outcomes.push_back(
         Json::ObjectOf({{"name", seen.name}, {"ok", seen.ok}, {"failed", seen.failed}, {"unknown", seen.unknown}}));
     if (seen.is_excused) outcomes.back().Set("excused", true);
+    if (seen.unserved > 0) outcomes.back().Set("unserved", seen.unserved);
   }
   if (!outcomes.empty()) json->Set("outcomes", std::move(outcomes));
   Json::Array services;
@@ -81,7 +82,8 @@ void WriteExercise(const Coverage& coverage, Json* json) {
 void ReadExercise(const Json& json, Coverage* coverage) {
   for (const Json& row : ListIn(json, "outcomes")) {
     coverage->outcomes.push_back({TextIn(row, "name"), CountIn(row, "ok"), CountIn(row, "failed"),
-                                  CountIn(row, "unknown"), FieldIn(row, "excused") == Json(true)});
+                                  CountIn(row, "unknown"), FieldIn(row, "excused") == Json(true),
+                                  CountIn(row, "unserved")});
   }
   for (const Json& row : ListIn(json, "services")) coverage->services.push_back(ServiceFromJson(row));
   coverage->model_lines = ModelLinesFromJson(FieldIn(json, "model_lines"));

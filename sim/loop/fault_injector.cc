@@ -6,6 +6,7 @@
 #include "sim/base/concat.h"
 #include "sim/faults/bursts.h"
 #include "sim/faults/episodes.h"
+#include "sim/faults/fault_names.h"
 #include "sim/faults/fault_plan.h"
 
 namespace gyre {
@@ -100,10 +101,20 @@ void FaultInjector::AddOutages(Instant end, Coverage* coverage) {
   if (scheduler_ != nullptr) coverage->longest_wait = scheduler_->longest_wait();
 }
 
+std::set<std::string> FaultInjector::TookPlace() const {
+  std::set<std::string> names = system_.transit->network().acted();
+  names.insert(system_.took_place.begin(), system_.took_place.end());
+  if (system_.packets->hang_ups().has_happened()) names.insert(nemesis_name::kHangUp);
+  return names;
+}
+
 SystemView FaultInjector::ViewAt(Instant now) const {
   SystemView view = {now - start_, std::nullopt, {}};
   view.setup_time = start_ - Instant();
   view.has_written = clients_->watch().has_written();
+  view.served = clients_->watch().served();
+  view.is_behind = clients_->watch().IsBehind();
+  if (const std::optional<Instant> since = clients_->watch().FailingSince()) view.failing_since = *since - start_;
   view.events = events_;
   view.takeovers = outages_.takeovers();
   view.other_signs = outages_.other_signs();

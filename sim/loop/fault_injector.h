@@ -55,8 +55,8 @@ class FaultInjector {
   std::vector<Fault> Past() const;
   // When the last fault ended, after the start of the main phase. nullopt: a fault was active until HealAll.
   std::optional<Duration> EndOfFaults() const;
-  // The faults of nodes that had an effect, as Coverage names them.
-  const std::set<std::string>& took_place() const { return system_.took_place; }
+  // The faults that had an effect, as Coverage names them.
+  std::set<std::string> TookPlace() const;
   // An error means that this machine could not apply a fault. The run must end.
   const absl::Status& status() const { return status_; }
 

@@ -63,6 +63,7 @@ class FaultTarget : public Cluster {
   bool Stop(uint32_t node, Successor successor) override { return servers_.Stop(node, successor, now_); }
   bool IsStoppedFor(uint32_t node, Successor successor) override { return servers_.successor(node) == successor; }
   bool ResetConnections(uint32_t node) override { return servers_.ResetConnections(node, now_); }
+  bool SetHangUps(uint32_t node, bool is_on) override { return system_.packets->hang_ups().Enable(node, is_on); }
   bool Pause(uint32_t node) override { return servers_.Pause(node, now_); }
   bool Resume(uint32_t node) override { return servers_.Resume(node, now_); }
   bool IsKilled(uint32_t node) override { return servers_.IsKilled(node); }

@@ -346,6 +346,10 @@ Json Harness::FailureOf(const Request& request) const {
   if (awaits_port || request.expect == "await_ok") return WhyUnready(request);
   if (request.answered) return Json::ObjectOf({{"what", "wrong-answer"}, {"received", request.wrong}});
   if (const std::string& death = servers_->death(request.node); !death.empty()) {
+    const auto is_served = [&](const SetupRequest& each) {
+      return each.expect == "listen_ok" && each.node == transit_->roster().name(NodeId(request.node));
+    };
+    if (std::ranges::any_of(setup_, is_served)) return WhyUnready(request);  // a server knows nothing of init
     const bool forgot_to_read = request.type == "init" && death == "exit 0";
     return Json::ObjectOf({{"what", forgot_to_read ? "ended-without-reading" : "ended-early"}, {"how", death}});
   }

@@ -96,6 +96,7 @@ Servers::Servers(const SimulationConfig* config, std::vector<std::unique_ptr<Nod
     servers_[i].role = role;
     servers_[i].initialised = role != NodeRole::kServer;
     if (role == NodeRole::kClient) servers_[i].death = "not started";
+    if (role == NodeRole::kClient) packet_transit->hang_ups().AddClient(i);
     servers_[i].node = (*nodes)[i].get();
     if (servers_[i].node == nullptr) Vacate(i);
     servers_[i].alarm = queue->MakeAlarm(name, WakeNode{i});

@@ -231,6 +231,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const WakeNode& wake) {
       // A node that died will not answer.
       if (simulation->servers_.Wake(wake.node, now)) simulation->OnHarnessProgress(now);
+      simulation->packet_transit_.hang_ups().OnEvent(wake.node);
     }
     void operator()(const TimeOut& timeout) {
       if (timeout.thread != kHarnessThread) return simulation->clients_.OnTimeout(timeout.thread, now);
@@ -240,6 +241,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
+  servers_.Receive(packet_transit_.SendHangUps(now), now);
   for (const auto& [machine, text] : servers_.TakeFaultRequests()) {
     machine->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));
   }
@@ -553,10 +555,10 @@ SimulationResult Simulation::Result() {
   result.faults = faults_.plan();
   result.pace_changes = faults_.pace_changes();
   result.answered_kinds = clients_.watch().AnsweredKinds();
+  result.tallies = clients_.watch().tallies();
   result.net = net_before_probes_.value_or(transit_.stats());
   result.packets = packet_transit_.sent();
-  std::set<std::string> took_place = faults_.took_place();
-  took_place.merge(transit_.network().acted());
+  const std::set<std::string> took_place = faults_.TookPlace();
   result.coverage = {servers_.pairs().Sorted(), {took_place.begin(), took_place.end()},
                      servers_.assertions().Seen()};
   faults_.AddOutages(end_, &result.coverage);

@@ -12,6 +12,7 @@
 #include "sim/base/time.h"
 #include "sim/clients/client.h"
 #include "sim/clients/generator.h"
+#include "sim/clients/service_watch.h"
 #include "sim/events/findings.h"
 #include "sim/history/op.h"
 #include "sim/loop/coverage.h"
@@ -61,6 +62,7 @@ struct SimulationResult {
   std::vector<Fault> faults;  // SimulationConfig::faults, with those that episodes have added
   std::vector<Duration> pace_changes;  // likewise; the last slow period may lack its end
   std::set<std::string> answered_kinds;  // as in ServiceWatch
+  ServiceWatch::Tallies tallies;
   NetStats net;
   uint64_t packets = 0;       // sent by the sockets of nodes
   Coverage coverage;

@@ -55,6 +55,25 @@ uint32_t PacketTransit::FlowOf(const Packet& packet) {
 }
 
 void PacketTransit::Send(Packet packet, Instant now) {
+  if (hang_ups_.OnSend(&packet, now)) Enqueue(std::move(packet), now);
+}
+
+// The moment of a hang-up is the moment at which the server sees it, so the FIN has no delay of its own.
+std::vector<Packet> PacketTransit::SendHangUps(Instant now) {
+  std::vector<Packet> resets;
+  for (const Packet& fin : hang_ups_.TakeDue()) {
+    resets.push_back(AnswerTo(fin, Packet::Kind::kReset));
+    const uint32_t index = FlowOf(fin);
+    Enqueue(fin, now);
+    Flow& flow = flows_[index];
+    if (flow.held() > 0 || flow.in_flight == 0) continue;
+    flow.packets.back().at = flow.in_flight == 1 ? now : flow.packets[flow.in_flight - 2].at;
+    Arm(index, now);
+  }
+  return resets;
+}
+
+void PacketTransit::Enqueue(Packet packet, Instant now) {
   CHECK_THAT(packet.src != packet.dest, "a packet from a node to itself");
   const uint32_t index = FlowOf(packet);
   Flow& flow = flows_[index];
@@ -272,6 +291,7 @@ std::vector<Packet> PacketTransit::Advance(uint32_t index, Instant now) {
     --flow.in_flight;
     if (cut.empty()) {
       Arrive(flow, first, now);
+      hang_ups_.OnArrival(first.packet);
       arrived.push_back(std::move(first.packet));
     } else {
       Record(JournalRecord::Kind::kDrop, first, now, cut);

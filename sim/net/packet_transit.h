@@ -21,6 +21,7 @@
 #include "sim/events/event_queue.h"
 #include "sim/history/journal.h"
 #include "sim/history/packet.h"
+#include "sim/net/hang_ups.h"
 #include "sim/net/neighbours.h"
 #include "sim/net/retransmission.h"
 #include "sim/net/transit.h"
@@ -31,7 +32,7 @@ class PacketTransit {
  public:
   // All pointers are borrowed.
   PacketTransit(const TransitHooks* hooks, EventQueue* queue, Transit* transit)
-      : hooks_(hooks), queue_(queue), transit_(transit) {}
+      : hooks_(hooks), queue_(queue), transit_(transit), hang_ups_(hooks->decisions, transit) {}
 
   void Send(Packet packet, Instant now);
   // Takes the Deliver event of a flow. Returns the packets that arrive, at either end of it: time-outs as well.
@@ -49,6 +50,10 @@ class PacketTransit {
   // `delay` is called when a packet with data is first sent, with the key of its fate. It returns an extra delay.
   using DataDelay = std::function<Duration(const Packet& packet, MessageId id, uint64_t key, Instant now)>;
   void DelayData(DataDelay delay) { data_delay_ = std::move(delay); }
+
+  HangUps& hang_ups() { return hang_ups_; }
+  // Sends the FIN of each client that hangs up now. Returns the resets that end those connections for the clients.
+  std::vector<Packet> SendHangUps(Instant now);
 
   // Packets sent so far, each once.
   uint64_t sent() const { return sent_; }
@@ -82,6 +87,7 @@ class PacketTransit {
   };
 
   uint32_t FlowOf(const Packet& packet);
+  void Enqueue(Packet packet, Instant now);
   bool MayGo(Flow& flow, const Packet& packet, Instant now);
   void Launch(Flow& flow, size_t count, Instant now);
   std::optional<Instant> Arrival(const UnderWay& under_way, uint64_t bytes, Instant now);
@@ -120,6 +126,7 @@ class PacketTransit {
   Neighbours neighbours_;
   uint64_t sent_ = 0;
   DataDelay data_delay_;
+  HangUps hang_ups_;
 };
 
 }  // namespace gyre

@@ -44,6 +44,18 @@ class Episodes(runs.RunsTestCase):
                         for op in self.history())
         self.assertNotIn("><", story, "an operation must succeed between two episodes")
 
+    def test_episodes_leave_the_system_time_to_work(self):
+        def sweep(*options):
+            done = self.gyre("sweep", "-w", "echo", "--bin", runs.built("cpp-echo"), "--node-count", 1, "--nemesis", "kill", "--fixed",
+                             "--rate", 50, "--time-limit", 20, "--seeds", "1-6", "--exercised", "seen.json", *options, status=0)
+            [echo] = json.loads(self.read("seen.json"))["operations"]
+            return done, echo["ok"] / (echo["ok"] + echo["failed"] + echo["unknown"])
+
+        self.assertGreater(sweep("--nemesis-schedule", "episodes")[1], 0.45)
+        self.write("down.jsonl", '{"at": "1s", "f": "kill", "nodes": ["n0"], "for": "18s"}\n')
+        done, share = sweep("--nemesis-schedule", "episodes", "--faults", "down.jsonl")
+        self.assertIn(f"Warning: {int(100 - 100 * share)}% of the echo operations failed or timed out", done.out)
+
     def test_a_request_to_a_dead_node_fails_at_once(self):
         self.raft(1, "--nemesis", "kill", "--nemesis-schedule", "episodes")
         refused = [op for op in self.history() if op.get("error") == "connection-refused"]

@@ -6,8 +6,9 @@ runs_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root(),
 foreach name : [
   'against', 'antithesis', 'assertions', 'bad_input', 'bare_sweep', 'bisect', 'busy_machine', 'cause', 'clusters',
   'command', 'container_networks', 'containers', 'debugger', 'deployments', 'endings', 'episodes', 'evidence',
-  'explain', 'faults', 'ignore', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
-  'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_tests', 'own_workloads', 'power', 'races',
+  'explain', 'faults', 'hang_up', 'ignore', 'kept_seeds', 'libraries', 'limits', 'mistakes', 'mounts', 'mutations', 'named_nodes',
+  'named_tests', 'new', 'nodes', 'options', 'outages', 'overlap', 'own_tests', 'own_timeouts', 'own_workloads',
+  'power', 'races',
   'rare', 'readme', 'recovery', 'replay', 'requests', 'retries', 'rules', 'same_again', 'seeds', 'server_errors', 'sharing', 'shrink', 'slurm',
   'snapshots', 'sockets', 'stacks', 'surroundings', 'sweep', 'systems', 'threads', 'travel', 'txn_nodes',
   'variants', 'verdicts', 'zoo'

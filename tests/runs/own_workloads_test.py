@@ -404,6 +404,7 @@ class Mistakes(OwnWorkloadTestCase):
             ("def check(self, history): raise gyre.Violation('wrong', history)", r"own\.py\", line 13.*TypeError"),
             ("def check_final(self, history, op): pass", "final"),
             ("def setup(self, node): raise OSError('no table')", "--init-timeout.*--latency.*no table.*lines of n0:\n +arguments"),
+            ("def final(self): return []", "final must be a value"),
             ("def checkFinal(self, history, op): pass", "checkFinal.*check_final"),
             ("checker = 'elle'", "'elle'"),
             ("definite = ('ECONNREFUSED',)", "definite"),
@@ -430,6 +431,7 @@ class Serve(OwnWorkloadTestCase):
     def test_server_on_localhost_is_not_ready(self):
         done = self.gyre("test", *self.workload(MODEL), *SERVE, "--serve", "./server.py 127.0.0.1", status=1)
         Message("own-not-listening").assert_in(done.out)
+        self.assertRegex(done.out + done.err, "last lines of n0:\n +arguments")
 
     def test_setup_is_repeated_until_it_succeeds(self):
         self.run_own(MODEL + textwrap.dedent("""
@@ -437,13 +439,6 @@ class Serve(OwnWorkloadTestCase):
                 assert ask(node, "data.update(tries=data.get('tries', 0) + 1) or data['tries']") > 20
             """), status=0)
         self.assertGreater(self.invocations()[0]["time"], 2e9)
-
-    def test_a_server_that_rejects_root_runs_as_a_user(self):
-        self.write("strict.py", SERVER.replace("data = {}", "data = {}\nassert os.getuid() != 0, 'cannot be run as root'"), 0o755)
-        options = (*self.workload(MODEL), *SERVE, "--serve", "./strict.py 0.0.0.0")
-        self.gyre("test", *options, "--doublecheck", status=0)
-        self.gyre("replay", "--strict", status=0)
-        self.assertIn("cannot be run as root", self.gyre("test", *options, "--serve-as", "root", status=1).out)
 
     def test_options_that_do_not_fit(self):
         for options in ("-w", "lin-kv"), (), (*self.workload(MODEL), "--bin", "./server.py"):

@@ -67,6 +67,16 @@ class TxnNodes(runs.RunsTestCase):
         return self.gyre("sweep", "-w", workload, "--bin", program, "--seeds", f"1-{seeds}", "--fixed", "--out", "out.jsonl",
                          *options, "--consistency-models", model, *words, *arguments, status=status, timeout=3600)
 
+    def test_final_reads_detect_a_loss_that_no_other_read_can_see(self):
+        self.write("kill.jsonl", '{"at": "1s", "f": "kill", "nodes": ["n0"]}\n')
+        for workload in LISTS, REGISTERS:
+            options = ("test", "-w", workload, "--bin", cpp("txn-local"), "--node-count", 1, "--seed", 1, "--time-limit", 2)
+            self.gyre(*options, status=0)
+            history = self.history()
+            written = {key for op in history for f, key, _ in op["value"] if f != "r"}
+            self.assertEqual(sorted(op["value"][0][1] for op in history if op.get("final") and op["type"] == "ok"), sorted(written))
+            self.gyre(*options, "--faults", "kill.jsonl", status=1)
+
     def right(self, find, seeds):
         for program, workload, options, model in RIGHT:
             with self.subTest(f"{program} {workload} {model}"):

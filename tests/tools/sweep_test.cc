@@ -10,11 +10,11 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tests/tools/golden.h"
+#include "tools/explain/sweep_coverage.h"
 #include "tools/explain/sweep_report.h"
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
 #include "tools/run/worker_pool.h"
-#include "tools/search/sweep/coverage.h"
 #include "tools/search/sweep/record.h"
 #include "tools/search/sweep/shared_starts.h"
 
@@ -87,7 +87,7 @@ TEST_CASE("what a sweep covered does not depend on the order in which its seeds 
     CHECK(coverage.Unseen() == "");
     coverage.Expect({"kill all", "kill one", "loss", "pause one"});
     CHECK(coverage.Text() == Golden("@orders-messages-kinds-loss"));
-    CHECK(coverage.Unseen() == "kill all, pause one");
+    CHECK(coverage.Unseen() == "pause");
     CHECK(coverage.Table() ==
           "   seeds   for example\n"
           "       1            60  b\\x1b, then a\n"

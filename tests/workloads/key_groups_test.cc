@@ -42,6 +42,8 @@ Play Run(uint32_t threads, uint32_t group_size, int count, int crash) {
   return play;
 }
 
+std::pair<Atom, Json> ReadOf(uint64_t key) { return {"read", Json::Array{Json(key), Json()}}; }
+
 TEST_CASE("each group has its key, and half of it reads") {
   const Play play = Run(12, 6, 1200, 0);
   CHECK(play.processes.size() == 2);
@@ -72,7 +74,7 @@ TEST_CASE("after the limit of processes comes a key that nobody had") {
 
 TEST_CASE("at the end each key that was used is read once, and again where that fails") {
   const auto used = std::make_shared<UsedKeys>(UsedKeys{0, 2, 7});
-  GeneratorPtr reads = FinalReads("final", used);
+  GeneratorPtr reads = FinalReads("final", used, ReadOf);
   GeneratorContext context;
   std::map<uint64_t, int> count;
   for (;;) {
@@ -95,7 +97,7 @@ TEST_CASE("at the end each key that was used is read once, and again where that 
 }
 
 TEST_CASE("the last read is waited for") {
-  GeneratorPtr reads = FinalReads("final", std::make_shared<UsedKeys>(UsedKeys{3}));
+  GeneratorPtr reads = FinalReads("final", std::make_shared<UsedKeys>(UsedKeys{3}), ReadOf);
   GeneratorContext context;
   context.free_threads = {0, 1};
   const Emit emit = std::get<Emit>(reads->Next(context));

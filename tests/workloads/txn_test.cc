@@ -146,7 +146,7 @@ TEST_CASE("clients are kept, and wait as long as Maelstrom's") {
     const Workload workload = Make(lists);
     CHECK(workload.client.reusable);
     CHECK(workload.client.rpc_timeout == Seconds(5));
-    CHECK(workload.final_generator == nullptr);
+    CHECK(workload.final_generator != nullptr);
     CHECK(workload.setup.empty());
   }
 }

@@ -93,7 +93,7 @@ uint32_t EntryPortOf(const compose::ComposeFile& file) {
 
 std::string ComposeKeys(const ComposeOutline& project) {
   return Concat("compose = [", QuotedList(project.files), "]\n",
-                "nemesis = [\"kill\", \"partition\", \"pause\"]\n"
+                "nemesis = [\"standard\"]\n"
                 "time-limit = 30    # seconds of virtual time for each seed\n"
                 "time-budget = 300  # seconds of real time for all seeds\n");
 }
@@ -155,6 +155,7 @@ WorkloadSample MakeWorkloadSample(std::string_view language, const std::string& 
         "serve = \"$dir/seatd.py 8000\"\n"
         "nemesis = [\"standard\"]  # faults that need no operator: `gyre help faults`\n"
         "time-limit = 10         # seconds of virtual time for each seed\n"
+        "longest-outage = 300    # seconds that a fault may add, to outlast timeouts\n"
         "time-budget = 60        # seconds of real time for all seeds\n";
   }
   sample.test_keys = absl::StrReplaceAll(keys, {{"$dir", directory}});

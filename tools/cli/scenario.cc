@@ -101,7 +101,10 @@ absl::StatusOr<Scenario> MakeScenario(const RunConfig& config, const RunSummary&
   const std::chrono::duration<double> budget(
       std::max(kMinBudgetSeconds, kMinBudgetRuns * best->scenario.record.result.wall_seconds));
   Trials trials(pool, Trials::Clock::now() + std::chrono::ceil<Trials::Clock::duration>(budget));
-  trials.progress = [&] { progress.ShowOrLog(Concat("Measuring how often variants fail: ", trials.runs(), " runs")); };
+  trials.progress = [&] {
+    progress.ShowOrLog(Concat("Measuring how often variants fail, for up to ", static_cast<int64_t>(budget.count()),
+                              " s: ", trials.runs(), " runs"));
+  };
   if (!best->fails) best = FindFailingVariant(scripted, saved, variants, &trials);
   if (!best.ok() || !best->fails) return best.ok() ? absl::AbortedError("") : best.status();
   PreferSturdyRival(Calibrate(best->config, variants, &trials, &best->scenario.failure), variants, &trials, &*best);

@@ -12,13 +12,13 @@
 #include "tools/cli/why_late.h"
 #include "tools/explain/describe.h"
 #include "tools/explain/search_text.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/explain/timeline.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
 #include "tools/run/store/recorded.h"
 #include "tools/run/store/store.h"
 #include "tools/search/shrinker.h"
-#include "tools/search/sweep/exercise.h"
 
 namespace gyre {
 namespace {

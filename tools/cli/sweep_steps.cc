@@ -155,7 +155,10 @@ SweepEnd RunWithoutFaults(const CommandLine<SweepOptions>& line, const Console& 
   if (end.status == ExitStatus::kInvalid || end.status == ExitStatus::kUnknown) {
     AddLatestFailure(line.options.place.store, &end);
   }
-  if (end.status == ExitStatus::kInvalid) {
+  const absl::StatusOr<RunRecord> record = ReadRecord(BehindLink(LatestIn(line.options.place.store)));
+  if (end.status == ExitStatus::kInvalid && record.ok() && record->result.operations == 0) {
+    console.Print("\nThe system did not start, so neither did the sweep.\n");
+  } else if (end.status == ExitStatus::kInvalid) {
     console.Print(
         Concat("\nThis run had no faults, so the sweep did not start. Check that the test describes your "
                "system correctly. If it does, this is a bug: `",

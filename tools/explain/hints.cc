@@ -11,19 +11,20 @@
 #include "tools/base/program_name.h"
 #include "tools/base/time_words.h"
 #include "tools/explain/command_hints.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/explain/words/missed.h"
 #include "tools/run/containers.h"
 #include "tools/run/run_coverage.h"
 #include "tools/run/run_files.h"
-#include "tools/search/sweep/exercise.h"
+#include "tools/run/workload_program.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kHintLogBytes = 16'384;  // at the end of a log: room for a long stack trace
 
-std::string LogOfNode(const NodeSpec& node, const std::string& directory) {
-  return directory.empty() ? "" : ReadFile(Concat(directory, "/", kNodeLogs, "/", node.name, ".log")).value_or("");
+std::string LogOfNode(const std::string& node, const std::string& directory) {
+  return directory.empty() ? "" : ReadFile(Concat(directory, "/", kNodeLogs, "/", node, ".log")).value_or("");
 }
 
 // The errors of the operations, if none succeeded.
@@ -56,7 +57,7 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   const bool died = config.faults.empty() && (was_found("exit") || was_found("signal"));
   std::string hint = never_up && node.files.empty() ? HintOfArguments(node) : "";
   if (hint.empty() && (never_up || died)) {
-    const std::string log = LogOfNode(node, directory);
+    const std::string log = LogOfNode(node.name, directory);
     hint = WhatIsMissed(node, std::string_view(log).substr(log.size() - std::min(log.size(), kHintLogBytes)));
   }
   const auto read_nothing = [&](const RunFinding& finding) {
@@ -130,7 +131,7 @@ std::string HintOfSkippedEnding(const RunConfig& config, const History& history)
 // Searches the nodes' logs for failures that the simulation itself causes.
 std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
   for (const NodeSpec& node : NodesOf(config)) {
-    const std::string log = LogOfNode(node, directory);
+    const std::string log = LogOfNode(node.name, directory);
     if (!config.date.has_value() && MentionsExpiredCertificate(log)) {
       return Concat("Hint: ", node.name,
                     " logged an expired certificate. The clocks of a run start on 2030-01-01; use "
@@ -140,6 +141,31 @@ std::string HintOfLogs(const RunConfig& config, const std::string& directory) {
     if (!hint.empty()) return hint;
   }
   return "";
+}
+
+// A server that has exited shows its log in its finding. A server that hangs has no finding.
+std::string LogOfStuckStart(const SimulationResult& simulation, const std::string& directory) {
+  if (simulation.reason != EndReason::kSetupFailed) return "";
+  for (const Json& failure : simulation.end_facts.Find("failures")->AsArray()) {
+    const std::string& node = failure.Find("node")->AsString();
+    if (std::ranges::count(simulation.findings, node, &RunFinding::node) > 0) continue;
+    const std::string text = DescribeLogTail(node, LogOfNode(node, directory));
+    if (!text.empty()) return text + "\n";
+  }
+  return "";
+}
+
+// Built-in workloads have small requests, so their timeouts have other causes.
+std::string HintOfTimeouts(const RunConfig& config, const RunResult& result) {
+  const auto anomaly = std::ranges::find(result.anomalies, "no-success", &Anomaly::kind);
+  if (WorkloadNodeOf(config) == nullptr || anomaly == result.anomalies.end()) return "";
+  if (const Json* error = anomaly->witness.Find("open"); error != nullptr && *error == Json("net-timeout")) {
+    return "Hint: net-timeout means that invoke did not return within --rpc-timeout. Raise it if that is too short.\n";
+  }
+  const Json* f = anomaly->witness.Find("f");
+  const auto is_final = [&](const Op& op) { return op.final && f != nullptr && *f == Json(op.f.text()); };
+  if (result.simulation.faults.empty() || std::ranges::none_of(result.simulation.history.ops(), is_final)) return "";
+  return "Hint: if the system needs longer to recover before the final operations, raise --converge-within.\n";
 }
 
 }  // namespace
@@ -155,11 +181,11 @@ std::string HintFor(const RunConfig& config, const RunResult& result, const std:
   for (const NodeSpec& node : NodesOf(config)) {
     if (node.container.has_value() || (node.command.has_value() && node.role == NodeRole::kClient)) continue;
     std::string hint = HintOfNode(node, config, result.simulation, directory);
-    if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node, directory));
+    if (hint.empty() && !refusal.empty()) hint = WhatAdapterAwaits(refusal, LogOfNode(node.name, directory));
     if (hint.empty() && ServerNames(config.nodes).size() > 1) hint = WhyPeersRefuse(refusal);
     if (!hint.empty()) return Concat("Hint: ", EscapeForTerminal(hint), "\n");
   }
-  return "";
+  return LogOfStuckStart(result.simulation, directory) + HintOfTimeouts(config, result);
 }
 
 }  // namespace gyre

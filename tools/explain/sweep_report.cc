@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
@@ -47,6 +48,18 @@ std::string WorkflowData(std::string_view text, bool property) {
 // " with --p-loss 0.05 (chosen by the sweep)"
 std::string With(const std::string& drawn) {
   return drawn.empty() ? "" : Concat(" with ", drawn, " (chosen by the sweep)");
+}
+
+// A crash is named by a whole log line.
+std::string ShortName(const std::string& group) {
+  constexpr size_t kNameColumns = 100;
+  return Shortened(EscapeForTerminal(group), kNameColumns);
+}
+
+// The name of a group may end with a source line, such as " (seats.py:30)", which the text need not repeat.
+std::string TextAfter(const std::string& group, const std::string& text) {
+  const std::string site = group.substr(std::min(group.find(" ("), group.size()));
+  return Shortened(EscapeForTerminal(ToStd(absl::StripSuffix(text, site))), kColumns);
 }
 
 }  // namespace
@@ -124,9 +137,9 @@ std::string SweepReport::Summary() const {
   }
   for (const auto& [groups, since] : {std::pair(&groups_, ""), std::pair(&old_groups_, " as before")}) {
     for (const auto& [name, group] : *groups) {
-      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s: %s\n    %s\n", EscapeForTerminal(name),
+      absl::StrAppendFormat(&out, "\n  %s%s, %d %s, for example seed %s%s: %s\n    %s\n", ShortName(name),
                             since, group.count, group.count == 1 ? "seed" : "seeds", ToString(group.first_seed),
-                            With(group.drawn), Shortened(EscapeForTerminal(group.text), kColumns), group.replay);
+                            With(group.drawn), TextAfter(name, group.text), group.replay);
     }
   }
   return out + changes_.Summary();
@@ -173,8 +186,8 @@ std::string FormatFailure(const SweepOutcome& outcome) {
   const char* const word =
       outcome.against.has_value() ? NameOf(ChangeBetween(*outcome.against, EndOf(outcome))) : Word(outcome.status);
   return absl::StrFormat("seed %s  %s  %s%s: %s\n  %s\n", ToString(SeedOf(outcome)), word,
-                         EscapeForTerminal(GroupOf(outcome)), With(outcome.drawn),
-                         Shortened(EscapeForTerminal(outcome.text), kColumns), outcome.replay);
+                         ShortName(GroupOf(outcome)), With(outcome.drawn),
+                         TextAfter(GroupOf(outcome), outcome.text), outcome.replay);
 }
 
 }  // namespace gyre

@@ -11,9 +11,9 @@
 #include "sim/rules.h"
 #include "tools/base/exit_status.h"
 #include "tools/base/option.h"
+#include "tools/explain/sweep_coverage.h"
 #include "tools/run/summary.h"
 #include "tools/search/sweep/baseline.h"
-#include "tools/search/sweep/coverage.h"
 #include "tools/search/sweep/outcome.h"
 
 namespace gyre {

@@ -9,6 +9,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/history/history_files.h"
+#include "tools/base/console.h"
 #include "tools/explain/story/cause_story.h"
 #include "tools/explain/story/damage.h"
 #include "tools/explain/story/fault_moments.h"
@@ -99,12 +100,13 @@ bool IsUsersOwn(const Story& story) {
   return story.kind == "assertion" || story.kind == "command-failed" || story.kind == "invariant-violated";
 }
 
-// A user's check or a crash names at most the operations that show the failure. In a small shrunk run, the other
-// operations have caused it.
+// A user's check or a crash names at most the operations that show the failure, and a model omits those that should
+// change nothing. In a small shrunk run, the other operations have caused the failure.
 void AddRemainingOperations(const Evidence& evidence, Story* story) {
   constexpr size_t kMaxOperations = 8;
   const std::vector<Operation> operations = OperationsIn(evidence.history(), evidence.options());
-  const bool names_no_cause = story->kind == "invariant-violated" || story->kind == "exit" || story->kind == "signal";
+  constexpr std::string_view kNameNoCause[] = {"exit", "invariant-violated", "signal", "unexpected-result"};
+  const bool names_no_cause = std::ranges::count(kNameNoCause, story->kind) > 0;
   const bool has_cause = story->cause.has_value() && story->cause->blame.has_value();
   if (!names_no_cause || has_cause || story->moments.empty() || operations.size() > kMaxOperations) return;
   const Instant end = story->moments.back().time;
@@ -113,6 +115,21 @@ void AddRemainingOperations(const Evidence& evidence, Story* story) {
     const Instant time = operation.end == OpType::kInfo || operation.to >= end ? operation.from : operation.to;
     const auto place = std::ranges::upper_bound(story->moments, time, {}, &Moment::time);
     story->moments.insert(place, {time, Moment::Kind::kOperation, evidence.Tell(operation)});
+  }
+}
+
+// The name of a file that lost writes often explains the failure. With many losses, none stands out.
+void AddLostWrites(const std::vector<RunFinding>& findings, Story* story) {
+  constexpr size_t kMaxLosses = 2;
+  if (story->moments.empty() || (story->cause.has_value() && story->cause->blame.has_value())) return;
+  std::vector<Moment> losses;
+  for (const RunFinding& finding : findings) {
+    if (finding.kind != "power" || finding.time > story->moments.back().time) continue;
+    const std::string text = Concat(finding.node, " ", DeedInWords(finding));
+    losses.push_back({finding.time, Moment::Kind::kFault, AsSentence(Shortened(EscapeForTerminal(text), 200))});
+  }
+  for (size_t i = 0; i < losses.size() && losses.size() <= kMaxLosses; ++i) {
+    story->moments.insert(std::ranges::upper_bound(story->moments, losses[i].time, {}, &Moment::time), losses[i]);
   }
 }
 
@@ -181,6 +198,7 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
     AddRequests(*told->evidence, &story);
     if (IsReduced(told->record.config) && &story == stories.data()) AddRemainingOperations(*told->evidence, &story);
     AddFaultMoments(*told->evidence, is_shrunk && story.kind == summary.anomaly, &story);
+    AddLostWrites(findings, &story);
   }
   return told;
 }

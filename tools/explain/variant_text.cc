@@ -83,6 +83,9 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
   }
   if (search.same.has_value()) return Concat("Still fails, in variant ", search.same->number, ".");
   if (search.tried + search.pauses.runs == 0) return "No variant was tried.";
+  if (search.passed + search.pauses.runs + search.unrepeated == 0 && !search.different.has_value()) {
+    return Concat("No variant tested the saved failure (", search.tried, " tried).");
+  }
   std::string text =
       Concat("0 of ", WithPlural(search.tried, "variant"), search.different ? " have the saved failure" : " fail");
   if (search.pauses.runs > 0) text += Concat(", nor do ", WithPlural(search.pauses.runs, "run"), " with moved pauses");
@@ -106,7 +109,7 @@ std::string DescribeCalibration(const SavedFailure& saved) {
   const std::optional<uint64_t> needed = PassesNeeded(saved);
   const std::string measured = Concat(saved.failing.size(), " of ", WithPlural(saved.variants, "variant"), " fail too");
   if (needed.has_value() && *needed <= kMaxDefaultVariants) {
-    return Concat(measured, ". After a change, a replay must pass ", *needed, " of them.\n");
+    return Concat(measured, ". After a change, a replay must pass ", WithPlural(*needed, "variant"), ".\n");
   }
   return Concat(measured, ". After a change, a replay that passes will be only weak evidence of a fix.\n");
 }

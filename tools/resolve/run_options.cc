@@ -173,7 +173,10 @@ absl::Status ReadNodeCommands(const RunOptions& options, RunConfig* run) {
     if (!environment.ok()) return environment.status();
     for (const std::string& name : command->nodes) {
       NodeConfig* node = FindNode(run->nodes, name);
-      if (node == nullptr) return CheckIsNode("--node", name, ServerNames(run->nodes));
+      if (node == nullptr) {
+        const absl::Status missing = CheckIsNode("--node", name, ServerNames(run->nodes));
+        return absl::InvalidArgumentError(Concat(missing.message(), " Add it with --node NAME or --node-count."));
+      }
       if (node->program.has_value()) {
         return absl::InvalidArgumentError(Concat("--node: ", EscapeForTerminal(name), " is given two programs."));
       }
@@ -233,6 +236,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
     if (!StruckBy(name, run).empty()) continue;
     words->notes.push_back(Concat("--nemesis ", name, " has no effect: each service contains tests or is excluded by a "
                                   "label; choose a service with --fault-targets."));
+  }
+  if (asked_for(nemesis_name::kHangUp) && !HasTcpClients(run)) {
+    words->notes.push_back("--nemesis hang-up has no effect: it needs a workload program or a --client that uses TCP.");
   }
   const std::vector<std::string> parted = StruckBy(nemesis_name::kPartition, run);
   const size_t count = parted.size();
@@ -304,6 +310,12 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
     if (!is_given("latency")) run->network.latency = Milliseconds(10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
   }
+  // A setup may make hundreds of requests, and a sweep draws latencies of up to 50 ms.
+  constexpr int64_t kSetupMessages = 1000;
+  if (WorkloadNodeOf(asked) != nullptr && !is_given("init-timeout")) {
+    const Duration latency = std::min((is_given("latency") ? asked : *run).network.latency, Seconds(1));
+    run->init_timeout = std::max(run->init_timeout, latency * kSetupMessages);
+  }
 }
 
 }  // namespace
@@ -374,7 +386,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
                                              "': the program's arguments go after --, at the end."));
   }
   run.program.args = words->program_arguments;
-  const bool names_partition = std::ranges::count(run.nemesis.faults, nemesis_name::kPartition) > 0;
+  const std::vector<std::string> named_faults = run.nemesis.faults;
   run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
   if (IsWorkloadCommand(run.workload)) run.typed.workload = run.workload;
   if (!options->serve.empty()) {
@@ -402,9 +414,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (!programs.ok()) return programs;
   if (absl::Status status = ReadFaults(words, options); !status.ok()) return status;
   if (absl::Status status = ResolveFiles(options); !status.ok()) return status;
-  if (!names_partition && StruckBy(nemesis_name::kPartition, run).size() < 2) {
-    std::erase(run.nemesis.faults, nemesis_name::kPartition);
-  }
+  RemoveIdleStandardFaults(named_faults, &run);
   SetDefaultsFor(run, words->given, &run);
   if (absl::Status status = CheckRun(run); !status.ok()) return status;
   if (absl::Status status = CheckFaultTargets(run); !status.ok()) return status;

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/resolve/node_command.h"
 #include "tools/run/run.h"
@@ -13,8 +14,21 @@
 namespace gyre {
 namespace {
 
+constexpr char kStarted[] = "started";
+constexpr char kRejectsRoot[] = "rejects root";
+
+std::string OutcomeOfStart(const SimulationResult& simulation) {
+  if (simulation.reason != EndReason::kSetupFailed) return kStarted;
+  const auto mentions_root = [](const RunFinding& finding) {
+    const Json* log = finding.facts.Find("stderr");
+    const std::vector<std::string> words = absl::StrSplit(log ? log->AsString() : "", absl::ByAnyChar(" \n\"'.,"));
+    return std::ranges::count(words, "root") > 0;
+  };
+  return std::ranges::any_of(simulation.findings, mentions_root) ? kRejectsRoot : "failed";
+}
+
 // Starts only the servers. Runs in a child process, because a run pins its process to one CPU.
-bool DoServersStart(RunConfig config) {
+std::string TryStart(RunConfig config) {
   std::erase_if(config.nodes, [&](const NodeConfig& node) { return !IsServed(config, node); });
   config.seed = config.seeds_per_start = 1;
   config.workload = "echo";
@@ -27,10 +41,10 @@ bool DoServersStart(RunConfig config) {
     RunSurroundings surroundings;
     surroundings.core = core;
     const absl::StatusOr<RunResult> result = Run(config, surroundings);
-    return result.ok() && result->simulation.reason == EndReason::kSetupFailed ? "failed" : "started";
+    return result.ok() ? OutcomeOfStart(result->simulation) : kStarted;
   });
   WorkerPool::Ended ended;
-  return !pool.Start(0).ok() || !pool.WaitOne(&ended) || ended.line != "failed";
+  return pool.Start(0).ok() && pool.WaitOne(&ended) && !ended.line.empty() ? ended.line : kStarted;
 }
 
 }  // namespace
@@ -38,7 +52,11 @@ bool DoServersStart(RunConfig config) {
 void ChooseServingUser(RunConfig* config) {
   RunConfig as_user = *config;
   as_user.serve_as = "user";
-  if (!DoServersStart(*config) && DoServersStart(as_user)) config->serve_as = as_user.serve_as;
+  const std::string as_root = TryStart(*config);
+  if (as_root == kStarted) return;
+  // If both fail, the report should show the error that the user can fix.
+  const std::string other = TryStart(as_user);
+  if (other == kStarted || (as_root == kRejectsRoot && other != kRejectsRoot)) config->serve_as = as_user.serve_as;
 }
 
 absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {

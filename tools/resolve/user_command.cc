@@ -84,6 +84,7 @@ absl::Status AddDocker(const UserCommandOptions& options, RunConfig* config) {
   // The order of the kinds decides what a seed draws.
   const bool has_standard = std::ranges::count(options.nemesis, kStandardFaults) > 0;
   config->nemesis.faults = has_standard ? WithStandardFaults(options.nemesis) : options.nemesis;
+  std::erase(config->nemesis.faults, kNoFaults);
   // All variation comes from disturbances, so that a search can remove it (sim/loop/disturber.h).
   config->network.latency = Microseconds(50);
   config->network.jitter = Duration();

@@ -116,7 +116,7 @@ std::vector<std::string> ConsistencyModelChoices() {
 std::vector<std::string> DiskFaultChoices() { return NamesOf(DiskFaultKinds()); }
 std::vector<std::string> NemesisChoices() {
   std::vector<std::string> names = NamesOf(Nemeses());
-  names.insert(names.begin(), kStandardFaults);
+  names.insert(names.begin(), {kNoFaults, kStandardFaults});
   return names;
 }
 

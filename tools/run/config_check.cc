@@ -150,8 +150,8 @@ absl::Status CheckIsNode(std::string_view option, const std::string& name, const
 }
 
 absl::Status CheckRun(const RunConfig& run) {
-  if (std::ranges::count(run.nemesis.faults, kStandardFaults) > 0) {
-    return absl::InvalidArgumentError("A stored run must list its kinds of faults, and cannot have \"standard\".");
+  if (std::ranges::count(run.nemesis.faults, kStandardFaults) + std::ranges::count(run.nemesis.faults, kNoFaults) > 0) {
+    return absl::InvalidArgumentError("A stored run must list its kinds of faults, without \"standard\" or \"none\".");
   }
   for (const auto check :
        {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {

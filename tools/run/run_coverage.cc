@@ -66,6 +66,8 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
   for (auto& [name, outcomes] : seen) {
     outcomes.name = name;
     outcomes.is_excused = outcomes.ok == 0 && !has_commands && IsExcusedByFaults(simulation, name);
+    const auto tally = has_commands ? simulation.tallies.end() : simulation.tallies.find(name);
+    if (tally != simulation.tallies.end()) outcomes.unserved = tally->second.completed - tally->second.served;
     all.push_back(std::move(outcomes));
   }
   return all;
@@ -73,7 +75,7 @@ std::vector<OutcomesSeen> OutcomesOf(const RunConfig& config, const SimulationRe
 
 // The name must not depend on the number of nodes, which a sweep may vary.
 std::string NameOfReplicas(const std::vector<const NodeConfig*>& replicas) {
-  if (!replicas[0]->container.has_value()) return "nodes";
+  if (!replicas[0]->container.has_value() && !replicas[0]->program.has_value()) return "nodes";
   std::string prefix = replicas[0]->name;
   std::vector<std::string> names;
   for (const NodeConfig* node : replicas) {
@@ -83,13 +85,19 @@ std::string NameOfReplicas(const std::vector<const NodeConfig*>& replicas) {
   return replicas.size() > 1 && prefix.size() > 1 ? prefix + "*" : absl::StrJoin(names, " ");
 }
 
+// A database and an application are no replicas, although neither runs in a container.
+bool ShareRow(const NodeConfig& a, const NodeConfig& b) {
+  const auto bin = [](const NodeConfig& node) { return node.program.has_value() ? node.program->bin : ""; };
+  return AreReplicas(a, b) && (a.container.has_value() || bin(a) == bin(b));
+}
+
 // Merges the records of replicas. A service that no fault hit gets an empty record.
 std::vector<ServiceSeen> ServicesOf(const RunConfig& config, const std::vector<ServiceSeen>& of_nodes) {
   if (of_nodes.empty()) return {};
   std::vector<std::vector<const NodeConfig*>> groups;
   for (const NodeConfig& node : config.nodes) {
     if (node.role != NodeConfig::Role::kServer || !IsTested(config, node)) continue;
-    const auto group = std::ranges::find_if(groups, [&](const auto& each) { return AreReplicas(*each[0], node); });
+    const auto group = std::ranges::find_if(groups, [&](const auto& each) { return ShareRow(*each[0], node); });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(&node);
   }
   std::vector<ServiceSeen> services;

@@ -3,19 +3,35 @@
 #include <algorithm>
 
 #include "sim/faults/fault_names.h"
+#include "sim/faults/nemesis.h"
+#include "tools/run/containers.h"
+#include "tools/run/serve.h"
 
 namespace gyre {
 
-// Clock jumps, power failures and disk faults are left out, because many systems promise nothing under them.
 std::vector<std::string> WithStandardFaults(std::vector<std::string> faults) {
-  namespace name = nemesis_name;
-  if (std::erase(faults, kStandardFaults) > 0) {
-    faults.insert(faults.end(), {name::kChildProcess, name::kKill, name::kLag, name::kPartition, name::kPause,
-                                 name::kReset, name::kRestart, name::kSlow});
+  std::erase(faults, kNoFaults);
+  const bool has_standard = std::erase(faults, kStandardFaults) > 0;
+  for (const Nemesis& nemesis : Nemeses()) {
+    if (has_standard && nemesis.is_standard) faults.emplace_back(nemesis.name);
   }
   std::sort(faults.begin(), faults.end());
   faults.erase(std::unique(faults.begin(), faults.end()), faults.end());
   return faults;
+}
+
+bool HasTcpClients(const RunConfig& run) {
+  const bool has_client = std::ranges::any_of(run.nodes, &NodeConfig::is_client);
+  const auto is_served = [&](const NodeConfig& node) { return IsServed(run, node); };
+  return has_client && (std::ranges::any_of(run.nodes, is_served) || HasContainers(run.nodes));
+}
+
+void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run) {
+  std::erase_if(run->nemesis.faults, [&](const std::string& name) {
+    if (std::ranges::count(named, name) > 0) return false;
+    if (name == nemesis_name::kPartition) return StruckBy(name, *run).size() < 2;
+    return name == nemesis_name::kHangUp && !HasTcpClients(*run);
+  });
 }
 
 }  // namespace gyre

@@ -4,11 +4,20 @@
 #include <string>
 #include <vector>
 
+#include "tools/run/config.h"
+
 namespace gyre {
 
 inline constexpr char kStandardFaults[] = "standard";
+inline constexpr char kNoFaults[] = "none";  // overrides the faults of gyre.toml
 
-// Replaces that name by the faults that it stands for, and sorts the names, so that equal runs have equal records.
+// Replaces those names by the faults that they stand for, and sorts the names, so that equal runs have equal records.
 std::vector<std::string> WithStandardFaults(std::vector<std::string> faults);
+
+// Whether a workload program or a test connects to the servers from a node of its own.
+bool HasTcpClients(const RunConfig& run);
+
+// Removes the faults that cannot affect this run, except those that the user has `named`.
+void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run);
 
 }  // namespace gyre

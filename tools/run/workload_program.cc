@@ -26,13 +26,15 @@ absl::Status EscapedMistake(const absl::Status& status) {
   return absl::UnknownError(EscapeLines(ToStd(status.message())));
 }
 
-std::string LastLines(const std::string& log) {
-  constexpr ptrdiff_t kShownLines = 8;
-  const std::vector<absl::string_view> lines = absl::StrSplit(log, '\n', absl::SkipWhitespace());
-  return absl::StrJoin(lines.end() - std::min(std::ssize(lines), kShownLines), lines.end(), "\n");
-}
-
 }  // namespace
+
+std::string DescribeLogTail(const std::string& node, std::string_view log) {
+  constexpr ptrdiff_t kShownLines = 8;
+  const std::string plain = WithoutColors(log);
+  const std::vector<absl::string_view> lines = absl::StrSplit(plain, '\n', absl::SkipWhitespace());
+  const std::string tail = absl::StrJoin(lines.end() - std::min(std::ssize(lines), kShownLines), lines.end(), "\n");
+  return tail.empty() ? "" : Concat("The last lines of ", node, ":", IndentedTail(tail));
+}
 
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig& node, Duration limit) {
   absl::StatusOr<std::unique_ptr<WorkloadProgram>> program =
@@ -128,9 +130,8 @@ std::string ProgramRun::DescribeFailedSetup() const {
                             " with a latency of ", FormatDuration(config_.network.latency, Milliseconds(1)),
                             " ms (--latency)", tail.empty() ? "." : ":", tail);
   for (size_t node = 0; node < logs_.size(); ++node) {
-    const std::string lines = IndentedTail(LastLines(WithoutColors(logs_[node])));
-    if (node == own_node() || lines.empty()) continue;
-    text += Concat("\nThe last lines of ", config_.nodes[node].name, ":", lines);
+    const std::string lines = node == own_node() ? "" : DescribeLogTail(config_.nodes[node].name, logs_[node]);
+    if (!lines.empty()) text += Concat("\n", lines);
   }
   return text;
 }

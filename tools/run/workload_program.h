@@ -21,6 +21,9 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config,
                                                                       const std::function<void()>& before_exec = {});
 
+// The end of a node's log as a paragraph, without a final newline. Empty if the log has no text.
+std::string DescribeLogTail(const std::string& node, std::string_view log);
+
 // The workload program's part in one run.
 class ProgramRun {
  public:

@@ -3,6 +3,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "sim/host/tracee/pause_points.h"
+#include "sim/net/hang_ups.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/evidence.h"
 
@@ -10,6 +11,11 @@ namespace gyre {
 namespace {
 
 constexpr size_t kOperationColumns = 150;
+
+std::string HangUpInWords(int64_t moment) {
+  if (moment < 0) return Concat("after ", -moment, "% of the data");
+  return moment == 0 ? "never" : moment == 1 ? "at once" : Concat("after step ", moment / 2, " of the server");
+}
 
 std::string OutcomeInWords(const std::string& kind, const DecisionOutcome& fate) {
   if (!fate.is_sent) return "not sent";
@@ -20,6 +26,7 @@ std::string OutcomeInWords(const std::string& kind, const DecisionOutcome& fate)
   if (kind == kPauseStepsKind) return Concat(fate.value, " instructions later");
   if (kind == kPauseAtomicsKind) return Concat(fate.value, " atomic instructions later");
   if (kind == kPauseBytecodesKind) return Concat(fate.value, " bytecodes later");
+  if (kind == kHangUpKind) return HangUpInWords(fate.value);
   if (kind == "disk") return fate.value == 0 ? "nothing" : Concat("the last ", fate.value);
   if (kind == "service") return fate.value == 0 ? "the latest" : Concat("state ", fate.value);
   if (kind == "duplicate") return fate.value == 0 ? "arrives once" : "arrives twice";
@@ -34,6 +41,7 @@ std::string SubjectInWords(const Change& change) {
   if (kind == kPauseKind) return Concat("how long a thread is paused", when);
   if (kind == kPauseProcessKind) return Concat("what is paused", when);
   if (IsOfPause(kind)) return Concat("where a thread is paused", when);
+  if (kind == kHangUpKind) return Concat("when a client hangs up on its request", when);
   if (kind == "disk") return Concat("how many unsynced changes a power failure loses", when);
   if (kind == "service") return Concat("which state a service reads from", when);
   return Concat(change.subject.AsString(), ", sent", when);

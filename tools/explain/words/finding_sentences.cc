@@ -254,7 +254,8 @@ constexpr Sentence kSentences[] = {
     {"still-running", Lead::kNodeSays, "{thread} was still running when a signal stopped the run"},
     {"stuck", Lead::kNodeSays,
      "{thread} was still running after {limit_ns} of wall time in one step, at virtual time {now_ns}. Is it in an "
-     "infinite loop? To allow more time, raise --step-wall-limit."},
+     "infinite loop? To allow more time, raise --step-wall-limit.<\nIts clock advanced by only {advance_ns} in that "
+     "step. If the program benchmarks itself against the clock, turn that off.>"},
     {"surroundings", Lead::kNode, "{loss}"},
     {"terminal", Lead::kNode,
      "used the terminal {path} in a way that gyre cannot control, so the kernel delivered its data with "

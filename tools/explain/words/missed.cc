@@ -87,6 +87,18 @@ std::string MissedVariable(const Program& program, std::string_view log, std::st
   return "";
 }
 
+std::string MissedProgram(const Program& program, std::string_view error) {
+  const char* const callers = std::getenv("PATH");
+  const auto own = std::ranges::find(program.env, "PATH", [](const auto& variable) { return variable.first; });
+  if (callers == nullptr || own == program.env.end() || !MentionsAny(error, {"no such file", "not found"})) return "";
+  for (const std::string& name : NamesInLine(error)) {
+    if (name.find('/') != std::string::npos || ResolveProgram(name, own->second, "/").ok()) continue;
+    if (!ResolveProgram(name, callers, "/").ok()) continue;
+    return Concat(ShellWord(name), " is on your PATH, but nodes have their own. Use --env PATH to pass yours.");
+  }
+  return "";
+}
+
 std::string MissedServer(std::string_view error) {
   if (!MentionsAny(error, {"connection refused", "connectionrefused", "econnrefused", "network is unreachable",
                            "name resolution", "name or service not known", "no such host", "unknownhost"})) {
@@ -105,6 +117,7 @@ std::string WhatIsMissed(const NodeSpec& node, std::string_view log) {
   }
   const std::string_view error = ErrorLineOf(log);
   std::string missed = MissedFile(node, error);
+  if (missed.empty()) missed = MissedProgram(node.program, error);
   if (missed.empty()) missed = MissedServer(error);
   if (missed.empty()) missed = MissedVariable(node.program, log, error);
   return missed;

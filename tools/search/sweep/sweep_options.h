@@ -10,7 +10,6 @@
 #include "tools/run/seed_range.h"
 #include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
-#include "tools/search/sweep/coverage.h"
 #include "tools/search/sweep/outcome.h"
 #include "tools/search/sweep/variation.h"
 

@@ -12,6 +12,7 @@
 #include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/run/standard_faults.h"
 
 namespace gyre {
 namespace {
@@ -31,6 +32,7 @@ struct UsualChoice {
 };
 constexpr UsualChoice kUsual[] = {
     {"concurrency", "1n 2n 4n", ""},
+    {"crash-at", "- - call", nemesis_name::kKill},
     {"kv-load", "- unique unique", "any"},
     {"latency", "1 5 10 20 50", ""},
     {"latency-dist", "exponential", ""},
@@ -39,6 +41,8 @@ constexpr UsualChoice kUsual[] = {
     {"p-loss", "0 0 0.01 0.05", nemesis_name::kPartition},  // only nodes that stand partitions need to stand losses
     {"rate", "10 30 100", ""},
 };
+
+constexpr char kSchedulesOfServers[] = "episodes episodes episodes episodes episodes bursts";
 
 constexpr int64_t kFinest = 1'000'000;
 
@@ -60,6 +64,7 @@ bool MayVary(std::string_view name, const RunConfig& config, const std::vector<s
   const std::vector<std::string>& targets = config.nemesis.targets;
   const bool is_fixed = std::count(given.begin(), given.end(), "nemesis-schedule") > 0 || HasContainers(config.nodes) ||
                         std::count(targets.begin(), targets.end(), kMinority) > 0 || !config.old_nodes.empty();
+  if (name == "crash-at") return HasTcpClients(config);  // real servers, which keep files
   if (name == "kv-load") return config.workload == "lin-kv";
   if (name == "nemesis-interval") return !is_fixed || config.nemesis_schedule == kTimetable;
   const auto is_interval = [](const OptionRange& range) { return range.name == "nemesis-interval"; };
@@ -127,7 +132,9 @@ std::vector<OptionChoice> UsualChoices(const RunConfig& config, const std::vecto
                                     [&](const OptionRange& range) { return range.name == usual.name; });
     if (!matters || ranged || std::count(given.begin(), given.end(), usual.name) > 0) continue;
     if (!fault.empty() && !MayVary(usual.name, config, given, ranges)) continue;
-    choices.push_back({usual.name, absl::StrSplit(usual.values, ' ')});
+    // A timetable does not wait, and real servers need seconds to recover.
+    const bool must_wait = usual.name == std::string_view("nemesis-schedule") && HasTcpClients(config);
+    choices.push_back({usual.name, absl::StrSplit(must_wait ? kSchedulesOfServers : usual.values, ' ')});
   }
   return choices;
 }

@@ -268,6 +268,8 @@ class _Model:
             raise TypeError("python -O would skip every assert in a check: remove -O, and unset PYTHONOPTIMIZE")
         methods = [name for name in _METHODS if hasattr(workload, name)] + (["model_lines"] if self.watch else [])
         fields = {name: getattr(workload, name) for name in _FIELDS}
+        for name in filter(lambda name: callable(fields[name]), fields):
+            raise TypeError(f"{name} must be a value, not a method: write `{name} = ...` in the class")
         return {"workload": {"version": 1, "methods": methods, "initial": self.state(workload.initial), **fields}}
 
     def generate(self, request: dict[str, Any]) -> dict[str, Any]:

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sim/loop/coverage.h"
+#include "tools/explain/sweep_exercise.h"
 #include "tools/run/config.h"
-#include "tools/search/sweep/exercise.h"
 
 namespace gyre {
 

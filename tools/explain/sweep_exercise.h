@@ -39,11 +39,13 @@ class SweepExercise {
   struct Options {
     bool has_faults = false;
     bool has_real_servers = false;
+    bool has_several_servers = false;
     bool allows_long_outages = false;
     std::vector<std::string> missing_faults;
   };
 
   static std::string ReactionText(const Service& service);
+  std::string WarningOfFailures() const;
   std::string WarningOfOutages() const;
   std::vector<std::string> UnreachedModelLines() const;
 

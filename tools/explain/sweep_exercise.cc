@@ -1,4 +1,4 @@
-#include "tools/search/sweep/exercise.h"
+#include "tools/explain/sweep_exercise.h"
 
 #include <algorithm>
 #include <utility>
@@ -16,7 +16,7 @@ namespace gyre {
 namespace {
 
 constexpr size_t kMaxServiceRows = 5;
-constexpr size_t kMaxOperationRows = 4;
+constexpr size_t kMaxOperationRows = 8;
 constexpr size_t kNameColumns = 32;
 constexpr size_t kModelLineColumns = 160;
 constexpr Duration kLongWait = Seconds(30);
@@ -65,9 +65,10 @@ void SweepExercise::Expect(const RunConfig& config) {
   const auto is_real = [&](const NodeConfig& node) { return node.container.has_value() || IsServed(config, node); };
   options_ = {.has_faults = !faults.empty(),
               .has_real_servers = std::ranges::any_of(config.nodes, is_real),
+              .has_several_servers = ServerNames(config.nodes).size() > 1,
               .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
               .missing_faults = {}};
-  if (ServerNames(config.nodes).size() < 2 || !config.parity.empty()) return;
+  if (!options_->has_several_servers || !config.parity.empty()) return;
   for (const char* name : {nemesis_name::kLag, nemesis_name::kPause}) {
     if (std::ranges::count(faults, name) == 0) options_->missing_faults.emplace_back(name);
   }
@@ -84,8 +85,12 @@ void SweepExercise::Add(uint64_t seed, const Coverage& coverage) {
   }
   for (const OutcomesSeen& seen : coverage.outcomes) {
     OutcomesSeen& sum = outcomes_[seen.name];
-    sum = {seen.name, sum.ok + seen.ok, sum.failed + seen.failed, sum.unknown + seen.unknown,
-           sum.is_excused || seen.is_excused};
+    sum = {seen.name,
+           sum.ok + seen.ok,
+           sum.failed + seen.failed,
+           sum.unknown + seen.unknown,
+           sum.is_excused || seen.is_excused,
+           sum.unserved + seen.unserved};
   }
   for (const auto& [place, ran] : coverage.model_lines) model_lines_[place] |= ran;
   if (IsLongWait(coverage.longest_wait)) ++waiting_seeds_;
@@ -159,8 +164,29 @@ std::string SweepExercise::WarningOfOutages() const {
   return Concat("The longest outage was ", RoughTime(longest), ", which is shorter than many timeouts. ", advice);
 }
 
+// gyre cannot tell which operations change state, so the warning names the kind that was served least.
+std::string SweepExercise::WarningOfFailures() const {
+  constexpr uint64_t kMinOperations = 50;
+  // JSON-lines followers often reject requests by design.
+  if (options_->has_several_servers && !options_->has_real_servers) return "";
+  uint64_t percent = 50;
+  std::string worst;
+  for (const auto& [name, seen] : outcomes_) {
+    const uint64_t count = seen.ok + seen.failed + seen.unknown;
+    if (count < kMinOperations || seen.unserved * 100 / count <= percent) continue;
+    percent = seen.unserved * 100 / count;
+    worst = name;
+  }
+  if (worst.empty()) return "";
+  return Concat(percent, "% of the ", NameCell(worst), " operations failed or timed out, so the checks saw little. ",
+                options_->has_several_servers
+                    ? "Send requests to a node that can serve them, or use --fault-targets minority."
+                    : "Raise --time-limit, so that the server has time to recover.");
+}
+
 std::string SweepExercise::Warning() const {
   if (!options_.has_value() || !options_->has_faults || seeds_ < kMinSeedsToWarn) return "";
+  if (std::string warning = WarningOfFailures(); !warning.empty()) return warning;
   if (waiting_seeds_ * 4 > seeds_) {
     return Concat("In ", Seeds(waiting_seeds_), ", faults stopped for over ", RoughTime(kLongWait),
                   " because the system did not work again. Fix that, or use --nemesis-schedule timetable.");

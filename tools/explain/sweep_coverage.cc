@@ -1,4 +1,4 @@
-#include "tools/search/sweep/coverage.h"
+#include "tools/explain/sweep_coverage.h"
 
 #include <algorithm>
 #include <string_view>
@@ -97,10 +97,9 @@ std::string SweepCoverage::Text() const {
 }
 
 std::string SweepCoverage::Unseen() const {
-  std::vector<std::string> unseen;
-  for (const std::string& fault : possible_.value_or(std::vector<std::string>())) {
-    if (!faults_.contains(fault)) unseen.push_back(fault);
-  }
+  std::set<std::string> unseen;
+  for (const std::string& fault : possible_.value_or(std::vector<std::string>())) unseen.insert(FamilyOf(fault));
+  for (const auto& [fault, seen] : faults_) unseen.erase(FamilyOf(fault));
   return absl::StrJoin(unseen, ", ");
 }
 

@@ -1,0 +1,21 @@
+// The final phase of workloads with many keys. Without it, a run misses the loss of a key that is not read again.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "sim/clients/generator.h"
+
+namespace gyre {
+
+using UsedKeys = std::set<uint64_t>;
+// The name and the value of an operation that reads the key.
+using ReadOfKey = std::pair<Atom, Json> (*)(uint64_t key);
+
+// Reads each key once, with any thread. A read that does not succeed gets three attempts in all.
+GeneratorPtr FinalReads(std::string path, std::shared_ptr<const UsedKeys> used, ReadOfKey read);
+
+}  // namespace gyre

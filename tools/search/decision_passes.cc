@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "sim/net/hang_ups.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 #include "workloads/program_load.h"
@@ -116,7 +117,9 @@ void CalmNetwork(Shrinker& shrinker) {
 }
 
 void RemoveDecisions(Shrinker& shrinker) {
-  for (const char* kind : {"loss", "duplicate", "service", "thread", "disk"}) RemoveItems(shrinker, kind, 0);
+  for (const char* kind : {"loss", "duplicate", "service", "thread", "disk", kHangUpKind}) {
+    RemoveItems(shrinker, kind, 0);
+  }
 }
 
 void RemoveDelays(Shrinker& shrinker) {

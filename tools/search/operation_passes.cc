@@ -5,6 +5,9 @@
 #include <set>
 #include <utility>
 
+#include "sim/faults/fault_names.h"
+#include "sim/faults/fault_plan.h"
+#include "sim/net/hang_ups.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 
@@ -67,8 +70,7 @@ RunConfig WithOperations(const Shrinker& shrinker, const Items& kept) {
   std::vector<Decision> clients;
   for (const Item& item : kept) {
     operations.push_back(item.decision);
-    if (item.is_final) continue;
-    operations.back().value = std::max<int64_t>(item.decision.at, 1);
+    if (!item.is_final) operations.back().value = std::max<int64_t>(item.decision.at, 1);
     clients.push_back({kClientKind, item.decision.key, item.client, 0});
   }
   RunConfig config = WithOnly(shrinker.best(), shrinker.trial(), kOperationKind, 0, std::move(operations));
@@ -98,7 +100,42 @@ std::optional<Duration> InterruptionOf(const Item& op, const RunConfig& config) 
   return fault == config.faults.end() || op.outcome != OpType::kInfo ? std::nullopt : std::optional(fault->at);
 }
 
+// Only `op` suffers the hang-up that it had. The result does not depend on the bytes of any request.
+std::optional<RunConfig> WithHangUpOf(const Item& op, RunConfig config, const Trial& trial) {
+  const std::vector<const TakenDecision*> all = ItemsOf(config, trial, kHangUpKind);
+  const auto own = std::ranges::find_if(
+      all, [&](const TakenDecision* each) { return Instant(each->decision.at) - trial.main_start >= op.from; });
+  if (own == all.end() || Instant((*own)->decision.at) - trial.main_start > op.to) return std::nullopt;
+  const Nemesis& nemesis = NemesisOf(nemesis_name::kHangUp);
+  const auto begun = std::find_if(config.faults.rbegin(), config.faults.rend(),
+                                  [&](const Fault& each) { return each.f == nemesis.begin.f && each.at <= op.to; });
+  if (begun == config.faults.rend()) return std::nullopt;
+  const std::vector<Fault> window = {{op.from, begun->f, begun->kind, begun->details}, {op.to, nemesis.end.f, ""}};
+  std::erase_if(config.faults, [&](const Fault& each) { return &NemesisOf(each) == &nemesis; });
+  config.faults = Merged(config.faults, window);
+  return WithOnly(config, trial, kHangUpKind, (*own)->decision.value, {});
+}
+
 }  // namespace
+
+// Equal requests are told apart by their order, so the removal of one moves the hang-ups of the others. This pass
+// guesses the one hang-up that matters: first with only the witness, then with all operations.
+void AimHangUp(Shrinker& shrinker) {
+  constexpr size_t kMaxGuesses = 4;
+  if (ItemsOf(shrinker.best(), shrinker.trial(), kHangUpKind).empty()) return;
+  const Items all = OperationsOf(shrinker);
+  Items cut = Select(all, [](const Item& op) { return op.outcome == OpType::kInfo && !op.is_later; });
+  std::ranges::stable_sort(cut, {}, &Item::is_related);
+  std::vector<RunConfig> guesses;
+  for (const bool is_alone : {true, false}) {
+    for (size_t i = cut.size(), limit = guesses.size() + kMaxGuesses; i-- > 0 && guesses.size() < limit;) {
+      const auto is_kept = [&](const Item& op) { return !is_alone || op.is_witness || op.from == cut[i].from; };
+      const auto guess = WithHangUpOf(cut[i], WithOperations(shrinker, Select(all, is_kept)), shrinker.trial());
+      if (guess.has_value()) guesses.push_back(*guess);
+    }
+  }
+  shrinker.Try(guesses.size(), [&](size_t i) { return guesses[i]; });
+}
 
 // Guesses that the failure needs only the operations of its witness, or those and a few that are related to them.
 void TryWitness(Shrinker& shrinker) {
@@ -203,7 +240,7 @@ void RemoveOperations(Shrinker& shrinker) {
 
 // Client c asks node c modulo the number of nodes. Faults name nodes, so with faults an operation stays at its node.
 // Otherwise final operations, which cannot move, take their nodes first.
-RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
+RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller, size_t turn) {
   const std::vector<std::string> old_names = AskedNodes(shrinker.best());
   const std::vector<std::string> names = AskedNodes(smaller);
   const int64_t before = std::ssize(old_names);
@@ -219,7 +256,8 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
   for (const Item& op : Select(all, std::not_fn(&Item::is_final))) {
     const auto [node, is_new] = moved.emplace((op.client - 1) % before, next % after);
     next += is_new ? 1 : 0;
-    clients.push_back({kClientKind, op.decision.key, node->second + (op.client - 1) / before * after + 1, 0});
+    const int64_t turned = (node->second + static_cast<int64_t>(turn)) % after;
+    clients.push_back({kClientKind, op.decision.key, turned + (op.client - 1) / before * after + 1, 0});
   }
   return after > 1 ? WithOverrides(std::move(smaller), kClientKind, clients) : smaller;
 }

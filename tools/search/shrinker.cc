@@ -30,7 +30,7 @@ struct Round {
   size_t seeds;   // for each candidate that may shift later events
   size_t enough;  // another round follows if more operations and faults remain
 };
-constexpr Round kRounds[] = {{1, 3}, {3, 10}, {8, SIZE_MAX}};
+constexpr Round kRounds[] = {{1, 3}, {3, 5}, {8, SIZE_MAX}};
 constexpr size_t kPatience = 8;  // candidates, for each seed of the round
 
 RunSize SizeOf(const RunConfig& config, const Trial& trial) {
@@ -89,6 +89,7 @@ RunConfig Shrinker::Result() const {
 void Shrinker::Shrink() {
   using enum Pass::Trait;
   std::vector<Pass> passes = {
+      {"aimed hang-up", AimHangUp, kIsEarly},
       {"witness", TryWitness},
       {"aimed fault", AimFault, kIsEarly},
       {"time", ShortenTime, kRepeats | kIsInert},

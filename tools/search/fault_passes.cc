@@ -5,7 +5,6 @@
 #include <map>
 #include <utility>
 
-#include "sim/faults/renaming.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 
@@ -66,14 +65,6 @@ void ShortenFault(Shrinker& shrinker, FaultSize fault) {
   const Boundary ms = FindBoundary({0, fault.size.ns() / 1'000'000}, fails, {.precision = 32, .descent = 4});
   if (ms.below == 0) return;
   shrinker.thresholds.insert(shrinker.thresholds.begin(), ThresholdOf(shrinker.best(), fault, Milliseconds(ms.below)));
-}
-
-RunConfig WithRotatedFaults(RunConfig config, size_t turn) {
-  const std::vector<std::string> names = ServerNames(config.nodes);
-  Renaming renaming;
-  for (size_t i = 0; i < names.size(); ++i) renaming[names[i]] = names[(i + turn) % names.size()];
-  for (Fault& fault : config.faults) fault.details = turn == 0 ? fault.details : Renamed(fault.details, renaming);
-  return config;
 }
 
 }  // namespace
@@ -151,14 +142,8 @@ void RemoveNodes(Shrinker& shrinker) {
     const bool needs_timeout = !has_program || shrinker.failure().anomaly == "restart" || start == Seconds(1);
     for (RunConfig& each : candidates)
       each.init_timeout = std::min(best.init_timeout, needs_timeout ? best.init_timeout : start);
-    // The removal of a node changes who is elected, so each node of a large cluster gets a turn in each part.
-    const bool has_turns = names.size() > 3 && !has_program && !HasContainers(best.nodes) && !best.faults.empty() &&
-                           best.nemesis.targets == NemesisOptions().targets;
-    const auto make = [&](size_t i) {
-      const size_t turn = i / candidates.size();
-      return WithMovedClients(shrinker, WithRotatedFaults(candidates[i % candidates.size()], turn), turn);
-    };
-    has_changed = shrinker.Try(candidates.size() * (has_turns ? names.size() - 1 : 1), make).has_value();
+    has_changed = shrinker.Try(candidates.size(), [&](size_t i) { return WithMovedClients(shrinker, candidates[i]); })
+                      .has_value();
   }
 }
 

@@ -240,7 +240,7 @@ void RemoveOperations(Shrinker& shrinker) {
 
 // Client c asks node c modulo the number of nodes. Faults name nodes, so with faults an operation stays at its node.
 // Otherwise final operations, which cannot move, take their nodes first.
-RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller, size_t turn) {
+RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
   const std::vector<std::string> old_names = AskedNodes(shrinker.best());
   const std::vector<std::string> names = AskedNodes(smaller);
   const int64_t before = std::ssize(old_names);
@@ -256,8 +256,7 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller, size_t t
   for (const Item& op : Select(all, std::not_fn(&Item::is_final))) {
     const auto [node, is_new] = moved.emplace((op.client - 1) % before, next % after);
     next += is_new ? 1 : 0;
-    const int64_t turned = (node->second + static_cast<int64_t>(turn)) % after;
-    clients.push_back({kClientKind, op.decision.key, turned + (op.client - 1) / before * after + 1, 0});
+    clients.push_back({kClientKind, op.decision.key, node->second + (op.client - 1) / before * after + 1, 0});
   }
   return after > 1 ? WithOverrides(std::move(smaller), kClientKind, clients) : smaller;
 }

@@ -16,9 +16,8 @@ void AimFault(Shrinker& shrinker);
 void ShortenTime(Shrinker& shrinker);
 void RemoveOperations(Shrinker& shrinker);
 void RemoveClients(Shrinker& shrinker);
-// `smaller` has fewer nodes than the best run. Moves its operations to clients that keep different nodes apart,
-// and then `turn` nodes further.
-RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller, size_t turn);
+// `smaller` has fewer nodes than the best run. Moves its operations to clients that keep different nodes apart.
+RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller);
 inline constexpr size_t kFewOperations = 10;
 
 // fault_passes.cc

@@ -238,7 +238,7 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
                                   "label; choose a service with --fault-targets."));
   }
   if (asked_for(nemesis_name::kHangUp) && !HasTcpClients(run)) {
-    words->notes.push_back("--nemesis hang-up has no effect: it needs a workload program or a --client that uses TCP.");
+    words->notes.push_back("--nemesis hang-up has no effect: it needs a workload program, with --serve or --compose.");
   }
   const std::vector<std::string> parted = StruckBy(nemesis_name::kPartition, run);
   const size_t count = parted.size();

@@ -14,7 +14,7 @@ inline constexpr char kNoFaults[] = "none";  // overrides the faults of gyre.tom
 // Replaces those names by the faults that they stand for, and sorts the names, so that equal runs have equal records.
 std::vector<std::string> WithStandardFaults(std::vector<std::string> faults);
 
-// Whether a workload program or a test connects to the servers from a node of its own.
+// Whether a client node, such as a workload program, connects to real servers. The node of a user's test is not one.
 bool HasTcpClients(const RunConfig& run);
 
 // Removes the faults that cannot affect this run, except those that the user has `named`.

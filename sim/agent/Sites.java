@@ -61,7 +61,7 @@ public final class Sites {
     return send(request(byDefault ? 'o' : 'l', 0, 0, "", file));
   }
 
-  // sim/host/code/java_agent.cc reads this format.
+  // sim/host/pauses/java_agent.cc reads this format.
   private static File request(char kind, int ordinal, int line, String method, String file) {
     return new File("/.gyre-agent;" + kind + ";" + ordinal + ";" + line + ";" + method + ";" + file);
   }

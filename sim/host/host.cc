@@ -16,6 +16,7 @@
 #include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "sim/host/calls/call_filter.h"
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/debug/stacks.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/manifest.h"
@@ -23,7 +24,6 @@
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
 #include "sim/host/threads/thread_driver.h"
-#include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/remote.h"
 

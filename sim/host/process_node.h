@@ -8,13 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/disk/disk.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/host.h"
 #include "sim/host/snapshot/snapshot.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
-#include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/node_state.h"
 #include "sim/nodes/node.h"
 

@@ -18,7 +18,7 @@
 #include "tools/containers/engine/docker_engine.h"
 #include "tools/containers/engine/http_server.h"
 #include "tools/pack/open_pack.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 namespace {

@@ -26,8 +26,8 @@
 
 #include "sim/base/time.h"
 #include "sim/host/code/counter_fault.h"
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/host.h"
-#include "sim/host/threads/watchdog.h"
 #include "tools/explain/words/findings.h"
 
 namespace gyre {

@@ -27,11 +27,11 @@ SIM = LAYERS + ["sim", "sim/host", "sim/host/debug", "sim/services"] + HOST_VALU
 CHECKERS = ["checkers", "checkers/kafka", "checkers/linearizable", "checkers/transactions"]
 NODE = ["sim/init/fault_command.h", "sim/init/random_key.h", "sim/init/zone_file.h", "sim/nodes", "sim/voidstar"]
 # The rooms of the host, each of which may include those before it.
-HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "threads", "start",
-                                        "snapshot", "debug")]
+HOST = [f"sim/host/{room}" for room in ("arch", "clock", "tracee", "source", "files", "disk", "network", "code", "calls", "compute", "pauses",
+                                        "threads", "start", "snapshot", "debug")]
 # The directories of tools/, each of which may include those before it.
 TOOLS = [f"tools/{name}" for name in (
-    "secrets", "base", "containers/images", "containers/compose", "containers/engine", "wire", "trace", "run", "resolve", "run/store", "pack", "debug", "search/cause",
+    "secrets", "base", "containers/images", "containers/compose", "containers/engine", "wire", "trace", "run", "resolve", "store", "pack", "debug", "search/cause",
     "search/sweep", "search", "variants", "explain/words", "explain/story", "explain", "web/plot", "web", "cli")]
 MAY_INCLUDE = {
     "checkers": ["sim/base", "sim/history"],
@@ -72,9 +72,9 @@ BANS = [
      "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
     (r"\bcompose\.(empty|size)\(\)|(\.|->)serves\b|\btyped\.\w+\.empty\(\)", "tools",
      "tools/resolve tools/run/config_fields.cc tools/run/node_json.cc tools/run/serve.cc "
-     "tools/cli/replay.cc tools/run/store/recorded.cc",  # These two resolve a stored run again.
+     "tools/cli/replay.cc tools/store/recorded.cc",  # These two resolve a stored run again.
      "only tools/resolve knows the kind of run: ask the nodes for a property, such as HasContainers"),
-    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/run/store/store.cc tools/web/vendor",
+    (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]
 

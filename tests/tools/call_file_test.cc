@@ -10,8 +10,8 @@
 #include "sim/base/file.h"
 #include "tests/golden/golden.h"
 #include "tools/explain/comparison.h"
-#include "tools/run/store/call_file.h"
-#include "tools/run/store/store.h"
+#include "tools/store/call_file.h"
+#include "tools/store/store.h"
 
 namespace gyre::call_file_test {
 namespace {

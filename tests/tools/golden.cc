@@ -7,7 +7,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

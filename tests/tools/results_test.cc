@@ -14,7 +14,7 @@
 #include "tools/explain/told_run.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre::results_test {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 #include <doctest/doctest.h>
 

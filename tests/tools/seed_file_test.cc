@@ -1,4 +1,4 @@
-#include "tools/run/store/seed_file.h"
+#include "tools/store/seed_file.h"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 #include <doctest/doctest.h>
 #include <sys/stat.h>

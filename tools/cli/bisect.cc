@@ -17,9 +17,9 @@
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/told_run.h"
 #include "tools/explain/words/outcome.h"
-#include "tools/run/store/recorded.h"
-#include "tools/run/store/store.h"
 #include "tools/search/bisector.h"
+#include "tools/store/recorded.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

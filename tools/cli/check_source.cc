@@ -9,7 +9,7 @@
 #include "sim/base/json_values.h"
 #include "sim/base/text_file.h"
 #include "tools/run/run.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 namespace {

@@ -11,9 +11,9 @@
 #include "sim/base/spelling.h"
 #include "tools/base/program_name.h"
 #include "tools/pack/open_pack.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/store.h"
 #include "tools/run/version.h"
+#include "tools/store/run_record.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

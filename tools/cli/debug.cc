@@ -7,7 +7,7 @@
 #include "tools/debug/session.h"
 #include "tools/resolve/environment.h"
 #include "tools/run/pack_root.h"
-#include "tools/run/store/recorded.h"
+#include "tools/store/recorded.h"
 
 namespace gyre {
 namespace {

@@ -13,8 +13,8 @@
 #include "tools/explain/journal_text.h"
 #include "tools/run/config.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/seed_file.h"
+#include "tools/store/run_record.h"
+#include "tools/store/seed_file.h"
 
 namespace gyre {
 namespace {

@@ -9,7 +9,7 @@
 #include "tools/explain/story/report_json.h"
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/told_run.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 #include "tools/web/report.h"
 
 namespace gyre {

@@ -8,7 +8,7 @@
 #include "tools/explain/request_table.h"
 #include "tools/explain/words/findings.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 namespace {

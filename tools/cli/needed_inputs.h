@@ -8,7 +8,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "tools/cli/stored_run.h"
-#include "tools/run/store/private_variables.h"
+#include "tools/store/private_variables.h"
 
 namespace gyre {
 

@@ -19,9 +19,9 @@
 #include "tools/run/pack_root.h"
 #include "tools/run/project.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/recorded.h"
 #include "tools/run/upgrade.h"
 #include "tools/search/cause/cause.h"
+#include "tools/store/recorded.h"
 
 namespace gyre {
 namespace {

@@ -5,7 +5,7 @@
 #include "sim/history/history_files.h"
 #include "tools/cli/command.h"
 #include "tools/run/config.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 #include "tools/web/plot/plots.h"
 
 namespace gyre {

@@ -24,8 +24,8 @@
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/recorded.h"
-#include "tools/run/store/store.h"
+#include "tools/store/recorded.h"
+#include "tools/store/store.h"
 #include "tools/trace/pcap.h"
 
 namespace gyre {

@@ -15,8 +15,8 @@
 #include "tools/cli/stored_run.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/variant_text.h"
-#include "tools/run/store/seed_file.h"
 #include "tools/run/worker_pool.h"
+#include "tools/store/seed_file.h"
 
 namespace gyre {
 namespace {

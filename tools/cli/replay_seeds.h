@@ -7,8 +7,8 @@
 
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
-#include "tools/run/store/recorded.h"
 #include "tools/run/worker_pool.h"
+#include "tools/store/recorded.h"
 
 namespace gyre {
 

@@ -8,7 +8,7 @@
 #include "tools/base/progress.h"
 #include "tools/explain/describe.h"
 #include "tools/run/cores.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 

@@ -25,9 +25,9 @@
 #include "tools/resolve/run_options.h"
 #include "tools/resolve/user_command.h"
 #include "tools/run/seed_range.h"
-#include "tools/run/store/store.h"
 #include "tools/search/aim.h"
 #include "tools/search/pauses.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

@@ -16,7 +16,7 @@
 #include "tools/explain/variant_text.h"
 #include "tools/run/project.h"
 #include "tools/run/script_json.h"
-#include "tools/run/store/seed_file.h"
+#include "tools/store/seed_file.h"
 
 namespace gyre {
 namespace {

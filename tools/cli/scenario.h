@@ -6,9 +6,9 @@
 #include <optional>
 
 #include "tools/base/console.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/saved_failure.h"
 #include "tools/run/worker_pool.h"
+#include "tools/store/run_record.h"
+#include "tools/store/saved_failure.h"
 
 namespace gyre {
 

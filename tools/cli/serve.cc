@@ -4,8 +4,8 @@
 #include "sim/base/concat.h"
 #include "tools/base/program_name.h"
 #include "tools/cli/command.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/store.h"
+#include "tools/store/run_record.h"
+#include "tools/store/store.h"
 #include "tools/web/server.h"
 
 namespace gyre {

@@ -16,9 +16,9 @@
 #include "tools/explain/timeline.h"
 #include "tools/explain/told_run.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/recorded.h"
-#include "tools/run/store/store.h"
 #include "tools/search/shrinker.h"
+#include "tools/store/recorded.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

@@ -16,8 +16,8 @@
 #include "tools/explain/told_run.h"
 #include "tools/run/cores.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/call_file.h"
-#include "tools/run/store/requests_file.h"
+#include "tools/store/call_file.h"
+#include "tools/store/requests_file.h"
 #include "tools/variants/moved_pauses.h"
 #include "tools/web/plot/cycle_picture.h"
 

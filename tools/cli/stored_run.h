@@ -8,8 +8,8 @@
 #include "absl/status/statusor.h"
 #include "tools/explain/comparison.h"
 #include "tools/run/run.h"
-#include "tools/run/store/run_record.h"
 #include "tools/secrets/masking.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

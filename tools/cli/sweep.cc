@@ -34,7 +34,6 @@
 #include "tools/resolve/old_version.h"
 #include "tools/run/cores.h"
 #include "tools/run/saved_start.h"
-#include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/cause/census.h"
 #include "tools/search/sweep/db.h"
@@ -47,6 +46,7 @@
 #include "tools/search/sweep/shared_starts.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
+#include "tools/store/store.h"
 #include "tools/trace/recorder.h"
 
 namespace gyre {

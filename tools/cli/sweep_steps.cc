@@ -14,8 +14,8 @@
 #include "tools/cli/named_tests.h"
 #include "tools/cli/sweep_engine.h"
 #include "tools/resolve/stack.h"
-#include "tools/run/store/run_record.h"
 #include "tools/search/sweep/shared_starts.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 namespace {

@@ -19,10 +19,10 @@
 #include "tools/explain/sweep_report.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/fault_schedule.h"
-#include "tools/run/store/store.h"
 #include "tools/search/sweep/record.h"
 #include "tools/search/sweep/sweep_options.h"
 #include "tools/search/sweep/varied_runs.h"
+#include "tools/store/store.h"
 #include "tools/web/plot/plots.h"
 
 namespace gyre {

@@ -11,8 +11,8 @@
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/store.h"
 #include "tools/search/pauses.h"
+#include "tools/store/store.h"
 #include "tools/trace/service_call.h"
 
 namespace gyre {

@@ -20,12 +20,12 @@
 #include "tools/explain/story/flip_words.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/seed_range.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/seed_file.h"
 #include "tools/search/bisector.h"
 #include "tools/search/chance.h"
 #include "tools/search/shrinker.h"
 #include "tools/search/zoo_table.h"
+#include "tools/store/run_record.h"
+#include "tools/store/seed_file.h"
 
 namespace gyre {
 namespace {

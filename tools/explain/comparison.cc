@@ -7,7 +7,7 @@
 #include "sim/base/concat.h"
 #include "tools/explain/journal_text.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/call_file.h"
+#include "tools/store/call_file.h"
 
 namespace gyre {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tools/run/run_result.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

@@ -6,7 +6,7 @@
 #include "tools/base/time_words.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 

@@ -20,8 +20,8 @@
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/run.h"
-#include "tools/run/store/store.h"
 #include "tools/search/changes.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

@@ -1,6 +1,6 @@
-#include "tools/explain/search_text.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
+#include "tools/explain/search_text.h"
 
 #include <algorithm>
 #include <string_view>
@@ -9,7 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
 #include "tools/base/decimal.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

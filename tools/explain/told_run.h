@@ -9,7 +9,7 @@
 #include "sim/history/op.h"
 #include "tools/explain/story/evidence.h"
 #include "tools/explain/story/story.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

@@ -22,8 +22,8 @@
 #include "tools/containers/images/layer.h"
 #include "tools/pack/pack_format.h"
 #include "tools/run/pack_root.h"
-#include "tools/run/store/run_record.h"
-#include "tools/run/store/store.h"
+#include "tools/store/run_record.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "sim/base/owned_directory.h"
 #include "tools/pack/pack_contents.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

@@ -13,8 +13,8 @@
 #include "sim/base/mapped_file.h"
 #include "sim/host/host.h"
 #include "tools/pack/shareable_files.h"
-#include "tools/run/store/seed_paths.h"
 #include "tools/secrets/detection.h"
+#include "tools/store/seed_paths.h"
 
 namespace gyre {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sim/host/debug/file_accesses.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

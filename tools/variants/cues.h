@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "tools/run/run.h"
-#include "tools/run/store/saved_failure.h"
+#include "tools/store/saved_failure.h"
 
 namespace gyre {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "tools/run/run.h"
-#include "tools/run/store/run_record.h"
 #include "tools/search/trials.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 

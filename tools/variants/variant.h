@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "tools/run/store/saved_failure.h"
 #include "tools/search/aim.h"
+#include "tools/store/saved_failure.h"
 
 namespace gyre {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "tools/run/store/recorded.h"
+#include "tools/store/recorded.h"
 #include "tools/variants/calibration.h"
 #include "tools/variants/moved_pauses.h"
 

@@ -11,7 +11,7 @@
 #include "tools/explain/told_run.h"
 #include "tools/run/run.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/run_record.h"
+#include "tools/store/run_record.h"
 
 namespace gyre {
 namespace {

@@ -26,7 +26,7 @@
 
 // The system calls that the entry passes to gyre_handle_call, in addition to an architecture's older forms of them.
 // Each causes a ptrace stop if it is declined. Other calls return before they read CallDesk: they may never stop, and a
-// loop around such a call must take the same steps whether the fast path is enabled or not (threads/endless_loop.cc).
+// loop around such a call must take the same steps whether the fast path is enabled or not (compute/endless_loop.cc).
 #define HANDLED_CALLS                                                                                              \
   SYS_futex, SYS_read, SYS_write, SYS_epoll_pwait, SYS_close, SYS_fstat, SYS_getdents64, SYS_mmap, SYS_newfstatat, \
       SYS_openat, SYS_ppoll, SYS_readv, SYS_timerfd_settime

@@ -44,7 +44,7 @@ struct ClockPage {
   int64_t reads = 0;
   int64_t processor = 0;        // that the running thread is on
   int64_t spread = kReadSpread;
-  int64_t work_left = 1;        // counted operations until the running thread stops (code/work_counter.h)
+  int64_t work_left = 1;        // counted operations until the running thread stops (compute/work_counter.h)
 
   // The time that the next read adds to `now`.
   int64_t ReadCost() const;

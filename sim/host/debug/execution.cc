@@ -12,8 +12,8 @@
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
-#include "sim/host/threads/endless_loop.h"
-#include "sim/host/threads/watchdog.h"
+#include "sim/host/compute/endless_loop.h"
+#include "sim/host/compute/watchdog.h"
 
 namespace gyre::debug {
 namespace {

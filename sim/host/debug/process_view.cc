@@ -60,7 +60,7 @@ std::vector<Library> LibrariesAt(pid_t tid, uint64_t debug_header) {
   return libraries;
 }
 
-// gyre has replaced the first instructions of a counted function by one jump (code/work_counter.h).
+// gyre has replaced the first instructions of a counted function by one jump (compute/work_counter.h).
 bool IsInsideCountingJump(const Process& process, uint64_t address) {
   constexpr uint64_t kJumpBytes = 5;
   uint64_t first = address;

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <csignal>
 
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/files/name_files.h"
-#include "sim/host/threads/line_stops.h"
-#include "sim/host/threads/watchdog.h"
+#include "sim/host/pauses/line_stops.h"
 
 namespace gyre {
 

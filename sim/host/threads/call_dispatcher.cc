@@ -13,8 +13,8 @@
 #include "sim/host/calls/handled_calls.h"
 #include "sim/host/calls/memory.h"
 #include "sim/host/calls/signal.h"
+#include "sim/host/pauses/late_threads.h"
 #include "sim/host/threads/computation.h"
-#include "sim/host/threads/late_threads.h"
 
 namespace gyre {
 namespace {

@@ -12,9 +12,9 @@
 
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
-#include "sim/host/code/work_counter.h"
-#include "sim/host/threads/endless_loop.h"
-#include "sim/host/threads/late_threads.h"
+#include "sim/host/compute/endless_loop.h"
+#include "sim/host/compute/work_counter.h"
+#include "sim/host/pauses/late_threads.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/state_digest.h"
 

@@ -1,7 +1,7 @@
 // Makes a computation take virtual time, so that other threads run and timeouts expire meanwhile. The measure of a
 // computation is a count of operations, because real time would not be reproducible: CPython's bytecodes
-// (code/bytecode_counter.h), calls that take a lock or allocate (code/work_counter.h), and system calls. One thread:
-// the tracer.
+// (compute/bytecode_counter.h), calls that take a lock or allocate (compute/work_counter.h), and system calls. One
+// thread: the tracer.
 #pragma once
 
 #include "sim/host/tracee/call.h"

@@ -1,8 +1,8 @@
 // The scheduler of one node's threads: one runs at a time, until it blocks, yields or dies.
 #pragma once
 
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/tracee/node_state.h"
-#include "sim/host/threads/watchdog.h"
 
 namespace gyre {
 

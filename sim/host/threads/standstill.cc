@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "sim/host/calls/call_text.h"
+#include "sim/host/pauses/line_stops.h"
 #include "sim/host/source/source_finder.h"
-#include "sim/host/threads/line_stops.h"
 
 namespace gyre {
 

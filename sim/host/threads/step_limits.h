@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "sim/host/threads/watchdog.h"
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {

@@ -9,8 +9,8 @@
 #include <cerrno>
 
 #include "absl/strings/str_cat.h"
+#include "sim/host/pauses/line_stops.h"
 #include "sim/host/source/source_finder.h"
-#include "sim/host/threads/line_stops.h"
 #include "sim/host/threads/thread_lives.h"
 #include "sim/host/tracee/deadlines.h"
 #include "sim/host/tracee/place.h"

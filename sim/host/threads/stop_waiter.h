@@ -6,9 +6,9 @@
 
 #include <optional>
 
-#include "sim/host/threads/endless_loop.h"
+#include "sim/host/compute/endless_loop.h"
+#include "sim/host/compute/watchdog.h"
 #include "sim/host/threads/step_limits.h"
-#include "sim/host/threads/watchdog.h"
 #include "sim/host/tracee/node_state.h"
 
 namespace gyre {

@@ -23,7 +23,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/image.h"
-#include "sim/host/threads/line_stops.h"
+#include "sim/host/pauses/line_stops.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"

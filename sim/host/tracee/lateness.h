@@ -1,5 +1,5 @@
-// The state for paused threads (threads/late_threads.h) and for the Python bytecode counter (code/bytecode_counter.h).
-// Plain data; times are nanoseconds of L.
+// The state for paused threads (pauses/late_threads.h) and for the Python bytecode counter
+// (compute/bytecode_counter.h). Plain data; times are nanoseconds of L.
 #pragma once
 
 #include <cstdint>

@@ -12,7 +12,7 @@
 
 namespace gyre {
 
-// The kinds of the decisions that make a pause (threads/late_threads.h): its length in ns; whether it is of the whole
+// The kinds of the decisions that make a pause (pauses/late_threads.h): its length in ns; whether it is of the whole
 // process; and how far after its point it begins: so many bytecodes, or so many atomic instructions and then so many of
 // any kind. All have one key.
 inline constexpr std::string_view kPauseKind = "late";

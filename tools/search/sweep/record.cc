@@ -9,7 +9,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/json.h"
 #include "tools/run/run_files.h"
-#include "tools/run/store/store.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 namespace {

@@ -8,10 +8,10 @@
 
 #include "tools/resolve/run_options.h"
 #include "tools/run/seed_range.h"
-#include "tools/run/store/store.h"
 #include "tools/run/worker_pool.h"
 #include "tools/search/sweep/outcome.h"
 #include "tools/search/sweep/variation.h"
+#include "tools/store/store.h"
 
 namespace gyre {
 

@@ -1,0 +1,125 @@
+// Virtual machines rarely offer the performance counters with which rr preempts a thread. But a loop that waits for
+// another thread has to read shared memory, which it usually does under a lock. kube-apiserver selects on a closed
+// channel, and MongoDB polls a queue under a mutex. A counted call costs about a nanosecond more.
+#include "sim/host/compute/work_counter.h"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "sim/host/arch/call_desk.h"
+#include "sim/host/arch/call_numbers.h"
+#include "sim/host/arch/counting_jump.h"
+#include "sim/host/source/elf_sections.h"
+#include "sim/host/tracee/elf_image.h"
+#include "sim/host/tracee/injected_call.h"
+
+namespace gyre {
+namespace {
+
+struct CountedName {
+  std::string_view name;
+  bool allocates;
+};
+constexpr CountedName kCountedNames[] = {
+    {"malloc", true},
+    {"pthread_mutex_lock", false},
+    {"pthread_mutex_trylock", false},
+    {"pthread_rwlock_rdlock", false},
+    {"runtime.lock2", false},
+    {"runtime.mallocgc", true},
+    {"runtime.selectnbrecv", false},
+};
+// From the code to the page of the counting code: within jump range, and beyond the islands of the fast path.
+constexpr uint64_t kDistanceOfCountingPage = 0x20000;
+
+using FunctionSizes = std::map<uint64_t, uint64_t>;  // by address
+
+bool IsCLibrary(const Mapping& mapping) {
+  const std::string_view name = std::string_view(mapping.path).substr(mapping.path.rfind('/') + 1);
+  return mapping.executable && (name.starts_with("libc.so") || name.starts_with("libc-2") ||
+                                name.starts_with("libpthread-2") || name.starts_with("ld-musl-"));
+}
+
+// Adds the counted functions of an executable mapping.
+void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocations, FunctionSizes* found) {
+  const ScopedFd file(open(absl::StrCat("/proc/", pid, "/root", code.path).c_str(), O_RDONLY | O_CLOEXEC));
+  const ElfHandle elf = OpenElf(file.get());
+  size_t size = 0;
+  const char* bytes = elf == nullptr ? nullptr : elf_rawfile(elf.get(), &size);
+  const absl::StatusOr<ElfImage> image = ElfImage::Parse({reinterpret_cast<const uint8_t*>(bytes), size});
+  if (!image.ok()) return;
+  const auto is_counted = [&](std::string_view name) {
+    return std::ranges::any_of(kCountedNames, [&](const CountedName& each) {
+      return each.name == name && (counts_allocations || !each.allocates);
+    });
+  };
+  const auto add = [&](uint64_t begin, uint64_t end) {
+    uint64_t offset = 0;
+    if (!image->OffsetOf(begin, offset) || offset - code.offset >= code.end - code.start) return;
+    const uint64_t address = code.start + offset - code.offset;
+    if (end - begin <= code.end - address) found->emplace(address, end - begin);
+  };
+  if (IsCLibrary(code)) {
+    image->VisitSymbols(SHT_DYNSYM, [&](const ElfImage::Symbol& symbol) {
+      if (symbol.type == STT_FUNC && is_counted(symbol.name)) add(symbol.address, symbol.address + symbol.size);
+    });
+  } else if (const std::optional<GoLines> go = GoLinesOf(elf.get())) {
+    go->VisitRuntimeFunctions(is_counted, add);
+  }
+}
+
+void PatchFunctions(Thread& thread, const FunctionSizes& functions, uint64_t page) {
+  constexpr uint64_t kCounter = kClockPageAddress + offsetof(ClockPage, work_left);
+  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
+  Process& process = *thread.process;
+  std::string code;
+  std::vector<std::pair<uint64_t, CountingEntry>> entries;
+  for (const auto& [address, size] : functions) {
+    std::vector<uint8_t> bytes(size);
+    if (!ReadMemory(process.pid, address, bytes.data(), bytes.size())) continue;
+    std::optional<CountingEntry> entry = CountCalls(bytes, address, page + code.size(), kCounter);
+    if (!entry.has_value() || code.size() + entry->code.size() > PageSize()) continue;
+    code += entry->code;
+    entries.emplace_back(address, *std::move(entry));
+  }
+  if (entries.empty()) return;
+  const int64_t mapped = InjectCall(thread, SYS_mmap, {page, PageSize(), PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
+  const ScopedFd memory = OpenMemory(process.pid);
+  if (mapped != static_cast<int64_t>(page) || !WriteCode(memory, page, code.data(), code.size())) return;
+  for (const auto& [address, entry] : entries) {
+    if (WriteCode(memory, address, entry.patch.data(), entry.patch.size())) {
+      process.work.origins.insert(entry.origins.begin(), entry.origins.end());
+    }
+  }
+}
+
+}  // namespace
+
+void InstallWorkCounter(Thread& thread, bool counts_allocations) {
+  Process& process = *thread.process;
+  if (std::exchange(process.work.is_sought, true) || process.clock_page == nullptr || process.has_own_filter) return;
+  std::vector<Mapping> files = ReadMappings(process.pid);
+  std::erase_if(files, [](const Mapping& each) { return each.inode == 0 || each.shared; });
+  if (files.empty()) return;
+  FunctionSizes functions;
+  for (const Mapping& mapping : files) {
+    const bool has_runtime =
+        process.linked_by_go ? mapping.executable && mapping.inode == files.front().inode : IsCLibrary(mapping);
+    if (has_runtime) FindCountedFunctions(process.pid, mapping, counts_allocations, &functions);
+  }
+  // The kernel maps nothing below the program, or between the dynamic loader and the stack.
+  PatchFunctions(thread, functions,
+                 process.linked_by_go ? files.front().start - kDistanceOfCountingPage
+                                      : files.back().end + kDistanceOfCountingPage);
+}
+
+}  // namespace gyre

@@ -1,0 +1,195 @@
+// sys.settrace and patched bytecodes would both change the run: they allocate, and they prevent specialization. So the
+// breakpoints are marks outside the interpreter's memory. The opcode table (bytecode_counter.cc) is redirected to code
+// that looks up the mark of each bytecode. A real breakpoint on PyEval_EvalCode reveals each module before it runs.
+//
+// All bytecodes of a line are marked, because a superinstruction or a cold opcode bypasses the lookup.
+#include "sim/host/pauses/python_coverage.h"
+
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "sim/host/arch/breakpoint.h"
+#include "sim/host/arch/call_numbers.h"
+#include "sim/host/arch/watching_jump.h"
+#include "sim/host/code/python_evaluation.h"
+#include "sim/host/compute/bytecode_counter.h"
+#include "sim/host/tracee/injected_call.h"
+
+namespace gyre {
+namespace {
+
+constexpr uint64_t kWatchingJumps = kMarksAddress + kMarksBytes;
+constexpr uint64_t kMovedTable = kWatchingJumps + kOpcodes * kWatchingJumpBytes;
+constexpr uint64_t kMarksRegionBytes = kMovedTable + kOpcodes * sizeof(uint64_t) - kMarksAddress;
+constexpr uint64_t kBytecodeBytes = 2;
+constexpr int kJumpsToFindPointer = 4;  // no module calls a function earlier
+
+void WriteMarks(pid_t tid, const PythonCode& code, absl::FunctionRef<bool(int64_t line)> is_marked) {
+  const uint64_t offset = code.bytecodes % kMarksBytes;
+  std::vector<uint8_t> marks;
+  for (const int64_t line : code.lines) marks.insert(marks.end(), kBytecodeBytes, line > 0 && is_marked(line) ? 1 : 0);
+  WriteCode(tid, kMarksAddress + offset, marks.data(), std::min<uint64_t>(marks.size(), kMarksBytes - offset));
+}
+
+void ClearMarks(pid_t tid, const PythonCode& code) {
+  WriteMarks(tid, code, [](int64_t) { return false; });
+}
+
+bool IsFileOf(const LinePrint& print, const std::string& file) {
+  return file == print.file || file.ends_with("/" + print.file);
+}
+
+uint64_t EndOfBytecodes(const PythonCode& code) { return code.bytecodes + code.lines.size() * kBytecodeBytes; }
+
+}  // namespace
+
+std::optional<PythonCoverage> PythonCoverage::Install(NodeState* node, Thread& thread, const OwnCode* own,
+                                                      LineReport* report) {
+  std::optional<PythonRuntime> runtime = FindPython(thread.process->pid);
+  if (!runtime.has_value() || runtime->version == 0 || WatchingJump(0, {}, 0).empty()) return std::nullopt;
+  // Read-only memory counts against no limit, and gyre can still write to it.
+  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE | MAP_NORESERVE;
+  thread.at_call = true;
+  const int64_t mapped =
+      InjectCall(thread, SYS_mmap, {kMarksAddress, kMarksRegionBytes, PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
+  if (mapped != static_cast<int64_t>(kMarksAddress)) return std::nullopt;
+  PythonCoverage coverage;
+  coverage.node_ = node;
+  coverage.own_ = own;
+  coverage.report_ = report;
+  coverage.entry_site_ = std::make_shared<LineTable::Site>();
+  ReadMemory(thread.tid, runtime->eval_code, &coverage.entry_site_->original, BreakpointInstruction().size());
+  coverage.entry_ = {.address = runtime->eval_code, .sites = {coverage.entry_site_.get(), 1}, .covers = true};
+  coverage.runtime_ = *std::move(runtime);
+  SetBreakpoint(thread.tid, true, &coverage.entry_);
+  return coverage;
+}
+
+bool PythonCoverage::IsInJumps(uint64_t address) { return address >= kWatchingJumps && address < kMovedTable; }
+
+void PythonCoverage::WriteJumps(pid_t tid) const {
+  std::vector<uint8_t> jumps;
+  for (uint64_t i = 0; i < kOpcodes; ++i) {
+    const std::vector<uint8_t> jump = WatchingJump(kWatchingJumps + jumps.size(), pointer_, kMovedTable + i * sizeof i);
+    jumps.insert(jumps.end(), jump.begin(), jump.end());
+  }
+  WriteCode(tid, kWatchingJumps, jumps.data(), jumps.size());
+}
+
+void PythonCoverage::Redirect(Process& process) {
+  runtime_ = FindPython(process.pid).value_or(runtime_);  // the loader has mapped more since Install
+  std::optional<DispatchTable> table = FindDispatchTable(process.pid, runtime_);
+  if (!table.has_value()) return;
+  WriteJumps(process.pid);
+  if (!WriteCode(process.pid, kMovedTable, table->entries.data(), kOpcodes * sizeof(uint64_t))) return;
+  for (uint64_t i = 0; i < kOpcodes; ++i) {
+    if (IsInLoop(runtime_, table->entries[i])) table->entries[i] = kWatchingJumps + i * kWatchingJumpBytes;
+  }
+  WriteCode(process.pid, table->address, table->entries.data(), kOpcodes * sizeof(uint64_t));
+  process.bytecodes.moved_table = kMovedTable;
+}
+
+// The pointer is the register that advances through the first module.
+void PythonCoverage::FindPointer(const Thread& thread) {
+  const std::vector<uint64_t> values = thread.regs.InDwarfOrder();
+  std::map<size_t, uint64_t> advanced;
+  for (size_t i = 0; i < values.size(); ++i) {
+    const bool is_inside = values[i] >= first_module_->bytecodes && values[i] < EndOfBytecodes(*first_module_);
+    if (is_inside && (jumps_seen_ == 0 || (candidates_.contains(i) && values[i] > candidates_[i])))
+      advanced[i] = values[i];
+  }
+  candidates_ = std::move(advanced);
+  if (++jumps_seen_ < kJumpsToFindPointer) return;
+  if (candidates_.empty()) return Remove(thread.tid);
+  // Another register may trail it by one bytecode.
+  const auto is_behind = [](const auto& a, const auto& b) { return a.second < b.second; };
+  pointer_ = std::max_element(candidates_.begin(), candidates_.end(), is_behind)->first;
+  WriteJumps(thread.tid);
+}
+
+void PythonCoverage::Mark(pid_t tid, const PythonCode& code) const {
+  WriteMarks(tid, code, [&](int64_t line) {
+    return (report_ != nullptr && !report_->files[code.file][line]) || IsPrinted(code.file, line);
+  });
+}
+
+bool PythonCoverage::IsPrinted(const std::string& file, std::optional<int64_t> line) const {
+  return std::ranges::any_of(node_->config->prints, [&](const LinePrint& print) {
+    return IsFileOf(print, file) && line.value_or(print.line) == print.line;
+  });
+}
+
+// A superinstruction runs the first bytecode of a line without a lookup, and a bytecode that has just been specialized
+// is looked up twice.
+bool PythonCoverage::BeginsLine(const Thread& thread, const PythonCode& code, size_t index) {
+  const uint64_t address = code.bytecodes + index * kBytecodeBytes;
+  const uint64_t last = std::exchange(last_printed_[thread.ordinal], address);
+  const auto is_in_line = [&](size_t other) {
+    return other < code.lines.size() && code.lines[other] == code.lines[index];
+  };
+  if (last == address && is_in_line(index + 1)) return false;
+  return !is_in_line(index - 1) || (!is_in_line(index - 2) && last != address - kBytecodeBytes);
+}
+
+void PythonCoverage::Print(Thread& thread, const PythonCode& code, size_t index) {
+  if (!BeginsLine(thread, code, index)) return;
+  SetBreakpoint(thread.tid, false, &entry_);
+  for (const LinePrint& print : node_->config->prints) {
+    if (print.line != code.lines[index] || !IsFileOf(print, code.file)) continue;
+    node_->config->printed(node_->name, print, EvaluatePython(*node_, thread, runtime_, print.expression));
+  }
+  SetBreakpoint(thread.tid, true, &entry_);
+}
+
+void PythonCoverage::OnEntry(Thread& thread) {
+  const auto is_wanted = [&](const std::string& file) {
+    return !first_module_ || (pointer_ && (report_ != nullptr ? own_->Has(file) : IsPrinted(file, std::nullopt)));
+  };
+  for (PythonCode& code : PythonModule(runtime_, thread.tid, thread.regs.arguments()[0], is_wanted)) {
+    if (!first_module_.has_value()) {
+      first_module_ = std::move(code);
+      return Redirect(*thread.process);
+    }
+    // Code that was at these addresses has been freed.
+    auto old = marked_.lower_bound(code.bytecodes);
+    if (old != marked_.begin() && EndOfBytecodes(std::prev(old)->second) > code.bytecodes) --old;
+    for (; old != marked_.end() && old->first < EndOfBytecodes(code); old = marked_.erase(old)) {
+      ClearMarks(thread.tid, old->second);
+    }
+    Mark(thread.tid, code);
+    marked_[code.bytecodes] = code;
+  }
+}
+
+void PythonCoverage::OnJump(Thread& thread) {
+  if (!pointer_.has_value()) return FindPointer(thread);
+  const uint64_t address = thread.regs.InDwarfOrder()[*pointer_];
+  auto found = marked_.upper_bound(address);
+  if (found == marked_.begin() || address >= EndOfBytecodes((--found)->second)) return;
+  const PythonCode& code = found->second;
+  const std::vector<SourceLine> frames = PythonFrames(runtime_, thread);
+  if (!frames.empty() && frames[0].file != code.file) {  // a library's code has taken the place of freed code
+    ClearMarks(thread.tid, code);
+    marked_.erase(found);
+    return;
+  }
+  const size_t index = (address - code.bytecodes) / kBytecodeBytes;
+  const int64_t line = code.lines[index];
+  if (IsPrinted(code.file, line)) Print(thread, code, index);
+  if (report_ == nullptr) return;
+  if (line > 0) report_->files[code.file][line] = true;
+  Mark(thread.tid, code);
+}
+
+void PythonCoverage::Remove(pid_t tid) {
+  SetBreakpoint(tid, false, &entry_);
+  for (const auto& [address, code] : std::exchange(marked_, {})) ClearMarks(tid, code);
+  pointer_ = 0;  // any register will do without marks
+  WriteJumps(tid);
+  if (report_ != nullptr) report_->given_up.insert(runtime_.mappings.front().path);
+}
+
+}  // namespace gyre

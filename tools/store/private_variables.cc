@@ -1,0 +1,147 @@
+#include "tools/store/private_variables.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/containers/compose/variables.h"
+#include "tools/resolve/environment.h"
+#include "tools/run/project.h"
+#include "tools/secrets/detection.h"
+
+namespace gyre {
+namespace {
+
+// The usual variables of a login, and those that gyre sets.
+constexpr std::string_view kOrdinaryVariables[] = {"ANTITHESIS_SDK_LOCAL_OUTPUT",
+                                                   "CI",
+                                                   "DOCKER_HOST",
+                                                   "GOFLAGS",
+                                                   "HOME",
+                                                   "LANG",
+                                                   "LANGUAGE",
+                                                   "LC_ALL",
+                                                   "LC_CTYPE",
+                                                   "LD_LIBRARY_PATH",
+                                                   "LOGNAME",
+                                                   "NODE_ENV",
+                                                   "PATH",
+                                                   "PWD",
+                                                   "SHELL",
+                                                   "TESTCONTAINERS_CONNECTION_MODE",
+                                                   "TESTCONTAINERS_HOST_OVERRIDE",
+                                                   "TMPDIR",
+                                                   "TZ",
+                                                   "USER"};
+constexpr std::string_view kBlankStart = "{{blank:";
+constexpr size_t kMaxSwitchBytes = 3;
+
+bool IsShareable(const PrivateVariable& variable) {
+  const std::string& value = variable.value;
+  const std::vector<std::string> paths = absl::StrSplit(value, ':');
+  const auto exists = [](const std::string& path) { return path.starts_with('/') && Exists(path); };
+  return std::ranges::count(kOrdinaryVariables, variable.name) > 0 || variable.name.starts_with("GYRE_") ||
+         value.size() <= kMaxSwitchBytes || value == "true" || value == "false" || std::ranges::all_of(paths, exists);
+}
+
+// gyre records the command line of `gyre run`, but only the resulting environment of other runs.
+bool IsTyped(const RunConfig& config, const PrivateVariable& variable) {
+  if (std::ranges::count(config.typed.run_words, Concat(variable.name, "=", variable.value)) > 0) return true;
+  const bool inherits = std::ranges::any_of(config.nodes, [](const auto& node) { return node.workspace.has_value(); });
+  return !inherits && variable.value.size() < kMinSearchedSecretBytes &&
+         CallersVariable(variable.name.c_str()) != variable.value;
+}
+
+void AddVariablesOfCompose(const RunConfig& config, const std::string& project, std::vector<PrivateVariable>* all) {
+  for (const std::string& text : config.stack.variables) {
+    const size_t equals = text.find('=');
+    if (equals != std::string::npos) all->push_back({text.substr(0, equals), text.substr(equals + 1), true});
+  }
+  std::set<std::string> files(config.stack.files.begin(), config.stack.files.end());
+  for (const Secret& secret : config.secrets) files.insert(secret.file);
+  if (!HasContainers(config.nodes)) return;
+  const std::set<std::string> tracked = TrackedFilesOf(project);
+  for (const std::string& file : files) {
+    if (file.empty() || tracked.contains(file) || file.ends_with(".yml") || file.ends_with(".yaml")) continue;
+    compose::Variables scope;
+    compose::Remarks remarks;
+    for (const auto& [name, value] :
+         compose::ReadVariables(file, ComposeVariable::Source::kEnvFile, &scope, &remarks)) {
+      all->push_back({name, value, true, file});
+    }
+  }
+}
+
+void BlankTexts(const PrivateVariable& variable, const std::string& blank, Json* json) {
+  if (json->is_array()) {
+    for (Json& element : json->AsArray()) BlankTexts(variable, blank, &element);
+  } else if (json->is_object()) {
+    for (auto& [name, value] : json->AsObject()) BlankTexts(variable, blank, &value);
+  } else if (*json == Json(Concat(variable.name, "=", variable.value))) {
+    *json = Concat(variable.name, "=", blank);
+  } else if (json->is_string() && variable.is_of_compose && variable.value.size() >= kMinSearchedSecretBytes) {
+    *json = absl::StrReplaceAll(json->AsString(), {{variable.value, blank}});
+  }
+}
+
+std::string RestorableBlankOf(const std::string& value) {
+  return Concat(kBlankStart, value.size(), ":", MakeSecret("", value).checksum, "}}");
+}
+
+}  // namespace
+
+std::vector<PrivateVariable> PrivateVariablesOf(const RunConfig& config, const std::string& project) {
+  std::vector<PrivateVariable> all;
+  for (const Program* program : ProgramsOf(config)) {
+    for (const auto& [name, value] : program->env) {
+      if (!IsTyped(config, {name, value})) all.push_back({name, value});
+    }
+  }
+  AddVariablesOfCompose(config, project, &all);
+  std::vector<PrivateVariable> found;
+  for (PrivateVariable& variable : all) {
+    const bool is_secret = std::ranges::count(config.secrets, variable.value, &Secret::value) > 0;
+    const bool is_blank = variable.value.find_first_not_of('x') == std::string::npos;
+    if (is_secret || is_blank || IsShareable(variable) || std::ranges::count(found, variable) > 0) continue;
+    found.push_back(std::move(variable));
+  }
+  return found;
+}
+
+absl::StatusOr<RunConfig> WithBlanks(RunConfig config, const std::vector<PrivateVariable>& variables, BlankForm blank) {
+  if (variables.empty()) return config;
+  std::vector<Secret> secrets = std::exchange(config.secrets, {});
+  Json json = ConfigToJson(config);
+  for (const PrivateVariable& variable : variables) {
+    const bool is_restorable = blank == BlankForm::kRestorable && !variable.is_of_compose;
+    BlankTexts(variable, is_restorable ? RestorableBlankOf(variable.value) : std::string(variable.value.size(), 'x'),
+               &json);
+  }
+  absl::StatusOr<RunConfig> blanked = ConfigFromJson(json);
+  if (blanked.ok()) blanked->secrets = std::move(secrets);
+  return blanked;
+}
+
+void RestoreBlanks(Environment* env) {
+  constexpr size_t kMaxVariableBytes = 128 << 10;  // Linux's limit
+  for (auto& [name, value] : *env) {
+    if (!value.starts_with(kBlankStart)) continue;
+    const std::string own = CallersVariable(name.c_str());
+    const std::string digits = value.substr(kBlankStart.size(), value.rfind(':') - kBlankStart.size());
+    size_t size = 0;
+    if (!absl::SimpleAtoi(digits, &size) || size > kMaxVariableBytes) continue;
+    value = RestorableBlankOf(own) == value ? own : std::string(size, 'x');
+  }
+}
+
+bool HoldsCredential(const PrivateVariable& variable) {
+  std::string text = absl::StrReplaceAll(variable.value, {{";", " "}});
+  return LooksSecret(variable.name, variable.value) || MaskCredentials(&text) || HasPrivateKey(variable.value);
+}
+
+}  // namespace gyre

@@ -1,0 +1,173 @@
+#include "tools/store/run_record.h"
+
+#include <cstring>
+#include <filesystem>
+#include <map>
+
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "sim/history/edn_json.h"
+#include "sim/history/history_files.h"
+#include "sim/host/manifest.h"
+#include "tools/base/console.h"
+#include "tools/resolve/run_options.h"
+#include "tools/run/docker_run.h"
+#include "tools/run/fault_schedule.h"
+#include "tools/run/pack_root.h"
+#include "tools/run/version.h"
+#include "tools/store/call_file.h"
+
+namespace gyre {
+namespace {
+
+absl::Status NotARecord(const std::string& path, std::string_view why) {
+  return absl::InvalidArgumentError(
+      Concat(path, " cannot be read: ", why, "; give the directory of a run that gyre ", kVersion, " stored."));
+}
+
+absl::Status Wrong(std::string_view why) { return absl::InvalidArgumentError(ToAbsl(why)); }
+
+const Json* MemberOfKind(const Json& json, const char* name, Json::Kind kind) {
+  const Json* value = json.Find(name);
+  return value != nullptr && value->kind() == kind ? value : nullptr;
+}
+
+bool ReadNodes(const Json& json, std::vector<NodeDigest>* nodes) {
+  const Json* array = MemberOfKind(json, "nodes", Json::Kind::kArray);
+  if (array == nullptr) return false;
+  for (const Json& each : array->AsArray()) {
+    const Json* name = MemberOfKind(each, "name", Json::Kind::kString);
+    const Json* digest = MemberOfKind(each, "call_digest", Json::Kind::kString);
+    const Json* stops = each.Find("stops");
+    const Json* calls = each.Find("calls");
+    const bool counted = stops != nullptr && IsCount(*stops) && calls != nullptr && IsCount(*calls);
+    if (name == nullptr || digest == nullptr || !counted) return false;
+    nodes->push_back({name->AsString(), digest->AsString(), stops->AsUint(), calls->AsUint()});
+  }
+  return true;
+}
+
+bool ReadManifest(const Json& json, std::vector<std::pair<std::string, std::string>>* manifest) {
+  const Json* files = MemberOfKind(json, "manifest", Json::Kind::kObject);
+  if (files == nullptr) return false;
+  for (const auto& [path, hash] : files->AsObject()) {
+    if (!hash.is_string()) return false;
+    manifest->emplace_back(path, hash.AsString());
+  }
+  return true;
+}
+
+}  // namespace
+
+RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
+  RunRecord record;
+  record.version = kVersion;
+  record.config = WithCreatedNodes(WithInjectedFaults(config, result.simulation), result);
+  record.origin = OriginOf(config);
+  const ScopedPackRoot root(config.pack);
+  const absl::StatusOr<Digest> program = DigestOfFile(config.program.bin);
+  record.program = program.ok() ? program->Hex() : "";
+  record.result = Summarize(config, result);
+  for (const NodeReport& node : result.nodes) {
+    record.nodes.push_back({node.name, node.call_digest.Hex(), node.stops, node.calls});
+  }
+  std::map<std::string, std::string> files(result.manifest.begin(), result.manifest.end());
+  for (const std::string& path : config.stack.files) files[path] = HashOfInput(path);
+  record.manifest.assign(files.begin(), files.end());
+  return record;
+}
+
+Json ToJson(const RunRecord& record) {
+  Json::Array nodes;
+  for (const NodeDigest& node : record.nodes) {
+    nodes.push_back(Json::ObjectOf(
+        {{"name", node.name}, {"call_digest", node.call_digest}, {"stops", node.stops}, {"calls", node.calls}}));
+  }
+  Json manifest{Json::Object{}};
+  for (const auto& [path, hash] : record.manifest) manifest.AsObject().emplace_back(path, hash);
+  Json json = Json::ObjectOf({{"format", kRunRecordFormat},
+                              {"rules", record.rules},
+                              {"version", record.version},
+                              {"config", ConfigToJson(record.config)},
+                              {"program", record.program},
+                              {"result", ToJson(record.result)},
+                              {"nodes", std::move(nodes)},
+                              {"manifest", std::move(manifest)}});
+  if (!record.pauses.empty()) json.Set("pauses", ToJson(record.pauses));
+  if (record.origin.has_value()) json.Set("origin", ToJson(*record.origin));
+  return json;
+}
+
+std::string ToText(const RunRecord& record) { return ToJson(record).Dump() + "\n"; }
+
+absl::StatusOr<RunRecord> RecordFromJson(const Json& json) {
+  const Json* format = MemberOfKind(json, "format", Json::Kind::kInt);
+  if (format == nullptr) return Wrong("it has no format number");
+  if (format->AsInt() < 1 || format->AsInt() > kRunRecordFormat) {
+    return Wrong(Concat("its format is ", format->AsInt(), ", but this version of gyre reads 1 to ", kRunRecordFormat));
+  }
+  const Json* version = MemberOfKind(json, "version", Json::Kind::kString);
+  const Json* program = MemberOfKind(json, "program", Json::Kind::kString);
+  const Json* config = MemberOfKind(json, "config", Json::Kind::kObject);
+  const Json* result = MemberOfKind(json, "result", Json::Kind::kObject);
+  if (version == nullptr || program == nullptr || config == nullptr || result == nullptr) {
+    return Wrong("a field is missing");
+  }
+  RunRecord record;
+  // Runs from before rules had numbers: each format had its own.
+  const Json* rules = json.Find("rules");
+  if (rules != nullptr && !rules->is_int()) return Wrong("its rules version is not a number");
+  record.rules = (rules == nullptr ? format : rules)->AsInt();
+  record.version = version->AsString();
+  record.program = program->AsString();
+  absl::StatusOr<RunConfig> run = ConfigFromJson(*config);
+  if (!run.ok()) return run.status();
+  record.config = *std::move(run);
+  absl::StatusOr<RunSummary> summary = SummaryFromJson(*result);
+  if (!summary.ok()) return summary.status();
+  record.result = *std::move(summary);
+  if (!ReadNodes(json, &record.nodes) || !ReadManifest(json, &record.manifest)) {
+    return Wrong("its nodes or its manifest are invalid");
+  }
+  record.pauses = SavedPausesFromJson(json.Find("pauses"));
+  record.origin = OriginFromJson(json.Find("origin"));
+  return record;
+}
+
+absl::StatusOr<RunRecord> ReadRecord(const std::string& directory, const std::string& project) {
+  const std::string path = Concat(directory, "/", kRunRecordFile);
+  const absl::StatusOr<std::string> text = ReadFile(path);
+  if (!text.ok() && directory.ends_with(".json") && Exists(directory)) {
+    return absl::NotFoundError(Concat(directory, " is a file, not a stored run. If it is a seed file, run it first: "
+                                      "gyre replay ", ShellWord(directory)));
+  }
+  if (!text.ok()) {
+    return absl::NotFoundError(Concat("There is no stored run in ", directory, ": ", text.status().message(), "."));
+  }
+  const absl::StatusOr<Json> json = ParseJson(*text);
+  if (!json.ok()) return NotARecord(path, ToStd(json.status().message()));
+  absl::StatusOr<RunRecord> record = RecordFromJson(*json);
+  if (!record.ok()) return NotARecord(path, ToStd(record.status().message()));
+  record->result.store = directory;
+  std::error_code ignored;
+  if (const std::string real = std::filesystem::canonical(directory, ignored); real.ends_with(kRunOfPack)) {
+    record->config.pack = real.substr(0, real.size() - std::strlen(kRunOfPack));
+  }
+  if (record->config.pack.empty()) Relocate(directory, project, &*record);
+  return record;
+}
+
+absl::Status WriteRun(const std::string& directory, const RunRecord& record, const RunResult& result) {
+  const auto in = [&](std::string_view name) { return Concat(directory, "/", name); };
+  RunRecord placed = record;
+  std::error_code ignored;
+  if (placed.origin.has_value()) placed.origin->store = std::filesystem::canonical(directory, ignored).parent_path();
+  absl::Status status = WriteFileAtomically(in(kRunRecordFile), ToText(placed));
+  status.Update(WriteFileAtomically(in("results.json"), PlainResults(result.results).Dump() + "\n"));
+  status.Update(WriteFileAtomically(in("results.edn"), PrettyPrint(ResultsToEdn(result.results))));
+  status.Update(WriteHistory(result.simulation.history, {in("history.jsonl"), in("history.edn"), in("history.txt")}));
+  status.Update(WriteCalls(in(kCallFile), result.nodes));
+  return status;
+}
+
+}  // namespace gyre

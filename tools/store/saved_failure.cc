@@ -1,0 +1,43 @@
+#include "tools/store/saved_failure.h"
+
+#include <algorithm>
+#include <functional>
+
+#include "sim/net/decisions.h"
+#include "tools/base/json_fields.h"
+
+namespace gyre {
+
+constexpr const char* kCueKinds[] = {"sends", "replies", "logs"};
+static const auto& NamesOfValues(Cue::Kind) { return kCueKinds; }
+
+static void ListFields(Cue& of, auto visit) {
+  visit("at", of.at), visit("node", of.node), visit("kind", of.kind), visit("text", of.text);
+}
+
+static void ListFields(AimedMessage& of, auto visit) {
+  visit("from", of.from), visit("to", of.to), visit("type", of.type), visit("step", of.step);
+  visit("number", of.number), visit("decision", of.decision), visit("value", of.value);
+}
+
+static void ListFields(SavedFailure& of, auto visit) {
+  visit("anomaly", of.anomaly), visit("site", of.site), visit("variants", of.variants), visit("failing", of.failing);
+  visit("cues", of.cues), visit("messages", of.messages);
+}
+
+Json ToJson(const SavedFailure& failure) { return EncodeFields(failure); }
+
+std::optional<SavedFailure> SavedFailureFromJson(const Json& json) {
+  SavedFailure failure;
+  if (std::string wrong; !DecodeFields(json, &failure, &wrong) || failure.anomaly.empty()) return std::nullopt;
+  const std::vector<uint64_t>& failing = failure.failing;
+  const bool has_numbers = std::ranges::adjacent_find(failing, std::greater_equal()) == failing.end() &&
+                           (failing.empty() || (failing.front() > 0 && failing.back() <= failure.variants));
+  const bool has_times =
+      std::ranges::is_sorted(failure.cues, {}, &Cue::at) && (failure.cues.empty() || failure.cues[0].at >= Duration());
+  const auto is_known = [](const AimedMessage& each) { return IsOfMessage({each.decision, ""}); };
+  return has_numbers && has_times && std::ranges::all_of(failure.messages, is_known) ? std::optional(failure)
+                                                                                     : std::nullopt;
+}
+
+}  // namespace gyre

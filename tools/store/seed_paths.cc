@@ -1,0 +1,141 @@
+#include "tools/store/seed_paths.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "sim/base/concat.h"
+#include "sim/base/file.h"
+#include "tools/resolve/environment.h"
+#include "tools/resolve/interpreter.h"
+#include "tools/run/config_fields.h"
+#include "tools/run/project.h"
+#include "tools/store/private_variables.h"
+
+namespace gyre {
+namespace {
+
+namespace fs = std::filesystem;
+
+// In an argument or an environment variable: the directory of the seed file, and the caller's home directory.
+constexpr std::string_view kHere = "{here}/";
+constexpr std::string_view kHome = "{home}";
+// A node inherits it from the caller (docs/concepts/how-it-works.md), and another machine's value would not work. The
+// first release also omitted PATH.
+constexpr char kLibraryPath[] = "LD_LIBRARY_PATH";
+constexpr char kPath[] = "PATH";
+
+fs::path DirectoryOf(const std::string& seed_file) {
+  std::error_code failed;
+  const fs::path whole = fs::weakly_canonical(fs::absolute(seed_file, failed), failed);
+  return failed ? fs::path(seed_file).parent_path() : whole.parent_path();
+}
+
+std::string Relative(const std::string& path, const fs::path& directory) {
+  if (!path.starts_with('/') || IsSystem(path)) return path;
+  return fs::path(path).lexically_relative(directory).string();
+}
+
+std::string Absolute(const std::string& path, const fs::path& directory) {
+  if (path.empty() || path[0] == '/') return path;
+  const fs::path whole = (directory / path).lexically_normal();
+  return whole.has_filename() ? whole : whole.parent_path();
+}
+
+// Edits each element of values such as "/a/bin:/usr/bin".
+void EditPathLists(Environment* env, absl::FunctionRef<std::string(const std::string&)> edit) {
+  for (auto& [name, value] : *env) {
+    std::vector<std::string> elements = absl::StrSplit(value, ':');
+    for (std::string& element : elements) element = edit(element);
+    value = absl::StrJoin(elements, ":");
+  }
+}
+
+void AddCallersVariables(Environment* env) {
+  if (const char* value = std::getenv(kLibraryPath)) env->emplace_back(kLibraryPath, value);
+  const bool has_path = std::any_of(env->begin(), env->end(), [](const auto& each) { return each.first == kPath; });
+  const char* path_here = std::getenv(kPath);
+  if (!has_path && path_here != nullptr) env->emplace_back(kPath, path_here);
+  std::sort(env->begin(), env->end());
+}
+
+}  // namespace
+
+std::vector<std::string*> PathsOf(RunRecord* record) {
+  RunConfig& config = record->config;
+  std::vector<std::string*> paths = PathsOfFields(config);
+  const auto add = [&](std::vector<std::string>& list) {
+    for (std::string& path : list) paths.push_back(&path);
+  };
+  for (Secret& secret : config.secrets) paths.push_back(&secret.file);
+  const auto add_node = [&](NodeConfig& node) {
+    if (node.workspace.has_value()) {
+      paths.push_back(&node.workspace->directory);
+      add(node.workspace->hidden);
+    }
+    if (!node.container.has_value()) return;
+    for (Mount& mount : node.container->mounts) {
+      if (mount.kind == Mount::Kind::kFiles) paths.push_back(&mount.source);
+    }
+  };
+  std::ranges::for_each(config.nodes, add_node);
+  std::ranges::for_each(config.old_nodes, add_node);
+  for (auto& [path, hash] : record->manifest) paths.push_back(&path);
+  for (SavedPause& pause : record->pauses) {
+    // Java names a file relative to its source directory.
+    if (pause.line.file.starts_with('/') || pause.line.file.starts_with("../")) paths.push_back(&pause.line.file);
+  }
+  return paths;
+}
+
+void MakePathsRelative(const std::string& seed_file, RunRecord* record) {
+  const fs::path directory = DirectoryOf(seed_file);
+  const std::string home = CallersVariable("HOME");
+  // A seed file runs with the files and the user of whoever replays it.
+  const Relocation relocation = std::exchange(record->config.relocation, {});
+  record->config.pack.clear();
+  record->origin.reset();
+  for (Program* program : ProgramsOf(record->config)) {
+    *program = relocation.WithRealArguments(*program);
+    program->bin = Relative(program->bin, directory);
+    program->interpreter.clear();
+    for (std::string& arg : program->args) {
+      if (arg.starts_with('/') && !IsSystem(arg) && Exists(arg)) arg = Concat(kHere, Relative(arg, directory));
+    }
+    std::erase_if(program->env, [](const auto& variable) { return variable.first == kLibraryPath; });
+    EditPathLists(&program->env, [&](const std::string& path) {
+      if (path != home && IsInProject(path)) return Concat(kHere, Relative(path, directory));
+      return IsWithin(path, home) ? Concat(kHome, path.substr(home.size())) : path;
+    });
+  }
+  for (std::string* path : PathsOf(record)) *path = Relative(*path, directory);
+  std::sort(record->manifest.begin(), record->manifest.end());
+  record->result.store.clear();
+}
+
+void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
+  const fs::path directory = DirectoryOf(seed_file);
+  const auto expand = [&](const std::string& word) {
+    if (word.starts_with(kHome)) return CallersVariable("HOME") + word.substr(kHome.size());
+    return word.starts_with(kHere) ? Absolute(word.substr(kHere.size()), directory) : word;
+  };
+  for (Program* program : ProgramsOf(record->config)) {
+    program->bin = Absolute(program->bin, directory);
+    // `gyre run` leaves it to the kernel to find the interpreter.
+    std::vector<std::string> ignored;
+    if (LoneTestOf(record->config) == nullptr) program->interpreter = InterpreterOf(program->bin, &ignored);
+    for (std::string& arg : program->args) arg = expand(arg);
+    EditPathLists(&program->env, expand);
+    RestoreBlanks(&program->env);
+    AddCallersVariables(&program->env);
+  }
+  for (std::string* path : PathsOf(record)) *path = Absolute(*path, directory);
+  std::sort(record->manifest.begin(), record->manifest.end());
+}
+
+}  // namespace gyre

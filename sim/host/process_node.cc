@@ -33,6 +33,7 @@
 #include "sim/host/network/node_network.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/pause_watch.h"
+#include "sim/host/pauses/runner_start.h"
 #include "sim/host/start/container_init.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/sandbox.h"
@@ -78,6 +79,14 @@ int64_t PhaseOfClock(uint64_t seed) {
   Draw draw(seed, "phase", 0);
   const int64_t left = draw.Between(kSecond / 2, kSecond);
   return draw.Below(2) == 0 ? 2 * (kSecond - left) : kSecond - (left >> draw.Below(kHalvings));
+}
+
+// `start` is the beginning of a step. The host has the seed of the tests once the runner's start has ended.
+void FollowRunner(NodeState& node, int64_t start) {
+  node.runner->OnIdle(start - node.now());
+  if (!node.runner->has_just_ended()) return;
+  node.runner->BeginTests();
+  node.lines->BeginTests();
 }
 
 NodeDeath KilledByUs() {
@@ -150,6 +159,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   }
   if (config_.watch) node.watch = std::make_shared<PauseWatch>(&node);
   if (LineStops::IsWanted(config_)) node.lines = std::make_shared<LineStops>(&node);
+  if (config_.late > Duration()) node.runner = std::make_shared<RunnerStart>(&node);
   node.clock.Start(now.ns());
   node.clock.page->realtime = real_time_;
   // The second run of a double check does without the fast path: it must make no difference. Where threads are
@@ -288,6 +298,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   NodeState& node = *state_;
   const int64_t start = std::max(now.ns(), busy_until_);
   node.clock.step_start = start;
+  if (node.runner != nullptr) FollowRunner(node, start);
   PassIdleTime(node, LatestDue(node, start));
   // The clock of a command shows its date when it first runs.
   if (HasOwnDate() && node.turns == 0) gyre::SetRealTime(node, real_time_ - node.now());
@@ -336,6 +347,7 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   if (spec_.command.has_value() && spec_.command->time_limit.has_value()) next = LimitCommand(next);
   if (next != kNever) result.wake_at = LocalInstant(std::max(next, busy_until_));
   result.lines = node.out.TakeLines();
+  result.ends_runner_start = node.runner != nullptr && node.runner->has_just_ended();
   TakeFindings(&result);
   const bool ends = node.death.has_value() || node.stuck.has_value();
   const bool loses_power = node.death.has_value() && node.death->by_fault && disk_->loses_power();

@@ -286,6 +286,7 @@ void Servers::Step(uint32_t node, Instant now) {
       server.is_created ? absl::MakeConstSpan(server.engine_lines) : absl::MakeConstSpan(lines_.data(), count);
   StepResult result = server.node->Step(start, inbox, server.clock.ToLocal(until));
   server.engine_lines.clear();
+  has_runner_started_ = has_runner_started_ || result.ends_runner_start;
   for (size_t i = 0; i < count; ++i) {
     if (lines_[i].capacity() > kKeptLineBytes) std::string().swap(lines_[i]);
   }

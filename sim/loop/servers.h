@@ -126,6 +126,7 @@ class Servers {
 
   // The requests of `gyre-fault` since the last call, each with the node that awaits the response.
   std::vector<std::pair<Machine*, std::string>> TakeFaultRequests() { return std::exchange(fault_requests_, {}); }
+  bool TakeEndOfRunnerStart() { return std::exchange(has_runner_started_, false); }
 
   uint32_t size() const { return static_cast<uint32_t>(servers_.size()); }
   NodeRole role(uint32_t node) const { return servers_[node].role; }
@@ -239,6 +240,7 @@ class Servers {
   std::optional<Json> stuck_;
   Instant horizon_;
   std::vector<std::pair<Machine*, std::string>> fault_requests_;
+  bool has_runner_started_ = false;
   std::function<void(uint32_t, std::string_view, Instant)> log_listener_;
   std::function<void(uint32_t, Instant)> leader_listener_;
 };

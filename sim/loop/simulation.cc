@@ -241,6 +241,7 @@ void Simulation::Dispatch(Instant now, const Event& event) {
     void operator()(const StepClients&) { simulation->OnClientsStep(now); }
   };
   std::visit(Visitor{this, now}, event);
+  if (servers_.TakeEndOfRunnerStart() && !CallHook(hooks_.after_runner_start, now)) return;
   servers_.Receive(packet_transit_.SendHangUps(now), now);
   for (const auto& [machine, text] : servers_.TakeFaultRequests()) {
     machine->AnswerFaultRequest(std::string(OnFaultRequest(text, now).message()));

@@ -95,6 +95,7 @@ struct SimulationHooks : TransitHooks {
   // Optional: called between steps, before and after the workload's opening. An error ends the run, as its result.
   std::function<absl::Status()> after_setup;
   std::function<absl::Status()> before_main;
+  std::function<absl::Status()> after_runner_start;  // the same, after a step with StepResult::ends_runner_start
   // Optional, for fails_fast: whether every history that begins like this one is invalid.
   std::function<bool(const History&)> is_invalid_prefix;
   // Optional: reads the arguments of `gyre-fault`. Returns nullopt for the request to heal all faults.

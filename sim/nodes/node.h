@@ -41,6 +41,7 @@ struct StepResult {
   std::string assertions;             // what it wrote to the file of an SDK (assertions.h), raw
   std::vector<std::string> test_reports;    // with the death of a user's command: the JUnit XML files that it wrote
   std::vector<std::string> fault_requests;  // the arguments of each `gyre-fault` command that it ran
+  bool ends_runner_start = false;           // the tests of a user's command begin in the next step
   std::optional<NodeDeath> death;
   std::vector<NodeFinding> findings;
   // The run cannot go on deterministically (the step's wall limit was reached): why, as the facts of a finding.

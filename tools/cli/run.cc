@@ -26,6 +26,7 @@
 #include "tools/resolve/user_command.h"
 #include "tools/run/seed_range.h"
 #include "tools/search/aim.h"
+#include "tools/search/command_seeds.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
 
@@ -55,6 +56,7 @@ struct RunCommandOptions {
   std::string coverage =
       Option(&coverage, "", {.name = "coverage", .takes = "FILE", .help = "Write line coverage in lcov format"});
   bool json = Option(&json, false, {.name = "json", .help = "Print the result as JSON on the last line"});
+  bool has_seeds = false;  // --seeds was given
 };
 
 // Prints the command's output line by line, or keeps only its tail.
@@ -97,12 +99,17 @@ class CommandOutput {
 
 class CommandRuns {
  public:
-  CommandRuns(RunConfig config, const RunCommandOptions& options, const Console& console)
-      : config_(std::move(config)), options_(options), console_(console) {}
+  CommandRuns(RunConfig config, const RunCommandOptions& options, const Console& console, bool may_share)
+      : config_(std::move(config)), options_(options), console_(console), may_share_(may_share) {}
 
   ExitStatus RunAll() {
     const absl::StatusOr<ExitStatus> status = options_.seed ? RunOneSeed(options_.seed->number) : Search();
     if (!status.ok() && !Interrupted()) return Refuse(status.status(), console_);
+    if (has_shared_ && status.ok() && *status == ExitStatus::kNotReproduced) {
+      console_.Print(
+          "\nThat seed first ran from a snapshot of the runner's start. Searching again without snapshots.\n\n");
+      return CommandRuns(config_, options_, console_, false).RunAll();
+    }
     console_.Print(suite_.IgnoredText());
     if (docker_.has_value()) console_.Print(DockerNotes(config_, *docker_, report_.status() == ExitStatus::kValid));
     if (const absl::Status written = ReportLines(lines_, config_, options_.coverage, console_); !written.ok()) {
@@ -208,40 +215,29 @@ class CommandRuns {
   }
 
   // Runs the seeds in order, up to the first that ends the search. A running seed may finish after the time budget.
-  absl::StatusOr<std::map<uint64_t, RunSummary>> TrySeeds() {
+  absl::StatusOr<std::map<uint64_t, RunSummary>> RunSeeds() {
     StatusLine progress(console_);
     progress.Show(Concat("Running seed ", options_.seeds.first));
     Trials trials(options_.search.pool, Clock::time_point::max());
     trials.describe = Describe;
     trials.lines = &lines_;
-    std::map<uint64_t, RunSummary> runs;
-    const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
-    const auto ends_search = [&](const Trial& trial) {
-      const RunSummary& run = trial.summary;
-      runs[run.seed] = run;
-      progress.Show(absl::StrFormat("%d seeds, %.0f s", runs.size(), seconds()));
+    const auto is_last = [&, done = 0](const RunSummary& run) mutable {
+      progress.Show(absl::StrFormat("%d seeds, %.0f s", ++done, seconds()));
       return (!options_.keep_going && !suite_.Accepts(run)) ||
              Clock::now() - start_ >= std::chrono::nanoseconds(options_.search.time_budget.ns());
     };
-    const auto try_range = [&](uint64_t first, uint64_t size) {
-      const auto last = trials.First(
-          size, [&](size_t i) { return aimer_.ConfigOf(first + i); }, ends_search);
-      if (last.has_value()) runs.erase(runs.upper_bound(first + *last), runs.end());
-      return !last.has_value() && !trials.stopped();
-    };
-    // Many tests fail with their first seed. A single job therefore postpones the calibration.
-    const uint64_t first = options_.seeds.first;
-    const uint64_t early = !aimer_.NeedsCalibration(first) && (count == 1 || options_.search.pool.count() == 1) ? 1 : 0;
-    if (try_range(first, early) && count > early) {
-      aimer_.Calibrate();
-      try_range(first + early, count - early);
-    }
+    const uint64_t count = std::min(options_.seeds.last - options_.seeds.first, kBillion) + 1;
+    TriedSeeds tried =
+        TrySeeds({options_.seeds.first, count, !options_.has_seeds, may_share_, options_.search.pool.count(), is_last},
+                 &aimer_, &trials);
+    planned_seeds_ = tried.planned;
+    has_shared_ = trials.has_shared();
     if (!trials.failure().ok() && !Interrupted()) return trials.failure();
-    return runs;
+    return std::move(tried.runs);
   }
 
   absl::StatusOr<ExitStatus> Search() {
-    const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = TrySeeds();
+    const absl::StatusOr<std::map<uint64_t, RunSummary>> runs = RunSeeds();
     if (!runs.ok()) return runs.status();
     for (const auto& [seed, run] : *runs) suite_.Add(run);
     const RunSummary* leaky = nullptr;
@@ -253,7 +249,7 @@ class CommandRuns {
       Count(run, unproven.empty() ? ExitStatus::kValid : ExitStatus::kUnknown);
       if (leaky == nullptr && !run.leak.empty()) leaky = &runs->at(seed);
     }
-    const bool is_cut = suite_.seeds() <= options_.seeds.last - options_.seeds.first && !Interrupted();
+    const bool is_cut = suite_.seeds() < planned_seeds_ && !Interrupted();
     const uint64_t passed = suite_.passed();
     const uint64_t ignored = suite_.seeds() - passed;
     console_.Print(absl::StrFormat("%d %s passed%s (%.1f s), with thread pauses of up to %s.\n", passed,
@@ -365,6 +361,9 @@ class CommandRuns {
   const Console& console_;
   const Clock::time_point start_ = Clock::now();
   PauseAimer aimer_{config_};
+  const bool may_share_;  // seeds may continue from a snapshot
+  bool has_shared_ = false;
+  uint64_t planned_seeds_ = 0;
   SweepReport report_{true};
   SuiteReport suite_{options_.ignore};
   LineReport lines_{!options_.coverage.empty()};
@@ -400,7 +399,8 @@ ExitStatus RunUserCommand(CommandLine<RunCommandOptions>& line, const Console& c
   absl::StatusOr<RunConfig> config = ResolveUserCommand(options.command, line.program_arguments, options.place.store);
   if (!config.ok()) return Refuse(config.status(), console);
   CatchInterrupts();
-  return CommandRuns(*std::move(config), options, console).RunAll();
+  line.options.has_seeds = std::ranges::count(line.given, "seeds") > 0;
+  return CommandRuns(*std::move(config), options, console, true).RunAll();
 }
 
 const Subcommand<RunCommandOptions> kRunUserCommand(

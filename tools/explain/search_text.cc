@@ -1,6 +1,6 @@
+#include "tools/explain/search_text.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
-#include "tools/explain/search_text.h"
 
 #include <algorithm>
 #include <string_view>

@@ -425,6 +425,12 @@ struct RunConfig {
                                                            .page = HelpPage::kFaults,
                                                            .check = CheckSourcePattern});
   bool has_aimed_pauses = false;  // only overrides make long pauses (tools/search/aim.h)
+  // A test runner's start has no pauses, and a seed that several runs share (sim/host/pauses/runner_start.h).
+  struct RunnerStart {
+    uint32_t loads = 0;  // of the user's code, at the end of that start; 0: the run has no such start
+    uint64_t seed = 0;
+  };
+  RunnerStart runner_start;
 
   uint64_t max_messages = Option(&max_messages, 10'000'000,
                                  {.name = "max-messages",
@@ -463,6 +469,7 @@ inline Seed SeedOf(const RunConfig& config) { return {config.seed, config.is_var
 inline uint64_t FirstOfBlock(uint64_t seed, uint64_t size) { return seed == 0 ? 0 : seed - (seed - 1) % size; }
 // The seed that decides everything until the setup is complete.
 inline uint64_t StartSeedOf(const RunConfig& config) {
+  if (config.runner_start.loads > 0) return config.runner_start.seed;
   return config.start_seed.value_or(FirstOfBlock(config.seed, config.seeds_per_start));
 }
 

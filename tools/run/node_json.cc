@@ -5,6 +5,7 @@
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/run/container_json.h"
+#include "tools/run/summary.h"
 #include "workloads/program.h"
 
 namespace gyre {
@@ -135,11 +136,15 @@ Json WriteCommand(const RunConfig& config) {
   const NodeConfig* node = FindNode(config.nodes, NodeConfig::Role::kTest);
   if (node == nullptr || node->lifetime != NodeConfig::Lifetime::kTimeLimit) return {};
   const UserCommand workspace = node->workspace.value_or(UserCommand());
-  return Json::ObjectOf({{"directory", workspace.directory},
-                         {"hidden", JsonList(workspace.hidden)},
-                         {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
-                         {"words", JsonList(config.typed.run_words)},
-                         {"aimed", config.has_aimed_pauses}});
+  Json command = Json::ObjectOf({{"directory", workspace.directory},
+                                 {"hidden", JsonList(workspace.hidden)},
+                                 {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
+                                 {"words", JsonList(config.typed.run_words)},
+                                 {"aimed", config.has_aimed_pauses}});
+  if (const RunConfig::RunnerStart& start = config.runner_start; start.loads > 0) {
+    command.Set("runner-start", Json::ObjectOf({{"loads", uint64_t{start.loads}}, {"seed", start.seed}}));
+  }
+  return command;
 }
 
 Json WriteTest(const RunConfig& config) {
@@ -210,6 +215,14 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   if (!status.ok()) return WrongField("command", ToStd(status.message()));
   config->typed.run_words = TextsIn(json, "words");
   config->has_aimed_pauses = IsTrueIn(json, "aimed");
+  if (const Json* start = json.Find("runner-start")) {
+    const Json* loads = start->Find("loads");
+    const Json* seed = start->Find("seed");
+    if (loads == nullptr || seed == nullptr || !IsCount(*loads) || !IsCount(*seed) || loads->AsUint() > UINT32_MAX) {
+      return WrongField("command", "its runner-start needs the numbers loads and seed");
+    }
+    config->runner_start = {static_cast<uint32_t>(loads->AsUint()), seed->AsUint()};
+  }
   for (NodeConfig& node : config->nodes) {
     if (node.container.has_value()) continue;
     node.role = NodeConfig::Role::kTest;

@@ -87,6 +87,14 @@ void AddToNetwork(const NodeConfig& node, HostConfig* host) {
   }
 }
 
+Duration AimedLateOf(const RunConfig& config) {
+  int64_t total = 0;
+  for (const Decision& each : config.overrides) {
+    if (each.kind == kPauseKind) total = std::min(total + std::min(each.value, config.late.ns()), config.late.ns());
+  }
+  return std::min(Duration(total), MaxAimedLate(config.late));
+}
+
 HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surroundings) {
   HostConfig host;
   host.seed = StartSeedOf(config);
@@ -121,6 +129,8 @@ HostConfig HostConfigOf(const RunConfig& config, const RunSurroundings& surround
   host.thread_priorities = config.thread_schedule == "pct";
   if (config.thread_schedule == kLateSchedule) host.late = config.late;
   host.draws_long_pauses = !config.has_aimed_pauses;
+  if (config.has_aimed_pauses) host.aimed_late = AimedLateOf(config);
+  host.runner_loads = config.runner_start.loads;
   if (surroundings.keep_files && !surroundings.directory.empty()) {
     host.keep_files = Concat(surroundings.directory, "/", kNodeFiles);
   }

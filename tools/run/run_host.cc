@@ -26,8 +26,8 @@ bool StartsAlike(const HostConfig& saved, const HostConfig& wanted) {
   const auto values = [](const HostConfig& config) {
     return std::tuple(config.seed, config.nodes, config.addresses_change, config.date, config.service_time,
                       config.allow_network, config.choose != nullptr, config.thread_priorities, config.late,
-                      config.disk_use.changes, config.disk_use.reads, config.disk_model, config.differ,
-                      config.trace_node, config.has_native_cpu, config.relocation);
+                      config.runner_loads, config.disk_use.changes, config.disk_use.reads, config.disk_model,
+                      config.differ, config.trace_node, config.has_native_cpu, config.relocation);
   };
   return values(saved) == values(wanted) && saved.keep_calls >= wanted.keep_calls;
 }
@@ -95,16 +95,22 @@ absl::StatusOr<std::vector<std::unique_ptr<Node>>> RunHost::MakeNodes(HostConfig
 
 // A search takes its snapshot as late as possible. A shared start ends earlier, so each seed picks its first_ command.
 void RunHost::AddHooks(SimulationHooks* hooks) {
-  const bool is_shared = config_.seeds_per_start > 1;
-  hooks->after_setup = [this, is_shared, decisions = hooks->decisions, begun = std::chrono::steady_clock::now()] {
-    start_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
-    if (!is_shared && !config_.start_seed.has_value()) return absl::OkStatus();
+  const auto change_seed = [this, decisions = hooks->decisions] {
     absl::Status status = AtSnapshot();
     decisions->set_seed(config_.seed);
     if (status.ok()) host().Reseed(config_.seed);
     return status;
   };
-  if (!is_shared && !config_.start_seed.has_value()) hooks->before_main = [this] { return AtSnapshot(); };
+  if (config_.runner_start.loads > 0) {
+    hooks->after_runner_start = change_seed;
+    return;
+  }
+  const bool changes_seed = config_.seeds_per_start > 1 || config_.start_seed.has_value();
+  hooks->after_setup = [this, changes_seed, change_seed, begun = std::chrono::steady_clock::now()] {
+    start_seconds_ = std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count();
+    return changes_seed ? change_seed() : absl::OkStatus();
+  };
+  if (!changes_seed) hooks->before_main = [this] { return AtSnapshot(); };
 }
 
 absl::Status RunHost::AtSnapshot() {

@@ -21,16 +21,25 @@ namespace gyre {
 namespace {
 
 constexpr Duration kBetweenBursts = Milliseconds(2);
-// After the first few pauses, allow one pause per interval of this many times the pause's length.
-constexpr int64_t kTimeForPause = 10;
-constexpr uint64_t kFirstPauses = 4;
+// A seed splits its budget into 1, 2, 4 or 8 pauses.
+constexpr int64_t kShares[] = {1, 1, 1, 2, 2, 4, 4, 8};
 // A burst's weight is its size squared, up to this size. Runtimes often wake up for just a few points.
 constexpr uint64_t kLargeBurst = 32;
+
+// Seeds that share an interpreter also share the random numbers that it has drawn, such as its hash seed. A program of
+// the user starts anew for each seed.
+constexpr uint64_t kSeedsPerInterpreter = 8;
+constexpr uint64_t kSeedsPerBuild = 32;
+// One in so many seeds pauses from the beginning, in case that the runner's start includes a part of a test.
+constexpr uint64_t kSeedsPerWholeRun = 32;
+// A shorter start costs less than its snapshot.
+constexpr uint64_t kMinPointsToShare = 1000;
 
 constexpr uint64_t kCalibrationSeed = 0;
 constexpr int64_t kCalibratedHits = 16;  // of each line
 
 using Burst = std::vector<PassedPoint>;
+using TimedPause = std::pair<Instant, Pause>;  // with its time in the calibration run
 
 // A set of items for weighted random choice.
 template <typename Thing>
@@ -71,6 +80,7 @@ class PauseTargets {
     if (size > 0) bursts_.Add(std::exchange(burst_, {}), size * size);
   }
   size_t bursts() const { return bursts_.size(); }
+  Instant begin() const { return bursts_.all()[0][0].time; }
   Instant end() const { return last_; }
 
   // At most `count` pauses of single threads at the last points of the largest bursts before a wait, the last first.
@@ -90,16 +100,18 @@ class PauseTargets {
   }
 
   // REQUIRES: bursts() > 0.
-  Pause Drawn(Duration longest, Draw& draw) const {
+  TimedPause Drawn(Duration longest, Draw& draw) const {
     if (stretches_.size() > 0 && draw.Below(3) == 0) {
       const auto& [point, count] = stretches_.Drawn(draw);
-      return PauseOf(point, {longest.ns(), 0, 0, 0, draw.Between(1, count)});
+      return {point.time, PauseOf(point, {longest.ns(), 0, 0, 0, draw.Between(1, count)})};
     }
     const Burst& burst = bursts_.Drawn(draw);
     const PassedPoint& point = burst[burst.size() - 1 - DrawSmall(draw, burst.size())];
     const int64_t span = draw.Below(4) != 0 ? longest.ns() : longest.ns() >> draw.Below(6);
-    return PauseOf(point, {span, draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0});
+    return {point.time, PauseOf(point, {span, draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0})};
   }
+
+  RunnerProgress runner;  // at the end of the start that seeds share; no loads if they share none
 
  private:
   // A log-uniform random number in [0, bound).
@@ -126,34 +138,74 @@ class PauseTargets {
 
 namespace {
 
-// Has no bursts if the run is leaky, because a seed must get the same pauses each time.
-PauseTargets TargetsOf(const RunConfig& config) {
-  PauseTargets targets;
+// Empty if the run is leaky, because a seed must get the same pauses each time.
+std::vector<PassedPoint> PointsOf(const RunConfig& config) {
+  std::vector<PassedPoint> points;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.needs_manifest = false;
-  surroundings.at_point = [&](const PassedPoint& point) { targets.Add(point); };
+  surroundings.at_point = [&](const PassedPoint& point) { points.push_back(point); };
   AllowedCores();
   const absl::StatusOr<RunResult> result = Run(config, surroundings);
   Unpin();
+  if (!result.ok() || result->grade != "exact") points.clear();
+  return points;
+}
+
+// The points from the given load on.
+PauseTargets TargetsOf(const std::vector<PassedPoint>& points, uint32_t loads) {
+  PauseTargets targets;
+  for (const PassedPoint& point : points) {
+    if (point.runner.loads >= loads) targets.Add(point);
+  }
   targets.EndBurst();
-  return result.ok() && result->grade == "exact" ? std::move(targets) : PauseTargets();
+  return targets;
+}
+
+// Without a sign of a test whose timing matters, only new random numbers can make the command fail.
+RunnerProgress StartToShare(const std::vector<PassedPoint>& points) {
+  const RunnerProgress last = points.empty() ? RunnerProgress() : points.back().runner;
+  const auto in_start = static_cast<uint64_t>(
+      std::ranges::count_if(points, [&](const PassedPoint& point) { return point.runner.loads < last.loads; }));
+  return last.sign != RunnerProgress::Sign::kNone && in_start >= kMinPointsToShare ? last : RunnerProgress();
+}
+
+// Drops the pauses that exceed the budget, which is `capacity` and decays as that of drawn pauses does.
+std::vector<Decision> WithinBudget(std::vector<TimedPause> pauses, Duration capacity) {
+  std::ranges::stable_sort(pauses, {}, &TimedPause::first);
+  std::vector<Decision> kept;
+  int64_t spent = 0;
+  Instant last;
+  for (const auto& [time, pause] : pauses) {
+    spent = std::max<int64_t>(0, spent - (time - std::exchange(last, time)).ns() / kTimeForPause / 2);
+    if (spent + pause[0].value > capacity.ns()) continue;
+    spent += pause[0].value;
+    kept.insert(kept.end(), pause.begin(), pause.end());
+  }
+  return kept;
 }
 
 }  // namespace
 
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
-  const PauseTargets targets = TargetsOf(config);
+  const PauseTargets targets = TargetsOf(PointsOf(config), 0);
   if (targets.bursts() == 0) return {};
   std::vector<Pause> pauses = targets.AtEnds(config.late, count / 3);
   Draw draw(config.seed, "aim", 1);
-  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, draw));
+  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, draw).second);
   // These pauses are for the same seed, which has their sites already. A site with more hits would change the run.
   for (Pause& pause : pauses) std::erase_if(pause, [](const Decision& each) { return each.kind == kAimedSiteKind; });
   return pauses;
 }
 
-bool PauseAimer::NeedsCalibration(uint64_t seed) const { return seed % 2 == 0 && config_.late > Duration(); }
+bool PauseAimer::NeedsCalibration(uint64_t seed) const {
+  return seed % kSeedsPerWholeRun != 1 && config_.late > Duration();
+}
+
+uint64_t PauseAimer::seeds_per_start() const {
+  if (targets_ == nullptr || targets_->runner.loads == 0) return 1;
+  return targets_->runner.sign == RunnerProgress::Sign::kProgram ? kSeedsPerBuild : kSeedsPerInterpreter;
+}
 
 void PauseAimer::Calibrate() {
   if (targets_ != nullptr || config_.late == Duration()) return;
@@ -161,7 +213,11 @@ void PauseAimer::Calibrate() {
   config.seed = kCalibrationSeed;
   config.has_aimed_pauses = true;
   config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};
-  targets_ = std::make_shared<PauseTargets>(TargetsOf(config));
+  const std::vector<PassedPoint> points = PointsOf(config);
+  const RunnerProgress runner = config.docker.has_value() ? RunnerProgress() : StartToShare(points);
+  PauseTargets targets = TargetsOf(points, runner.loads);
+  targets.runner = runner;
+  targets_ = std::make_shared<PauseTargets>(std::move(targets));
 }
 
 RunConfig PauseAimer::ConfigOf(uint64_t seed) {
@@ -169,15 +225,20 @@ RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   config.seed = seed;
   if (!NeedsCalibration(seed)) return config;
   Calibrate();
-  if (targets_->bursts() == 0 || config.late.ns() == 0) return config;
+  // Seed 1 has its own start, so the second seed of a block provides the shared one.
+  if (targets_->runner.loads > 0)
+    config.runner_start = {targets_->runner.loads, FirstOfBlock(seed, seeds_per_start()) + 1};
+  if (seed % 2 == 1 || targets_->bursts() == 0) return config;
   config.has_aimed_pauses = true;
-  const auto for_length = static_cast<size_t>(targets_->end().ns() / kTimeForPause / config.late.ns());
-  const size_t count = 1 + Draw(seed, "aim", 1).Below(kFirstPauses) + std::min(for_length, targets_->bursts());
   Draw draw(seed, "aim", 0);
-  for (size_t i = 0; i < count; ++i) {
-    const Pause pause = targets_->Drawn(config.late, draw);
-    config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
-  }
+  const int64_t shares = kShares[draw.Below(std::size(kShares))];
+  const Duration longest = std::max(MaxAimedLate(config.late) / shares, Nanoseconds(1));
+  const auto for_length =
+      static_cast<size_t>((targets_->end() - targets_->begin()).ns() / kTimeForPause / longest.ns());
+  std::vector<TimedPause> pauses(static_cast<size_t>(shares) + std::min(for_length, targets_->bursts()));
+  for (TimedPause& pause : pauses) pause = targets_->Drawn(longest, draw);
+  const std::vector<Decision> kept = WithinBudget(std::move(pauses), MaxAimedLate(config.late));
+  config.overrides.insert(config.overrides.end(), kept.begin(), kept.end());
   return config;
 }
 

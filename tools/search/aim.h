@@ -1,4 +1,5 @@
-// Chooses where to put the long pauses of a user's command, based on a calibration run. One thread.
+// Chooses where the pauses of a user's command begin, and where its long pauses go, based on a calibration run. One
+// thread.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +25,7 @@ class PauseTargets;
 class PauseAimer {
  public:
   // REQUIRES: LoneTestOf(config).
-  explicit PauseAimer(RunConfig config) : config_(std::move(config)) {}
+  explicit PauseAimer(RunConfig config) : config_(std::move(config)) { config_.runner_start = {}; }
 
   bool NeedsCalibration(uint64_t seed) const;
   // Makes the calibration run in this process, once. REQUIRES: this process has no other children.
@@ -32,9 +33,11 @@ class PauseAimer {
   // The run for that seed. An even seed picks only short pauses at random, and gets a few targeted long pauses as
   // overrides. Calibrates if necessary.
   RunConfig ConfigOf(uint64_t seed);
+  // The size of the blocks of seeds that share the runner's start. It is 1 before the calibration.
+  uint64_t seeds_per_start() const;
 
  private:
-  const RunConfig config_;
+  RunConfig config_;
   std::shared_ptr<const PauseTargets> targets_;
 };
 

@@ -116,6 +116,19 @@ std::optional<RunConfig> WithHangUpOf(const Item& op, RunConfig config, const Tr
   return WithOnly(config, trial, kHangUpKind, (*own)->decision.value, {});
 }
 
+// False if there is no partition.
+bool AreOnSameSide(const std::vector<Fault>& faults, const std::string& one, const std::string& other) {
+  bool has_partition = false;
+  for (const Fault& fault : faults) {
+    const Json* grudge = fault.details.Find("grudge");
+    if (grudge == nullptr) continue;
+    has_partition = true;
+    const auto unheard = [&](const std::string& name) { return grudge->Find(name) ? *grudge->Find(name) : Json(); };
+    if (!(unheard(one) == unheard(other))) return false;
+  }
+  return has_partition;
+}
+
 }  // namespace
 
 // Equal requests are told apart by their order, so the removal of one moves the hang-ups of the others. This pass
@@ -238,7 +251,20 @@ void RemoveOperations(Shrinker& shrinker) {
   shrinker.Remove(all, need, [&](const Items& kept) { return WithOperations(shrinker, kept); });
 }
 
+// A final operation that fails is retried, and the retry exists only after that failure. So the first attempt gets the
+// client of the retry.
+void RemoveRetries(Shrinker& shrinker) {
+  Items all = OperationsOf(shrinker);
+  const auto retry = std::ranges::find_if(all, [](const Item& op) { return op.is_final && op.is_witness; });
+  const auto first = std::ranges::find_if(all, [](const Item& op) { return op.is_final && op.outcome != OpType::kOk; });
+  if (retry == all.end() || first >= retry) return;
+  first->client = retry->client;
+  all.erase(retry);
+  shrinker.Try(WithOperations(shrinker, all));
+}
+
 // Client c asks node c modulo the number of nodes. Faults name nodes, so with faults an operation stays at its node.
+// If that node is removed, the operation moves to a node on the same side of each partition.
 // Otherwise final operations, which cannot move, take their nodes first.
 RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
   const std::vector<std::string> old_names = AskedNodes(shrinker.best());
@@ -248,6 +274,11 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
   std::map<int64_t, int64_t> moved;  // nodes
   for (auto name = names.begin(); name != names.end() && !smaller.faults.empty(); ++name) {
     moved.emplace(std::ranges::find(old_names, *name) - old_names.begin(), name - names.begin());
+  }
+  for (auto old = old_names.begin(); old != old_names.end() && !smaller.faults.empty(); ++old) {
+    const auto is_alike = [&](const std::string& name) { return AreOnSameSide(shrinker.best().faults, name, *old); };
+    const auto alike = std::ranges::find_if(names, is_alike);
+    if (alike != names.end()) moved.emplace(old - old_names.begin(), alike - names.begin());
   }
   const Items all = OperationsOf(shrinker);
   for (const Item& op : Select(all, &Item::is_final)) moved.emplace((op.client - 1) % before, (op.client - 1) % after);

@@ -15,6 +15,7 @@ void AimHangUp(Shrinker& shrinker);
 void AimFault(Shrinker& shrinker);
 void ShortenTime(Shrinker& shrinker);
 void RemoveOperations(Shrinker& shrinker);
+void RemoveRetries(Shrinker& shrinker);
 void RemoveClients(Shrinker& shrinker);
 // `smaller` has fewer nodes than the best run. Moves its operations to clients that keep different nodes apart.
 RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller);

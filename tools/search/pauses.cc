@@ -21,6 +21,7 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
     const auto next_seed = [&](size_t i) {
       RunConfig other = base;
       other.seed += i + 1;
+      other.runner_start = {};  // the runner's start draws random numbers too
       return other;
     };
     const auto passes = [&](const Trial& run) {
@@ -75,6 +76,10 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool 
   const RunConfig config = shrinker->best();
   if (const absl::Status status = shrinker->Begin(nullptr, test); !status.ok()) {
     return trials->failure().ok() && !Interrupted() ? absl::FailedPreconditionError("This run does not fail.") : status;
+  }
+  if (config.runner_start.loads > 0) {
+    trials->ShareStarts(shrinker->trial().summary);
+    trials->Once(config).IgnoreError();  // saves the start
   }
   const FailureGate& failure = shrinker->failure();
   FoundPauses found{WithPauses(config, {}), shrinker->trial().summary, {}};

@@ -103,6 +103,7 @@ void Shrinker::Shrink() {
       {"pauses", RemovePauses, kRepeats | kForCommands},
       {"pause sites", RemovePauseSites, kForCommands},
       {"single pause", TrySinglePauses, kForCommands},
+      {"retries", RemoveRetries, kIsFinal},
       {"clients", RemoveClients, kIsFinal},
       {"draws", LowerDraws, kIsFinal},
       {"thresholds", FindThresholds, kIsFinal},

@@ -166,11 +166,12 @@ void Trials::RunEach(size_t count, Make make, const TrialRequest& request, Recei
   }
 }
 
-// Starts the cluster in this process, so that all workers inherit the snapshot. Leaves the run's result in the cache.
-void Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
+// Starts the cluster in this process, so that all workers inherit the snapshot. If there is no snapshot, the run
+// continues, and leaves its result in the cache.
+bool Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
   const Clock::time_point begun = Clock::now();
-  std::shared_ptr<SavedStart> start = std::make_shared<SavedStart>();
   start_ = nullptr;
+  std::shared_ptr<SavedStart> start = std::make_shared<SavedStart>();
   Job job = {config, CacheKeyOf(config), TakeProgram(config)};
   const uint64_t runs = runs_ + (cache_.contains(job.key) ? 0 : 1);  // the count must not depend on snapshots
   RunSurroundings surroundings;
@@ -180,19 +181,27 @@ void Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
   AllowedCores();
   const std::string reply = RunTrial(config, surroundings, request);
   Unpin();
-  saves_starts_ = start->is_saved;
-  if (!saves_starts_) {
-    if (!Interrupted()) Finish(std::move(job), {.line = reply});
-    runs_ = runs;
-    return;
+  if (start->is_saved) {
+    start_ = start;
+    start_time_ = Clock::now() - begun;
+    if (job.program != nullptr && shares_programs_) idle_programs_.push_back(std::move(job.program));
+  } else if (!Interrupted()) {
+    Finish(std::move(job), {.line = reply});
   }
-  start_time_ = Clock::now() - begun;
-  if (job.program != nullptr && shares_programs_) idle_programs_.push_back(std::move(job.program));
+  runs_ = runs;
+  return start_ != nullptr;
+}
+
+// Drops the snapshot if the run differs in it. Leaves the run's result in the cache.
+void Trials::CheckStart(const RunConfig& config, const TrialRequest& request) {
+  const std::shared_ptr<SavedStart> start = start_;
+  const std::string key = CacheKeyOf(config);
+  const uint64_t runs = runs_;
   const auto digests_from = [&](std::shared_ptr<SavedStart> from) {
     start_ = std::move(from);
-    cache_.erase(job.key);
+    cache_.erase(key);
     RunEach(1, [&](size_t) { return config; }, request, [](size_t, const Trial&) { return true; }, true);
-    return cache_.contains(job.key) ? DigestsOf(cache_.at(job.key).summary) : "";
+    return cache_.contains(key) ? DigestsOf(cache_.at(key).summary) : "";
   };
   const std::set<std::string> known = digests_;
   // New digests mean that the program has changed, or that the copy is not exact. A run from the beginning tells which.
@@ -204,11 +213,18 @@ void Trials::SaveStart(const RunConfig& config, const TrialRequest& request) {
   has_shared_ = has_shared_ || saves_starts_;
 }
 
+void Trials::ShareUncheckedStart(const RunConfig& config) {
+  if (ProbeSnapshots() == 0 && SaveStart(config, {.describe = describe, .lines = lines})) has_shared_ = true;
+}
+
 absl::StatusOr<Trial> Trials::RunOne(const RunConfig& config, FailureLocator locate, bool is_required) {
   const TrialRequest request = {.wants_details = true, .locate = locate, .describe = describe};
   RunSurroundings restoring;
   restoring.saved_start = start_.get();
-  if (saves_starts_ && !stopped() && !FitsSavedStart(config, restoring)) SaveStart(config, request);
+  if (saves_starts_ && !stopped() && !FitsSavedStart(config, restoring)) {
+    saves_starts_ = SaveStart(config, request);
+    if (saves_starts_) CheckStart(config, request);
+  }
   std::optional<Trial> result;
   const auto keep = [&](size_t, const Trial& trial) {
     result = trial;

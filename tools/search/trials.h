@@ -52,6 +52,9 @@ class Trials {
   // From now on, runs share a snapshot of their start, and the workload program outside the simulation. `recorded` is
   // the result of a run without either.
   void ShareStarts(const RunSummary& recorded);
+  // Saves the start of `config` for the runs that follow, if a snapshot can hold it. The caller must repeat a failure
+  // without the snapshot.
+  void ShareUncheckedStart(const RunConfig& config);
   bool has_shared() const { return has_shared_; }
   // False if runs shared their start, and none had the digests of `rerun`, which repeats a trial from its beginning.
   bool IsConfirmedBy(const RunSummary& rerun) const;
@@ -96,7 +99,8 @@ class Trials {
   const Trial* Cached(const std::string& key, const TrialRequest& request) const;
   const Trial* Finish(Job job, const WorkerPool::Ended& ended);
   std::unique_ptr<WorkloadProgram> TakeProgram(const RunConfig& config);
-  void SaveStart(const RunConfig& config, const TrialRequest& request);
+  bool SaveStart(const RunConfig& config, const TrialRequest& request);
+  void CheckStart(const RunConfig& config, const TrialRequest& request);
 
   const size_t jobs_;
   const Clock::time_point begun_ = Clock::now();

@@ -26,6 +26,7 @@
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/pause_draws.h"
 #include "sim/host/pauses/pause_watch.h"
+#include "sim/host/pauses/runner_start.h"
 #include "sim/host/tracee/deadlines.h"
 
 namespace gyre {
@@ -33,9 +34,7 @@ namespace {
 
 enum class PointKind : uint8_t { kTurn, kCall, kTick };
 
-// A process stands still for at most so many of the longest pauses, and beyond that for a tenth of the time.
-constexpr int64_t kPausesInBudget = 4;
-constexpr int64_t kTimeForEachPaused = 10;
+constexpr int64_t kBudgetsPerReserve = 10;
 // Single steps towards far pauses. A runtime's own threads must leave some for those that come later.
 constexpr int64_t kStepsOfThread = 8'000;
 constexpr int64_t kStepsOfProcess = 80'000;
@@ -74,11 +73,29 @@ bool WouldBeNoticed(const NodeState& node, const Thread& thread) {
          node.now() != thread.lateness.last_point || NextDeadline(node) != kNever;
 }
 
-// For how long the process may still be paused.
-int64_t BudgetLeft(const NodeState& node, ProcessLateness& budget) {
-  const int64_t passed = node.now() - std::exchange(budget.at, node.now());
-  budget.paused = std::max<int64_t>(0, budget.paused - passed / kTimeForEachPaused);
-  return kPausesInBudget * node.config->late.ns() - budget.paused;
+// For how long a drawn pause may last. A pause is free while it overlaps another one. Drawn and aimed pauses each get
+// half of the decay, if the run has both.
+int64_t BudgetLeft(NodeState& node) {
+  PauseBudget& budget = node.pause_budget;
+  const HostConfig& config = *node.config;
+  const int64_t unpaused = std::max<int64_t>(0, node.now() - budget.until);
+  budget.spent =
+      std::max<int64_t>(0, budget.spent - unpaused / kTimeForPause / (config.aimed_late > Duration() ? 2 : 1));
+  budget.until += unpaused;
+  return std::max<int64_t>(0, (config.late - config.aimed_late).ns() - budget.spent) + (budget.until - node.now());
+}
+
+void Spend(NodeState& node, int64_t end) {
+  BudgetLeft(node);
+  PauseBudget& budget = node.pause_budget;
+  budget.spent += std::max<int64_t>(0, end - budget.until);
+  budget.until = std::max(budget.until, end);
+}
+
+// Brief pauses find most races, so longer ones leave a part of the budget to them.
+int64_t LongestPause(NodeState& node) {
+  const int64_t whole = (node.config->late - node.config->aimed_late).ns();
+  return std::clamp<int64_t>(BudgetLeft(node) - whole / kBudgetsPerReserve, 0, node.config->late.ns());
 }
 
 bool IsBeforeAtomic(const Thread& thread) {
@@ -98,6 +115,7 @@ bool StandStillUntil(NodeState& node, Thread& thread, int64_t end) {
 bool BeginPause(NodeState& node, Thread& thread, const PlannedPause& pause) {
   const int64_t end = node.clock.DeadlineAfter(pause.span);
   thread.lateness.has_paused = true;
+  if (pause.is_drawn) Spend(node, end);
   if (pause.of_process) thread.process->pauses.until = end;
   if (node.watch != nullptr) node.watch->BeginPause(thread, pause);
   return StandStillUntil(node, thread, end);
@@ -124,6 +142,7 @@ DrawnPause ChoosePause(const NodeState& node, uint64_t key, absl::FunctionRef<Dr
     return std::min(drawn->span, node.config->late.ns());
   });
   if (span <= 0) return {};
+  const bool is_drawn = drawn.has_value();
   if (Draw draw(node.config->seed, kPauseKind, key); !drawn.has_value()) drawn = draw_pause(draw);
   const auto choose = [&](std::string_view kind, int64_t value) {
     return std::max<int64_t>(0, node.config->choose(kind, key, now, 0, [&](Draw&) { return value; }));
@@ -131,7 +150,8 @@ DrawnPause ChoosePause(const NodeState& node, uint64_t key, absl::FunctionRef<Dr
   return {span,
           {choose(kPauseBytecodesKind, drawn->distance.bytecodes), choose(kPauseAtomicsKind, drawn->distance.atomics),
            choose(kPauseStepsKind, drawn->distance.steps)},
-          choose(kPauseProcessKind, drawn->of_process ? 1 : 0) != 0};
+          choose(kPauseProcessKind, drawn->of_process ? 1 : 0) != 0,
+          is_drawn};
 }
 
 PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
@@ -147,14 +167,16 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
           .wakes = kind == PointKind::kCall && MayWake(node, thread),
           .may_go_far = has_steps && !process.bytecodes.is_installed && HasSiblings(node, thread),
           .has_bytecodes = process.bytecodes.is_installed && process.bytecodes.next_pause == kNever,
-          .longest = std::min(BudgetLeft(node, process.pauses), node.config->late.ns())};
+          .longest = LongestPause(node),
+          .left = BudgetLeft(node)};
 }
 
 void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site = 0) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = counter.is_installed ? BytecodesRun(*thread.process) : 0;
   const int64_t since = count - std::exchange(counter.last_point, count);
-  node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site});
+  node.config->at_point(
+      {key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site, node.runner->progress()});
 }
 
 // Decides on the pauses of this point. True if one begins here; others are planned.
@@ -173,19 +195,20 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   const Key of_node = Key("late").Add(node.index).Add(node.incarnation);
   const Key of_point = Key(of_node).Add(point.thread).Add(point.site).Add(point.visit);
   if (node.config->at_point) ReportPoint(node, thread, Key(of_point).Add(uint64_t{0}).hash());
+  if (node.runner->is_shared() || node.runner->IsRunner(process)) return false;
   const PauseDraws draws(node.config->seed, of_node.hash(), node.config->draws_long_pauses);
   for (uint64_t i = 0; i < draws.pauses_of_point(); ++i) {
     const DrawnPause pause = ChoosePause(node, Key(of_point).Add(i).hash(), [&](Draw& draw) {
-      if (exits && i == 0) return node.lines->draws().AtExit(BudgetLeft(node, process.pauses), draw);
+      if (exits && i == 0) return node.lines->draws().AtExit(point.longest, draw);
       return is_drawn ? draws.At(point, i, draw) : DrawnPause();
     });
     if (pause.span == 0) continue;
-    process.pauses.paused += std::min(pause.span, node.config->late.ns());
     if (pause.distance.bytecodes == 0 || !process.bytecodes.is_installed) {
-      lateness.planned.push_back(
-          {pause.span, pause.of_process, pause.distance.atomics, std::min(pause.distance.steps, kFarthestStep)});
+      lateness.planned.push_back({pause.span, pause.of_process, pause.distance.atomics,
+                                  std::min(pause.distance.steps, kFarthestStep), false, pause.is_drawn});
       continue;
     }
+    if (pause.is_drawn) Spend(node, node.clock.DeadlineAfter(pause.span));
     process.bytecodes.next_pause = BytecodesRun(process) + std::min(pause.distance.bytecodes, kFarthestBytecode);
     process.bytecodes.pause = pause.span;
     ArmBytecodes(node, process);
@@ -227,6 +250,10 @@ bool IsLateForCall(NodeState& node, Thread& thread) {
   if (node.config->late == Duration()) return false;
   ThreadLateness& lateness = thread.lateness;
   if (std::exchange(lateness.resumes, false)) return false;
+  if (node.runner->EndsAtCall(thread)) {
+    SpendTime(node, thread, 0);
+    return true;
+  }
   if (node.call_count % kCallsForRead == 0) node.clock.StopReads(1);
   if (node.watch != nullptr) node.watch->Look(thread);
   // Only the next pause begins here; the others that the steps have not reached are dropped.
@@ -249,19 +276,19 @@ bool IsLateAfterStep(NodeState& node, Thread& thread) {
 
 bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point) {
   ThreadLateness& lateness = thread.lateness;
-  ProcessLateness& budget = thread.process->pauses;
   if (node.config->at_point && point.is_line) ReportPoint(node, thread, point.key, point.site);
-  const int64_t left = BudgetLeft(node, budget);
+  const int64_t left = LongestPause(node);
   const DrawnPause pause =
       ChoosePause(node, point.key, [&](Draw& draw) { return node.lines->draws().At(point, left, draw); });
   if (node.config->at_line) node.lines->ReportVisit(thread, point, pause.span);
   if (pause.span == 0) return false;
-  budget.paused += std::min(pause.span, node.config->late.ns());
+  PlannedPause planned = {pause.span, pause.of_process, 0, 0, !point.is_line, pause.is_drawn};
   if (pause.distance.steps == 0 || !point.may_step || !lateness.planned.empty()) {
-    return BeginPause(node, thread, {pause.span, pause.of_process, 0, 0, !point.is_line});
+    return BeginPause(node, thread, planned);
   }
   lateness.steps_made = 0;
-  lateness.planned = {{pause.span, pause.of_process, 0, std::min(pause.distance.steps, kFarthestStep), !point.is_line}};
+  planned.steps = std::min(pause.distance.steps, kFarthestStep);
+  lateness.planned = {planned};
   if (node.watch != nullptr) node.watch->PlanPause(thread);
   return false;
 }

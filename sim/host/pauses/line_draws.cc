@@ -62,8 +62,8 @@ DrawnPause LineDraws::At(const LinePoint& point, int64_t budget, Draw& draw) con
   if (draw.Below(std::min(point.visit, visits_for_pause_)) != 0) return {};
   Draw shared(seed_, "length", lengths_ == Lengths::kBySite ? point.site : point.actor);
   Draw& length = lengths_ == Lengths::kByVisit ? draw : shared;
-  const int64_t top = std::min(kShortestLinePause << length.Below(doublings_), budget / kBudgetShares);
-  if (top < kShortestLinePause) return {};
+  const int64_t top =
+      std::min(kShortestLinePause << length.Below(doublings_), std::max(budget / kBudgetShares, kShortestLinePause));
   const int64_t span = (lengths_ == Lengths::kBySite ? shared : draw).Between(top / 2, top);
   return {span, {.steps = steps_ && point.may_step ? length.Between(0, kMaxStepsIntoLine) : 0}};
 }

@@ -35,7 +35,7 @@ class LineDraws {
   std::optional<uint64_t> SampleRound(bool process_has_lines) const;
   // Whether a process that has libraries pauses only in them. Pauses in their callers would spread the threads out.
   bool prefers_libraries() const;
-  // `budget` is the time, in ns, for which the process may still be paused. `draw` is the decision's own.
+  // `budget` is the time, in ns, for which the node may still be paused. `draw` is the decision's own.
   DrawnPause At(const LinePoint& point, int64_t budget, Draw& draw) const;
   // The pause of a thread that is about to end a process with other threads.
   DrawnPause AtExit(int64_t budget, Draw& draw) const;

@@ -21,6 +21,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/pauses/pause_watch.h"
+#include "sim/host/pauses/runner_start.h"
 #include "sim/host/pauses/sharing.h"
 #include "sim/host/source/goroutine.h"
 
@@ -36,6 +37,10 @@ bool IgnoresTraps(const Thread& thread) {
   return (ignored >> (SIGTRAP - 1) & 1) != 0;
 }
 
+LineDraws DrawsOf(const NodeState& node) {
+  return {node.config->seed, Key("node").Add(node.index).Add(node.incarnation).hash(), node.config->draws_long_pauses};
+}
+
 }  // namespace
 
 bool LineStops::IsWanted(const HostConfig& config) {
@@ -47,9 +52,21 @@ LineStops::LineStops(NodeState* node)
     : node_(*node),
       report_(node->config->line_report),
       own_(node->config->sources, ProjectOf(*node->spec)),
-      draws_(node->config->seed, Key("node").Add(node->index).Add(node->incarnation).hash(),
-             node->config->draws_long_pauses),
+      draws_(DrawsOf(*node)),
       tables_(node, &own_) {}
+
+void LineStops::BeginTests() {
+  report_ = node_.config->line_report;
+  draws_ = DrawsOf(node_);
+  for (const auto& thread : node_.threads) {
+    if (thread->state != ThreadState::kDead && SpaceOf(*thread).pauses_later) StartPauses(*thread);
+  }
+}
+
+bool LineStops::IsUnused() const {
+  return node_.runner != nullptr && node_.runner->has_just_ended() && !watches_python() &&
+         std::ranges::none_of(spaces_, [](const auto& each) { return each.second.is_java; });
+}
 
 bool LineStops::HasPoints(const Process& process) const {
   const Space& space = SpaceOf(process);
@@ -152,7 +169,9 @@ void LineStops::OnExec(Thread& thread) {
 // Until a process shares its memory or a file, its system calls are the only places where a pause can matter.
 void LineStops::StartPauses(const Thread& thread) {
   Space& space = SpaceOf(thread);
-  if (node_.config->late == Duration() || std::exchange(space.pauses, true) || space.is_given_up) return;
+  if (node_.config->late == Duration() || node_.runner->IsRunner(*thread.process)) return;
+  space.pauses_later = node_.runner->is_shared();
+  if (space.pauses_later || std::exchange(space.pauses, true) || space.is_given_up) return;
   if (!space.is_scanned) return Scan(thread, 0, UINT64_MAX);
   // A run that scans only now does not know the libraries that were unloaded.
   uint64_t end = 0;

@@ -36,6 +36,10 @@ class LineStops {
   // REQUIRES: PrepareImage was called.
   void OnExec(Thread& thread);
   void OnBirth(const Thread& parent, const Thread& child);
+  // The runner's start has ended, and the node has the seed of its tests.
+  void BeginTests();
+  // Whether a snapshot can hold this object: the runner's start has just ended, and there are no breakpoints.
+  bool IsUnused() const;
   void BeginTurn(const Thread& thread);
   // Sees each ptrace stop first. `status` is as of waitpid(2).
   Stop OnStop(Thread& thread, int status);
@@ -66,8 +70,9 @@ class LineStops {
  private:
   struct Space {
     Breakpoints breakpoints;
-    bool is_scanned = false;  // new mappings are scanned too
-    bool pauses = false;      // it has shared memory or a file with another thread
+    bool is_scanned = false;    // new mappings are scanned too
+    bool pauses = false;        // it has shared memory or a file with another thread
+    bool pauses_later = false;  // the same, during the runner's start
     bool has_lines = false;
     bool has_other_code = false;  // which some seeds sample
     bool is_given_up = false;
@@ -105,9 +110,9 @@ class LineStops {
   LinePoint Visit(const Thread& thread, uint64_t site, uint64_t goroutine);
 
   NodeState& node_;
-  LineReport* const report_;
+  LineReport* report_;
   const OwnCode own_;
-  const LineDraws draws_;
+  LineDraws draws_;
   SiteTables tables_;
   std::optional<SourceFinder> finder_;  // made on first use
   SourceLine visited_line_;             // kept only for HostConfig::at_line

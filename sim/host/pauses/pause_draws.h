@@ -16,7 +16,8 @@ struct PausePoint {
   bool wakes = false;       // it starts another thread, or may wake one
   bool may_go_far = false;  // single steps are worth their cost here
   bool has_bytecodes = false;
-  int64_t longest = 0;  // ns that the process can afford
+  int64_t longest = 0;  // ns that the node can afford for a long pause
+  int64_t left = 0;     // and for a brief one
 };
 
 // Where a pause begins. All 0: at its point.
@@ -30,6 +31,7 @@ struct DrawnPause {
   int64_t span = 0;  // ns; 0: there is none
   PauseDistance distance;
   bool of_process = false;
+  bool is_drawn = true;  // false: an override decided its length
 };
 
 // The ways of one seed in one node.

@@ -59,11 +59,11 @@ void RebindPart(NodeStreams& part, const Renumbering& numbers) {
   assertions.Rebind(numbers);
 }
 
-// SavedNode::CheckOwnState declines a node that has `watch` or `lines`.
+// SavedNode::CheckOwnState declines a node that has `watch`, or whose `lines` may have breakpoints.
 void RebindPart(NodeReports& part, const Renumbering& /*numbers*/) {
-  [[maybe_unused]] auto& [trace, watch, lines, written_xml, connects, unsupported, call_log, calls, digested_calls,
-                          call_count, stops, turns, vain_turns, leak, findings, reported, log_limit_reported, death,
-                          stuck, opened] = part;
+  [[maybe_unused]] auto& [trace, watch, lines, runner, pause_budget, written_xml, connects, unsupported, call_log,
+                          calls, digested_calls, call_count, stops, turns, vain_turns, leak, findings, reported,
+                          log_limit_reported, death, stuck, opened] = part;
 }
 
 }  // namespace

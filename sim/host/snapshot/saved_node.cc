@@ -12,6 +12,7 @@
 #include "sim/host/disk/disk.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/network/packet_barrier.h"
+#include "sim/host/pauses/line_stops.h"
 #include "sim/host/snapshot/proc_text.h"
 #include "sim/host/snapshot/rebind.h"
 
@@ -68,7 +69,8 @@ SavedNode::~SavedNode() {
 
 void SavedNode::CheckOwnState(Attempt& attempt) const {
   if (!node_.leak.is_null() || node_.config->allow_network) attempt.Decline("a leak");
-  if (node_.lines != nullptr || node_.watch != nullptr) attempt.Decline("pauses or coverage on its lines");
+  if ((node_.lines != nullptr && !node_.lines->IsUnused()) || node_.watch != nullptr)
+    attempt.Decline("pauses or coverage on its lines");
   // A new sandbox is that of a first start, whose mount points may be in another order.
   if (node_.incarnation > 0) attempt.Decline("restarted");
   if (!node_.killed.empty() || !node_.main->alive) attempt.Decline("a process that is exiting");

@@ -59,6 +59,7 @@
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/pauses/pause_watch.h"
+#include "sim/host/pauses/runner_start.h"
 #include "sim/host/threads/call_dispatcher.h"
 #include "sim/host/threads/computation.h"
 #include "sim/host/threads/step_limits.h"
@@ -485,6 +486,7 @@ bool Runner::Run() {
       return true;
     }
     ReapKilled(node_);
+    if (node_.runner != nullptr && node_.runner->has_just_ended()) return true;
     // Counted work may have used up the step. It must end here, and not between the next thread's check that a call
     // cannot block and the call itself.
     const bool counts_work = node_.spec->command.has_value() || node_.config->late != Duration();

@@ -24,6 +24,7 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/code/image.h"
 #include "sim/host/pauses/line_stops.h"
+#include "sim/host/pauses/runner_start.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
@@ -89,6 +90,7 @@ void Adopt(NodeState& node, pid_t main) {
   }
   PrepareImage(node, thread);
   if (node.lines != nullptr) node.lines->OnExec(thread);
+  if (node.runner != nullptr) node.runner->OnExec(thread);
   node.run_queue.push_back(&thread);
 }
 

@@ -86,6 +86,8 @@ struct HostConfig {
   bool thread_priorities = false;             // and does so by priorities (thread_order.cc)
   Duration late;                              // or by pauses, up to this long (late_threads.cc); 0: none
   bool draws_long_pauses = true;              // false: those that time-outs notice are left to overrides
+  Duration aimed_late;                        // the part of `late` that is kept for overrides
+  uint32_t runner_loads = 0;                  // no pause before this load of the user's code (runner_start.h)
   std::function<void(const ThreadEvent&)> watch;  // gets what happens around these; optional
   std::function<void(const PassedPoint&)> at_point;  // optional
   LineListener at_line;                              // optional

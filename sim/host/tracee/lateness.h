@@ -17,6 +17,7 @@ struct PlannedPause {
   int64_t atomics = 0;      // atomic instructions until then; `steps` counts from the last of them
   int64_t steps = 0;        // instructions from its point
   bool is_sampled = false;  // its point is a site without a line (source/sampled_sites.h)
+  bool is_drawn = false;    // it counts against the PauseBudget
 };
 
 // A paused thread is runnable, but is in no queue until its pause ends.
@@ -33,12 +34,15 @@ struct ThreadLateness {
   absl::flat_hash_map<uint32_t, uint32_t> visits;  // by site; looked up only
 };
 
-// The cost of a process's pauses so far.
 struct ProcessLateness {
-  int64_t until = 0;   // all its threads are paused until then
-  int64_t paused = 0;  // total pause time, which decays as time passes
-  int64_t at = 0;      // when `paused` was computed
-  int64_t steps = 0;   // single steps made
+  int64_t until = 0;  // all its threads are paused until then
+  int64_t steps = 0;  // single steps made
+};
+
+// The time during which a node had a paused thread. Pauses that overlap count once.
+struct PauseBudget {
+  int64_t spent = 0;  // it decays while no thread is paused
+  int64_t until = 0;  // the end of the last pause, or when `spent` last decayed
 };
 
 // All counts are of bytecodes since the counter was installed.

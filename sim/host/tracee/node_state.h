@@ -292,6 +292,7 @@ class FutexWait;
 class LineStops;
 class NodeNetwork;
 class PauseWatch;
+class RunnerStart;
 
 // The parts of NodeState, by owner. A new field does not compile until it is named where snapshots rebind its
 // part (snapshot/rebind.cc).
@@ -406,6 +407,8 @@ struct NodeReports {
   std::shared_ptr<CallTrace> trace;  // where its calls are reported; nullptr: nowhere
   std::shared_ptr<PauseWatch> watch; // where its pauses are reported; nullptr: nowhere
   std::shared_ptr<LineStops> lines;  // nullptr: the run has neither pauses nor line coverage
+  std::shared_ptr<RunnerStart> runner;  // nullptr: the run has no pauses
+  PauseBudget pause_budget;
   std::set<std::string> written_xml; // of a user's command: absolute paths of the .xml files that it opened to write
   std::set<std::string> connects;    // of a user's command: the first addresses that it connected to
   std::set<std::string> unsupported; // the system calls and options that gyre has rejected, and Linux may accept

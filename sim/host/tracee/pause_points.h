@@ -27,7 +27,19 @@ inline constexpr std::string_view kAimedSiteKind = "aimed-site";
 // Bounds of where a pause begins, counted from its point.
 inline constexpr int64_t kFarthestBytecode = 16'384;
 inline constexpr int64_t kFarthestStep = 8'000;
+// The pauses of a node add up to at most HostConfig::late, plus this fraction of the time without pauses.
+inline constexpr int64_t kTimeForPause = 10;
+// Drawn pauses keep the rest of the budget.
+inline Duration MaxAimedLate(Duration late) { return late - late / 8; }
 inline bool IsOfPause(std::string_view kind) { return kind.starts_with(kPauseKind); }
+
+// How far the start of a test runner has come (pauses/runner_start.h).
+struct RunnerProgress {
+  // The first sign of a test. kProgram: no script of the user was loaded before the user's first program.
+  enum class Sign : uint8_t { kNone, kProgram, kWait };
+  uint32_t loads = 0;  // of the user's code, until that sign
+  Sign sign = Sign::kNone;
+};
 
 // A point at which a pause could have begun.
 struct PassedPoint {
@@ -35,6 +47,7 @@ struct PassedPoint {
   Instant time;
   int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
   uint64_t site = 0;      // its name, if the point is a line
+  RunnerProgress runner = {};
 };
 
 // A thread's arrival at one of the user's lines, or at a sampled site, at which a pause could begin.

@@ -1,0 +1,53 @@
+// RunnerStart: detects where the start of a test runner ends, and the user's tests begin (docs/internals/snapshots.md).
+// NodeState owns it. One thread: the tracer.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "sim/host/source/source_finder.h"
+
+namespace gyre {
+
+class RunnerStart {
+ public:
+  // `node` is borrowed.
+  explicit RunnerStart(NodeState* node);
+
+  void OnExec(const Thread& thread);
+  // All threads have been blocked for `span` ns.
+  void OnIdle(int64_t span);
+  // Returns true if the start ends before the thread's system call. REQUIRES: thread.at_call.
+  bool EndsAtCall(const Thread& thread);
+  // Continues with the seed of the tests. REQUIRES: has_just_ended().
+  void BeginTests();
+
+  // No thread pauses while this is true.
+  bool is_shared() const { return phase_ != Phase::kTests; }
+  // The step must end now, so that a snapshot can be taken.
+  bool has_just_ended() const { return phase_ == Phase::kEnded; }
+  // Whether the process only builds and starts the user's programs.
+  bool IsRunner(const Process& process) const { return runners_.contains(process.address_space); }
+  const RunnerProgress& progress() const { return progress_; }
+
+ private:
+  enum class Phase : uint8_t { kStart, kEnded, kTests };
+
+  void Observe(const Thread& thread);
+  bool LoadsOwnScript(const Thread& thread) const;
+  bool HasReadableStack(const Process& process);
+
+  NodeState& node_;
+  const OwnCode own_;
+  Phase phase_;
+  RunnerProgress progress_;
+  std::optional<SourceFinder> finder_;           // made on first use
+  std::map<uint64_t, bool> has_readable_stack_;  // by address space
+  uint64_t program_ = 0;                         // the address space of the user's first program
+  uint64_t program_random_at_ = 0;               // its AT_RANDOM
+  std::set<uint64_t> runners_;                   // address spaces
+};
+
+}  // namespace gyre

@@ -251,16 +251,18 @@ void RemoveOperations(Shrinker& shrinker) {
   shrinker.Remove(all, need, [&](const Items& kept) { return WithOperations(shrinker, kept); });
 }
 
-// A final operation that fails is retried, and the retry exists only after that failure. So the first attempt gets the
-// client of the retry.
+// A final operation that fails is retried, and the retry exists only after that failure. So the first attempt is tried
+// at each node instead.
 void RemoveRetries(Shrinker& shrinker) {
   Items all = OperationsOf(shrinker);
   const auto retry = std::ranges::find_if(all, [](const Item& op) { return op.is_final && op.is_witness; });
   const auto first = std::ranges::find_if(all, [](const Item& op) { return op.is_final && op.outcome != OpType::kOk; });
   if (retry == all.end() || first >= retry) return;
-  first->client = retry->client;
   all.erase(retry);
-  shrinker.Try(WithOperations(shrinker, all));
+  shrinker.Try(AskedNodes(shrinker.best()).size(), [&](size_t i) {
+    first->client = static_cast<int64_t>(i) + 1;
+    return WithOperations(shrinker, all);
+  });
 }
 
 // Client c asks node c modulo the number of nodes. Faults name nodes, so with faults an operation stays at its node.
@@ -289,7 +291,11 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
     next += is_new ? 1 : 0;
     clients.push_back({kClientKind, op.decision.key, node->second + (op.client - 1) / before * after + 1, 0});
   }
-  return after > 1 ? WithOverrides(std::move(smaller), kClientKind, clients) : smaller;
+  if (after <= 1) return smaller;
+  // Generators form groups of clients by the number of nodes. An operation exists only in its own group.
+  if (smaller.concurrency % before == 0)
+    smaller.concurrency = static_cast<uint32_t>(smaller.concurrency / before * after);
+  return WithOverrides(std::move(smaller), kClientKind, clients);
 }
 
 void RemoveClients(Shrinker& shrinker) {

@@ -250,8 +250,8 @@ bool IsLateForCall(NodeState& node, Thread& thread) {
   if (node.config->late == Duration()) return false;
   ThreadLateness& lateness = thread.lateness;
   if (std::exchange(lateness.resumes, false)) return false;
-  if (node.runner->EndsAtCall(thread)) {
-    SpendTime(node, thread, 0);
+  if (const std::optional<int64_t> delay = node.runner->DelayOfCall(thread)) {
+    SpendTime(node, thread, *delay);
     return true;
   }
   if (node.call_count % kCallsForRead == 0) node.clock.StopReads(1);

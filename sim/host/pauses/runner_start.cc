@@ -34,6 +34,8 @@ namespace {
 using Sign = RunnerProgress::Sign;
 
 constexpr int64_t kShortestWaitOfTest = 2'000'000;  // ns; a runner's setTimeout(0) takes 1 ms
+constexpr int64_t kSettlingDelay = 100'000;         // ns
+constexpr int kMaxSettlingDelays = 500;
 constexpr std::string_view kScriptEndings[] = {".cjs", ".cts", ".js",  ".jsx", ".mjs",
                                                ".mts", ".py",  ".pyc", ".ts",  ".tsx"};
 constexpr uint64_t kCallsOfTests[] = {SYS_clock_nanosleep, SYS_clone,  SYS_clone3,     SYS_fork,
@@ -104,15 +106,23 @@ void RunnerStart::Observe(const Thread& thread) {
   if (!finder_->LineOf(thread).file.empty()) progress_.sign = Sign::kWait;
 }
 
-bool RunnerStart::EndsAtCall(const Thread& thread) {
-  if (phase_ == Phase::kTests && node_.config->runner_loads > 0) return false;
-  if (progress_.sign == Sign::kNone) Observe(thread);
-  if (phase_ != Phase::kStart || (progress_.loads < node_.config->runner_loads && progress_.sign == Sign::kNone)) {
-    return false;
+// A snapshot cannot hold a thread that is inside clone or exec. So the other threads first run until they block.
+std::optional<int64_t> RunnerStart::DelayOfCall(const Thread& thread) {
+  if (phase_ == Phase::kTests && node_.config->runner_loads > 0) return std::nullopt;
+  if (phase_ != Phase::kSettling && progress_.sign == Sign::kNone) Observe(thread);
+  if (phase_ == Phase::kStart && (progress_.loads >= node_.config->runner_loads || progress_.sign != Sign::kNone)) {
+    phase_ = Phase::kSettling;
+    last_thread_ = thread.ordinal;
   }
+  if (phase_ != Phase::kSettling) return std::nullopt;
+  const bool is_alive = std::ranges::any_of(node_.threads, [&](const auto& each) {
+    return each->ordinal == last_thread_ && each->state != ThreadState::kDead;
+  });
+  if (is_alive && thread.ordinal != last_thread_) return std::nullopt;
+  if (is_alive && !node_.run_queue.empty() && ++delays_ <= kMaxSettlingDelays) return kSettlingDelay;
   phase_ = Phase::kEnded;
   finder_.reset();  // it holds pids and open files
-  return true;
+  return 0;
 }
 
 // Go seeds its map order and its scheduler with AT_RANDOM, after its first system call.

@@ -19,8 +19,9 @@ class RunnerStart {
   void OnExec(const Thread& thread);
   // All threads have been blocked for `span` ns.
   void OnIdle(int64_t span);
-  // Returns true if the start ends before the thread's system call. REQUIRES: thread.at_call.
-  bool EndsAtCall(const Thread& thread);
+  // The time in ns for which the thread must wait before its system call, because the start ends there.
+  // REQUIRES: thread.at_call.
+  std::optional<int64_t> DelayOfCall(const Thread& thread);
   // Continues with the seed of the tests. REQUIRES: has_just_ended().
   void BeginTests();
 
@@ -33,7 +34,7 @@ class RunnerStart {
   const RunnerProgress& progress() const { return progress_; }
 
  private:
-  enum class Phase : uint8_t { kStart, kEnded, kTests };
+  enum class Phase : uint8_t { kStart, kSettling, kEnded, kTests };
 
   void Observe(const Thread& thread);
   bool LoadsOwnScript(const Thread& thread) const;
@@ -43,6 +44,8 @@ class RunnerStart {
   const OwnCode own_;
   Phase phase_;
   RunnerProgress progress_;
+  uint32_t last_thread_ = 0;                     // the ordinal of the thread that ends the start
+  int delays_ = 0;                               // of that thread
   std::optional<SourceFinder> finder_;           // made on first use
   std::map<uint64_t, bool> has_readable_stack_;  // by address space
   uint64_t program_ = 0;                         // the address space of the user's first program

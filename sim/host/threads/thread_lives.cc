@@ -183,6 +183,7 @@ void OnExec(NodeState& node, Thread& thread) {
   ReleaseVforkParent(node, process);
   PrepareImage(node, thread);
   if (node.lines != nullptr) node.lines->OnExec(thread);
+  if (node.runner != nullptr) node.runner->OnExec(thread);
 }
 
 bool ReapSiblings(NodeState& node, const Thread& thread, int options) {

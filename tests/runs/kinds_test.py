@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every kind of run (kinds.py) with every command. A new kind must join the table in docs/internals/testing.md.
+"""Every kind of run (kinds.py) with every command.
 
 Without --all, each kind gets a quarter of the cells. GYRE_CELLS=pack,debug selects cells instead.
 """

@@ -56,8 +56,7 @@ def check_links(files: Mapping[str, str]) -> Iterator[str]:
     for path, text in markdown_files(files):
         for found in LINK.finditer(markdown_prose(text)):
             link = found.group(1) or found.group(2) or found.group(3)
-            # GitHub shows the README at OWNER/NAME/blob/BRANCH, so the second kind of link leads to the releases.
-            if re.match(r"[a-z][a-z+.-]*:|//", link) or (path, link) == ("README.md", "../../releases"):
+            if re.match(r"[a-z][a-z+.-]*:|//", link):
                 continue
             name, _, anchor = unquote(link).partition("#")
             target = posixpath.normpath(posixpath.join(posixpath.dirname(path), name)).lstrip("/") if name else path

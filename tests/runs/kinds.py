@@ -129,6 +129,12 @@ class Pool(unittest.TestCase):
         worker.join()
         self.assertTrue(started, "the worker has not started")
 """
+# Its start is long enough for seeds to share it.
+RUNNER = """import os, unittest
+for _ in range(1200):
+    os.stat(".")
+unittest.main("test_pool")
+"""
 with open(os.path.join(runs.HERE, "../docker/docker_api.py"), encoding="utf-8") as library:
     DOCKER_API = library.read()
 FLAKY_WITH_CONTAINER = """import socket, time, unittest
@@ -181,6 +187,7 @@ class Kind:
     failure: str  # a pattern for the headline
     against: str = ""  # the old version, within its checkout
     build: str = ""  # a shell command
+    shares_runner: bool = False  # its seeds of `gyre run` continue from a snapshot, except for seed 1
 
     def __post_init__(self):
         if "GYRE_KEEP_PACKS" in os.environ:  # tests/travel/check replays them in a slow, emulated machine
@@ -260,6 +267,8 @@ KINDS = {
         {"test_ids.py": FLAKY_WITH_CONTAINER, "docker_api.py": DOCKER_API, "build.py": BUILD, "start.sh": START},
         "--docker --date 2031-01-01 -- /usr/bin/python3 -BS -m unittest test_ids",
         r"Ids\.test_order: .*the ids are out of order", build="./build.py && gyre images add images.tar"),
+    "gyre_run_from_snapshot": Kind({"test_pool.py": FLAKY, "runner.py": RUNNER}, "--date 2031-01-01 -- /usr/bin/python3 -BS runner.py",
+                                   r"Pool\.test_starts: .*the worker has not started", shares_runner=True),
 }
 # They differ from the others only in the files that they read, so they join only the columns in which a run travels.
 LANGUAGE_KINDS = {

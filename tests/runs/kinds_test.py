@@ -21,7 +21,6 @@ from kinds import KINDS, LANGUAGE_KINDS
 # Cells that do not apply to the kinds of `gyre run`, with the reason.
 EXCEPTIONS = {
     "db_after_a_change": "gyre run stops at the first failure, and keeps no database",
-    "shared_start": "a command has no setup that seeds could share",
     "against": "gyre run has no --against: run it in both checkouts",
 }
 SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
@@ -101,7 +100,8 @@ class Project:
 
     def sweep(self):
         reports = "--ci github --junit ../junit.xml"
-        line = f"run --jobs 1 --time-budget 600 {reports}" if self.is_command else f"sweep {SEEDS} --db ../sweep.db {reports}"
+        seeds = "--seeds 2-32" if self.kind.shares_runner else ""
+        line = f"run --jobs 1 --time-budget 600 {seeds} {reports}" if self.is_command else f"sweep {SEEDS} --db ../sweep.db {reports}"
         self.printed = self.sh(f"gyre {line} {self.kind.options}", status=1)
         self.seed = re.search(r"(?mi)^seed (s?\d+) +(?:invalid|fail)", self.printed).group(1)
         self.assert_names_failure(re.search(r"(?m)^(?:seed s\d+  invalid|Failed:).*", self.printed).group(0))
@@ -230,6 +230,9 @@ class Project:
     def shared_start(self):
         if not runs.has_snapshots():
             return
+        if self.is_command:
+            self.shared_runner()
+            return
         size, blocks = (7, 2) if runs.ALL else (2, 1)
         options = f"--seeds-per-start {size} {self.kind.options}"
         # A client inherits the environment, so all runs get the variable.
@@ -239,6 +242,17 @@ class Project:
         for swept in map(json.loads, self.sh("cat ../shared.jsonl").splitlines()):
             alone = json.loads(self.sh(f"{gyre} test --json --seed s{swept['seed']} {options} | tail -1").splitlines()[-1])
             self.case.assertEqual((alone["digest"], alone["call_digest"], alone["grade"]), (swept["digest"], swept["call_digest"], "exact"))
+
+    def shared_runner(self):
+        def digests(seeds):
+            line = f"rm -f ../copies; GYRE_TEST_COPY_LOG=../copies gyre run --json {SEARCH} {seeds} {self.kind.options} | tail -1"
+            result = json.loads(self.sh(line, self.fixed))
+            return result["seed"], result["digest"], result["call_digest"], result["grade"]
+
+        for last in range(3, 9 if runs.ALL else 5) if self.kind.shares_runner else [3]:
+            searched = digests(f"--seeds {last - 1}-{last}")
+            self.case.assertEqual(self.sh("cat ../copies", self.fixed), "1 saved\n1 inherited\n1 inherited\n" * self.kind.shares_runner)
+            self.case.assertEqual(searched, digests(f"--seed {last}"))
 
     def db_after_a_change(self):
         line = f"gyre sweep {SEEDS} --db ../sweep.db {self.kind.options}"
@@ -277,7 +291,10 @@ def cells_of(name):
         return os.environ["GYRE_CELLS"].split(",")
     if name in LANGUAGE_KINDS:
         return LANGUAGE_CELLS if runs.ALL else ("moved_run", "pack")
-    return CELLS if runs.ALL or name == MAIN_KIND else CELLS[list(KINDS).index(name) % 4::4]
+    if runs.ALL or name == MAIN_KIND:
+        return CELLS
+    cells = CELLS[list(KINDS).index(name) % 4::4]
+    return tuple(dict.fromkeys((*cells, "shared_start"))) if KINDS[name].shares_runner else cells
 
 
 class Kinds(runs.RunsTestCase):

@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/base/rng.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/process_table.h"
 
@@ -32,7 +33,10 @@ std::string BoundAddress(int socket) {
   return {reinterpret_cast<const char*>(&address), size};
 }
 
-bool SpreadOver(int socket, size_t sockets) {
+// Clients get consecutive ports. A single multiplication would deal them out evenly, which the kernel's hash does not.
+// So the program mixes the bits as the finalizer of MurmurHash3 does.
+bool SpreadOver(const NodeState& node, int socket, size_t sockets) {
+  const auto secret = static_cast<uint32_t>(Key("shared-port").Add(node.config->seed).Add(node.index).hash());
   constexpr auto kHeader = static_cast<uint32_t>(SKF_NET_OFF);
   constexpr uint32_t kHeaderOfSix = 40;
   sock_filter code[] = {
@@ -41,7 +45,12 @@ bool SpreadOver(int socket, size_t sockets) {
       {BPF_JMP | BPF_JGE | BPF_K, 1, 0, 0x60},     // the IP version
       {BPF_LDX | BPF_B | BPF_MSH, 0, 0, kHeader},  // the length of the IPv4 header
       {BPF_LD | BPF_H | BPF_IND, 0, 0, kHeader},   // the source port
-      {BPF_ALU | BPF_MUL | BPF_K, 0, 0, 0x9e3779b9},
+      {BPF_ALU | BPF_XOR | BPF_K, 0, 0, secret},
+      {BPF_ALU | BPF_MUL | BPF_K, 0, 0, 0x85ebca6b},
+      {BPF_MISC | BPF_TAX, 0, 0, 0},
+      {BPF_ALU | BPF_RSH | BPF_K, 0, 0, 13},
+      {BPF_ALU | BPF_XOR | BPF_X, 0, 0, 0},
+      {BPF_ALU | BPF_MUL | BPF_K, 0, 0, 0xc2b2ae35},
       {BPF_ALU | BPF_RSH | BPF_K, 0, 0, 16},
       {BPF_ALU | BPF_MUL | BPF_K, 0, 0, static_cast<uint32_t>(sockets)},
       {BPF_ALU | BPF_RSH | BPF_K, 0, 0, 16},
@@ -111,7 +120,7 @@ void JoinPortGroup(Call& call, int socket) {
   FindMembers(call.node, *group, &members);
   group->members = members.places();
   // Without pidfd_getfd no member is found, and the first socket gets all packets.
-  if (!SpreadOver(socket, std::max<size_t>(members.size(), 1))) {
+  if (!SpreadOver(call.node, socket, std::max<size_t>(members.size(), 1))) {
     call.node.FindLeak("network", "shared-port", {}, &call.thread);
   }
 }
@@ -121,7 +130,7 @@ void RefreshPortGroups(NodeState& node) {
     GroupMembers members(group);
     if (group.members.size() < 2 || !FindMembers(node, group, &members)) continue;
     group.members = members.places();
-    SpreadOver(members.any(), members.size());
+    SpreadOver(node, members.any(), members.size());
   }
   std::erase_if(node.port_groups, [](const PortGroup& group) { return group.members.empty(); });
 }

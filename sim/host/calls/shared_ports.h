@@ -1,5 +1,5 @@
 // Ports that several sockets share (SO_REUSEPORT). The kernel chooses among them by a hash with a secret that it draws
-// at random. gyre replaces that with a hash of the sender's port. One thread: the tracer.
+// at random. gyre replaces that with a hash of the seed and the sender's port. One thread: the tracer.
 #pragma once
 
 #include "sim/host/tracee/call.h"

@@ -24,6 +24,11 @@ std::string PathFromHere(const std::string& path) {
   return EscapeForTerminal(path.starts_with(here) ? path.substr(here.size()) : path);
 }
 
+// Cargo leaves this file in the directory of each profile, such as target/release.
+bool IsBuiltByCargo(const std::filesystem::path& binary) {
+  return Exists(binary.parent_path() / ".cargo-lock") || Exists(binary.parent_path() / "../.cargo-lock");
+}
+
 // "4, 9-12". A range includes the lines without code between its ends.
 std::string UnreachedRanges(const LineReport::Lines& lines) {
   std::vector<std::string> ranges;
@@ -78,7 +83,10 @@ absl::Status ReportLines(const LineReport& report, const RunConfig& config, cons
     const std::string more = binaries.size() == 1 ? "" : Concat(" (and ", binaries.size() - 1, " more)");
     console.Print(Concat("Note: ", PathFromHere(*binaries.begin()), more, problem));
   };
-  note(report.without_lines, " has no debug information. Compile it with -g, so that gyre can stop at every line.\n");
+  const bool is_of_cargo = !report.without_lines.empty() && IsBuiltByCargo(*report.without_lines.begin());
+  note(report.without_lines, Concat(" has no debug information. ",
+                                    is_of_cargo ? "Set `debug = true` in its Cargo profile" : "Compile it with -g",
+                                    ", so that gyre can stop at every line.\n"));
   note(report.misplaced, " has a line table that does not match its instructions, so gyre set no breakpoints in it.\n");
   note(report.given_up, " handles SIGTRAP or generates code, so gyre removed its line breakpoints at that point.\n");
   if (path.empty()) return absl::OkStatus();

@@ -17,6 +17,7 @@ struct LinePoint {
   uint32_t visit = 0;   // of that actor to the site, from 1
   bool is_line = true;  // false for a sampled site
   bool may_step = false;
+  bool enters_call = false;  // as in LineTable::Site
   bool has_started_threads = false;
 };
 

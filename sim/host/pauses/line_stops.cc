@@ -360,6 +360,7 @@ LineStops::Stop LineStops::OnBreakpoint(Thread& thread, Breakpoint& breakpoint) 
   if (!is_point) return Stop::kHandled;
   LinePoint point = Visit(thread, site.name, goroutine.id);
   point.may_step = true;
+  point.enters_call = site.enters_call;
   point.is_line = table.has_lines;
   if (node_.config->at_line)
     visited_line_ = point.is_line ? SourceLine{table.files[site.file], site.line} : SourceLine();

@@ -50,7 +50,7 @@ class LineTableReader {
     } else if (binary_.is_own || own_.may_add()) {
       const bool has_own_units = ReadDwarf(elf) || ReadDebugFile(elf);
       table_.lacks_lines = !has_own_units && table_.sites.empty() && own_.Has(binary_.path, binary_.is_own);
-      table_.other_code.is_own = table_.lacks_lines && own_.Has(binary_.path, !binary_.is_foreign_library);
+      table_.other_code.is_own = table_.lacks_lines && own_.Has(binary_.path, !binary_.is_installed);
     }
     std::stable_sort(table_.sites.begin(), table_.sites.end(),
                      [](const auto& a, const auto& b) { return a.offset < b.offset; });
@@ -74,14 +74,16 @@ class LineTableReader {
       end = std::min(end, code.text.offset + code.text.length);
       const auto site = std::ranges::lower_bound(table_.sites, begin, {}, &LineTable::Site::offset);
       const bool has_lines = site != table_.sites.end() && site->offset < end;
-      if (begin >= code.text.offset && begin < end && !has_lines) code.functions.push_back({begin, end - begin});
+      if (begin < code.text.offset || begin >= end) return;
+      if (!has_lines) code.functions.push_back({begin, end - begin});
+      if ((has_lines || code.is_own) && !code.string_slots.empty()) code.own_functions.push_back({begin, end - begin});
     };
     if (go.has_value()) {
       go->VisitFunctions([&](const std::string& path) { return !go->IsOfRuntime(path) && own_.Has(path, true); },
                          [&](uint64_t begin, uint64_t end) { add(begin - code.moved, end - code.moved); });
       return;
     }
-    code.sync_slots = SyncSlots(elf);
+    FindCalledSlots(elf, &code);
     const std::vector<uint64_t> starts = image_.FunctionStarts();
     for (size_t i = 0; i < starts.size(); ++i) add(starts[i], i + 1 < starts.size() ? starts[i + 1] : UINT64_MAX);
   }

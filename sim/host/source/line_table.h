@@ -18,6 +18,8 @@ struct LineTable {
     uint32_t line = 0;      // 0 without debug information
     uint32_t original = 0;  // the bytes that a breakpoint replaces
     uint64_t name = 0;      // for decisions; the same in a build elsewhere
+    // It calls a string function of the C library, and a pause begins inside that function.
+    bool enters_call = false;
   };
 
   // The functions that have no line of the user's (sampled_sites.h).
@@ -26,7 +28,9 @@ struct LineTable {
     ElfImage::Range text = {};
     uint64_t moved = 0;  // the linked address of the text, less its offset
     std::set<uint64_t> sync_slots = {};
-    bool is_own = false;  // the user's own code, which gets a denser sample
+    std::set<uint64_t> string_slots = {};
+    std::vector<ElfImage::Range> own_functions = {};  // with or without lines; sampled for calls through `string_slots`
+    bool is_own = false;                              // the user's own code, which gets a denser sample
   };
 
   std::string binary = {};
@@ -43,9 +47,9 @@ struct LineTable {
 struct BinaryFile {
   int fd = -1;  // borrowed
   std::string path;
-  bool is_own = false;              // unless --sources says otherwise
-  bool is_foreign_library = false;  // a shared library outside the project, as in a conda environment
-  std::string root;                 // the prefix under which the process's files are visible
+  bool is_own = false;        // unless --sources says otherwise
+  bool is_installed = false;  // a shared library or a tool outside the project, as in a conda environment
+  std::string root;           // the prefix under which the process's files are visible
 };
 
 // The statements of the user's source files. The table is empty if the file is not a valid ELF file.

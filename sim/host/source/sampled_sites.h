@@ -4,14 +4,13 @@
 #include <gelf.h>
 
 #include <cstdint>
-#include <set>
 
 #include "sim/host/source/line_table.h"
 
 namespace gyre {
 
-// The slots of the global offset table that the loader fills with thread and lock functions.
-std::set<uint64_t> SyncSlots(Elf* elf);
+// Finds the slots of the global offset table that the loader fills with lock functions, and with string functions.
+void FindCalledSlots(Elf* elf, LineTable::OtherCode* code);
 
 // One sample of the sites in `lines.other_code`. Samples with consecutive values of `round` cover different functions,
 // until all have had their turn. `fd` is the open binary.

@@ -3,10 +3,12 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include <filesystem>
 #include <string>
 #include <tuple>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/host/source/line_report.h"
 #include "sim/host/source/sampled_sites.h"
@@ -19,6 +21,19 @@ std::string RootPrefixOf(const Process& process) { return Concat("/proc/", proce
 
 ScopedFd OpenBinary(const Process& process, const std::string& path) {
   return ScopedFd(open((RootPrefixOf(process) + path).c_str(), O_RDONLY | O_CLOEXEC));
+}
+
+// Whether a user's command finds the program on its PATH, or the program is a helper of such a tool.
+bool IsTool(const NodeSpec& spec, const std::filesystem::path& program) {
+  if (program.native().find("/libexec/") != std::string::npos) return true;
+  for (const auto& [name, value] : spec.program.env) {
+    if (name != "PATH") continue;
+    for (const absl::string_view directory : absl::StrSplit(value, ':')) {
+      std::error_code error;
+      if (std::filesystem::canonical(ToStd(directory) / program.filename(), error) == program) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
@@ -35,14 +50,18 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   struct stat status {};
   if (fstat(file.get(), &status) != 0) return nullptr;
   const std::string project = ProjectOf(*node_.spec);
-  using TableKey = std::tuple<std::string, FileIdentity, bool, std::vector<std::string>, std::string>;
+  const bool is_outside = project.empty() || !path.starts_with(project + "/");
+  const bool is_installed = is_own && is_outside && !is_server && (is_shared_library || IsTool(*node_.spec, path));
+  using TableKey = std::tuple<std::string, FileIdentity, bool, bool, std::vector<std::string>, std::string>;
   static auto& tables = *new std::map<TableKey, LineTable>;
-  const auto [known, is_new] = tables.try_emplace({path, IdentityOf(status), is_own, node_.config->sources, project});
+  const auto [known, is_new] =
+      tables.try_emplace({path, IdentityOf(status), is_own, is_installed, node_.config->sources, project});
   LineTable& table = known->second;
-  const bool is_foreign = is_shared_library && (project.empty() || !path.starts_with(project + "/"));
-  if (is_new) table = ReadLineTable({file.get(), path, is_own, is_foreign, RootPrefixOf(process)}, own_);
+  if (is_new) table = ReadLineTable({file.get(), path, is_own, is_installed, RootPrefixOf(process)}, own_);
   if (LineReport* report = node_.config->line_report) {
-    if (table.lacks_lines && !own_.IsLibrary(path)) report->without_lines.insert(path);
+    // The user does not compile the tools that a command runs, such as cargo.
+    const bool is_tool = !project.empty() && !table.other_code.is_own;
+    if (table.lacks_lines && !own_.IsLibrary(path) && !is_tool) report->without_lines.insert(path);
     if (table.is_misplaced) report->misplaced.insert(path);
   }
   if (!table.debug_file.empty() && !table.sites.empty()) node_.NoteOpened(table.debug_file);

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`gyre debug` with a real gdb, and the options of `gyre replay` that look into a run. The guide has more sessions."""
 
+import errno
 import os
 import platform
 import re
@@ -45,6 +46,24 @@ int main(void) {
     write(connection, &letter, 1);
     read(connection, &(char){0}, 1);
   }
+}
+"""
+THREAD_LOCALS = r"""#include <pthread.h>
+#include <stdlib.h>
+#include <unistd.h>
+__thread int own = 1;
+__thread _Alignas(64) char aligned[3];
+void* work(void* unused) {
+  own = 2;
+  usleep(1000);
+  close(99);
+  abort();
+}
+int main(void) {
+  pthread_t thread;
+  pthread_create(&thread, 0, work, 0);
+  chdir("/missing");
+  pthread_join(thread, 0);
 }
 """
 
@@ -93,6 +112,13 @@ class Debugger(runs.RunsTestCase):
         self.gyre("run", "--seed", 1, "--", "./slow", status=1)
         out, _ = self.session("break tick", *["reverse-continue"] * 3, "continue")
         self.assertEqual(re.findall(r"tick \(round=(\d+)\)", out), ["1499", "1498", "1497", "1498"])
+
+    def test_each_thread_has_its_own_thread_local_variables(self):
+        self.compile("locals", THREAD_LOCALS)
+        self.gyre("run", "--seed", 1, "--late", 0, "--", "./locals", status=1)
+        show = ("print own", "print (int)errno")
+        out, _ = self.session(*show, "thread 1", *show)
+        self.assertEqual(re.findall(r"(?m)^\$\d = (\d+)", out), ["2", str(errno.EBADF), "1", str(errno.ENOENT)])
 
     def test_writes_are_refused(self):
         self.record_race()

@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/debug/thread_locals.h"
 
 namespace gyre::debug {
 namespace {
@@ -163,6 +164,7 @@ std::string GdbStub::Query(std::string_view packet) {
                                      [this](std::string* out, const ThreadInfo& each) { *out += NameOf(each.id); }));
   }
   if (packet == "qsThreadInfo") return "l";
+  if (packet.starts_with("qGetTLSAddr:")) return FindThreadLocal(packet.substr(sizeof "qGetTLSAddr:" - 1));
   if (!packet.starts_with("qRcmd,")) return "";
   return RunMonitor(absl::HexStringToBytes(ToAbsl(packet.substr(sizeof "qRcmd," - 1))));
 }
@@ -238,6 +240,14 @@ std::string GdbStub::ReadMemory(std::string_view arguments) {
   request.size = std::min<uint64_t>(size, kMaxPacketBytes / 2);
   const std::string bytes = timeline_.Inspect(std::move(request)).bytes;
   return bytes.empty() ? kError : absl::BytesToHexString(bytes);
+}
+
+// `arguments` are THREAD,OFFSET,LINK_MAP.
+std::string GdbStub::FindThreadLocal(std::string_view arguments) {
+  const std::optional<ThreadId> thread = ParseThread(arguments.substr(0, arguments.find(',')));
+  const auto [unused, offset, link_map] = NumbersIn(arguments);
+  const uint64_t block = thread.has_value() ? ThreadLocalBlock(&timeline_, &files_, *thread, link_map) : 0;
+  return block == 0 ? kError : absl::StrFormat("%x", block + offset);
 }
 
 std::string GdbStub::InsertBreakpoint(uint64_t address) {

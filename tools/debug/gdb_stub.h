@@ -40,6 +40,7 @@ class GdbStub {
   std::string Transfer(std::string_view request);
   std::string RunMonitor(const std::string& command);
   std::string ReadMemory(std::string_view arguments);
+  std::string FindThreadLocal(std::string_view arguments);
   std::string ChangePoint(bool inserts, std::string_view arguments);
   std::string InsertBreakpoint(uint64_t address);
   std::string Continue(std::string_view actions);

@@ -4,6 +4,7 @@
 #include "tools/explain/story/race_table.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <set>
 
 #include "sim/base/concat.h"
@@ -29,10 +30,30 @@ std::string ActorOf(const ThreadEvent& event) {
   return event.goroutine != 0 ? Concat("goroutine ", event.goroutine) : Concat("thread ", event.thread);
 }
 
-std::string ShortPlaceOf(const ThreadEvent& event) {
-  const std::string& file = event.line.file;
-  return file.empty() ? "" : Concat(EscapeForTerminal(file.substr(file.rfind('/') + 1)), ":", event.line.number);
-}
+// Names each file by the shortest end of its path that no other file of the events has.
+class ShortPlaces {
+ public:
+  explicit ShortPlaces(const std::vector<ThreadEvent>& events) {
+    for (const ThreadEvent& event : events) paths_.insert(PathOf(event));
+  }
+
+  std::string Of(const ThreadEvent& event) const {
+    if (event.line.file.empty()) return "";
+    const std::string path = PathOf(event);
+    size_t slash = path.rfind('/');
+    const auto is_alike = [&](const std::string& other) { return other != path && other.ends_with(&path[slash]); };
+    while (slash > 0 && std::ranges::any_of(paths_, is_alike)) slash = path.rfind('/', slash - 1);
+    return Concat(EscapeForTerminal(path.substr(slash + 1)), ":", event.line.number);
+  }
+
+ private:
+  // Starts with a slash.
+  static std::string PathOf(const ThreadEvent& event) {
+    return (std::filesystem::path("/") / event.line.file).lexically_normal();
+  }
+
+  std::set<std::string> paths_;
+};
 
 // A pause ends its stretch.
 std::vector<ThreadStretch> StretchesOf(const std::vector<ThreadEvent>& events) {
@@ -106,13 +127,12 @@ std::string PaddedTo(size_t width, const std::string& text) {
   return text + std::string(width - std::min(width, WidthOf(text)), ' ');
 }
 
-std::string WaitsText(const std::vector<ThreadEvent>& events) {
+std::string WaitsText(const std::vector<ThreadEvent>& events, const ShortPlaces& names) {
   std::string text;
   size_t count = 0;
   for (const ThreadEvent& event : events) {
     if (event.kind != ThreadEvent::Kind::kWaits || ++count > kMaxRaceWaits) continue;
-    const std::string row =
-        Concat("  ", ActorOf(event), " at ", ShortPlaceOf(event), "  ", EscapeForTerminal(event.text));
+    const std::string row = Concat("  ", ActorOf(event), " at ", names.Of(event), "  ", EscapeForTerminal(event.text));
     text += Concat(Shortened(row, kRaceTableWidth), "\n");
   }
   if (count > kMaxRaceWaits) text += Concat("  and ", count - kMaxRaceWaits, " more\n");
@@ -158,11 +178,12 @@ std::string RaceTable(const std::vector<ThreadEvent>& events) {
   if (std::none_of(rows.begin(), rows.end(), [](const auto* row) { return row != nullptr && !row->text.empty(); }))
     return "";
   std::vector<std::string> actors;
+  const ShortPlaces names(events);
   size_t places = 0;
   for (const ThreadEvent* row : rows) {
     if (row == nullptr) continue;
     if (std::find(actors.begin(), actors.end(), ActorOf(*row)) == actors.end()) actors.push_back(ActorOf(*row));
-    places = std::max(places, WidthOf(ShortPlaceOf(*row)));
+    places = std::max(places, WidthOf(names.Of(*row)));
   }
   size_t width = kRaceColumnsWidth / actors.size();
   for (const std::string& actor : actors) width = std::max(width, actor.size() + 2);
@@ -173,13 +194,13 @@ std::string RaceTable(const std::vector<ThreadEvent>& events) {
       table += "  ...\n";
       continue;
     }
-    std::string line = Concat("  ", PaddedTo(places + 2, ShortPlaceOf(*row)));
+    std::string line = Concat("  ", PaddedTo(places + 2, names.Of(*row)));
     for (size_t i = 0; actors[i] != ActorOf(*row); ++i) line += PaddedTo(width, "|");
     if (row->kind != ThreadEvent::Kind::kRuns) line += Concat("[", ActionInWords(*row), row->text.empty() ? "]" : "] ");
     const size_t room = std::max(kRaceTableWidth, WidthOf(line) + width);
     table += Concat(Shortened(line + EscapeForTerminal(row->text), room), "\n");
   }
-  return table + WaitsText(events);
+  return table + WaitsText(events, names);
 }
 
 }  // namespace gyre

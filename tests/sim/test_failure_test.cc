@@ -5,11 +5,13 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "doctest/doctest.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/test_output/runner_commands.h"
+#include "sim/test_output/single_test.h"
 
 namespace gyre {
 namespace {
@@ -152,6 +154,52 @@ TEST_CASE("only the runner itself, with a count or with known options, proves th
     const auto has_nothing = [](std::string_view) { return false; };
     const TestCommand command = {absl::StrSplit(row.command, ' '), {}, has_nothing};
     CHECK(MissingProofOf(ReadTestResults(SavedOutput(Concat(row.file, ".txt"))), command).empty() == row.is_proven);
+  }
+}
+
+TEST_CASE("a command selects only the failed test, or is not built") {
+  struct Row {
+    const char* file;
+    const char* command;
+    const char* single;  // of the first failed test
+    const char* npm_script = nullptr;
+  };
+  const Row rows[] = {
+      {"cargo", "cargo test --lib", "cargo test --lib -- --exact keeps_stock"},
+      {"cargo", "cargo test -- --nocapture", "cargo test -- --nocapture --exact keeps_stock"},
+      {"ctest", "ctest -R u --test-dir b", "ctest --test-dir b -R ^unit$"},
+      {"ctest", "ctest --rerun-failed", ""},
+      {"go", "go test -run=Test ./...", "go test ./... -run ^TestStock$/^after_restart$"},
+      {"go", "go test . -args -x", ""},
+      {"go", "./shop.test -test.run Test -test.v", "./shop.test -test.run ^TestStock$/^after_restart$ -test.v"},
+      {"go", "./run-tests.sh", ""},
+      {"gtest", "./unit --gtest_filter=Shop.*", "./unit --gtest_filter=Shop.Known"},
+      {"jest-two", "npx jest -t shop", "npx jest -t ^shop known$"},
+      {"jest-two", "npm test", "npm test -- -t ^shop known$", "NODE_ENV=test jest --ci"},
+      {"jest-two", "npm test", "", "jest && eslint ."},
+      {"mocha-two", "mocha -g shop test", "mocha test --grep ^shop known$"},
+      {"node-spec", "node --test n.js", "node --test --test-name-pattern=^(keeps stock|shop)$ n.js"},
+      {"node-tap", "node --test n.js", "node --test --test-name-pattern=^(keeps stock)$ n.js"},
+      {"node-tap", "npm test", "", "node --test n.js"},
+      {"pytest", "python3 -m pytest -q a b -k c", "python3 -m pytest -q -k c test_shop.py::test_orders_are_kept"},
+      {"pytest", "pytest --unknown tests", ""},
+      {"pytest", "sh -c pytest", ""},
+      {"surefire", "mvn -o test", "mvn -o test -Dtest=shop.ShopTest#known -Dsurefire.failIfNoSpecifiedTests=false"},
+      {"surefire", "mvn verify", ""},
+      {"unittest-class", "python3 -m unittest", ""},
+      {"vitest", "vitest run", "vitest run -t ^ ?shop known$ a.test.js"},
+      {"vitest", "vitest run src", "vitest run src -t ^ ?shop known$"},
+  };
+  const auto read = [](const std::string& path) {
+    return Concat(path.ends_with(".sh") ? "#!" : "\177ELF", " test.failfast GTEST_SHARD_INDEX");
+  };
+  for (const Row& row : rows) {
+    CAPTURE(std::string(row.command));
+    const std::string echo = row.npm_script == nullptr ? "" : Concat("> shop@1.0.0 test\n> ", row.npm_script, "\n\n");
+    const std::string output = echo + SavedOutput(Concat(row.file, ".txt"));
+    const TestFailure failure = FindTestFailure(output);
+    const std::string& test = failure.id.empty() ? failure.test : failure.id;
+    CHECK(absl::StrJoin(CommandOfSingleTest(absl::StrSplit(row.command, ' '), output, test, read), " ") == row.single);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/witness.h"
+#include "sim/base/colors.h"
 
 namespace gyre {
 namespace {
@@ -52,10 +53,11 @@ Verdict CheckCommands(const History& history, const CheckOptions& options) {
     ++counts.failed;
     verdict.valid = Validity::kInvalid;
     if (verdict.anomalies.size() >= kMaxAnomaliesOfAKind) continue;
+    const std::string printed = WithoutColors(ended[kPrinted].AsString());
     verdict.anomalies.push_back({"command-failed", Json::ObjectOf({{"ops", Positions(history, i)},
                                                                    {"command", op.value},
                                                                    {"status", ended[kStatus]},
-                                                                   {"printed", ended[kPrinted]}})});
+                                                                   {"printed", printed}})});
     if (ended.size() > kFailure) verdict.anomalies.back().witness.Set("failure", ended[kFailure]);
   }
   if (unfinished.has_value()) {

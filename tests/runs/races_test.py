@@ -7,6 +7,7 @@ import json
 import os
 import platform
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -19,6 +20,7 @@ from golden import Message
 
 RACES = Path(__file__).resolve().parents[1] / "races"
 OUTPUTS = RACES.parent / "sim/test_outputs"
+PYTHON = "/usr/bin/python3"
 DATE = ("--date", "2031-05-17")
 IDS = ("-w", "unique-ids", "--bin", "./ids", "--node-count", 1, "--time-limit", 2)
 
@@ -50,6 +52,46 @@ DEADLINE_JS = """const fs = require("fs");
 const start = Date.now();
 for (let i = 0; i < 20; i++) fs.statSync(".");
 if (Date.now() - start > 50) throw new Error("slow");
+"""
+SHARES_PORT = """import select, socket
+first = socket.create_server(("127.0.0.1", 7200), reuse_port=True)
+second = socket.create_server(("127.0.0.1", 7200), reuse_port=True)
+clients = [socket.create_connection(first.getsockname()) for _ in range(2)]
+print("listeners:", len(select.select([first, second], [], [], 1)[0]))
+"""
+# The first test needs a longer delay than the second.
+TWO_DEADLINES = """import time, unittest
+class Deadlines(unittest.TestCase):
+    def check(self, limit):
+        start = time.monotonic()
+        for _ in range(5):
+            time.sleep(0.003)
+        self.assertLess(time.monotonic() - start, 0.015 + limit)
+    def test_long(self): self.check(0.1)
+    def test_short(self): self.check(0.01)
+unittest.main()
+"""
+# Prints what GoogleTest prints. In the whole suite, Shop.Slow fails only if four of its steps are delayed.
+BLURRED_SUITE = r"""#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+const char* variable = "GTEST_SHARD_INDEX";
+static long Milliseconds(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+int main(int argc, char** argv) {
+  int late = 0;
+  for (int i = 0; i < 12; ++i) {
+    const long start = Milliseconds();
+    usleep(3000);
+    late += Milliseconds() - start > 5;
+  }
+  if (late < (argc == 1 ? 4 : 1)) return 0;
+  printf("[ RUN      ] Shop.Slow\n[  FAILED  ] Shop.Slow\n[  PASSED  ] %d tests.\n 1 FAILED TEST\n", argc == 1);
+  return 1;
+}
 """
 # The arguments of --ignore for the failed tests in a file of tests/sim/test_outputs.
 FAILED_TESTS = {
@@ -177,6 +219,41 @@ class Races(RacesTestCase):
         self.build("lock_order.c", "objcopy --strip-all --add-gnu-debuglink=lock_order.debug lock_order")
         self.assert_found("lock_order.c:[56]", "./lock_order")
 
+    def test_a_race_inside_the_c_library(self) -> None:
+        self.build("lost_append.c", "cc -O1 -g -pthread lost_append.c -o race")
+        out = " ".join(self.search_libraries("./race").out.split())
+        self.assertRegex(out, r"is paused for \S+ \S+ in libc.so.6 .*?, called from lost_append.c:10")
+        Message("races-ordering-bug").assert_in(out)
+        self.gyre("replay", "--strict", status=1)
+
+    def test_the_seed_chooses_among_listeners_that_share_a_port(self) -> None:
+        self.write("share.py", SHARES_PORT)
+        outputs = (self.run_command("--seed", seed, "--late", 0, PYTHON, "-S", "share.py", status=0).out for seed in range(1, 9))
+        self.assertEqual({out.splitlines()[0] for out in outputs}, {"listeners: 1", "listeners: 2"})
+
+    def test_files_with_the_same_name_are_told_apart(self) -> None:
+        for directory, text in (("src", "extern int done;\nvoid* work(void* p) {\n  done = 1;\n  return p;\n}\n"),
+                                ("tests", "#include <pthread.h>\nint done;\nvoid* work(void*);\nint main(void) {\n"
+                                 "  pthread_create(&(pthread_t){0}, 0, work, 0);\n  usleep(100);\n  return !done;\n}\n")):
+            os.mkdir(self.path(directory))
+            self.write(f"{directory}/worker.c", text)
+        subprocess.run("cc -g -w -pthread src/worker.c tests/worker.c -o race".split(), cwd=self.scratch, check=True)
+        self.run_command("./race")
+        out = self.gyre("bisect", status=None).out
+        self.assertRegex(out, r"(?m)^  tests/worker.c:7 .*return !done;")
+        self.assertNotRegex(out, r"(?m)^  worker.c")
+
+    def test_an_installed_tool_needs_no_debug_information(self) -> None:
+        os.makedirs(self.path("project"))
+        os.makedirs(self.path("tools/release"))
+        self.write("tools/release/.cargo-lock", "")
+        self.build("unusual.c", "cc -pthread unusual.c -o tools/release/tool")
+        def output(path: str) -> str:
+            words = [runs.GYRE, "run", "--seed", "1", "--env", f"PATH={path}", "../tools/release/tool", "plain"]
+            return subprocess.check_output(words, cwd=self.path("project"), text=True)
+        Message("races-cargo-profile").assert_in(output("/usr/bin"))
+        self.assertNotIn("debug information", " ".join(output(self.path("tools/release")).split()))
+
     def test_a_node_with_a_stripped_library(self) -> None:
         os.mkdir(self.path("vendor"))
         self.build("ids.c", "cc -O1 -s -shared -fPIC -pthread -Dmain=serve ids.c -o vendor/libids.so")
@@ -300,6 +377,37 @@ class Suites(RacesTestCase):
         for name, lines in ("TestSell", "[67]"), ("TestBook/<a&b>", "1[12]"):
             self.assertRegex(cases[name].attrib["message"], rf"suite.c:{lines}\b")
             self.assertIn(f"FAIL: {name}", self.gyre(*cases[name].text.split()[1:], status=1).out)
+
+    @runs.long
+    def test_tests_are_listed_by_their_delay_with_their_own_commands(self) -> None:
+        self.write("deadlines.py", TWO_DEADLINES)
+        out = self.run_command("--keep-going", "--seeds", "1-12", PYTHON, "-S", "deadlines.py").out
+        self.assertEqual(re.findall(r"(?m)^(test_\w+) \(", out), ["test_short", "test_long"])
+        for name, line in zip(("test_short", "test_long"), re.findall(r"Search only this test:  (.*)", out), strict=True):
+            alone = self.gyre(*shlex.split(line)[1:], status=1).out
+            self.assertRegex(alone, rf"(?s)FAIL: {name} .*Ran 1 test ")
+            self.assertNotIn("Search only", alone)
+
+    def test_a_failure_with_many_pauses_is_explained_with_its_test_alone(self) -> None:
+        self.write("suite.c", BLURRED_SUITE)
+        subprocess.run("cc -g suite.c -o suite".split(), cwd=self.scratch, check=True)
+        out = self.run_command("--seeds", "1-400", "./suite").out
+        Message("races-explained-alone").assert_in(out)
+        self.assertIn("--gtest_filter=Shop.Slow", self.read("store/latest/run.json"))
+        self.gyre("replay", "--strict", status=1)
+        self.gyre(*shlex.split(re.findall(r"alone:  (.*)", out)[0])[1:], status=1)
+
+    def test_a_pass_with_few_seeds_is_weak(self) -> None:
+        Message("races-weak-pass").assert_in(self.run_command("--seeds", "1-3", "true", status=0).out)
+        self.assertNotIn("weak", self.run_command("--seeds", "1-20", "true", status=0).out)
+        os.symlink("/bin/true", self.path("cargo"))
+        Message("races-cheaper-seeds").assert_in(self.gyre("run", "--time-budget", "0.001", "./cargo", "test", status=0).out)
+
+    def test_colors_are_removed_from_the_output(self) -> None:
+        self.write("red.sh", r"printf '\033[31mFAIL\033[39m total\n'; exit 1")
+        for done in self.run_command("--seed", 1, "sh", "red.sh"), self.gyre("replay", status=1), self.gyre("explain"):
+            self.assertRegex(done.out, r"FAIL\s+total")
+            self.assertNotIn("x1b", done.out)
 
     def test_ignored_tests_do_not_end_the_search(self) -> None:
         self.build("suite.c")

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "absl/strings/str_format.h"
+#include "sim/base/colors.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -13,6 +14,7 @@
 #include "tools/base/progress.h"
 #include "tools/cli/command.h"
 #include "tools/cli/coverage_file.h"
+#include "tools/cli/failed_test_alone.h"
 #include "tools/cli/stored_run.h"
 #include "tools/cli/why_late.h"
 #include "tools/explain/command_hints.h"
@@ -84,7 +86,7 @@ class CommandOutput {
 
  private:
   void PrintUpTo(size_t end) {
-    console_.PrintLines(EscapeLines(std::string_view(text_).substr(0, end)));
+    console_.PrintLines(EscapeLines(WithoutColors(std::string_view(text_).substr(0, end))));
     std::fflush(console_.out);
     text_.erase(0, end);
   }
@@ -266,8 +268,7 @@ class CommandRuns {
     }
     if (passed == 0 && ignored > 0) console_.Print("No seed passed outright, but the runner ran the whole suite.\n");
     if (docker_.has_value()) console_.Print(DockerTotals(config_, *docker_));
-    if (is_cut)
-      console_.Print("To try more seeds, raise --time-budget SECONDS, or compile once with --prepare COMMAND.\n");
+    if (!Interrupted()) console_.Print(AdviceAfterPass(config_, suite_.seeds(), is_cut));
     if (leaky != nullptr) PrintLeak(*leaky);
     return ExitStatus::kValid;
   }
@@ -292,14 +293,17 @@ class CommandRuns {
     test->why = EscapeForTerminal(first.text);
     if (first.valid != Validity::kInvalid || Interrupted()) return StatusOf(first);
     const WhyLateRequest request{options_.search, options_.place.store, test->failures < suite_.seeds(), test->name};
-    const absl::StatusOr<StoredCause> found = FindWhyLate(aimer_.ConfigOf(first.seed), request, console_);
+    const absl::StatusOr<StoredCause> found =
+        FindWhyTestFails(config_, aimer_.ConfigOf(first.seed), first, request, console_);
     const bool differs = found.ok() ? found->digest != first.digest : absl::IsFailedPrecondition(found.status());
     if (differs && first.leak.empty()) {
       test->why = "NOT REPRODUCED: a second run of this seed behaved differently.";
       return ExitStatus::kNotReproduced;
     }
     if (found.ok()) {
-      test->why = PauseSentence(*found->cause.pauses);
+      test->why = DelaySentence(*found->cause.pauses, " ") + PauseSentence(*found->cause.pauses);
+      test->delay = NeededDelay(*found->cause.pauses);
+      test->alone = found->alone;
       test->table = PauseTable(*found->cause.pauses) + found->advice;
     }
     if (found.ok() && found->run.ok()) {
@@ -348,8 +352,9 @@ class CommandRuns {
     Count(again->record.result.valid == Validity::kInvalid ? again->record.result : first, ExitStatus::kInvalid);
     console_.Print(Concat(first.leak.empty() ? "Reproduce it:  " : "Run it again:  ", ShellCommand(config), "\n\n"));
     std::fflush(console_.out);
+    const WhyLateRequest request{options_.search, options_.place.store, passed > 0, FirstTestNotIgnored()};
     const absl::StatusOr<Cause> cause =
-        TellWhyLate(config, {options_.search, options_.place.store, passed > 0, FirstTestNotIgnored()}, console_);
+        TellWhyLate(config, FindWhyTestFails(config_, config, first, request, console_), request, console_);
     if (!cause.ok()) console_.Complain(cause.status());
     if (cause.ok() && cause->pauses->kind == PauseCause::Kind::kAlways) {
       const std::string hint = HintForCommand(config_, again->result);

@@ -10,6 +10,7 @@
 #include "tools/cli/stored_run.h"
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/pause_story.h"
 #include "tools/run/run_files.h"
 #include "tools/search/pauses.h"
 #include "tools/store/store.h"
@@ -75,14 +76,19 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
   if (Interrupted()) return absl::CancelledError("Interrupted.");
   const absl::StatusOr<std::string> run = StoreWithCause(*found, request.store, &*entry);
   const bool is_unfinished = found->cause.pauses->kind == PauseCause::Kind::kPauses && !shrinker.is_finished();
-  return StoredCause{found->cause, found->failure.digest, run,
-                     is_unfinished && run.ok() ? AdviceToContinue(*run, request.store, request.search) : ""};
+  const std::string advice = is_unfinished && run.ok() ? AdviceToContinue(*run, request.store, request.search) : "";
+  return StoredCause{found->cause, found->failure.digest, run, advice, shrinker.size().pauses, found->smallest};
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
-  const absl::StatusOr<StoredCause> found = FindWhyLate(config, request, console);
+  return TellWhyLate(config, FindWhyLate(config, request, console), request, console);
+}
+
+absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<StoredCause>& found,
+                                  const WhyLateRequest& request, const Console& console) {
   if (!found.ok()) return found.status();
   const CauseWords words = InWords(found->cause);
+  console.Print(DelaySentence(*found->cause.pauses, "\n"));
   console.Print(Concat(Painted(Paint::kStrong, words.why, console.colour), "\n", words.evidence));
   if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
@@ -90,6 +96,7 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest&
     console.Print(Concat("\nReplay with no other ", config.docker ? "delays" : "pauses", ":  ", ProgramName(),
                          " replay", run, "\n", found->advice));
   }
+  console.Print(found->alone);
   return found->cause;
 }
 

@@ -22,6 +22,9 @@ struct StoredCause {
   std::string digest;               // of the given run, when it was repeated
   absl::StatusOr<std::string> run;  // its directory
   std::string advice;               // how to continue an unfinished search; otherwise empty
+  size_t pauses = 0;                // that are left
+  RunConfig smallest = {};          // the stored run
+  std::string alone = {};           // a line with the command that runs only the failed test; may be empty
 };
 // Like TellWhyLate, but prints only its progress.
 absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
@@ -29,5 +32,8 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
 // Finds and prints the pauses that trigger the failure. Stores a run with only those pauses as the latest run.
 // REQUIRES: LoneTestOf(config).
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
+// Prints a cause that is already found.
+absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<StoredCause>& found,
+                                  const WhyLateRequest& request, const Console& console);
 
 }  // namespace gyre

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fstream>
 #include <string_view>
+#include <utility>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
@@ -28,6 +29,36 @@ constexpr std::string_view kOptionalServices[] = {"/dbus/", "/dev/log", "/nscd/"
 constexpr std::string_view kUnknownHost[] = {"Could not resolve host",     "ENOTFOUND",
                                              "Name or service not known",  "UnknownHostException",
                                              "failure in name resolution", "no such host"};
+
+// A flaky test often first fails after ten or twenty seeds.
+constexpr uint64_t kMinSeedsOfStrongPass = 20;
+
+// How to make a seed cheaper, by the programs in the command.
+constexpr std::pair<std::string_view, std::string_view> kCheaperSeeds[] = {
+    {"go", "compile once with --prepare 'go test -c PACKAGE', and run the test binary"},
+    {"cargo", "compile once with --prepare 'cargo test --no-run'"},
+    {"mvn mvnw", "compile once with --prepare 'mvn test-compile', and select tests with -Dtest=CLASS"},
+    {"gradle gradlew", "compile once with --prepare 'gradle testClasses', and select tests with --tests CLASS"},
+    {"make ninja cmake meson", "compile once with --prepare COMMAND, and run the test binary"},
+    {"ctest", "select fewer tests with ctest -R NAME"},
+    {"pytest py.test pytest-3 unittest", "select fewer tests by file or with -k NAME"},
+    {"jest mocha vitest node npm pnpm yarn rspec", "run one test file"},
+};
+
+std::string_view HowToMakeSeedsCheaper(const std::vector<std::string>& run_words) {
+  const auto command = std::ranges::find(run_words, "--");
+  const bool is_prepared = std::find(run_words.begin(), command, "--prepare") != command;
+  for (auto word = command; word != run_words.end(); ++word) {
+    // The argument of `sh -c` starts with the program.
+    const std::string program = word->substr(0, word->find(' '));
+    const std::string name = Concat(" ", program.substr(program.rfind('/') + 1), " ");
+    for (const auto& [names, advice] : kCheaperSeeds) {
+      if (Concat(" ", names, " ").find(name) == std::string::npos) continue;
+      if (!is_prepared || !advice.starts_with("compile")) return advice;
+    }
+  }
+  return "run fewer tests";
+}
 
 // proc(5): the state 0A is LISTEN.
 bool MachineListensAt(uint32_t port) {
@@ -81,6 +112,17 @@ std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::str
       Concat("Hint: gyre does not pass on environment variables that look like secrets. If the test needs "
              "them, add: --env ",
              absl::StrJoin(names, " --env "), "\n"));
+}
+
+std::string AdviceAfterPass(const RunConfig& config, uint64_t seeds, bool is_cut) {
+  // The test passes all seeds with a probability of about 0.7.
+  const std::string weak = seeds == 0 || seeds >= kMinSeedsOfStrongPass
+                               ? ""
+                               : Concat("This is weak evidence: a test that fails with 1 seed in ", 3 * seeds,
+                                        " would probably have passed too.\n");
+  if (!is_cut) return weak.empty() ? "" : weak + "To try more seeds, use --seeds 1-100.\n";
+  return Concat(weak, "To try more seeds, raise --time-budget SECONDS, or ",
+                HowToMakeSeedsCheaper(config.typed.run_words), ".\n");
 }
 
 std::string DockerTotals(const RunConfig& config, const DockerUse& use) {

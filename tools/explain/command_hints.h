@@ -1,6 +1,7 @@
 // Describes how a user's command exited, and what it may have needed that the simulation lacks. One thread.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,10 @@ std::string HintForCommand(const RunConfig& config, const RunResult& result);
 // A hint that names the secret environment variables withheld from the command, or empty if there are none. With
 // `output`, names only the variables that the output mentions.
 std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::string_view> output = std::nullopt);
+
+// For a search in which all `seeds` passed: says if they are too few, and how to try more. `is_cut`: the time budget
+// ended the search. May be empty.
+std::string AdviceAfterPass(const RunConfig& config, uint64_t seeds, bool is_cut);
 
 // Lines about the Docker engine. `use` has the sums of all seeds.
 std::string DockerTotals(const RunConfig& config, const DockerUse& use);

@@ -1,5 +1,3 @@
-#include "tools/base/console.h"
-#include "tools/base/program_name.h"
 #include "tools/explain/search_text.h"
 
 #include <algorithm>
@@ -8,7 +6,9 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
 #include "tools/store/store.h"
 
 namespace gyre {

@@ -90,13 +90,16 @@ std::string SuiteReport::WhyUnproven() const {
 }
 
 std::string SuiteReport::FailedText() const {
+  std::vector<Test> sorted = tests_;
+  std::ranges::stable_sort(sorted, {}, [](const Test& test) { return test.delay ? test.delay->ns() : INT64_MAX; });
   std::string text;
-  for (const Test& test : tests_) {
+  for (const Test& test : sorted) {
     if (test.is_ignored) continue;
     absl::StrAppendFormat(&text, "\n%s: %d of %d seeds, first seed %d\n  %s\n%s  Reproduce it:  %s\n",
                           EscapeForTerminal(LabelOf(test)), test.failures, seeds_, test.first.seed, test.why,
                           test.table, test.command);
     if (!test.replay.empty()) text += Concat("  Replay with no other pauses:  ", test.replay, "\n");
+    if (!test.alone.empty()) text += Concat("  ", test.alone);
   }
   return text;
 }

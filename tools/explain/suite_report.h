@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,10 +18,12 @@ class SuiteReport {
     uint64_t failures = 0;
     bool is_ignored = false;
     // The caller sets these.
-    std::string why = {};  // safe for a terminal
+    std::string why = {};                // safe for a terminal
+    std::optional<Duration> delay = {};  // as of NeededDelay
     std::string table = {};
     std::string command = {};
     std::string replay = {};  // the command for the run with the fewest pauses
+    std::string alone = {};   // a line with the command that runs only this test
   };
 
   // `ignored` has parts of names.
@@ -39,6 +42,7 @@ class SuiteReport {
   // For a search in which every seed was ignored. Returns nothing if one of them is proven to have run the whole suite.
   // Otherwise returns the reason and the advice.
   std::string WhyUnproven() const;
+  // Lists the tests by the delay that they need, because a busy machine causes a short delay more often.
   std::string FailedText() const;
   std::string IgnoredText() const;
   // A test case for each test that failed. If none did, the command is the only case.

@@ -161,6 +161,25 @@ std::string AdviceToCompare(const PauseCause& cause) {
 
 }  // namespace
 
+std::optional<Duration> NeededDelay(const PauseCause& cause) {
+  if (cause.kind != PauseCause::Kind::kPauses) return Duration();
+  int64_t sum = 0;
+  for (const ThreadEvent& event : cause.events) sum += event.is_pause() ? event.span : 0;
+  if (cause.disturbances.empty() && sum == 0) return std::nullopt;
+  if (cause.disturbances.empty() && sum < kBriefPause) return Duration();
+  for (const Disturbance& each : cause.disturbances) sum += each.length.ns();
+  return Duration(sum);
+}
+
+std::string DelaySentence(const PauseCause& cause, std::string_view separator) {
+  const std::optional<Duration> delay = NeededDelay(cause);
+  const auto is_fault = [](const Disturbance& each) { return each.kind == Disturbance::Kind::kFault; };
+  if (cause.kind != PauseCause::Kind::kPauses || !delay || std::ranges::any_of(cause.disturbances, is_fault)) return "";
+  if (*delay == Duration()) return Concat("This is an ordering bug: it needs no noticeable delay.", separator);
+  return Concat("The failure needs a total delay of ", cause.is_smallest ? "" : "at most ", LengthInWords(*delay), ".",
+                separator);
+}
+
 std::string PauseSentence(const PauseCause& cause) {
   const std::string& directory = cause.directory;
   switch (cause.kind) {
@@ -209,7 +228,7 @@ std::string PauseTable(const PauseCause& cause) {
 
 void AddPauses(const PauseCause& cause, Story* story) {
   const std::string& directory = cause.directory;
-  story->why = PauseSentence(cause);
+  story->why = DelaySentence(cause, " ") + PauseSentence(cause);
   if (cause.kind == PauseCause::Kind::kAlways) {
     story->why += Concat(" ", absl::StrReplaceAll(absl::StripSuffix(AdviceToCompare(cause), "\n"), {{"\n", " "}}));
   }

@@ -141,9 +141,9 @@ absl::StatusOr<StoredCause> FindWhyTestFails(const RunConfig& command, const Run
   const bool is_of_test = !request.test.empty() || (!failed.names.empty() && failure.anomaly == "command-failed");
   if (!is_of_test || failed.runner.empty()) return FindWhyLate(failing, request, console);
   const std::string& test = request.test.empty() ? failed.names[0] : request.test;
+  TestAloneSearch search(request, console);  // its time budget begins here
   const std::optional<RunConfig> alone = WithOnlyTest(command, OutputOfRun(failing), test);
-  return alone.has_value() ? TestAloneSearch(request, console).Explain(failing, *alone, test)
-                           : FindWhyLate(failing, request, console);
+  return alone.has_value() ? search.Explain(failing, *alone, test) : FindWhyLate(failing, request, console);
 }
 
 }  // namespace gyre

@@ -1,6 +1,4 @@
 #include "tools/explain/search_text.h"
-#include "tools/base/console.h"
-#include "tools/base/program_name.h"
 
 #include <algorithm>
 #include <string_view>
@@ -8,7 +6,9 @@
 
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "tools/base/console.h"
 #include "tools/base/decimal.h"
+#include "tools/base/program_name.h"
 #include "tools/store/store.h"
 
 namespace gyre {

@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,10 +31,7 @@ namespace {
 
 constexpr int64_t kNever = INT64_MAX;
 constexpr int64_t kCheckEveryMs = 1000;
-constexpr int64_t kFirstRestartMs = 100;
-constexpr int64_t kLongestRestartMs = 60'000;
 constexpr int64_t kLongestCheckMs = 480'000;  // from the request; with a driver's grace period, the client's timeout
-constexpr int64_t kStartsForMs = 10'000;      // an end after that is no part of the start
 
 int64_t NowMs() {
   timespec now;
@@ -127,7 +125,7 @@ class Supervisor {
   pid_t program_ = 0;
   int64_t started_at_ = 0;
   int64_t restart_at_ = kNever;
-  uint32_t restarts_ = 0;
+  RestartPolicy restart_ = orders_.restart;
   bool is_healthy_ = false;
   bool is_completed_ = false;
   std::vector<Command> checks_;  // the one under way, if there is one
@@ -351,19 +349,16 @@ void Supervisor::OnProgramEnd(int status) {
   program_ = 0;
   if (is_stopping_) _exit(0);
   if (std::exchange(has_program_stopped_faults_, false)) SendNews("\"type\":\"program_ended\"");
-  const bool starts_again =
-      orders_.restart == Orders::Restart::kAlways || (orders_.restart == Orders::Restart::kOnFailure && status != 0);
-  if (starts_again && (orders_.most_restarts == 0 || restarts_ < orders_.most_restarts)) {
-    const int64_t now = NowMs();
-    if (now - started_at_ >= kStartsForMs) {
-      restarts_ = 0;
+  const int64_t now = NowMs();
+  if (const std::optional<int64_t> delay = restart_.OnExit(status, now - started_at_)) {
+    // After a shorter run, the program may only have been waiting for another service.
+    if (now - started_at_ >= RestartPolicy::kStableRunMs) {
       std::fprintf(stderr,
                    "{\"antithesis_assert\":{\"assert_type\":\"always\",\"condition\":false,\"message\":\"the program "
                    "of the container does not end by itself\",\"details\":{\"status\":%d}}}\n",
                    status);
     }
-    restart_at_ = now + std::min(kLongestRestartMs, kFirstRestartMs << std::min(restarts_, 10u));
-    ++restarts_;
+    restart_at_ = now + *delay;
     std::fprintf(stderr, "gyre: the program ended with status %d, and starts again\n", status);
     return;
   }

@@ -2,7 +2,6 @@
 
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 
 namespace gyre {
 namespace {
@@ -28,14 +27,6 @@ class Arguments {
   char** end_;
 };
 
-// "always", "on-failure:5"
-void ReadRestart(const char* text, Orders* orders) {
-  orders->restart = text[0] == 'a' ? Orders::Restart::kAlways : Orders::Restart::kOnFailure;
-  if (const char* most = std::strchr(text, ':')) {
-    orders->most_restarts = static_cast<uint32_t>(std::strtoul(most + 1, nullptr, 10));
-  }
-}
-
 }  // namespace
 
 void ReadUser(const char* text, Orders* orders) {
@@ -55,7 +46,7 @@ Orders ReadOrders(int argc, char** argv) {
     } else if (word == "user") {
       ReadUser(arguments.Take(), &orders);
     } else if (word == "restart") {
-      ReadRestart(arguments.Take(), &orders);
+      orders.restart = RestartPolicy(arguments.Take());
     } else if (word == "health") {
       Health& health = orders.health;
       for (int64_t* time : {&health.interval_ms, &health.timeout_ms, &health.start_period_ms}) {

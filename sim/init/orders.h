@@ -11,6 +11,8 @@
 
 #include <sys/types.h>
 
+#include "sim/init/restart_policy.h"
+
 namespace gyre {
 
 using Strings = std::vector<std::string>;
@@ -29,8 +31,7 @@ struct Orders {
   uid_t user = 0;
   gid_t group = 0;
   std::vector<gid_t> groups;
-  enum class Restart : uint8_t { kNever, kOnFailure, kAlways } restart = Restart::kNever;
-  uint32_t most_restarts = 0;  // 0: no limit
+  RestartPolicy restart;
   Health health;
   std::vector<Strings> after;  // run once the program has started
   std::vector<Strings> tests;

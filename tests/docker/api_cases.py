@@ -78,6 +78,25 @@ class Lifecycle(EngineCase):
         self.assertEqual(call("DELETE", "/containers/web", force=1).status, 204)
         self.assertEqual(container.call("GET", "json").status, 404)
 
+    def test_name_filter_is_a_regular_expression(self):
+        for name in ("app-db-1", "app-db-12", "my-app-db-1"):
+            Container(name=name)
+        for pattern, names in {"^/app-.*-1$": ["/app-db-1"], r"^app-db-\d{2}": ["/app-db-12"],
+                               "(?i)MY|-12": ["/app-db-12", "/my-app-db-1"]}.items():
+            listed = call("GET", "/containers/json", all=1, filters=json.dumps({"name": [pattern]})).json
+            self.assertEqual(sorted(each["Names"][0] for each in listed), names)
+
+    def test_a_long_run_resets_the_restart_delay(self):
+        """Seven quick exits raise the delay to 6.4 s. The eighth run is long, and the ninth is the last."""
+        script = "echo >> /runs; [ $(wc -l < /runs) != 8 ] || sleep 10; date +%s; exit 1"
+        container = Container(script, host={"RestartPolicy": {"Name": "on-failure", "MaximumRetryCount": 8}}).do("start")
+        while container.inspect()["State"]["Status"] != "exited":
+            time.sleep(5)
+        exits = [int(line) for line in container.logs()[0].split()]
+        self.assertEqual(len(exits), 9)
+        self.assertGreaterEqual(exits[7] - exits[6], 16)
+        self.assertLess(exits[8] - exits[7], 6)
+
     def test_auto_remove_and_restart_policy(self):
         gone = Container("true", host={"AutoRemove": True}).do("start")
         wait_for(lambda: gone.call("GET", "json").status == 404)

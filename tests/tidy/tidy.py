@@ -47,7 +47,7 @@ MAY_INCLUDE = {
     "sim/services": ["sim/base", "sim/history", "sim/nodes"],
     "tools": [],
     **{room: SIM + CHECKERS + ["workloads"] + TOOLS[:number] for number, room in enumerate(TOOLS)},
-    "tools/containers/engine": SIM + ["sim/init/runtime_line.h"] + TOOLS[:4],
+    "tools/containers/engine": SIM + ["sim/init/restart_policy.h", "sim/init/runtime_line.h"] + TOOLS[:4],
     "tools/trace": SIM + CHECKERS + ["workloads", "tools/base", "tools/secrets", "tools/wire"],
     "tools/secrets": ["sim/base"],
     "tools/wire": ["sim/base", "tools/secrets"],

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/init/restart_policy.h"
 #include "sim/loop/container_engine.h"
 #include "tools/containers/engine/api_json.h"
 #include "tools/containers/engine/bind_sources.h"
@@ -94,7 +95,7 @@ struct DockerContainer {
   int pid = 0;
   int exit_code = 0;
   std::string error;
-  uint32_t restarts = 0;
+  RestartPolicy restart;
   int64_t created_at = 0;  // ns since 1970
   int64_t started_at = 0;
   int64_t finished_at = 0;

@@ -172,7 +172,7 @@ Json InspectContainer(const EngineState& engine, const DockerContainer& containe
                          {"State", StateOf(container)},
                          {"Image", container.image.digest},
                          {"Name", Concat("/", container.name)},
-                         {"RestartCount", int64_t{container.restarts}},
+                         {"RestartCount", container.restart.restarts()},
                          {"Driver", "overlayfs"},
                          {"Platform", "linux"},
                          {"HostConfig", HostConfigOf(container)},

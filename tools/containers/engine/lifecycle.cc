@@ -1,6 +1,5 @@
 #include "tools/containers/engine/lifecycle.h"
 
-#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -70,6 +69,8 @@ void Lifecycle::Start(std::function<void(absl::Status)> done) const {
   if (container.on_started) return done(absl::FailedPreconditionError("container is already starting"));
   if (absl::Status assigned = AssignPorts(engine_, &container); !assigned.ok()) return done(assigned);
   container.on_started = std::move(done);
+  const Json& policy = Field(Field(container.request, "HostConfig"), "RestartPolicy");
+  container.restart = RestartPolicy(Concat(TextField(policy, "Name"), ":", IntField(policy, "MaximumRetryCount")));
   if (container.is_ryuk()) {
     OnStarted(0);
     return AddToLog(1, "level=INFO msg=Started! gyre needs no cleanup, so this container does nothing.\n");
@@ -236,26 +237,20 @@ void Lifecycle::EndRun(int status) const {
   }
 }
 
-bool Lifecycle::RestartsAfter(int status) const {
-  const Json& policy = Field(Field(container_->request, "HostConfig"), "RestartPolicy");
-  const std::string name = TextField(policy, "Name");
-  const int64_t limit = IntField(policy, "MaximumRetryCount");
-  if (name == "on-failure") return status != 0 && (limit == 0 || container_->restarts < limit);
-  return name == "always" || name == "unless-stopped";
-}
-
 void Lifecycle::OnExit(int status) const {
   DockerContainer& container = *container_;
   ++container.exits;
   container.outlives_stop = false;
   EndRun(status);
   EndFault(act_name::kPause, "killed");
-  const bool restarts = !std::exchange(container.is_stopping, false) && RestartsAfter(status);
+  const int64_t run_ms = (container.finished_at - container.started_at) / Milliseconds(1).ns();
+  const std::optional<int64_t> delay_ms =
+      std::exchange(container.is_stopping, false) ? std::nullopt : container.restart.OnExit(status, run_ms);
+  const bool restarts = delay_ms.has_value();
   container.state = restarts ? State::kRestarting : State::kExited;
   Rewire(engine_);
   if (restarts) {
-    const Duration wait = std::min(Seconds(60), Milliseconds(int64_t{100} << std::min(container.restarts++, 10U)));
-    engine_->site->Later(wait, [self = *this, runs = container.runs] {
+    engine_->site->Later(Milliseconds(*delay_ms), [self = *this, runs = container.runs] {
       if (self.container_->runs == runs) self.Launch();
     });
   }

@@ -54,7 +54,6 @@ class Lifecycle {
   void Kill(const std::string& death) const;
   void EndRun(int status) const;
   void OnExit(int status) const;
-  bool RestartsAfter(int status) const;
   Fault FaultOfNode(const char* f) const;
 
   EngineState* engine_;

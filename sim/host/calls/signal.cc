@@ -27,6 +27,7 @@
 #include "sim/host/calls/timer.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/jit_code.h"
+#include "sim/host/files/mount_plan.h"
 #include "sim/host/tracee/pending_signals.h"
 #include "sim/host/tracee/process_table.h"
 
@@ -255,10 +256,26 @@ Outcome KillAllOthers(Call& call, int signal) {
   return Return(0);
 }
 
+// Under Docker the container's program is process 1. From inside, it gets only the signals that it handles or blocks:
+// pid_namespaces(7).
+Outcome SignalProgram(Call& call, int signal) {
+  char link[32] = {};  // "/proc/3"
+  const bool has_link = readlinkat(call.node.root.get(), &kProgramLink[1], link, sizeof link - 1) > 0;
+  const int id = has_link ? static_cast<int>(std::strtol(link + sizeof "/proc", nullptr, 10)) : 0;
+  const Thread* const program = FindThread(call.node, id);
+  if (program == nullptr) return Pass();
+  const uint64_t taken = SignalSet(*program, "SigCgt") | BlockedMask(*program);
+  call.ReplaceArgument(0, static_cast<uint64_t>(id));
+  if ((taken & Bit(signal)) == 0) return PassWith(call, 1, 0);  // the kernel still checks the permission
+  return SendTo(call, signal, {program->process}, nullptr);
+}
+
 Outcome OnKill(Call& call) {
   const int target = static_cast<int>(call.args[0]);
   const int signal = static_cast<int>(call.args[1]);
   const bool stops = signal == SIGSTOP || signal == SIGCONT;
+  const bool is_signal = signal > 0 && signal <= kLastSignal;
+  if (target == 1 && is_signal && call.node.spec->container.has_value()) return SignalProgram(call, signal);
   if (target == -1 && !call.node.pid_namespace && !stops) return KillAllOthers(call, signal);
   std::vector<Process*> processes;
   if (target > 0) {

@@ -48,8 +48,8 @@ void EndByHeal(const History& history, const std::multiset<Instant>& known, Faul
   }
 }
 
-// Nearly every test stops its containers and then removes them. That is cleanup, unless a node has tried to use the
-// container in between.
+// Nearly every test stops its containers and then removes them. That is cleanup, unless a node has tried to connect
+// to the container in between. A client that closes an old connection often sends a last request on it.
 bool IsCleanup(const Op& end, Instant begun, const Trace& trace) {
   const Op& outcome = (&end)[1];  // the nemesis records the request and then the outcome
   if (!outcome.value.is_object() || outcome.value.AsObject().size() != 1) return false;
@@ -58,8 +58,8 @@ bool IsCleanup(const Op& end, Instant begun, const Trace& trace) {
   const uint32_t node = trace.EndpointOf(name);
   const auto first = trace.messages.begin() + static_cast<ptrdiff_t>(trace.FirstSent(begun.ns()));
   return std::none_of(first, trace.messages.end(), [&](const TraceMessage& message) {
-    return message.sent <= end.time.ns() && message.to == node &&
-           (message.size > 0 || message.read == kNoMessageNumber);
+    return message.sent <= end.time.ns() && message.to == node && message.size == 0 &&
+           trace.types[message.type].ends_with(" connect");
   });
 }
 

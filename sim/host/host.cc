@@ -100,7 +100,7 @@ class ProcessHost : public Host {
     return node;
   }
 
-  Node* AddContainer(NodeSpec spec, uint32_t index) override {
+  Node* AddContainer(NodeSpec spec, uint32_t index, StartDelays delays) override {
     if (!container_config_.has_value()) container_config_ = ConfigOfContainers();
     for (HostConfig* config : {&config_, &*container_config_}) {
       config->nodes[index] = spec.name;
@@ -111,6 +111,7 @@ class ProcessHost : public Host {
     const NodeFilters& filters = FiltersOf(spec);
     added_[index] = std::make_unique<ProcessNode>(*container_config_, filters, *watchdog_, directories_,
                                                   shared_volumes_, std::move(spec), index, &observed_[index]);
+    added_[index]->set_start_delays(std::move(delays));
     return nodes_.emplace_back(added_[index].get());
   }
 

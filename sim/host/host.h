@@ -19,6 +19,7 @@
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/nodes/node_spec.h"
+#include "sim/nodes/start_step.h"
 
 namespace gyre {
 
@@ -47,8 +48,9 @@ class Host {
   // or is not executable.
   virtual absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec spec, uint32_t index) = 0;
   // Adds a container while the run is in progress. The host owns the node. It shares the clock of the first node, and
-  // has no thread pauses. REQUIRES: the first node is running, and HostConfig::nodes has a place for `index`.
-  virtual Node* AddContainer(NodeSpec spec, uint32_t index) = 0;
+  // its only thread pauses are `delays`. REQUIRES: the first node is running, and HostConfig::nodes has a place for
+  // `index`.
+  virtual Node* AddContainer(NodeSpec spec, uint32_t index, StartDelays delays) = 0;
   // Frees the node and its files. REQUIRES: it has ended.
   virtual void RemoveContainer(uint32_t index) = 0;
   virtual void Publish(PublishedPorts tcp, PublishedPorts udp) = 0;

@@ -50,6 +50,7 @@ host_lib = static_library('host', host_arch_files, host_network_files,
   'tracee/resource_limits.cc', 'tracee/state_digest.cc', 'tracee/virtual_pids.cc',
   host_snapshot_files,
   'code/python_evaluation.cc', 'debug/stacks.cc', 'debug/standing.cc', 'start/moved_directories.cc', 'tracee/relocation.cc',
+  'threads/slow_start.cc',
   kwargs: host_code, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
 host = declare_dependency(link_with: host_lib, dependencies: [history, host_arch_libraries, libdw, libzstd, threads])
 subdir('debug')

@@ -310,11 +310,11 @@ StepResult ProcessNode::Step(LocalInstant now, absl::Span<const std::string> inb
   AllocateIfShort(node, 0);
   AllowPreemption(node);
   if (node.network != nullptr) node.network->SendProbes(start);
-  bool cut_off = RunUntilQuiescent(node, watchdog_);
+  bool cut_off = RunUntilQuiescent(node, watchdog_, start_delays_);
   // What its sockets have sent is taken now, which may make room for who sends more.
   while (node.network != nullptr && node.network->Collect() && !cut_off && !node.death.has_value()) {
     node.probe_needed = true;
-    cut_off = RunUntilQuiescent(node, watchdog_);
+    cut_off = RunUntilQuiescent(node, watchdog_, start_delays_);
   }
 
   if (starts && inbox.empty() && node.now() - start > kFreeInStep) started_at_ = node.now();

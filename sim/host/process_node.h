@@ -58,6 +58,7 @@ class ProcessNode : public Node, public Machine {
   bool Replace(Successor successor) override;
   void AnswerFaultRequest(std::string error) override;
   std::vector<Packet> ResetsOfPeers() const override;
+  void set_start_delays(StartDelays delays) { start_delays_ = std::move(delays); }
   // nullptr while the node is not running.
   NodeState* state() const { return state_.get(); }
   // Whether the node has exited and kept its files for a restart.
@@ -97,6 +98,7 @@ class ProcessNode : public Node, public Machine {
   NodeSpec spec_;
   const uint32_t index_;
   Observed* const observed_;
+  StartDelays start_delays_;  // only a container of a Docker engine has them
   std::unique_ptr<NodeState> state_;
   ScopedFd volume_;         // holds the node's files, beyond its end
   KeptFiles kept_;          // what was known of them at its end

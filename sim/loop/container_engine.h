@@ -12,6 +12,7 @@
 #include "sim/faults/nemesis.h"
 #include "sim/net/partition.h"
 #include "sim/nodes/node.h"
+#include "sim/nodes/start_step.h"
 
 namespace gyre {
 
@@ -49,6 +50,8 @@ class EngineSite {
   virtual void RecordFault(const Fault& fault, const std::string& node, const char* outcome) = 0;
   // The seed's delay of the node's next start.
   virtual Duration StartDelay(uint32_t index) = 0;
+  // The seed's delay of a step that the node's program makes afterward.
+  virtual Duration StepDelay(uint32_t index, const StartStep& step) = 0;
 };
 
 struct ContainerEnd {

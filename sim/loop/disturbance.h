@@ -20,6 +20,9 @@ struct Disturbance {
   std::string sender = {};  // of the packet that is delayed, or that triggers the fault
   uint64_t packet = 0;      // its id in the journal
   std::string fault = {};   // Nemesis::noun
+  // Of a slow start after the container's program has begun: "exec", "listen" or "fork" (StartStep::Kind).
+  std::string step = {};
+  std::string program = {};
   // Set when the run's requests are decoded.
   std::string request = {};  // to which the packet belongs
   bool is_response = false;
@@ -27,5 +30,8 @@ struct Disturbance {
 
 // The kinds of the decisions, in the order of Disturbance::Kind. pauses.json has the same names.
 inline constexpr std::string_view kDisturbanceKinds[] = {"slow-packet", "slow-start", "container-fault"};
+
+// Until a container listens, the delays of its start add up to at most this multiple of --late.
+inline constexpr int64_t kSlowStartFactor = 16;
 
 }  // namespace gyre

@@ -15,6 +15,8 @@ constexpr Duration kShortestDelay = Microseconds(100);
 constexpr Duration kLongestBriefDelay = Milliseconds(2);
 constexpr Duration kShortestFault = Milliseconds(50);
 constexpr Duration kLongestFault = Seconds(5);
+constexpr Duration kLongestStartUp = Seconds(10);  // without its delays, for a container that gets no request
+constexpr const char* kStepNames[] = {"exec", "listen", "fork"};  // in the order of StartStep::Kind
 
 int64_t DrawDelay(Duration shortest, Duration longest, Draw& draw) {
   shortest = std::max(shortest, kShortestDelay);
@@ -29,6 +31,7 @@ Disturber::Disturber(const SimulationConfig* config, const std::vector<std::stri
   Draw draw(config->seed, "disturbances", 0);
   style_ = draw.Below(4);
   calm_requests_ = uint64_t{2} << (2 * draw.Below(4));
+  has_slow_starts_ = draw.Below(2) == 0;
 }
 
 Duration Disturber::Choose(Disturbance disturbance, uint64_t key, absl::FunctionRef<int64_t(Draw&)> draw) {
@@ -61,6 +64,9 @@ Duration Disturber::OnData(const Packet& packet, MessageId id, uint64_t key, Ins
   Disturbance disturbance = {
       .time = now, .length = {}, .node = (*names_)[packet.dest], .sender = (*names_)[packet.src], .packet = id.value()};
   const bool is_request = packet.connection.initiator == packet.src && packet.dest != 0;
+  if (const auto start = start_ups_.find(packet.dest); is_request && start != start_ups_.end()) {
+    start->second.has_request = true;
+  }
   if (is_request && ready_.contains(packet.src) && engine_->IsServing(packet.dest)) {
     OfferFault(disturbance, packet.dest, key);
   }
@@ -72,6 +78,38 @@ Duration Disturber::StartDelay(uint32_t node) {
       .kind = Disturbance::Kind::kSlowStart, .time = site_->now(), .length = {}, .node = (*names_)[node]};
   return Choose(start, Key(start.node).Add(++starts_).hash(),
                 [&](Draw& draw) { return draw.Below(2) == 0 ? 0 : DrawDelay({}, config_->longest_delay, draw); });
+}
+
+// An entrypoint may run hundreds of programs, so delays get rarer within a phase. Each takes at most half of the time
+// that is left, so that late phases get delays too. Once the port is open, a test may rightly send a request with a
+// short timeout.
+int64_t Disturber::DrawStepDelay(const StartStep& step, const StartUp& start, Draw& draw) const {
+  if (!has_slow_starts_ || draw.Below(2 + (step.is_port_open ? start.steps / 4 : 4 * start.steps)) != 0) return 0;
+  const Duration late = config_->longest_delay;
+  const Duration left(std::max<int64_t>(late.ns() * kSlowStartFactor - start.delayed.ns(), 0));
+  const Duration longest = step.is_port_open ? late : Duration(left.ns() / 2);
+  return DrawDelay(Duration(longest.ns() / 16), longest, draw);
+}
+
+Duration Disturber::StepDelay(uint32_t node, const StartStep& step) {
+  const StartUp fresh = {.incarnation = step.incarnation, .end = step.time + kLongestStartUp};
+  StartUp& start = start_ups_.try_emplace(node, fresh).first->second;
+  if (start.incarnation != step.incarnation) start = fresh;
+  if (start.has_request || step.time >= start.end + start.delayed) return {};
+  if (step.kind == StartStep::Kind::kListen || step.is_main_process) start.steps = 0;
+  const Disturbance slow = {.kind = Disturbance::Kind::kSlowStart,
+                            .time = step.time,
+                            .length = {},
+                            .node = (*names_)[node],
+                            .step = kStepNames[static_cast<size_t>(step.kind)],
+                            .program = step.program};
+  Key key = Key(slow.node).Add(step.incarnation).Add(slow.step).Add(slow.program);
+  const uint64_t visit = ++start.visits[key.hash()];
+  const Duration delay =
+      Choose(slow, key.Add(visit).hash(), [&](Draw& draw) { return DrawStepDelay(step, start, draw); });
+  start.delayed = start.delayed + delay;
+  ++start.steps;
+  return delay;
 }
 
 void Disturber::OfferFault(Disturbance trigger, uint32_t node, uint64_t key) {

@@ -34,6 +34,7 @@ class EngineLink final : public EngineSite {
   void Separate(const Grudge& grudge) override;
   void RecordFault(const Fault& fault, const std::string& node, const char* outcome) override;
   Duration StartDelay(uint32_t index) override { return disturber_.StartDelay(index); }
+  Duration StepDelay(uint32_t index, const StartStep& step) override { return disturber_.StepDelay(index, step); }
 
  private:
   void Deliver(const Servers::EngineInput& input);

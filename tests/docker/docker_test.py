@@ -136,6 +136,36 @@ class Faults(DockerTestCase):
                 self.assertEqual(result["grade"], "exact")
 
 
+class PostgresWaits(DockerTestCase):
+    COMMAND = f"-- /usr/bin/python3 -BS {HERE}/postgres_waits.py"
+
+    def setUp(self):
+        super().setUp()
+        self.add_images("postgres:15")
+
+    def first_failure(self, wait):
+        """A search would also look for the cause, which takes many more runs."""
+        script = f"for seed in $(seq 30); do gyre run --docker --json --seed $seed {self.COMMAND} {wait} >out || break; done"
+        return json.loads(self.sh(script + "; tail -1 out"))["text"]
+
+    def test_flawed_waits_fail(self):
+        refused, starting = "ConnectionRefusedError", "the database system is starting up"
+        for wait, error in {"nothing": refused, "sleep": refused, "open_port": starting, "first_log_line": refused,
+                            "unix_socket": refused}.items():
+            with self.subTest(wait):
+                self.assertIn(error, " ".join(self.first_failure(wait).split()))
+
+    @tiers.part("docker")
+    def test_only_a_slow_start_exposes_these_waits(self):
+        for wait in ("sleep", "open_port"):
+            self.result(f"--seed 1 --late 0 {self.COMMAND} {wait}", 0)
+
+    def test_correct_wait_passes(self):
+        seeds = 50 if tiers.is_selected("docker") else 3
+        printed = self.sh(f"gyre run --docker --jobs 1 --time-budget 700 --seeds 1-{seeds} {self.COMMAND} correct")
+        self.assertIn(f"{seeds} seeds passed", printed)
+
+
 class Clients(DockerTestCase):
     def setUp(self):
         super().setUp()

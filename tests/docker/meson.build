@@ -1,4 +1,4 @@
 test('runs_docker', as_user, args: ['python3', files('docker_test.py'), 'Engine', 'Faults'], env: runs_env,
   depends: gyre, suite: 'runs', timeout: 900)
-test('docker_clients', as_user, args: ['python3', files('docker_test.py'), 'Clients'], env: runs_env,
+test('docker_clients', as_user, args: ['python3', files('docker_test.py'), 'Clients', 'PostgresWaits'], env: runs_env,
   depends: gyre, suite: ['runs', 'docker-short'], timeout: 1800)

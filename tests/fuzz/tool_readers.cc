@@ -51,7 +51,7 @@ class FakeHost final : public Host {
  public:
   explicit FakeHost(std::string root) : root_(std::move(root)) {}
   absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec, uint32_t) override { return absl::UnimplementedError(""); }
-  Node* AddContainer(NodeSpec, uint32_t) override { return nullptr; }
+  Node* AddContainer(NodeSpec, uint32_t, StartDelays) override { return nullptr; }
   void RemoveContainer(uint32_t) override {}
   void Publish(PublishedPorts, PublishedPorts) override {}
   std::string RootOfFirstNode() const override { return root_; }

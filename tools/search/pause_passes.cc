@@ -128,7 +128,10 @@ void TrySinglePauses(Shrinker& shrinker) {
   const Pauses pauses = PausesIn(shrinker.trial());
   if (pauses.size() < 2) return;
   std::vector<Pauses> singles = MostLikely(pauses, kMaxShortenedPauses);
-  for (Pauses& single : singles) single[0] = WithLength(single[0], shrinker.best().late.ns());
+  for (Pauses& single : singles) {
+    const bool is_start = single[0][0].kind == kDisturbanceKinds[static_cast<size_t>(Disturbance::Kind::kSlowStart)];
+    single[0] = WithLength(single[0], shrinker.best().late.ns() * (is_start ? kSlowStartFactor : 1));
+  }
   const bool has_disturbance = std::ranges::any_of(pauses, [](const Pause& each) { return IsDisturbance(each[0]); });
   if (TryPauses(shrinker, singles) || has_disturbance || shrinker.stopped() || !LoneTestOf(shrinker.best())) return;
   singles.clear();

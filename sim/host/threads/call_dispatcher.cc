@@ -15,6 +15,7 @@
 #include "sim/host/calls/signal.h"
 #include "sim/host/pauses/late_threads.h"
 #include "sim/host/threads/computation.h"
+#include "sim/host/threads/slow_start.h"
 
 namespace gyre {
 namespace {
@@ -149,7 +150,7 @@ std::optional<Turn> CallDispatcher::OnCall(Thread& thread) {
     node_.run_queue.push_back(&thread);
     return Turn::kYielded;
   }
-  if (IsLateForCall(node_, thread)) {
+  if (start_delays_ ? IsSlowAtStep(call, start_delays_) : IsLateForCall(node_, thread)) {
     thread.call_is_new = true;
     return Turn::kLate;
   }

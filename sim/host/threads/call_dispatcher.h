@@ -13,12 +13,14 @@
 #include "sim/host/threads/turn.h"
 #include "sim/host/tracee/call.h"
 #include "sim/host/tracee/node_state.h"
+#include "sim/nodes/start_step.h"
 
 namespace gyre {
 
 class CallDispatcher {
  public:
-  CallDispatcher(NodeState& node, StepLimits& limits) : node_(node), limits_(limits) {}
+  CallDispatcher(NodeState& node, StepLimits& limits, const StartDelays& start_delays)
+      : node_(node), limits_(limits), start_delays_(start_delays) {}
 
   // Handles a seccomp stop. Returns how the turn ended, or nullopt if the thread continues.
   std::optional<Turn> OnCall(Thread& thread);
@@ -51,6 +53,7 @@ class CallDispatcher {
 
   NodeState& node_;
   StepLimits& limits_;
+  const StartDelays& start_delays_;
   uint64_t calls_of_turn_ = 0;
   bool only_closes_ = false;
 };

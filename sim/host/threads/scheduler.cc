@@ -82,8 +82,8 @@ constexpr int64_t kLongestTurn = 200'000;
 
 class Runner {
  public:
-  Runner(NodeState& node, Watchdog& watchdog)
-      : node_(node), limits_(node, watchdog), waiter_(node, watchdog, limits_), calls_(node, limits_) {}
+  Runner(NodeState& node, Watchdog& watchdog, const StartDelays& start_delays)
+      : node_(node), limits_(node, watchdog), waiter_(node, watchdog, limits_), calls_(node, limits_, start_delays) {}
 
   bool Run();
 
@@ -499,8 +499,8 @@ bool Runner::Run() {
 
 }  // namespace
 
-bool RunUntilQuiescent(NodeState& node, Watchdog& watchdog) {
-  const bool cut_off = Runner(node, watchdog).Run();
+bool RunUntilQuiescent(NodeState& node, Watchdog& watchdog, const StartDelays& start_delays) {
+  const bool cut_off = Runner(node, watchdog, start_delays).Run();
   const bool is_quiescent = !cut_off && node.run_queue.empty() && !node.death.has_value() && !node.stuck.has_value();
   if (!is_quiescent) {
     node.out.Drain();

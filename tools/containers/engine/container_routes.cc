@@ -41,7 +41,10 @@ absl::Status CreateContainer(const ApiRequest& request) {
   if (!container.is_ryuk()) {
     engine.by_node.push_back(*created);
     engine.options.on_created(container.spec);
-    Node* const node = engine.options.host->AddContainer(container.spec, container.node);
+    const auto delay = [site = engine.site, index = container.node](const StartStep& step) {
+      return site->StepDelay(index, step);
+    };
+    Node* const node = engine.options.host->AddContainer(container.spec, container.node, delay);
     engine.site->Add(container.node, container.spec.name, node);
   }
   request.Respond(201, Json::ObjectOf({{"Id", container.id}, {"Warnings", Json::Array()}}));

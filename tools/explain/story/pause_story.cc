@@ -104,10 +104,20 @@ std::vector<PauseRow> RowsOf(const PauseCause& cause) {
   return rows;
 }
 
+std::string SlowStartInWords(const Disturbance& start) {
+  const std::string length = LengthInWords(start.length);
+  if (start.step.empty()) return Concat(start.node, " starts ", length, " later");
+  const std::string program = EscapeForTerminal(start.program);
+  const std::string place = start.step == "exec"     ? Concat("before it runs ", program)
+                            : start.step == "listen" ? Concat("before ", program, " listens")
+                                                     : Concat("in a new child process of ", program);
+  return Concat("the container ", start.node, " starts slowly, with a delay of ", length, " ", place);
+}
+
 std::string DisturbanceInWords(const Disturbance& each) {
   constexpr size_t kRequestColumns = 80;
+  if (each.kind == Disturbance::Kind::kSlowStart) return SlowStartInWords(each);
   const std::string length = LengthInWords(each.length);
-  if (each.kind == Disturbance::Kind::kSlowStart) return Concat(each.node, " starts ", length, " later");
   const std::string request = EscapeForTerminal(Shortened(each.request, kRequestColumns));
   const std::string named = Concat(each.is_response ? "the response to \"" : "the request \"", request, "\"");
   const std::string packet = Concat(request.empty() ? "a packet" : named, " from ", each.sender, " to ", each.node);

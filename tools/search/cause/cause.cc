@@ -63,7 +63,7 @@ static void ListFields(ThreadEvent& of, auto visit) {
 static void ListFields(Disturbance& of, auto visit) {
   visit("kind", of.kind), visit("time_ns", of.time), visit("span_ns", of.length), visit("node", of.node);
   visit("sender", of.sender), visit("packet", of.packet), visit("fault", of.fault), visit("request", of.request);
-  visit("is_response", of.is_response);
+  visit("is_response", of.is_response), visit("step", of.step), visit("program", of.program);
 }
 
 static void ListFields(PauseCause& of, auto visit) {

@@ -120,14 +120,17 @@ class ProcessHost : public Host {
     added_.erase(index);
   }
 
-  void Publish(PublishedPorts tcp, PublishedPorts udp) override {
+  void Publish(PublishedPorts tcp, PublishedPorts udp, PublishedPorts on_gateway) override {
     config_.published_tcp = std::move(tcp);
     config_.published_udp = std::move(udp);
+    if (container_config_.has_value()) container_config_->published_tcp = std::move(on_gateway);
   }
 
-  std::string RootOfFirstNode() const override {
-    return nodes_[0]->state() == nullptr ? "" : absl::StrCat("/proc/", nodes_[0]->state()->stub, "/root");
-  }
+  std::string RootOfContainer(uint32_t index) const override { return RootOfNode(*added_.at(index)); }
+
+  std::string PathOfMount(const Mount& mount) const override { return shared_volumes_.PathOf(mount); }
+
+  std::string RootOfFirstNode() const override { return RootOfNode(*nodes_[0]); }
 
   int64_t RealtimeOfFirstNode() const override { return RealtimeStartOf(config_) + nodes_[0]->real_time_ahead().ns(); }
 
@@ -208,10 +211,16 @@ class ProcessHost : public Host {
     return running;
   }
 
+  static std::string RootOfNode(const ProcessNode& node) {
+    return node.state() == nullptr ? "" : absl::StrCat("/proc/", node.state()->stub, "/root");
+  }
+
   HostConfig ConfigOfContainers() const {
     HostConfig config = config_;
     config.date_offset = nodes_[0]->real_time_ahead();
     config.addresses_change = true;
+    config.published_tcp.clear();
+    config.published_udp.clear();
     config.choose = nullptr;
     config.late = Duration();
     config.watch = nullptr;

@@ -53,7 +53,13 @@ class Host {
   virtual Node* AddContainer(NodeSpec spec, uint32_t index, StartDelays delays) = 0;
   // Frees the node and its files. REQUIRES: it has ended.
   virtual void RemoveContainer(uint32_t index) = 0;
-  virtual void Publish(PublishedPorts tcp, PublishedPorts udp) = 0;
+  // The added containers reach the TCP ports `on_gateway` at the address of the first node.
+  virtual void Publish(PublishedPorts tcp, PublishedPorts udp, PublishedPorts on_gateway) = 0;
+  // A path that leads to the root directory of an added container. Empty while the container is not running.
+  virtual std::string RootOfContainer(uint32_t index) const = 0;
+  // A path that leads to a named volume or a mounted directory of the added containers, with their changes. It is
+  // valid after they have ended. Empty if none of them has started.
+  virtual std::string PathOfMount(const Mount& mount) const = 0;
   // For the first node: a path that leads to its root directory, and its real time at the start of the run.
   virtual std::string RootOfFirstNode() const = 0;
   virtual int64_t RealtimeOfFirstNode() const = 0;

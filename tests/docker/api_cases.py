@@ -133,6 +133,19 @@ class Processes(EngineCase):
         container.do("kill")
         self.assertEqual(container.call("POST", "exec", {"Cmd": ["true"]}).status, 409)
 
+    def test_exec_as_a_new_user(self):
+        container = Container().do("start")
+        container.run("echo app:x:1234:99::/srv:/bin/sh >> /etc/passwd; echo team:x:77:app >> /etc/group")
+        self.assertEqual(container.run("echo $(id -u) $(id -G) $HOME", User="app")[1], "1234 99 77 /srv\n")
+
+    def test_program_is_process_1_for_signals(self):
+        container = Container("trap 'echo reloaded' HUP; echo up; while :; do sleep 0.1; done").do("start")
+        wait_for(lambda: container.logs()[0])
+        self.assertEqual(container.run("kill -HUP 1", User="nobody")[0], 1)
+        # Process 1 ignores a signal from inside for which it has no handler.
+        self.assertEqual(container.run("kill -USR1 1 && kill -KILL 1 && kill -HUP 1")[0], 0)
+        wait_for(lambda: container.logs()[0] == "up\nreloaded\n")
+
     def test_input_and_upgrade(self):
         container = Container().do("start")
         process = container.call("POST", "exec", {"Cmd": ["wc", "-c"], "AttachStdin": True, "AttachStdout": True})
@@ -214,6 +227,30 @@ class Networks(EngineCase):
         redis.do("stop")
         self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.1", port))
 
+    def test_port_of_the_test_is_not_taken_over(self):
+        for protocol, kind in ("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM):
+            with socket.socket(type=kind) as own:
+                own.bind(("", 0))
+                if protocol == "tcp":
+                    own.listen()
+                container = Container(host={"PortBindings": {f"7/{protocol}": [{"HostPort": str(own.getsockname()[1])}]}})
+                started = container.call("POST", "start")
+                self.assertEqual(started.status, 500)
+                self.assertIn("address already in use", started.json["message"])
+            container.do("start")
+
+    def test_published_port_on_the_gateway(self):
+        ports = {"7/tcp": [{}], "8/tcp": [{"HostIp": "127.0.0.1"}]}
+        server = Container("nc -ll -p 8 -e echo private & exec nc -ll -p 7 -e echo public", host={"PortBindings": ports})
+        gateway = server.do("start").inspect()["NetworkSettings"]["Gateway"]
+        for client in (Container().do("start"), server):
+            wait_for(lambda: client.run(f"nc {gateway} {server.port('7/tcp')}")[1] == "public\n")
+        wait_for(lambda: server.run("nc localhost 8")[1] == "private\n")
+        self.assertEqual(server.run(f"nc {gateway} {server.port('8/tcp')}")[:2], (1, ""))
+        with socket.create_connection((gateway, server.port("7/tcp"))) as connection:
+            self.assertEqual(connection.getpeername(), (gateway, server.port("7/tcp")))
+            self.assertEqual(connection.recv(100), b"public\n")
+
     def test_each_network_has_its_own_aliases(self):
         clients = {}
         for name in ("left", "right"):
@@ -249,6 +286,7 @@ class OnlyInGyre(EngineCase):
     def test_refusals(self):
         self.assertIn("cannot be built", call("POST", "/build", tar({"Dockerfile": b""})).json["error"])
         self.assertIn("GET /events", self.refusal(call("GET", "/events")))
+        self.assertIn("regular expression", self.refusal(call("GET", "/volumes", filters=json.dumps({"name": [r"\pL"]}))))
         for word, host in {"privileged": {"Privileged": True}, "host's network": {"NetworkMode": "host"},
                            "socket": {"Binds": ["/var/run/docker.sock:/s"]}, "pid": {"PidMode": "host"}}.items():
             self.assertIn(word, self.refusal(call("POST", "/containers/create", {"Image": "busybox", "HostConfig": host})))

@@ -52,6 +52,28 @@ class Engine(DockerTestCase):
         notes = self.result(f"--seed 1 --late 0 {SCENARIO} exits", 0)["docker"]["notes"]
         self.assertEqual(notes, ["The container crasher exited with 3 without being stopped."])
 
+    def test_a_write_that_the_test_cannot_see_leaves_the_verdict_open(self):
+        self.add_images("busybox")
+        for subdirectory in ("''", "/missing"):
+            result = self.result(f"--seed 1 {SCENARIO} bind_mount 'touch /out/result' {subdirectory}", 2)
+            self.assertRegex(result["docker"]["notes"][0], "wrote /out/result .* is a copy")
+        self.assertEqual(self.result(f"--seed 1 {SCENARIO} bind_mount 'ls /out' ''", 1)["docker"]["notes"], [])
+
+    def test_teardown_is_not_a_fault(self):
+        self.add_images("busybox")
+        for connection, faults in ("old", 0), ("new", 1):
+            self.result(f"--seed 1 --late 0 {SCENARIO} stop_and_remove {connection}", 1)
+            self.assertEqual(self.sh("gyre explain").count("fault begins"), faults)
+
+    def test_slow_start_is_shortened_and_named(self):
+        self.add_images("busybox")
+        self.result(f"--seeds 1-8 --late 0 {SCENARIO} short_sleep", 0)
+        printed = " ".join(self.sh(f"gyre run --docker --jobs 1 --time-budget 600 {SCENARIO} short_sleep", 1).split())
+        self.assertRegex(printed, r"fails when the container busybox starts slowly, with a delay of 5[01]0 ms before "
+                                  r"(it runs (sh|nc)|nc listens)\. Otherwise it passes")
+        needed = json.loads(self.read("store/latest/pauses.json"))["disturbances"]
+        self.assertEqual([each["kind"] for each in needed], ["slow-start"])
+
     def test_client_that_does_not_sleep(self):
         self.add_images("busybox")
         self.result(f"--seed 1 --late 0 {SCENARIO} hasty_client", 0)

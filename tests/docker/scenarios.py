@@ -1,8 +1,10 @@
 """Tests with containers, for docker_test.py. The argument names one of them."""
 
 import os
+import socket
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 
@@ -93,6 +95,39 @@ def hasty_client():
     while server.inspect()["State"]["Health"]["Status"] == "starting":
         polls += 1
     assert 10 < polls < 200, polls
+
+
+def start_echo():
+    return Container("exec nc -ll -p 7 -e cat", host={"PortBindings": {"7/tcp": [{}]}}).do("start")
+
+
+def short_sleep():
+    server = start_echo()
+    time.sleep(0.5)
+    socket.create_connection(("localhost", server.port("7/tcp"))).close()
+
+
+def stop_and_remove():
+    """Fails after its last request on an old connection, or after it has tried to open a new one."""
+    server = start_echo()
+    address = ("localhost", server.port("7/tcp"))
+    if sys.argv[2] == "new":
+        address = (server.inspect()["NetworkSettings"]["IPAddress"], 7)
+    time.sleep(1)
+    with socket.create_connection(address) as old, socket.socket() as new:
+        server.do("stop", t=0)
+        old.sendall(b"goodbye")
+        if sys.argv[2] == "new":
+            new.connect_ex(address)
+    server.call("DELETE", "")
+    sys.exit(1)
+
+
+def bind_mount():
+    """Runs a script in a container, and expects its result in a mounted directory."""
+    directory = tempfile.mkdtemp() + sys.argv[3]
+    Container(sys.argv[2], host={"Binds": [directory + ":/out", os.path.abspath(__file__) + ":/out/nested"]}).do("start").wait()
+    assert os.path.exists(directory + "/result")
 
 
 def many():

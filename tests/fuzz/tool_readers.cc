@@ -53,7 +53,9 @@ class FakeHost final : public Host {
   absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec, uint32_t) override { return absl::UnimplementedError(""); }
   Node* AddContainer(NodeSpec, uint32_t, StartDelays) override { return nullptr; }
   void RemoveContainer(uint32_t) override {}
-  void Publish(PublishedPorts, PublishedPorts) override {}
+  void Publish(PublishedPorts, PublishedPorts, PublishedPorts) override {}
+  std::string RootOfContainer(uint32_t) const override { return ""; }
+  std::string PathOfMount(const Mount&) const override { return ""; }
   std::string RootOfFirstNode() const override { return root_; }
   int64_t RealtimeOfFirstNode() const override { return 0; }
   ProcessReport Report(uint32_t) const override { return {}; }

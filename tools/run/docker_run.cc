@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "checkers/commands.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "tools/base/console.h"
@@ -120,10 +121,20 @@ void DockerRun::Report(RunResult* result) const {
   use.faults = std::ranges::count(result->simulation.disturbances, Disturbance::Kind::kFault, &Disturbance::kind);
   use.notes = report.refusals;
   use.notes.insert(use.notes.end(), report.notes.begin(), report.notes.end());
-  for (const std::string& refusal : report.refusals) {
-    const Json facts = Json::ObjectOf({{"what", "docker-refusal"}, {"why", refusal}});
-    result->simulation.findings.push_back(
-        {result->simulation.end, config_.nodes[0].name, kDockerRefusal, facts, false});
+  std::vector<RunFinding>& findings = result->simulation.findings;
+  const auto add_finding = [&](const char* what, const std::string& why) {
+    const Json facts = Json::ObjectOf({{"what", what}, {"why", why}});
+    findings.push_back({result->simulation.end, config_.nodes[0].name, kDockerRefusal, facts, false});
+  };
+  for (const std::string& refusal : report.refusals) add_finding("docker-refusal", refusal);
+  // A mounted directory may be large, and a test that passed did not need the files.
+  const auto is_failure = [](const Op& op) { return ParseCommandRun(op).value_or(CommandRun()).status != 0; };
+  const bool has_failed = std::ranges::any_of(result->simulation.history.ops(), is_failure) ||
+                          std::ranges::any_of(findings, &RunFinding::invalidates);
+  if (!has_failed) return;
+  for (const std::string& write : engine_->HiddenWrites()) {
+    use.notes.push_back(write);
+    add_finding("docker-difference", write);
   }
 }
 

@@ -36,7 +36,7 @@ class DockerRun {
   std::unique_ptr<docker::DockerEngine> engine_;
 };
 
-// The kind of the findings for requests that the engine refused.
+// The kind of the findings for requests that the engine refused, or served differently from Docker.
 inline constexpr char kDockerRefusal[] = "docker";
 
 // Whether faults of this nemesis can affect the containers of a test.

@@ -1,6 +1,7 @@
 // Published ports: a program on the host reaches a container's port on localhost (`ports:` in a compose file). Its TCP
 // connection is made to the container itself, so faults and the journal apply as for any other. Datagrams pass a relay
-// (udp_relay.h). Containers and runs without containers have no published ports. One thread: the tracer.
+// (udp_relay.h). The containers of a Docker engine reach published TCP ports at the gateway's address. Other
+// containers have no published ports. One thread: the tracer.
 #pragma once
 
 #include <sys/socket.h>
@@ -12,13 +13,13 @@
 
 namespace gyre {
 
-// Whether the node has any published ports on its localhost.
+// Whether the node has any published ports on its localhost, or on its gateway.
 bool SeesPublishedPorts(const NodeState& node);
 
 // Whether a container has this port of the node's localhost, for the protocol of the socket.
 bool IsPublished(const NodeState& node, int socket, uint16_t port);
 
-// Whether the address is on localhost, and has a port that is published for either protocol.
+// Whether the address is the host's, and has a port that is published for either protocol.
 bool MayBePublished(const NodeState& node, const sockaddr_storage& address);
 
 // To be called before the socket connects or sends to the address. True for a published TCP port: `address` is then

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "sim/base/check.h"
+#include "sim/base/concat.h"
 #include "sim/base/open_in_root.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
@@ -126,6 +127,13 @@ std::vector<MountSource> SharedVolumes::SourcesOf(const Container& container) {
     }
   }
   return sources;
+}
+
+std::string SharedVolumes::PathOf(const Mount& mount) const {
+  const auto [key, path] = Locate(mount);
+  const auto found = volumes_.find(key);
+  if (found == volumes_.end() || !found->second.mount.valid()) return "";
+  return Concat("/proc/self/fd/", found->second.mount.get(), path.empty() ? "" : "/", path);
 }
 
 std::vector<SharedVolume*> VolumesOf(const std::vector<MountSource>& sources) {

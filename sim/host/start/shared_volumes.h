@@ -43,6 +43,8 @@ class SharedVolumes {
   void AddLater(const Container& container);
   // One for each mount of a container that was added. The volumes live as long as this object.
   std::vector<MountSource> SourcesOf(const Container& container);
+  // A path that leads to the files of the mount. Empty unless they are in a volume that a container has made.
+  std::string PathOf(const Mount& mount) const;
   // The clock for the files of all containers; nullptr until the first one sets it.
   std::shared_ptr<FileClock>& file_clock() { return file_clock_; }
   // Unmounts all volumes. The next container that starts creates them again.

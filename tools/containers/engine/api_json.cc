@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <ctime>
+#include <optional>
+#include <regex>
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
@@ -14,6 +16,21 @@ namespace gyre::docker {
 namespace {
 
 constexpr int64_t kNsPerSecond = 1'000'000'000;
+
+// Docker has Go's regular expressions. Returns nullopt for one that ECMAScript rejects, or reads differently.
+std::optional<std::regex> CompileFilter(absl::string_view pattern) {
+  constexpr size_t kMaxPatternBytes = 1000;  // the library parses recursively
+  const auto flags = absl::ConsumePrefix(&pattern, "(?i)") ? std::regex::icase : std::regex::ECMAScript;
+  for (const char* escape : {"\\A", "\\P", "\\Q", "\\p", "\\z"}) {
+    if (absl::StrContains(pattern, escape)) return std::nullopt;
+  }
+  if (pattern.size() > kMaxPatternBytes) return std::nullopt;
+  try {
+    return std::regex(std::string(pattern), flags);
+  } catch (const std::regex_error&) {
+    return std::nullopt;
+  }
+}
 
 }  // namespace
 
@@ -94,6 +111,12 @@ absl::StatusOr<ListFilters> ListFilters::Parse(const std::string& text, const Wo
     if (name == "label" || std::ranges::count(known, name) > 0) continue;
     return absl::UnimplementedError(Concat("The filter \"", name, "\" is not supported."));
   }
+  for (const char* name : {"driver", "id", "name"}) {
+    for (const std::string& pattern : filters.ValuesOf(name)) {
+      if (CompileFilter(pattern).has_value()) continue;
+      return absl::UnimplementedError(Concat("The regular expression \"", pattern, "\" of a filter is not supported."));
+    }
+  }
   return filters;
 }
 
@@ -117,15 +140,11 @@ bool ListFilters::Allows(std::string_view name, absl::FunctionRef<bool(const std
   return values.empty() || std::any_of(values.begin(), values.end(), matches);
 }
 
-bool ListFilters::AllowsText(std::string_view name, const std::string& text) const {
+bool ListFilters::AllowsText(std::string_view name, const WordList& texts) const {
   return Allows(name, [&](const std::string& pattern) {
-    absl::string_view part = pattern;
-    const bool starts = absl::ConsumePrefix(&part, "^");
-    const bool ends = absl::ConsumeSuffix(&part, "$");
-    absl::ConsumePrefix(&part, "/");  // a container's name begins with a slash in responses
-    absl::ConsumePrefix(&part, "?");
-    if (starts && ends) return text == part;
-    return starts ? absl::StartsWith(text, part) : ends ? absl::EndsWith(text, part) : absl::StrContains(text, part);
+    const std::optional<std::regex> expression = CompileFilter(pattern);
+    return expression.has_value() &&
+           std::ranges::any_of(texts, [&](const std::string& text) { return std::regex_search(text, *expression); });
   });
 }
 

@@ -43,8 +43,8 @@ class ListFilters {
   bool HasLabels(const Json& labels) const;
   // Whether the filter is absent, or one of its values `matches`.
   bool Allows(std::string_view name, absl::FunctionRef<bool(const std::string&)> matches) const;
-  // For a filter whose values are parts of the text. ^ and $ anchor them.
-  bool AllowsText(std::string_view name, const std::string& text) const;
+  // For `driver`, `id` and `name`, whose values are regular expressions. One must match a part of one of the texts.
+  bool AllowsText(std::string_view name, const WordList& texts) const;
 
  private:
   Json filters_;

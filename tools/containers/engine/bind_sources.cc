@@ -40,6 +40,16 @@ std::map<std::string, std::string> ListTree(const std::string& top) {
 
 }  // namespace
 
+std::vector<std::string> WrittenFiles(const std::string& before, const std::string& after) {
+  const std::map<std::string, std::string> old = ListTree(before);
+  std::vector<std::string> written;
+  for (const auto& [suffix, version] : ListTree(after)) {
+    const auto same = old.find(suffix);
+    if ((same == old.end() || same->second != version) && !IsDirectory(after + suffix)) written.push_back(suffix);
+  }
+  return written;
+}
+
 BindSources::~BindSources() {
   std::error_code ignored;
   if (!directory_.empty()) fs::remove_all(directory_, ignored);

@@ -6,11 +6,15 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "sim/host/host.h"
 
 namespace gyre::docker {
+
+// The path suffixes of the files below `after` that `before` lacks, or has in another version. Omits directories.
+std::vector<std::string> WrittenFiles(const std::string& before, const std::string& after);
 
 class BindSources {
  public:

@@ -60,8 +60,8 @@ bool IsListed(const EngineState& engine, const DockerContainer& container, const
     return network.ok() && container.aliases.contains((*network)->id);
   };
   const std::string health = container.health.status.empty() ? "none" : container.health.status;
-  return filters.HasLabels(LabelsOf(container)) && filters.AllowsText("name", container.name) &&
-         filters.AllowsText("id", container.id) && filters.Allows("ancestor", is_image) &&
+  return filters.HasLabels(LabelsOf(container)) && filters.AllowsText("name", {container.name, "/" + container.name}) &&
+         filters.AllowsText("id", {container.id}) && filters.Allows("ancestor", is_image) &&
          filters.Allows("network", is_network) &&
          filters.Allows("health", [&](const std::string& wanted) { return wanted == health; }) &&
          filters.Allows("status", [&](const std::string& wanted) { return wanted == StateName(container); });

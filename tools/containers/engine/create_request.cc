@@ -161,6 +161,9 @@ absl::StatusOr<Mount> ReadMount(const Json& wanted, EngineState* engine, DockerC
     if (!found.ok() && !BoolField(Field(wanted, "BindOptions"), "CreateMountpoint")) {
       return absl::InvalidArgumentError(Concat("bind source path does not exist: ", source));
     }
+    // Docker creates the missing directory, and all containers that mount it share it.
+    if (!found.ok()) mount.source = compose::NormalPath(source);
+    if (!mount.read_only) container->writable_binds.push_back(mount);
   } else if (type != "volume") {
     return absl::UnimplementedError(Concat("Mounts of the type \"", type, "\" are not supported."));
   } else if (!source.empty()) {

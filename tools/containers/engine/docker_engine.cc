@@ -1,6 +1,7 @@
 #include "tools/containers/engine/docker_engine.h"
 
 #include <algorithm>
+#include <set>
 
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -124,6 +125,30 @@ bool DockerEngine::IsServing(uint32_t index) const {
 }
 
 const EngineReport& DockerEngine::report() const { return state_->report; }
+
+std::vector<std::string> DockerEngine::HiddenWrites() const {
+  std::vector<std::string> sentences;
+  std::set<std::string> seen;
+  for (size_t node = 1; node < state_->by_node.size(); ++node) {
+    const DockerContainer& container = *state_->by_node[node];
+    for (const Mount& bind : container.writable_binds) {
+      const std::string view = state_->options.host->PathOfMount(bind);
+      if (view.empty() || !seen.insert(view).second) continue;
+      const bool is_new = bind.kind == Mount::Kind::kVolume;  // it starts with the image's files
+      std::vector<std::string> files = WrittenFiles(is_new ? container.image.root + bind.target : bind.source, view);
+      // A nested mount creates its mount point.
+      std::erase_if(files, [&](const std::string& file) {
+        return std::ranges::count(container.settings().mounts, bind.target + file, &Mount::target) > 0;
+      });
+      if (files.empty()) continue;
+      sentences.push_back(Concat("A container wrote ", bind.target, files[0], " into a bind mount of ",
+                                 container.spec.name,
+                                 ". That mount is a copy, so the test does not see the file. Copy the file out of the "
+                                 "container, or use a volume if the test does not need it."));
+    }
+  }
+  return sentences;
+}
 
 std::string DockerEngine::NodeNamed(const std::string& word) const {
   constexpr size_t kShortIdDigits = 12;

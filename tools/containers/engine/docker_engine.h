@@ -58,6 +58,8 @@ class DockerEngine final : public ContainerEngine {
   bool IsServing(uint32_t index) const override;
 
   const EngineReport& report() const;
+  // One sentence for each bind mount that a container has written to. The test has not seen these writes.
+  std::vector<std::string> HiddenWrites() const;
   // The node of the container with that name, id or alias. Any other word is returned unchanged.
   std::string NodeNamed(const std::string& word) const;
   // Replaces the temporary copies of mounted files by their originals.

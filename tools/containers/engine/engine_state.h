@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,7 @@ struct DockerContainer {
   Json request;  // of its creation
   Image image;
   Json::Array mounts;                                     // as inspect shows them
+  std::vector<Mount> writable_binds;                      // a missing directory is a volume
   WordList volumes;                                       // the names of its named volumes
   std::map<std::string, std::vector<PortBinding>> ports;  // by "6379/tcp"
   std::map<std::string, WordList> aliases;                // by the id of each of its networks
@@ -170,6 +172,7 @@ struct EngineState {
   std::map<std::string, DockerVolume> volumes;
   uint64_t ids = 0;
   uint16_t next_port = 0;
+  std::set<uint16_t> relayed_ports;  // the UDP ports that have been published
 };
 
 bool IsRyuk(const std::string& image);

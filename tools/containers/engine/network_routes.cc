@@ -45,8 +45,8 @@ absl::Status ListNetworks(const ApiRequest& request) {
   Json::Array list;
   for (const DockerNetwork& network : request.engine.networks) {
     Json each = InspectNetwork(request.engine, network);
-    if (filters->HasLabels(Field(each, "Labels")) && filters->AllowsText("name", network.name) &&
-        filters->AllowsText("id", network.id) && filters->AllowsText("driver", TextField(each, "Driver"))) {
+    if (filters->HasLabels(Field(each, "Labels")) && filters->AllowsText("name", {network.name}) &&
+        filters->AllowsText("id", {network.id}) && filters->AllowsText("driver", {TextField(each, "Driver")})) {
       list.push_back(std::move(each));
     }
   }

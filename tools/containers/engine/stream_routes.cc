@@ -1,14 +1,13 @@
 // The endpoints that carry the input and output of processes: logs, attach and exec (routes.h).
-#include <fstream>
+#include <algorithm>
 
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_format.h"
-#include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 #include "sim/init/runtime_line.h"
 #include "tools/containers/compose/container_user.h"
 #include "tools/containers/engine/lifecycle.h"
 #include "tools/containers/engine/routes.h"
+#include "tools/containers/engine/wiring.h"
 
 namespace gyre::docker {
 namespace {
@@ -110,7 +109,7 @@ absl::StatusOr<DockerExec*> FindExec(const ApiRequest& request) {
   return &found->second;
 }
 
-absl::StatusOr<ProcessOptions> OptionsOf(const DockerExec& exec) {
+absl::StatusOr<ProcessOptions> OptionsOf(const EngineState& engine, const DockerExec& exec) {
   const Container& settings = exec.container->settings();
   const std::string directory = TextField(exec.request, "WorkingDir");
   ProcessOptions options = {.command = WordsField(exec.request, "Cmd"),
@@ -121,7 +120,10 @@ absl::StatusOr<ProcessOptions> OptionsOf(const DockerExec& exec) {
                             .has_input = BoolField(exec.request, "AttachStdin")};
   const std::string name = TextField(exec.request, "User");
   if (name.empty() || exec.container->is_ryuk()) return options;
-  const absl::StatusOr<User> user = compose::FindUser({settings.root, settings.mounts}, name, {});
+  // The container may have added users. Its root is gone if it has just exited, which the engine learns later.
+  const std::string root = engine.options.host->RootOfContainer(exec.container->node);
+  if (root.empty()) return absl::FailedPreconditionError(Concat("container ", exec.container->id, " is not running"));
+  const absl::StatusOr<User> user = compose::FindUser({root, {}}, name, {});
   if (!user.ok()) return absl::InvalidArgumentError(Concat("unable to find user: ", user.status().message()));
   options.user = *user;
   const Environment& env = exec.container->spec.program.env;
@@ -131,18 +133,11 @@ absl::StatusOr<ProcessOptions> OptionsOf(const DockerExec& exec) {
   return options;
 }
 
-// proc_net_tcp(5): the fields are the slot, both addresses, the state, and the sizes of both queues.
 bool HasUnreadBytes(const EngineState& engine, const HttpCall& call) {
-  for (const char* table : {"/proc/1/net/tcp", "/proc/1/net/tcp6"}) {
-    std::ifstream sockets(engine.options.host->RootOfFirstNode() + table);
-    for (std::string line; std::getline(sockets, line);) {
-      const WordList fields = absl::StrSplit(line, ' ', absl::SkipEmpty());
-      const auto has_port = [&](size_t i, int port) { return fields[i].ends_with(absl::StrFormat(":%04X", port)); };
-      if (fields.size() < 5 || fields[3] != "01" || !has_port(1, call.client_port) || !has_port(2, kApiPort)) continue;
-      return !fields[4].ends_with(":00000000");
-    }
-  }
-  return false;
+  return std::ranges::any_of(SocketsOfTest(engine, "tcp"), [&](const TestSocket& socket) {
+    return socket.state == TestSocket::kEstablished && socket.port == call.client_port &&
+           socket.peer_port == kApiPort && socket.unread_bytes > 0;
+  });
 }
 
 // docker-py loses the output that arrives before it has read the response's header. With Docker, the slow start of an
@@ -161,7 +156,7 @@ absl::Status StartExec(const ApiRequest& request) {
   DockerExec* const exec = *found;
   if (!exec->process.empty()) return absl::FailedPreconditionError(Concat("exec ", request.name, " has already run"));
   if (absl::Status status = CheckCanExec(*exec->container); !status.ok()) return status;
-  const absl::StatusOr<ProcessOptions> options = OptionsOf(*exec);
+  const absl::StatusOr<ProcessOptions> options = OptionsOf(request.engine, *exec);
   if (!options.ok()) return options.status();
   const OutputReader reader = {request.call,
                                {BoolField(exec->request, "AttachStdout"), BoolField(exec->request, "AttachStderr")},

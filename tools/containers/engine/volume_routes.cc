@@ -38,7 +38,7 @@ absl::Status ListVolumes(const ApiRequest& request) {
   if (!filters.ok()) return filters.status();
   Json::Array list;
   for (const auto& [name, volume] : request.engine.volumes) {
-    if (filters->HasLabels(volume.labels) && filters->AllowsText("name", name))
+    if (filters->HasLabels(volume.labels) && filters->AllowsText("name", {name}))
       list.push_back(InspectVolume(name, volume));
   }
   request.Respond(200, Json::ObjectOf({{"Volumes", std::move(list)}, {"Warnings", Json::Array()}}));

@@ -1,8 +1,10 @@
 #include "tools/containers/engine/wiring.h"
 
 #include <algorithm>
+#include <fstream>
 #include <set>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
@@ -27,7 +29,43 @@ std::string HostsLine(const std::string& address, const WordList& names) {
   return Concat(address, "\t", absl::StrJoin(names, " "), "\n");
 }
 
+using PortSet = std::set<std::pair<uint16_t, bool>>;  // with whether the port is UDP's
+
+PortSet PortsOfTest(const EngineState& engine) {
+  PortSet ports;
+  for (const TestSocket& socket : SocketsOfTest(engine, "tcp")) {
+    if (socket.state == TestSocket::kListening) ports.emplace(socket.port, false);
+  }
+  for (const TestSocket& socket : SocketsOfTest(engine, "udp")) {
+    // gyre's relay keeps a socket there after the container has stopped.
+    if (!engine.relayed_ports.contains(static_cast<uint16_t>(socket.port))) ports.emplace(socket.port, true);
+  }
+  return ports;
+}
+
+bool IsLoopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
+
 }  // namespace
+
+// proc_net_tcp(5): the fields are the slot, both addresses, the state, and the sizes of both queues.
+std::vector<TestSocket> SocketsOfTest(const EngineState& engine, const char* protocol) {
+  std::vector<TestSocket> sockets;
+  for (const char* version : {"", "6"}) {
+    std::ifstream table(Concat(engine.options.host->RootOfFirstNode(), "/proc/1/net/", protocol, version));
+    for (std::string line; std::getline(table, line);) {
+      const WordList fields = absl::StrSplit(line, ' ', absl::SkipEmpty());
+      const auto read = [&](size_t i, uint32_t* number) {
+        return i < fields.size() && absl::SimpleHexAtoi(fields[i].substr(fields[i].find(':') + 1), number);
+      };
+      TestSocket socket;
+      if (read(1, &socket.port) && read(2, &socket.peer_port) && read(3, &socket.state) &&
+          read(4, &socket.unread_bytes)) {
+        sockets.push_back(socket);
+      }
+    }
+  }
+  return sockets;
+}
 
 KnownHosts HostsKnownTo(const EngineState& engine, const DockerContainer& viewer) {
   KnownHosts known;
@@ -74,7 +112,9 @@ WordList PeersOf(const EngineState& engine, const DockerContainer& container) {
 }
 
 absl::Status AssignPorts(EngineState* engine, DockerContainer* container) {
-  std::set<std::pair<uint16_t, bool>> taken = {{kApiPort, false}};  // with whether the port is UDP's
+  const PortSet of_test = PortsOfTest(*engine);
+  PortSet taken = of_test;
+  taken.emplace(kApiPort, false);
   for (const ContainerPtr& other : engine->containers) {
     if (other.get() == container || (!other->is_running() && !other->on_started)) continue;
     for (const auto& [inner, bindings] : other->ports) {
@@ -95,8 +135,12 @@ absl::Status AssignPorts(EngineState* engine, DockerContainer* container) {
         is_found = taken.emplace(binding.port, is_udp).second;
       }
       if (is_found) continue;
-      return absl::InternalError(Concat("driver failed programming external connectivity on endpoint ", container->name,
-                                        ": Bind for 0.0.0.0:", binding.port, " failed: port is already allocated"));
+      const std::string why = of_test.contains({binding.port, is_udp})
+                                  ? Concat("failed to bind host port for 0.0.0.0:", binding.port, ":",
+                                           AddressTextOf(container->node), ":", inner, ": address already in use")
+                                  : Concat("Bind for 0.0.0.0:", binding.port, " failed: port is already allocated");
+      return absl::InternalError(
+          Concat("driver failed programming external connectivity on endpoint ", container->name, ": ", why));
     }
   }
   return absl::OkStatus();
@@ -111,6 +155,7 @@ Grudge GrudgeBetween(const std::string& node, const WordList& peers) {
 void Rewire(EngineState* engine) {
   PublishedPorts tcp = {{kApiPort, {kEngineNode, kApiPort}}};
   PublishedPorts udp;
+  PublishedPorts on_gateway;
   WordList online = {kTestNode};
   for (const ContainerPtr& each : engine->containers) {
     if (IsOnline(*each)) online.push_back(each->spec.name);
@@ -121,10 +166,15 @@ void Rewire(EngineState* engine) {
     if (!each->is_running() || is_hidden || each->settings().network.is_isolated) continue;
     for (const auto& [inner, bindings] : each->ports) {
       const PortOfNode target = {each->is_ryuk() ? kEngineNode : each->node, static_cast<uint16_t>(std::stoi(inner))};
-      for (const PortBinding& binding : bindings) (inner.ends_with("/udp") ? udp : tcp)[binding.port] = target;
+      const bool is_udp = inner.ends_with("/udp");
+      for (const PortBinding& binding : bindings) {
+        (is_udp ? udp : tcp)[binding.port] = target;
+        if (is_udp) engine->relayed_ports.insert(binding.port);
+        if (!is_udp && !each->is_ryuk() && !IsLoopback(binding.address)) on_gateway[binding.port] = target;
+      }
     }
   }
-  engine->options.host->Publish(std::move(tcp), std::move(udp));
+  engine->options.host->Publish(std::move(tcp), std::move(udp), std::move(on_gateway));
   std::map<std::string, WordList> cut;
   for (const ContainerPtr& each : engine->containers) {
     const WordList peers = IsOnline(*each) ? PeersOf(*engine, *each) : online;

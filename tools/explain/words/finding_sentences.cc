@@ -129,6 +129,7 @@ constexpr Sentence kSentences[] = {
      "Make it exit when it is done, or raise --rpc-timeout to wait longer."},
     {"ended", Lead::kName, "[{exited}]{at}. A node must keep running until the test ends." LAST_LINES},
     {"ended-by-disk", Lead::kName, "[{exited}]{at} after a disk fault. It restarts when the fault ends." LAST_LINES},
+    {"docker-difference", Lead::kNone, "gyre's Docker engine differs from Docker. {why}"},
     {"docker-refusal", Lead::kNone, "gyre's Docker engine refused a request of the test. {why}"},
     {"ended-with-child", Lead::kName,
      "[{exited}]{at} after a fault of a child process. It restarts when the fault ends." LAST_LINES},

@@ -79,10 +79,10 @@ class Lifecycle(EngineCase):
         self.assertEqual(container.call("GET", "json").status, 404)
 
     def test_name_filter_is_a_regular_expression(self):
-        for name in ("app-db-1", "app-db-12", "my-app-db-1"):
+        for name in ("app-db-1", "app-db-12", "my-app-db-1", "a" * 100):
             Container(name=name)
         for pattern, names in {"^/app-.*-1$": ["/app-db-1"], r"^app-db-\d{2}": ["/app-db-12"],
-                               "(?i)MY|-12": ["/app-db-12", "/my-app-db-1"]}.items():
+                               "(?i)MY|-12": ["/app-db-12", "/my-app-db-1"], "(a*)*z": []}.items():
             listed = call("GET", "/containers/json", all=1, filters=json.dumps({"name": [pattern]})).json
             self.assertEqual(sorted(each["Names"][0] for each in listed), names)
 

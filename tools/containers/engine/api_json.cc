@@ -20,7 +20,9 @@ constexpr int64_t kNsPerSecond = 1'000'000'000;
 // Docker has Go's regular expressions. Returns nullopt for one that ECMAScript rejects, or reads differently.
 std::optional<std::regex> CompileFilter(absl::string_view pattern) {
   constexpr size_t kMaxPatternBytes = 1000;  // the library parses recursively
-  const auto flags = absl::ConsumePrefix(&pattern, "(?i)") ? std::regex::icase : std::regex::ECMAScript;
+  // As in Go, matching does not backtrack. Otherwise a pattern could take exponential time.
+  std::regex::flag_type flags = std::regex::ECMAScript | std::regex_constants::__polynomial;
+  if (absl::ConsumePrefix(&pattern, "(?i)")) flags |= std::regex::icase;
   for (const char* escape : {"\\A", "\\P", "\\Q", "\\p", "\\z"}) {
     if (absl::StrContains(pattern, escape)) return std::nullopt;
   }

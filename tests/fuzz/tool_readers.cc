@@ -54,7 +54,7 @@ class FakeHost final : public Host {
   Node* AddContainer(NodeSpec, uint32_t, StartDelays) override { return nullptr; }
   void RemoveContainer(uint32_t) override {}
   void Publish(PublishedPorts, PublishedPorts, PublishedPorts) override {}
-  std::string RootOfContainer(uint32_t) const override { return ""; }
+  std::string RootOfContainer(uint32_t) const override { return root_; }
   std::string PathOfMount(const Mount&) const override { return ""; }
   std::string RootOfFirstNode() const override { return root_; }
   int64_t RealtimeOfFirstNode() const override { return 0; }
@@ -92,6 +92,7 @@ class FakeSite final : public EngineSite {
   void Separate(const Grudge&) override {}
   void RecordFault(const Fault&, const std::string&, const char*) override {}
   Duration StartDelay(uint32_t) override { return {}; }
+  Duration StepDelay(uint32_t, const StartStep&) override { return {}; }
 
   // Health checks never run out.
   void RunSomeActs() {

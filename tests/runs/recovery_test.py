@@ -176,6 +176,13 @@ class Stacks(StackTestCase):
         self.assertEqual([how for _, how in deaths], ["stopped gracefully", "killed by the nemesis"])
         self.assertAlmostEqual(float(deaths[1][0]) - float(deaths[0][0]), 2, delta=0.2)
 
+    def test_a_restart_policy_has_a_limit(self):
+        script = "#!/bin/sh\ntrap 'echo got HUP; exit 3' HUP\nkill -HUP 1\n"
+        self.project("  a: {image: busybox, restart: 'on-failure:2', command: /run.sh, volumes: [./run.sh:/run.sh]}\n",
+                     {"run.sh": script, "faults": ""})
+        self.sh(self.TEST, status=1)
+        self.assertEqual(self.read("store/latest/node-logs/a.log").count("got HUP"), 3)
+
     def test_episodes_spare_the_entry_point(self):
         self.project(STACK, {"app": APP})
         self.sh("RECONNECT=1 gyre test --compose compose.yaml --seed 1 --time-limit 20 --nemesis kill")

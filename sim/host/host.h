@@ -19,6 +19,7 @@
 #include "sim/host/tracee/host_config.h"
 #include "sim/host/tracee/logged_call.h"
 #include "sim/nodes/node_spec.h"
+#include "sim/nodes/start_step.h"
 
 namespace gyre {
 
@@ -47,11 +48,18 @@ class Host {
   // or is not executable.
   virtual absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec spec, uint32_t index) = 0;
   // Adds a container while the run is in progress. The host owns the node. It shares the clock of the first node, and
-  // has no thread pauses. REQUIRES: the first node is running, and HostConfig::nodes has a place for `index`.
-  virtual Node* AddContainer(NodeSpec spec, uint32_t index) = 0;
+  // its only thread pauses are `delays`. REQUIRES: the first node is running, and HostConfig::nodes has a place for
+  // `index`.
+  virtual Node* AddContainer(NodeSpec spec, uint32_t index, StartDelays delays) = 0;
   // Frees the node and its files. REQUIRES: it has ended.
   virtual void RemoveContainer(uint32_t index) = 0;
-  virtual void Publish(PublishedPorts tcp, PublishedPorts udp) = 0;
+  // The added containers reach the TCP ports `on_gateway` at the address of the first node.
+  virtual void Publish(PublishedPorts tcp, PublishedPorts udp, PublishedPorts on_gateway) = 0;
+  // A path that leads to the root directory of an added container. Empty while the container is not running.
+  virtual std::string RootOfContainer(uint32_t index) const = 0;
+  // A path that leads to a named volume or a mounted directory of the added containers, with their changes. It is
+  // valid after they have ended. Empty if none of them has started.
+  virtual std::string PathOfMount(const Mount& mount) const = 0;
   // For the first node: a path that leads to its root directory, and its real time at the start of the run.
   virtual std::string RootOfFirstNode() const = 0;
   virtual int64_t RealtimeOfFirstNode() const = 0;

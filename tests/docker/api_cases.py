@@ -78,6 +78,25 @@ class Lifecycle(EngineCase):
         self.assertEqual(call("DELETE", "/containers/web", force=1).status, 204)
         self.assertEqual(container.call("GET", "json").status, 404)
 
+    def test_name_filter_is_a_regular_expression(self):
+        for name in ("app-db-1", "app-db-12", "my-app-db-1", "a" * 100):
+            Container(name=name)
+        for pattern, names in {"^/app-.*-1$": ["/app-db-1"], r"^app-db-\d{2}": ["/app-db-12"],
+                               "(?i)MY|-12": ["/app-db-12", "/my-app-db-1"], "(a*)*z": []}.items():
+            listed = call("GET", "/containers/json", all=1, filters=json.dumps({"name": [pattern]})).json
+            self.assertEqual(sorted(each["Names"][0] for each in listed), names)
+
+    def test_a_long_run_resets_the_restart_delay(self):
+        """Seven quick exits raise the delay to 6.4 s. The eighth run is long, and the ninth is the last."""
+        script = "echo >> /runs; [ $(wc -l < /runs) != 8 ] || sleep 10; date +%s; exit 1"
+        container = Container(script, host={"RestartPolicy": {"Name": "on-failure", "MaximumRetryCount": 8}}).do("start")
+        while container.inspect()["State"]["Status"] != "exited":
+            time.sleep(5)
+        exits = [int(line) for line in container.logs()[0].split()]
+        self.assertEqual(len(exits), 9)
+        self.assertGreaterEqual(exits[7] - exits[6], 16)
+        self.assertLess(exits[8] - exits[7], 6)
+
     def test_auto_remove_and_restart_policy(self):
         gone = Container("true", host={"AutoRemove": True}).do("start")
         wait_for(lambda: gone.call("GET", "json").status == 404)
@@ -113,6 +132,19 @@ class Processes(EngineCase):
         self.assertEqual(len(container.run("seq 100000")[1]), 588895)
         container.do("kill")
         self.assertEqual(container.call("POST", "exec", {"Cmd": ["true"]}).status, 409)
+
+    def test_exec_as_a_new_user(self):
+        container = Container().do("start")
+        container.run("echo app:x:1234:99::/srv:/bin/sh >> /etc/passwd; echo team:x:77:app >> /etc/group")
+        self.assertEqual(container.run("echo $(id -u) $(id -G) $HOME", User="app")[1], "1234 99 77 /srv\n")
+
+    def test_program_is_process_1_for_signals(self):
+        container = Container("trap 'echo reloaded' HUP; echo up; while :; do sleep 0.1; done").do("start")
+        wait_for(lambda: container.logs()[0])
+        self.assertEqual(container.run("kill -HUP 1", User="nobody")[0], 1)
+        # Process 1 ignores a signal from inside for which it has no handler.
+        self.assertEqual(container.run("kill -USR1 1 && kill -KILL 1 && kill -HUP 1")[0], 0)
+        wait_for(lambda: container.logs()[0] == "up\nreloaded\n")
 
     def test_input_and_upgrade(self):
         container = Container().do("start")
@@ -195,6 +227,30 @@ class Networks(EngineCase):
         redis.do("stop")
         self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.1", port))
 
+    def test_port_of_the_test_is_not_taken_over(self):
+        for protocol, kind in ("tcp", socket.SOCK_STREAM), ("udp", socket.SOCK_DGRAM):
+            with socket.socket(type=kind) as own:
+                own.bind(("", 0))
+                if protocol == "tcp":
+                    own.listen()
+                container = Container(host={"PortBindings": {f"7/{protocol}": [{"HostPort": str(own.getsockname()[1])}]}})
+                started = container.call("POST", "start")
+                self.assertEqual(started.status, 500)
+                self.assertIn("address already in use", started.json["message"])
+            container.do("start")
+
+    def test_published_port_on_the_gateway(self):
+        ports = {"7/tcp": [{}], "8/tcp": [{"HostIp": "127.0.0.1"}]}
+        server = Container("nc -ll -p 8 -e echo private & exec nc -ll -p 7 -e echo public", host={"PortBindings": ports})
+        gateway = server.do("start").inspect()["NetworkSettings"]["Gateway"]
+        for client in (Container().do("start"), server):
+            wait_for(lambda: client.run(f"nc {gateway} {server.port('7/tcp')}")[1] == "public\n")
+        wait_for(lambda: server.run("nc localhost 8")[1] == "private\n")
+        self.assertEqual(server.run(f"nc {gateway} {server.port('8/tcp')}")[:2], (1, ""))
+        with socket.create_connection((gateway, server.port("7/tcp"))) as connection:
+            self.assertEqual(connection.getpeername(), (gateway, server.port("7/tcp")))
+            self.assertEqual(connection.recv(100), b"public\n")
+
     def test_each_network_has_its_own_aliases(self):
         clients = {}
         for name in ("left", "right"):
@@ -230,6 +286,7 @@ class OnlyInGyre(EngineCase):
     def test_refusals(self):
         self.assertIn("cannot be built", call("POST", "/build", tar({"Dockerfile": b""})).json["error"])
         self.assertIn("GET /events", self.refusal(call("GET", "/events")))
+        self.assertIn("regular expression", self.refusal(call("GET", "/volumes", filters=json.dumps({"name": [r"\pL"]}))))
         for word, host in {"privileged": {"Privileged": True}, "host's network": {"NetworkMode": "host"},
                            "socket": {"Binds": ["/var/run/docker.sock:/s"]}, "pid": {"PidMode": "host"}}.items():
             self.assertIn(word, self.refusal(call("POST", "/containers/create", {"Image": "busybox", "HostConfig": host})))

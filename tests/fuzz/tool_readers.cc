@@ -51,9 +51,11 @@ class FakeHost final : public Host {
  public:
   explicit FakeHost(std::string root) : root_(std::move(root)) {}
   absl::StatusOr<std::unique_ptr<Node>> MakeNode(NodeSpec, uint32_t) override { return absl::UnimplementedError(""); }
-  Node* AddContainer(NodeSpec, uint32_t) override { return nullptr; }
+  Node* AddContainer(NodeSpec, uint32_t, StartDelays) override { return nullptr; }
   void RemoveContainer(uint32_t) override {}
-  void Publish(PublishedPorts, PublishedPorts) override {}
+  void Publish(PublishedPorts, PublishedPorts, PublishedPorts) override {}
+  std::string RootOfContainer(uint32_t) const override { return root_; }
+  std::string PathOfMount(const Mount&) const override { return ""; }
   std::string RootOfFirstNode() const override { return root_; }
   int64_t RealtimeOfFirstNode() const override { return 0; }
   ProcessReport Report(uint32_t) const override { return {}; }
@@ -90,6 +92,7 @@ class FakeSite final : public EngineSite {
   void Separate(const Grudge&) override {}
   void RecordFault(const Fault&, const std::string&, const char*) override {}
   Duration StartDelay(uint32_t) override { return {}; }
+  Duration StepDelay(uint32_t, const StartStep&) override { return {}; }
 
   // Health checks never run out.
   void RunSomeActs() {

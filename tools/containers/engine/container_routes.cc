@@ -41,7 +41,10 @@ absl::Status CreateContainer(const ApiRequest& request) {
   if (!container.is_ryuk()) {
     engine.by_node.push_back(*created);
     engine.options.on_created(container.spec);
-    Node* const node = engine.options.host->AddContainer(container.spec, container.node);
+    const auto delay = [site = engine.site, index = container.node](const StartStep& step) {
+      return site->StepDelay(index, step);
+    };
+    Node* const node = engine.options.host->AddContainer(container.spec, container.node, delay);
     engine.site->Add(container.node, container.spec.name, node);
   }
   request.Respond(201, Json::ObjectOf({{"Id", container.id}, {"Warnings", Json::Array()}}));
@@ -57,8 +60,8 @@ bool IsListed(const EngineState& engine, const DockerContainer& container, const
     return network.ok() && container.aliases.contains((*network)->id);
   };
   const std::string health = container.health.status.empty() ? "none" : container.health.status;
-  return filters.HasLabels(LabelsOf(container)) && filters.AllowsText("name", container.name) &&
-         filters.AllowsText("id", container.id) && filters.Allows("ancestor", is_image) &&
+  return filters.HasLabels(LabelsOf(container)) && filters.AllowsText("name", {container.name, "/" + container.name}) &&
+         filters.AllowsText("id", {container.id}) && filters.Allows("ancestor", is_image) &&
          filters.Allows("network", is_network) &&
          filters.Allows("health", [&](const std::string& wanted) { return wanted == health; }) &&
          filters.Allows("status", [&](const std::string& wanted) { return wanted == StateName(container); });

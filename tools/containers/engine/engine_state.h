@@ -11,10 +11,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "sim/init/restart_policy.h"
 #include "sim/loop/container_engine.h"
 #include "tools/containers/engine/api_json.h"
 #include "tools/containers/engine/bind_sources.h"
@@ -80,6 +82,7 @@ struct DockerContainer {
   Json request;  // of its creation
   Image image;
   Json::Array mounts;                                     // as inspect shows them
+  std::vector<Mount> writable_binds;                      // a missing directory is a volume
   WordList volumes;                                       // the names of its named volumes
   std::map<std::string, std::vector<PortBinding>> ports;  // by "6379/tcp"
   std::map<std::string, WordList> aliases;                // by the id of each of its networks
@@ -94,7 +97,7 @@ struct DockerContainer {
   int pid = 0;
   int exit_code = 0;
   std::string error;
-  uint32_t restarts = 0;
+  RestartPolicy restart;
   int64_t created_at = 0;  // ns since 1970
   int64_t started_at = 0;
   int64_t finished_at = 0;
@@ -169,6 +172,7 @@ struct EngineState {
   std::map<std::string, DockerVolume> volumes;
   uint64_t ids = 0;
   uint16_t next_port = 0;
+  std::set<uint16_t> relayed_ports;  // the UDP ports that have been published
 };
 
 bool IsRyuk(const std::string& image);

@@ -35,8 +35,8 @@ constexpr uint64_t kMinSeedsOfStrongPass = 20;
 
 // How to make a seed cheaper, by the programs in the command.
 constexpr std::pair<std::string_view, std::string_view> kCheaperSeeds[] = {
-    {"go", "compile once with --prepare 'go test -c PACKAGE', and run the test binary"},
-    {"cargo", "compile once with --prepare 'cargo test --no-run'"},
+    {"go", "select fewer tests with -run NAME"},
+    {"cargo", "select fewer tests by name"},
     {"mvn mvnw", "compile once with --prepare 'mvn test-compile', and select tests with -Dtest=CLASS"},
     {"gradle gradlew", "compile once with --prepare 'gradle testClasses', and select tests with --tests CLASS"},
     {"make ninja cmake meson", "compile once with --prepare COMMAND, and run the test binary"},

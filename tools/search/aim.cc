@@ -1,14 +1,19 @@
-// A process can afford only a few long pauses. Chosen at random as it runs, they would all be spent on runtime startup,
-// so a calibration run finds better places. Its scheduling points come in bursts, between which all threads sleep. A
-// test that sleeps assumes that the work at the end of the previous burst is done, and the last burst ends with the
-// test itself. So this code picks a burst, weighted by size, and then a point in it, favoring later points.
+// A node can afford only a few long pauses. Chosen at random as it runs, they would all be spent on runtime startup, so
+// a calibration run finds better places. Its scheduling points come in bursts, between which all threads sleep. A pause
+// goes to one of these:
 //
-// If Python threads ran, a third of the pauses go to a uniformly chosen bytecode instead.
+//   the end of a burst   A test that sleeps assumes that the work before the sleep is done.
+//   a thread's turn      Each thread is as likely as any other, because a short-lived worker has few points.
+//   a line               Each line is as likely as any other, which spreads the pauses over the tests of a suite.
+//   a bytecode           Only while Python has several threads.
+//
+// Half of the pauses last just long enough for the next deadline to pass, so that a seed can afford more of them.
 #include "tools/search/aim.h"
 
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -21,8 +26,12 @@ namespace gyre {
 namespace {
 
 constexpr Duration kBetweenBursts = Milliseconds(2);
-// A seed splits its budget into 1, 2, 4 or 8 pauses.
+// The other pauses take the whole budget, divided by one of these.
 constexpr int64_t kShares[] = {1, 1, 1, 2, 2, 4, 4, 8};
+// A seed tries a few pauses, and one more for each of these intervals in the run.
+constexpr uint64_t kMaxFirstTries = 6;
+constexpr Duration kTimeForTry = Milliseconds(20);
+constexpr uint64_t kMaxTries = 200;
 // A burst's weight is its size squared, up to this size. Runtimes often wake up for just a few points.
 constexpr uint64_t kLargeBurst = 32;
 
@@ -74,6 +83,8 @@ class PauseTargets {
     }
     if (point.time - std::exchange(last_, point.time) >= kBetweenBursts) EndBurst();
     burst_.push_back(point);
+    if (point.site != 0) by_site_[point.site].push_back(point);
+    if (point.begins_turn) by_thread_[point.thread].push_back(point);
   }
   void EndBurst() {
     const uint64_t size = std::min<uint64_t>(burst_.size(), kLargeBurst);
@@ -100,20 +111,48 @@ class PauseTargets {
   }
 
   // REQUIRES: bursts() > 0.
-  TimedPause Drawn(Duration longest, Draw& draw) const {
-    if (stretches_.size() > 0 && draw.Below(3) == 0) {
-      const auto& [point, count] = stretches_.Drawn(draw);
-      return {point.time, PauseOf(point, {longest.ns(), 0, 0, 0, draw.Between(1, count)})};
+  TimedPause Drawn(Duration longest, bool may_fit, Draw& draw) const {
+    const uint64_t way = draw.Below(6);
+    int64_t bytecodes = 0;
+    const PassedPoint* point = nullptr;
+    if (way < 2 && !by_thread_.empty()) {
+      point = &DrawnFrom(by_thread_, draw);
+    } else if (way == 2 && stretches_.size() > 0) {
+      const auto& [start, count] = stretches_.Drawn(draw);
+      point = &start;
+      bytecodes = draw.Between(1, count);
+    } else if (way < 4 && !by_site_.empty()) {
+      point = &DrawnFrom(by_site_, draw);
     }
+    const Duration share = longest / (may_fit ? kShares[draw.Below(std::size(kShares))] : 1);
+    const bool fits = may_fit && draw.Below(2) == 0;
+    const auto span_at = [&](const PassedPoint& at) {
+      const Duration needed = SlackAt(at);
+      return std::max<int64_t>(
+          (fits && needed > Duration() ? std::min(needed + needed / 8 + kBetweenBursts, longest) : share).ns(), 1);
+    };
+    if (point != nullptr) return {point->time, PauseOf(*point, {span_at(*point), 0, 0, 0, bytecodes})};
     const Burst& burst = bursts_.Drawn(draw);
-    const PassedPoint& point = burst[burst.size() - 1 - DrawSmall(draw, burst.size())];
-    const int64_t span = draw.Below(4) != 0 ? longest.ns() : longest.ns() >> draw.Below(6);
-    return {point.time, PauseOf(point, {span, draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0})};
+    const PassedPoint& late = burst[burst.size() - 1 - DrawSmall(draw, burst.size())];
+    return {late.time,
+            PauseOf(late, {span_at(late), draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0})};
   }
 
   RunnerProgress runner;  // at the end of the start that seeds share; no loads if they share none
 
  private:
+  using Groups = std::map<uint64_t, std::vector<PassedPoint>>;
+
+  static const PassedPoint& DrawnFrom(const Groups& groups, Draw& draw) {
+    const auto& points = std::next(groups.begin(), static_cast<ptrdiff_t>(draw.Below(groups.size())))->second;
+    return points[draw.Below(points.size())];
+  }
+  // The timers of an event loop are not deadlines while the loop runs, but the next burst shows the first of them.
+  Duration SlackAt(const PassedPoint& point) const {
+    const auto next =
+        std::ranges::upper_bound(bursts_.all(), point.time, {}, [](const Burst& each) { return each[0].time; });
+    return std::max(point.slack, next == bursts_.all().end() ? Duration() : (*next)[0].time - point.time);
+  }
   // A log-uniform random number in [0, bound).
   static uint64_t DrawSmall(Draw& draw, uint64_t bound) {
     return draw.Below(std::min(bound, uint64_t{2} << draw.Below(static_cast<uint64_t>(std::bit_width(bound)))));
@@ -132,6 +171,8 @@ class PauseTargets {
 
   Weighted<Burst> bursts_;
   Weighted<std::pair<PassedPoint, int64_t>> stretches_;  // a point, and how many bytecodes followed it
+  Groups by_thread_;                                     // the beginnings of turns
+  Groups by_site_;
   Burst burst_;
   Instant last_;
 };
@@ -170,19 +211,16 @@ RunnerProgress StartToShare(const std::vector<PassedPoint>& points) {
   return last.sign != RunnerProgress::Sign::kNone && in_start >= kMinPointsToShare ? last : RunnerProgress();
 }
 
-// Drops the pauses that exceed the budget, which is `capacity` and decays as that of drawn pauses does.
-std::vector<Decision> WithinBudget(std::vector<TimedPause> pauses, Duration capacity) {
+// The budget decays as that of drawn pauses does.
+bool IsWithinBudget(std::vector<TimedPause> pauses, Duration capacity) {
   std::ranges::stable_sort(pauses, {}, &TimedPause::first);
-  std::vector<Decision> kept;
   int64_t spent = 0;
   Instant last;
   for (const auto& [time, pause] : pauses) {
-    spent = std::max<int64_t>(0, spent - (time - std::exchange(last, time)).ns() / kTimeForPause / 2);
-    if (spent + pause[0].value > capacity.ns()) continue;
-    spent += pause[0].value;
-    kept.insert(kept.end(), pause.begin(), pause.end());
+    spent = pause[0].value + std::max<int64_t>(0, spent - (time - std::exchange(last, time)).ns() / kTimeForPause / 2);
+    if (spent > capacity.ns()) return false;
   }
-  return kept;
+  return true;
 }
 
 }  // namespace
@@ -192,14 +230,15 @@ std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
   if (targets.bursts() == 0) return {};
   std::vector<Pause> pauses = targets.AtEnds(config.late, count / 3);
   Draw draw(config.seed, "aim", 1);
-  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, draw).second);
+  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, false, draw).second);
   // These pauses are for the same seed, which has their sites already. A site with more hits would change the run.
   for (Pause& pause : pauses) std::erase_if(pause, [](const Decision& each) { return each.kind == kAimedSiteKind; });
   return pauses;
 }
 
 bool PauseAimer::NeedsCalibration(uint64_t seed) const {
-  return seed % kSeedsPerWholeRun != 1 && config_.late > Duration();
+  // A snapshot cannot hold a Docker engine.
+  return seed % (config_.docker.has_value() ? 2 : kSeedsPerWholeRun) != 1 && config_.late > Duration();
 }
 
 uint64_t PauseAimer::seeds_per_start() const {
@@ -228,17 +267,17 @@ RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   // Seed 1 has its own start, so the second seed of a block provides the shared one.
   if (targets_->runner.loads > 0)
     config.runner_start = {targets_->runner.loads, FirstOfBlock(seed, seeds_per_start()) + 1};
-  if (seed % 2 == 1 || targets_->bursts() == 0) return config;
+  // Most flaky tests of a suite have a sleep or a timeout, so a suite gets more aimed seeds.
+  if (seed % (targets_->runner.loads > 0 ? 4 : 2) == 1 || targets_->bursts() == 0) return config;
   config.has_aimed_pauses = true;
   Draw draw(seed, "aim", 0);
-  const int64_t shares = kShares[draw.Below(std::size(kShares))];
-  const Duration longest = std::max(MaxAimedLate(config.late) / shares, Nanoseconds(1));
-  const auto for_length =
-      static_cast<size_t>((targets_->end() - targets_->begin()).ns() / kTimeForPause / longest.ns());
-  std::vector<TimedPause> pauses(static_cast<size_t>(shares) + std::min(for_length, targets_->bursts()));
-  for (TimedPause& pause : pauses) pause = targets_->Drawn(longest, draw);
-  const std::vector<Decision> kept = WithinBudget(std::move(pauses), MaxAimedLate(config.late));
-  config.overrides.insert(config.overrides.end(), kept.begin(), kept.end());
+  const auto for_length = static_cast<uint64_t>((targets_->end() - targets_->begin()).ns() / kTimeForTry.ns());
+  std::vector<TimedPause> pauses;
+  for (uint64_t tries = 1 + draw.Below(kMaxFirstTries) + std::min(for_length, kMaxTries); tries > 0; --tries) {
+    pauses.push_back(targets_->Drawn(MaxAimedLate(config.late), true, draw));
+    if (!IsWithinBudget(pauses, MaxAimedLate(config.late))) pauses.pop_back();
+  }
+  for (const auto& [time, pause] : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
   return config;
 }
 

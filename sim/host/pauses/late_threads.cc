@@ -171,12 +171,13 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
           .left = BudgetLeft(node)};
 }
 
-void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site = 0) {
+void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site, bool begins_turn) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = counter.is_installed ? BytecodesRun(*thread.process) : 0;
   const int64_t since = count - std::exchange(counter.last_point, count);
-  node.config->at_point(
-      {key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site, node.runner->progress()});
+  const int64_t deadline = LastDeadlineBefore(node, node.clock.DeadlineAfter(MaxAimedLate(node.config->late).ns()));
+  node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site, node.runner->progress(),
+                         thread.ordinal, begins_turn, Duration(deadline - node.now())});
 }
 
 // Decides on the pauses of this point. True if one begins here; others are planned.
@@ -194,7 +195,8 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   lateness.steps_made = 0;
   const Key of_node = Key("late").Add(node.index).Add(node.incarnation);
   const Key of_point = Key(of_node).Add(point.thread).Add(point.site).Add(point.visit);
-  if (node.config->at_point) ReportPoint(node, thread, Key(of_point).Add(uint64_t{0}).hash());
+  if (node.config->at_point)
+    ReportPoint(node, thread, Key(of_point).Add(uint64_t{0}).hash(), 0, kind == PointKind::kTurn);
   if (node.runner->is_shared() || node.runner->IsRunner(process)) return false;
   const PauseDraws draws(node.config->seed, of_node.hash(), node.config->draws_long_pauses);
   for (uint64_t i = 0; i < draws.pauses_of_point(); ++i) {
@@ -276,7 +278,7 @@ bool IsLateAfterStep(NodeState& node, Thread& thread) {
 
 bool IsLateAtLine(NodeState& node, Thread& thread, const LinePoint& point) {
   ThreadLateness& lateness = thread.lateness;
-  if (node.config->at_point && point.is_line) ReportPoint(node, thread, point.key, point.site);
+  if (node.config->at_point && point.is_line) ReportPoint(node, thread, point.key, point.site, false);
   const int64_t left = LongestPause(node);
   const DrawnPause pause =
       ChoosePause(node, point.key, [&](Draw& draw) { return node.lines->draws().At(point, left, draw); });

@@ -31,6 +31,12 @@ int64_t NextDeadline(const NodeState& node) {
   return next;
 }
 
+int64_t LastDeadlineBefore(const NodeState& node, int64_t limit) {
+  int64_t last = node.now();
+  ForEachDeadline(node, [&](int64_t deadline, const Arming&) { last = deadline < limit ? std::max(last, deadline) : last; });
+  return last;
+}
+
 int64_t NextWake(const NodeState& node) {
   int64_t next = kNever;
   ForEachDeadline(node, [&](int64_t deadline, const Arming& armed) { next = std::min(next, deadline - armed.lead); });

@@ -7,6 +7,8 @@ namespace gyre {
 
 // The earliest deadline of all, kNever for none; and the instant at which the next is due: its lead before it (Arming).
 int64_t NextDeadline(const NodeState& node);
+// The current time if there is none.
+int64_t LastDeadlineBefore(const NodeState& node, int64_t limit);
 int64_t NextWake(const NodeState& node);
 // The earliest deadline of a timer that sends a signal, which comes to a thread that only reads the clock, too.
 int64_t NextSignal(const NodeState& node);

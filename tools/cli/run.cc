@@ -418,7 +418,7 @@ const Subcommand<RunCommandOptions> kRunUserCommand(
               "that reproduces the failure, and the shortest pause that triggers it. Files that COMMAND writes are "
               "discarded. On x86-64, CPython threads also switch between bytecodes. Exits with 0 if all seeds pass, "
               "with 1 if a seed fails, and with 2 if there is no verdict.",
-     .example = "gyre run --prepare 'go test -c ./cluster' -- ./cluster.test\n"
+     .example = "gyre run -- go test ./cluster\n"
                 "gyre run -- pytest -x tests/test_pool.py\n"
                 "gyre run --docker -- npm test",
      .takes_command = true,

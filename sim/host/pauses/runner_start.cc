@@ -108,7 +108,8 @@ void RunnerStart::Observe(const Thread& thread) {
 
 // A snapshot cannot hold a thread that is inside clone or exec. So the other threads first run until they block.
 std::optional<int64_t> RunnerStart::DelayOfCall(const Thread& thread) {
-  if (phase_ == Phase::kTests && node_.config->runner_loads > 0) return std::nullopt;
+  const bool is_calibration = node_.config->runner_loads == 0 && node_.config->at_point;
+  if (phase_ == Phase::kTests && !is_calibration) return std::nullopt;
   if (phase_ != Phase::kSettling && progress_.sign == Sign::kNone) Observe(thread);
   if (phase_ == Phase::kStart && (progress_.loads >= node_.config->runner_loads || progress_.sign != Sign::kNone)) {
     phase_ = Phase::kSettling;

@@ -33,6 +33,6 @@ def config_fields(files: Mapping[str, str]) -> Iterator[str]:
     is_inside = False
     for number, line in enumerate(files.get(CONFIG, "").splitlines(), 1):
         is_inside = line == "struct RunConfig {" or is_inside and line != "};"
-        member = re.match(r"  (?!\w*Options)[\w:<>, ]*[\w>] (\w+)(?: = (?!Option\()[^;]*)?;", line)
+        member = re.match(r"  (?! |\w*Options)[\w:<>, ]*[\w>] (\w+)(?: = (?!Option\()[^;]*)?;", line)
         if is_inside and member and "not stored" not in line and not re.search(rf"config(\.|->){member[1]}\b", table):
             yield f'{CONFIG}:{number}: {member[1]} needs a row in {CONFIG_TABLE[0]}, or the comment "not stored"'

@@ -33,7 +33,9 @@ int64_t NextDeadline(const NodeState& node) {
 
 int64_t LastDeadlineBefore(const NodeState& node, int64_t limit) {
   int64_t last = node.now();
-  ForEachDeadline(node, [&](int64_t deadline, const Arming&) { last = deadline < limit ? std::max(last, deadline) : last; });
+  ForEachDeadline(node, [&](int64_t deadline, const Arming&) {
+    if (deadline < limit) last = std::max(last, deadline);
+  });
   return last;
 }
 

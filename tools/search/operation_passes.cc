@@ -292,9 +292,11 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
     clients.push_back({kClientKind, op.decision.key, node->second + (op.client - 1) / before * after + 1, 0});
   }
   if (after <= 1) return smaller;
-  // Generators form groups of clients by the number of nodes. An operation exists only in its own group.
-  if (smaller.concurrency % before == 0)
+  // Generators form groups of clients by the number of nodes, and an operation exists only in its own group. But a
+  // final operation may belong to a client that would be removed.
+  if (smaller.concurrency % before == 0 && std::ranges::none_of(all, &Item::is_final)) {
     smaller.concurrency = static_cast<uint32_t>(smaller.concurrency / before * after);
+  }
   return WithOverrides(std::move(smaller), kClientKind, clients);
 }
 

@@ -20,7 +20,7 @@ struct Disturbance {
   std::string sender = {};  // of the packet that is delayed, or that triggers the fault
   uint64_t packet = 0;      // its id in the journal
   std::string fault = {};   // Nemesis::noun
-  // Of a slow start after the container's program has begun: "exec", "listen" or "fork" (StartStep::Kind).
+  // The step that a slow start delays once the program has begun: "exec", "listen" or "fork" (StartStep::Kind).
   std::string step = {};
   std::string program = {};
   // Set when the run's requests are decoded.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/runners.h"
 
@@ -104,7 +105,10 @@ TestResults ReadJest(Lines lines) {
 
 TestResults ReadVitest(Lines lines) {
   TestResults results;
-  const auto is_heading = [](std::string_view line) { return line.starts_with(" FAIL  "); };
+  // Version 2 puts the name of a workspace's project between the two spaces: " FAIL |shop|  a.test.js".
+  const auto is_heading = [](std::string_view line) {
+    return line.starts_with(" FAIL  ") || line.starts_with(" FAIL |");
+  };
   const Lines list =
       lines.subspan(FindLine(lines, 0, [](std::string_view line) { return Contains(line, "⎯ Failed "); }));
   const std::vector<Lines> sections = Sections(list, is_heading);
@@ -113,7 +117,8 @@ TestResults ReadVitest(Lines lines) {
   // Tests with the same error share one message, which follows the last of them.
   for (size_t i = sections.size(); i-- > 0;) {
     if (sections[i].size() > 1) message = LineAt(sections[i], 1);
-    results.failures[i] = WithMessage(Trimmed(TextAfter(sections[i][0], "FAIL")), message);
+    const std::string name = absl::StrReplaceAll(ToAbsl(Trimmed(TextAfter(sections[i][0], "FAIL"))), {{"|  ", "| "}});
+    results.failures[i] = WithMessage(name, message);
   }
   // "Errors" counts exceptions outside of any test.
   results.counted = SumOfSummaries(

@@ -100,6 +100,7 @@ TEST_CASE("a list of failures is complete only if the runner ended normally and 
       {"surefire", "shop.ShopTest.known; shop.ShopTest.total(int, long)[2]; ..."},
       {"unittest-class", "test_unit.Cart.setUpClass; test_unit.Shop.test_known"},
       {"vitest", "a.test.js > shop > known; a.test.js > total"},
+      {"vitest-project", "|shop| a.test.js > shop > known"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.first);

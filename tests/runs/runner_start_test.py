@@ -52,6 +52,23 @@ for _ in range(2):
     thread.join()
 assert time.monotonic() - begun < 0.06 + float(sys.argv[1]), "too slow"
 """
+# Only one of 20 tests trusts a sleep, and another timer divides that sleep.
+ONE_SLEEP = """import threading, time
+def work(done):
+    for _ in range(10):
+        time.sleep(0)
+    done.append(1)
+for test in range(20):
+    done = []
+    thread = threading.Thread(target=work, args=(done,))
+    thread.start()
+    if test == 13:
+        time.sleep(0.01)
+        time.sleep(0.15)
+        assert done, "too late"
+    thread.join()
+    time.sleep(0.003)
+"""
 
 
 @unittest.skipUnless(runs.has_snapshots(), "needs snapshots")
@@ -111,6 +128,11 @@ class PauseBudget(runs.RunsTestCase):
         self.write("steps.py", MANY_STEPS)
         self.gyre("run", *OPTIONS, "--seeds", "1-30", *PYTHON, "steps.py", 0.265, status=0)
         self.gyre("run", *OPTIONS, "--seeds", "1-30", *PYTHON, "steps.py", 0.2, status=1)
+
+    @runs.long
+    def test_the_budget_goes_to_the_one_long_wait_of_a_suite(self):
+        self.write("suite.py", ONE_SLEEP)
+        self.assertIn("too late", self.gyre("run", *OPTIONS, "--seeds", "1-60", *PYTHON, "suite.py", status=1).out)
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@
 //   a line               Each line is as likely as any other, which spreads the pauses over the tests of a suite.
 //   a bytecode           Only while Python has several threads.
 //
-// Half of the pauses last just long enough for the next deadline to pass, so that a seed can afford more of them.
+// Each seed has one goal, because a single long pause would take the budget of dozens of short ones.
 #include "tools/search/aim.h"
 
 #include <algorithm>
@@ -26,7 +26,9 @@ namespace gyre {
 namespace {
 
 constexpr Duration kBetweenBursts = Milliseconds(2);
-// The other pauses take the whole budget, divided by one of these.
+// Long enough for a brief pause of another thread, and for a request for Python's lock.
+constexpr Duration kToReorder = Milliseconds(6);
+// A long pause takes the whole budget, divided by one of these.
 constexpr int64_t kShares[] = {1, 1, 1, 2, 2, 4, 4, 8};
 // A seed tries a few pauses, and one more for each of these intervals in the run.
 constexpr uint64_t kMaxFirstTries = 6;
@@ -47,6 +49,15 @@ constexpr uint64_t kMinPointsToShare = 1000;
 constexpr uint64_t kCalibrationSeed = 0;
 constexpr int64_t kCalibratedHits = 16;  // of each line
 
+enum class Goal : uint8_t {
+  kDeadlines,  // pauses that end just after a wait or a timeout; without those, as kOrders
+  kOrders,     // many short pauses
+  kMargins,    // a few long pauses, for limits that only a look at the clock reveals
+};
+// Seeds take turns, so that even a few seeds try each goal. The length is odd, because even seeds aim more often.
+constexpr Goal kGoals[] = {Goal::kOrders, Goal::kMargins,   Goal::kDeadlines, Goal::kDeadlines,
+                           Goal::kOrders, Goal::kDeadlines, Goal::kMargins};
+
 using Burst = std::vector<PassedPoint>;
 using TimedPause = std::pair<Instant, Pause>;  // with its time in the calibration run
 
@@ -56,9 +67,10 @@ class Weighted {
  public:
   void Add(Thing thing, uint64_t weight) {
     things_.push_back(std::move(thing));
-    sums_.push_back(weight + (sums_.empty() ? 0 : sums_.back()));
+    sums_.push_back(this->weight() + weight);
   }
   size_t size() const { return things_.size(); }
+  uint64_t weight() const { return sums_.empty() ? 0 : sums_.back(); }
   const std::vector<Thing>& all() const { return things_; }
   // REQUIRES: size() > 0.
   const Thing& Drawn(Draw& draw) const {
@@ -76,21 +88,32 @@ class Weighted {
 // The places in a calibration run where a pause may matter.
 class PauseTargets {
  public:
+  explicit PauseTargets(Duration longest) : longest_(longest) {}
+
   void Add(const PassedPoint& point) {
     if (point.bytecodes > 0 && !burst_.empty()) {
       const int64_t count = std::min(point.bytecodes, kFarthestBytecode);
       stretches_.Add({burst_.back(), count}, static_cast<uint64_t>(count));
     }
-    if (point.time - std::exchange(last_, point.time) >= kBetweenBursts) EndBurst();
+    const Duration wait = point.time - std::exchange(last_, point.time);
+    if (wait >= kBetweenBursts && !burst_.empty()) {
+      if (wait < longest_) waits_.Add(bursts_.size(), static_cast<uint64_t>(wait.ns()));
+      EndBurst();
+    }
     burst_.push_back(point);
     if (point.site != 0) by_site_[point.site].push_back(point);
-    if (point.begins_turn) by_thread_[point.thread].push_back(point);
+    if (point.slack >= kBetweenBursts) {
+      std::vector<PassedPoint>& before = by_timeout_[point.time + point.slack];
+      if (before.empty()) timeouts_.Add(point.time + point.slack, static_cast<uint64_t>(point.slack.ns()));
+      before.push_back(point);
+    }
+    if (point.is_handoff) by_thread_[point.thread].push_back(point);
   }
   void EndBurst() {
-    const uint64_t size = std::min<uint64_t>(burst_.size(), kLargeBurst);
-    if (size > 0) bursts_.Add(std::exchange(burst_, {}), size * size);
+    if (const uint64_t weight = WeightOf(burst_); weight > 0) bursts_.Add(std::exchange(burst_, {}), weight);
   }
   size_t bursts() const { return bursts_.size(); }
+  size_t threads() const { return by_thread_.size(); }
   Instant begin() const { return bursts_.all()[0][0].time; }
   Instant end() const { return last_; }
 
@@ -111,31 +134,36 @@ class PauseTargets {
   }
 
   // REQUIRES: bursts() > 0.
-  TimedPause Drawn(Duration longest, bool may_fit, Draw& draw) const {
-    const uint64_t way = draw.Below(6);
-    int64_t bytecodes = 0;
-    const PassedPoint* point = nullptr;
-    if (way < 2 && !by_thread_.empty()) {
-      point = &DrawnFrom(by_thread_, draw);
-    } else if (way == 2 && stretches_.size() > 0) {
-      const auto& [start, count] = stretches_.Drawn(draw);
-      point = &start;
-      bytecodes = draw.Between(1, count);
-    } else if (way < 4 && !by_site_.empty()) {
-      point = &DrawnFrom(by_site_, draw);
+  TimedPause Drawn(Goal goal, Draw& draw) const {
+    if (goal == Goal::kDeadlines && timeouts_.size() > 0 && (waits_.size() == 0 || draw.Below(3) == 0)) {
+      const Instant deadline = timeouts_.Drawn(draw);
+      return Outlasting(deadline, by_timeout_.at(deadline), draw);
     }
-    const Duration share = longest / (may_fit ? kShares[draw.Below(std::size(kShares))] : 1);
-    const bool fits = may_fit && draw.Below(2) == 0;
-    const auto span_at = [&](const PassedPoint& at) {
-      const Duration needed = SlackAt(at);
-      return std::max<int64_t>(
-          (fits && needed > Duration() ? std::min(needed + needed / 8 + kBetweenBursts, longest) : share).ns(), 1);
-    };
-    if (point != nullptr) return {point->time, PauseOf(*point, {span_at(*point), 0, 0, 0, bytecodes})};
+    if (goal == Goal::kDeadlines && waits_.size() > 0) return BeforeWait(draw);
+    if (goal != Goal::kMargins) return Drawn(std::min(kToReorder, longest_), draw);
+    return Drawn(longest_ / kShares[draw.Below(std::size(kShares))], draw);
+  }
+
+  // REQUIRES: bursts() > 0.
+  TimedPause Drawn(Duration length, Draw& draw) const {
+    const int64_t span = std::max<int64_t>(length.ns(), 1);
+    const uint64_t way = draw.Below(6);
+    if (way < 2 && !by_thread_.empty()) {
+      // After one step, the thread has made the call that wakes another thread.
+      const PassedPoint& point = DrawnFrom(by_thread_, draw);
+      return {point.time, PauseOf(point, {span, 0, draw.Between(0, 1), 0, 0})};
+    }
+    if (way == 2 && stretches_.size() > 0) {
+      const auto& [start, count] = stretches_.Drawn(draw);
+      return {start.time, PauseOf(start, {span, 0, 0, 0, draw.Between(1, count)})};
+    }
+    if (way < 4 && !by_site_.empty()) {
+      const PassedPoint& point = DrawnFrom(by_site_, draw);
+      return {point.time, PauseOf(point, {span, 0, 0, 0, 0})};
+    }
     const Burst& burst = bursts_.Drawn(draw);
     const PassedPoint& late = burst[burst.size() - 1 - DrawSmall(draw, burst.size())];
-    return {late.time,
-            PauseOf(late, {span_at(late), draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0})};
+    return {late.time, PauseOf(late, {span, draw.Between(0, 1), static_cast<int64_t>(DrawSmall(draw, 512)), 0, 0})};
   }
 
   RunnerProgress runner;  // at the end of the start that seeds share; no loads if they share none
@@ -147,11 +175,34 @@ class PauseTargets {
     const auto& points = std::next(groups.begin(), static_cast<ptrdiff_t>(draw.Below(groups.size())))->second;
     return points[draw.Below(points.size())];
   }
-  // The timers of an event loop are not deadlines while the loop runs, but the next burst shows the first of them.
-  Duration SlackAt(const PassedPoint& point) const {
-    const auto next =
-        std::ranges::upper_bound(bursts_.all(), point.time, {}, [](const Burst& each) { return each[0].time; });
-    return std::max(point.slack, next == bursts_.all().end() ? Duration() : (*next)[0].time - point.time);
+  // A long wait is likelier to be a sleep or a timeout of the test. Other timers may interrupt that wait, so the work
+  // that it waits for is in one of the last few bursts.
+  TimedPause BeforeWait(Draw& draw) const {
+    const size_t last = waits_.Drawn(draw);
+    const Instant deadline = bursts_.all()[last + 1][0].time;
+    const uint64_t max_weight = 2 * kLargeBurst * kLargeBurst >> draw.Below(4);
+    Weighted<const Burst*> recent;
+    for (size_t i = last + 1; i-- > 0 && recent.weight() < max_weight;) {
+      if (deadline - bursts_.all()[i].back().time >= longest_) break;
+      recent.Add(&bursts_.all()[i], WeightOf(bursts_.all()[i]));
+    }
+    return Outlasting(deadline, *recent.Drawn(draw), draw);
+  }
+  // A pause of any thread of `points`. A pause at one of the thread's first points delays all its work. At one of its
+  // last points, the timer has certainly been started.
+  TimedPause Outlasting(Instant deadline, const std::vector<PassedPoint>& points, Draw& draw) const {
+    std::map<uint32_t, std::vector<const PassedPoint*>> by_thread;
+    for (const PassedPoint& point : points) by_thread[point.thread].push_back(&point);
+    const auto& own = std::next(by_thread.begin(), static_cast<ptrdiff_t>(draw.Below(by_thread.size())))->second;
+    const uint64_t from_edge = DrawSmall(draw, own.size());
+    const PassedPoint& point = *own[draw.Below(2) == 0 ? from_edge : own.size() - 1 - from_edge];
+    const Duration needed = deadline - point.time;
+    const int64_t span = std::min(needed + needed / 8 + kBetweenBursts, longest_).ns();
+    return {point.time, PauseOf(point, {span, draw.Below(4) == 0 ? 1 : 0, 0, 0, 0})};
+  }
+  static uint64_t WeightOf(const Burst& burst) {
+    const uint64_t size = std::min<uint64_t>(burst.size(), kLargeBurst);
+    return size * size;
   }
   // A log-uniform random number in [0, bound).
   static uint64_t DrawSmall(Draw& draw, uint64_t bound) {
@@ -169,10 +220,14 @@ class PauseTargets {
     return pause;
   }
 
+  Duration longest_;
   Weighted<Burst> bursts_;
+  Weighted<size_t> waits_;                               // that a pause can outlast; the index of the burst before
   Weighted<std::pair<PassedPoint, int64_t>> stretches_;  // a point, and how many bytecodes followed it
-  Groups by_thread_;                                     // the beginnings of turns
+  Groups by_thread_;                                     // its handoffs
   Groups by_site_;
+  Weighted<Instant> timeouts_;  // that were pending at a point, whether or not they expired
+  std::map<Instant, std::vector<PassedPoint>> by_timeout_;
   Burst burst_;
   Instant last_;
 };
@@ -194,8 +249,8 @@ std::vector<PassedPoint> PointsOf(const RunConfig& config) {
 }
 
 // The points from the given load on.
-PauseTargets TargetsOf(const std::vector<PassedPoint>& points, uint32_t loads) {
-  PauseTargets targets;
+PauseTargets TargetsOf(const std::vector<PassedPoint>& points, uint32_t loads, Duration longest) {
+  PauseTargets targets(longest);
   for (const PassedPoint& point : points) {
     if (point.runner.loads >= loads) targets.Add(point);
   }
@@ -226,11 +281,11 @@ bool IsWithinBudget(std::vector<TimedPause> pauses, Duration capacity) {
 }  // namespace
 
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
-  const PauseTargets targets = TargetsOf(PointsOf(config), 0);
+  const PauseTargets targets = TargetsOf(PointsOf(config), 0, config.late);
   if (targets.bursts() == 0) return {};
   std::vector<Pause> pauses = targets.AtEnds(config.late, count / 3);
   Draw draw(config.seed, "aim", 1);
-  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, false, draw).second);
+  while (pauses.size() < count) pauses.push_back(targets.Drawn(config.late, draw).second);
   // These pauses are for the same seed, which has their sites already. A site with more hits would change the run.
   for (Pause& pause : pauses) std::erase_if(pause, [](const Decision& each) { return each.kind == kAimedSiteKind; });
   return pauses;
@@ -254,7 +309,7 @@ void PauseAimer::Calibrate() {
   config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};
   const std::vector<PassedPoint> points = PointsOf(config);
   const RunnerProgress runner = config.docker.has_value() ? RunnerProgress() : StartToShare(points);
-  PauseTargets targets = TargetsOf(points, runner.loads);
+  PauseTargets targets = TargetsOf(points, runner.loads, MaxAimedLate(config.late));
   targets.runner = runner;
   targets_ = std::make_shared<PauseTargets>(std::move(targets));
 }
@@ -271,10 +326,12 @@ RunConfig PauseAimer::ConfigOf(uint64_t seed) {
   if (seed % (targets_->runner.loads > 0 ? 4 : 2) == 1 || targets_->bursts() == 0) return config;
   config.has_aimed_pauses = true;
   Draw draw(seed, "aim", 0);
-  const auto for_length = static_cast<uint64_t>((targets_->end() - targets_->begin()).ns() / kTimeForTry.ns());
+  const Goal goal = kGoals[seed % std::size(kGoals)];
+  auto more_tries = static_cast<uint64_t>((targets_->end() - targets_->begin()).ns() / kTimeForTry.ns());
+  if (goal == Goal::kOrders && targets_->runner.loads > 0) more_tries += targets_->threads();
   std::vector<TimedPause> pauses;
-  for (uint64_t tries = 1 + draw.Below(kMaxFirstTries) + std::min(for_length, kMaxTries); tries > 0; --tries) {
-    pauses.push_back(targets_->Drawn(MaxAimedLate(config.late), true, draw));
+  for (uint64_t tries = 1 + draw.Below(kMaxFirstTries) + std::min(more_tries, kMaxTries); tries > 0; --tries) {
+    pauses.push_back(targets_->Drawn(goal, draw));
     if (!IsWithinBudget(pauses, MaxAimedLate(config.late))) pauses.pop_back();
   }
   for (const auto& [time, pause] : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());

@@ -24,6 +24,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/compute/bytecode_counter.h"
 #include "sim/host/pauses/line_stops.h"
+#include "sim/host/pauses/pause_budget.h"
 #include "sim/host/pauses/pause_draws.h"
 #include "sim/host/pauses/pause_watch.h"
 #include "sim/host/pauses/runner_start.h"
@@ -34,7 +35,6 @@ namespace {
 
 enum class PointKind : uint8_t { kTurn, kCall, kTick };
 
-constexpr int64_t kBudgetsPerReserve = 10;
 // Single steps towards far pauses. A runtime's own threads must leave some for those that come later.
 constexpr int64_t kStepsOfThread = 8'000;
 constexpr int64_t kStepsOfProcess = 80'000;
@@ -73,31 +73,6 @@ bool WouldBeNoticed(const NodeState& node, const Thread& thread) {
          node.now() != thread.lateness.last_point || NextDeadline(node) != kNever;
 }
 
-// For how long a drawn pause may last. A pause is free while it overlaps another one. Drawn and aimed pauses each get
-// half of the decay, if the run has both.
-int64_t BudgetLeft(NodeState& node) {
-  PauseBudget& budget = node.pause_budget;
-  const HostConfig& config = *node.config;
-  const int64_t unpaused = std::max<int64_t>(0, node.now() - budget.until);
-  budget.spent =
-      std::max<int64_t>(0, budget.spent - unpaused / kTimeForPause / (config.aimed_late > Duration() ? 2 : 1));
-  budget.until += unpaused;
-  return std::max<int64_t>(0, (config.late - config.aimed_late).ns() - budget.spent) + (budget.until - node.now());
-}
-
-void Spend(NodeState& node, int64_t end) {
-  BudgetLeft(node);
-  PauseBudget& budget = node.pause_budget;
-  budget.spent += std::max<int64_t>(0, end - budget.until);
-  budget.until = std::max(budget.until, end);
-}
-
-// Brief pauses find most races, so longer ones leave a part of the budget to them.
-int64_t LongestPause(NodeState& node) {
-  const int64_t whole = (node.config->late - node.config->aimed_late).ns();
-  return std::clamp<int64_t>(BudgetLeft(node) - whole / kBudgetsPerReserve, 0, node.config->late.ns());
-}
-
 bool IsBeforeAtomic(const Thread& thread) {
   Registers registers;
   uint32_t code = 0;
@@ -115,7 +90,7 @@ bool StandStillUntil(NodeState& node, Thread& thread, int64_t end) {
 bool BeginPause(NodeState& node, Thread& thread, const PlannedPause& pause) {
   const int64_t end = node.clock.DeadlineAfter(pause.span);
   thread.lateness.has_paused = true;
-  if (pause.is_drawn) Spend(node, end);
+  if (pause.is_drawn) SpendBudget(node, end);
   if (pause.of_process) thread.process->pauses.until = end;
   if (node.watch != nullptr) node.watch->BeginPause(thread, pause);
   return StandStillUntil(node, thread, end);
@@ -134,12 +109,12 @@ void ArmBytecodes(const NodeState& node, Process& process) {
 }
 
 // The pause that the run has at this key: what overrides say, else what was drawn.
-DrawnPause ChoosePause(const NodeState& node, uint64_t key, absl::FunctionRef<DrawnPause(Draw&)> draw_pause) {
+DrawnPause ChoosePause(NodeState& node, uint64_t key, absl::FunctionRef<DrawnPause(Draw&)> draw_pause) {
   const Instant now(node.now());
   std::optional<DrawnPause> drawn;
   const int64_t span = node.config->choose(kPauseKind, key, now, 0, [&](Draw& draw) {
     drawn = draw_pause(draw);
-    return std::min(drawn->span, node.config->late.ns());
+    return AffordableSpan(node, *drawn, draw);
   });
   if (span <= 0) return {};
   const bool is_drawn = drawn.has_value();
@@ -167,17 +142,16 @@ PausePoint Visit(NodeState& node, Thread& thread, PointKind kind) {
           .wakes = kind == PointKind::kCall && MayWake(node, thread),
           .may_go_far = has_steps && !process.bytecodes.is_installed && HasSiblings(node, thread),
           .has_bytecodes = process.bytecodes.is_installed && process.bytecodes.next_pause == kNever,
-          .longest = LongestPause(node),
-          .left = BudgetLeft(node)};
+          .longest = LongestPause(node)};
 }
 
-void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site, bool begins_turn) {
+void ReportPoint(const NodeState& node, const Thread& thread, uint64_t key, uint64_t site, bool is_handoff) {
   BytecodeCounter& counter = thread.process->bytecodes;
   const int64_t count = counter.is_installed ? BytecodesRun(*thread.process) : 0;
   const int64_t since = count - std::exchange(counter.last_point, count);
   const int64_t deadline = LastDeadlineBefore(node, node.clock.DeadlineAfter(MaxAimedLate(node.config->late).ns()));
   node.config->at_point({key, Instant(node.now()), HasSiblings(node, thread) ? since : 0, site, node.runner->progress(),
-                         thread.ordinal, begins_turn, Duration(deadline - node.now())});
+                         thread.ordinal, is_handoff, Duration(deadline - node.now())});
 }
 
 // Decides on the pauses of this point. True if one begins here; others are planned.
@@ -195,8 +169,9 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
   lateness.steps_made = 0;
   const Key of_node = Key("late").Add(node.index).Add(node.incarnation);
   const Key of_point = Key(of_node).Add(point.thread).Add(point.site).Add(point.visit);
-  if (node.config->at_point)
-    ReportPoint(node, thread, Key(of_point).Add(uint64_t{0}).hash(), 0, kind == PointKind::kTurn);
+  if (node.config->at_point) {
+    ReportPoint(node, thread, Key(of_point).Add(uint64_t{0}).hash(), 0, kind == PointKind::kTurn || point.wakes);
+  }
   if (node.runner->is_shared() || node.runner->IsRunner(process)) return false;
   const PauseDraws draws(node.config->seed, of_node.hash(), node.config->draws_long_pauses);
   for (uint64_t i = 0; i < draws.pauses_of_point(); ++i) {
@@ -210,7 +185,7 @@ bool Decide(NodeState& node, Thread& thread, PointKind kind) {
                                   std::min(pause.distance.steps, kFarthestStep), false, pause.is_drawn});
       continue;
     }
-    if (pause.is_drawn) Spend(node, node.clock.DeadlineAfter(pause.span));
+    if (pause.is_drawn) SpendBudget(node, node.clock.DeadlineAfter(pause.span));
     process.bytecodes.next_pause = BytecodesRun(process) + std::min(pause.distance.bytecodes, kFarthestBytecode);
     process.bytecodes.pause = pause.span;
     ArmBytecodes(node, process);

@@ -20,9 +20,10 @@ namespace {
 constexpr int64_t kShortestLinePause = 16'000;  // ns
 constexpr uint64_t kBriefDoublings = 9;         // up to 4 ms
 constexpr uint64_t kLongDoublings = 15;         // up to 262 ms
+constexpr int64_t kLongestBriefLinePause = kShortestLinePause << (kBriefDoublings - 1);
 constexpr int64_t kMaxStepsIntoLine = 6;
 constexpr int64_t kMaxStepsIntoCall = 128;
-// A pause takes at most this fraction of the budget. Pauses then get shorter in a long run, instead of ending.
+// A long pause takes at most this fraction of the budget.
 constexpr int64_t kBudgetShares = 4;
 // A program with lines is more likely to have a race there than in its libraries.
 constexpr uint64_t kSeedsPerSample = 8;
@@ -63,8 +64,8 @@ DrawnPause LineDraws::At(const LinePoint& point, int64_t budget, Draw& draw) con
   if (draw.Below(std::min(point.visit, visits_for_pause_)) != 0) return {};
   Draw shared(seed_, "length", lengths_ == Lengths::kBySite ? point.site : point.actor);
   Draw& length = lengths_ == Lengths::kByVisit ? draw : shared;
-  const int64_t top =
-      std::min(kShortestLinePause << length.Below(doublings_), std::max(budget / kBudgetShares, kShortestLinePause));
+  const int64_t top = std::min(kShortestLinePause << length.Below(doublings_),
+                               std::max(budget / kBudgetShares, kLongestBriefLinePause));
   const int64_t span = (lengths_ == Lengths::kBySite ? shared : draw).Between(top / 2, top);
   if (point.enters_call) return {span, {.steps = draw.Between(1, kMaxStepsIntoCall >> draw.Below(3))}};
   return {span, {.steps = steps_ && point.may_step ? length.Between(0, kMaxStepsIntoLine) : 0}};

@@ -20,9 +20,6 @@ namespace {
 // Brief pauses outlast the short sleeps of runtimes, and no time-out of a program.
 constexpr int64_t kShortestPause = 1'000;
 constexpr int64_t kLongestBriefPause = 250'000;
-// When the budget runs out, brief pauses shrink to about the time of a system call.
-constexpr int64_t kBriefShares = 16;
-constexpr int64_t kFreePause = 4'000;
 // A thread that waits for the lock of Python's interpreter asks for it after 5 ms: sys.getswitchinterval().
 constexpr int64_t kUntilLockIsAskedFor = 6'000'000;
 
@@ -37,10 +34,6 @@ constexpr uint64_t kAtomicBits = 5;
 int64_t DrawDistance(Draw& draw, uint64_t bits) {
   const uint64_t top = uint64_t{1} << draw.Below(bits + 1);
   return static_cast<int64_t>(top - draw.Below((top + 1) / 2));
-}
-
-int64_t DrawBriefSpan(const PausePoint& point, Draw& draw) {
-  return draw.Between(kShortestPause, std::clamp(point.left / kBriefShares, kFreePause, kLongestBriefPause));
 }
 
 PauseDistance DrawPlace(const PausePoint& point, Draw& draw) {
@@ -74,7 +67,7 @@ bool PauseDraws::IsLate(const PausePoint& point, Draw& draw) const {
 
 int64_t PauseDraws::Span(const PausePoint& point, Draw& draw) const {
   const bool is_long = pauses_for_long_ != 0 && draw.Below(pauses_for_long_) == 0 && point.longest > kLongestBriefPause;
-  if (!is_long) return DrawBriefSpan(point, draw);
+  if (!is_long) return draw.Between(kShortestPause, kLongestBriefPause);
   const int64_t top = point.longest >> draw.Below(halvings_);
   return draw.Between(top / 2, top);
 }
@@ -85,12 +78,14 @@ DrawnPause PauseDraws::At(const PausePoint& point, uint64_t index, Draw& draw) c
     Draw of_point(seed_, "stretch", Key("point").Add(node_key_).Add(point.site).Add(point.visit).hash());
     if (of_point.Below(uint64_t{1} + point.visit) != 0) return {};
     const int64_t stretch = int64_t{256} << of_point.Below(4);
-    return {DrawBriefSpan(point, draw), {.steps = draw.Between(1, stretch)}};
+    return {draw.Between(kShortestPause, kLongestBriefPause), {.steps = draw.Between(1, stretch)}};
   }
   if (index > 0) return {};
   const auto every = static_cast<uint64_t>(std::sqrt(point.visit / 4.0));
   if (style_ == Style::kWokenFirst && point.wakes && draw.Below(1 + every) == 0 && draw.Below(4) != 0) {
-    return {Span(point, draw), {.steps = 1}};
+    // A woken Python thread needs the interpreter's lock, which the waker still holds.
+    const bool gives_lock = point.has_bytecodes && draw.Below(2) == 0;
+    return gives_lock ? DrawnPause{kUntilLockIsAskedFor, {.bytecodes = 1}} : DrawnPause{Span(point, draw), {.steps = 1}};
   }
   if (!IsLate(point, draw)) return {};
   if (point.has_bytecodes && point.longest >= kUntilLockIsAskedFor && draw.Below(2) == 0) {

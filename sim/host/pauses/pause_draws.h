@@ -17,7 +17,6 @@ struct PausePoint {
   bool may_go_far = false;  // single steps are worth their cost here
   bool has_bytecodes = false;
   int64_t longest = 0;  // ns that the node can afford for a long pause
-  int64_t left = 0;     // and for a brief one
 };
 
 // Where a pause begins. All 0: at its point.

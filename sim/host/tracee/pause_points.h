@@ -49,7 +49,7 @@ struct PassedPoint {
   uint64_t site = 0;      // its name, if the point is a line
   RunnerProgress runner = {};
   uint32_t thread = 0;  // its ordinal
-  bool begins_turn = false;
+  bool is_handoff = false;  // the thread begins a turn, or may wake another thread
   Duration slack = {};  // until the last deadline of the node that a pause here could outlast
 };
 

@@ -1,16 +1,24 @@
-"""Rules that keep a fact in its one table: the names of faults, and the fields of a run."""
+"""Rules that keep a fact in its one table: the names of faults, the fields of a run, and the kind of run."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
 
+import source_text
+
 FAULTS = "sim/faults/"
 CONSTANTS = FAULTS + "fault_names.h"
 HELP = "tools/cli/help.cc"  # shows examples of what users type
 CONFIG = "tools/run/config.h"
 CONFIG_TABLE = ("tools/run/config_fields.cc", "tools/run/config_json.cc", "tools/run/node_json.cc",
-                "tools/run/docker_run.cc", "tools/run/script_json.cc")
+                "tools/run/script_json.cc")
+# The resolver, and the code that declares, writes and reads run.json's config.
+KNOWS_KIND = re.compile(r"tools/resolve/|tools/run/(\w*config\.h|config_fields\.cc|\w+_json\.(cc|h))$")
+# A kind of run is only visible through these names, whatever expression they are part of.
+REVEALS_KIND = re.compile(r'\b([pP]rovenance|node_kind)\b(?!\.h")|\bnode_json\.h\b')
+# The fields of run.json that only one kind of run has.
+KIND_FIELDS = re.compile(r'"(client-place|command|compose|docker|serve|stack|test|workload-program)"')
 # Where a word such as "stop" or "disk" means a fault, and not a message or a finding.
 ABOUT_FAULTS = re.compile(r"(?i)\bf [!=]=|nemesis|\bfaults?_?\b[.\[]|Fault\b|asked_for|StruckBy")
 
@@ -36,3 +44,14 @@ def config_fields(files: Mapping[str, str]) -> Iterator[str]:
         member = re.match(r"  (?! |\w*Options)[\w:<>, ]*[\w>] (\w+)(?: = (?!Option\()[^;]*)?;", line)
         if is_inside and member and "not stored" not in line and not re.search(rf"config(\.|->){member[1]}\b", table):
             yield f'{CONFIG}:{number}: {member[1]} needs a row in {CONFIG_TABLE[0]}, or the comment "not stored"'
+
+
+def kind_of_run(files: Mapping[str, str]) -> Iterator[str]:
+    for path, text in files.items():
+        if not path.startswith("tools/") or not source_text.is_product_cpp(path) or KNOWS_KIND.match(path):
+            continue
+        code = source_text.CPP_TOKEN.sub(lambda token: source_text.blank(token) if token["comment"] else token[0], text)
+        has_json = re.search(r"\bConfigFields\b|\bConfigToJson\b(?!\(\w+\)\.Dump\(\))", code)
+        for found in (*REVEALS_KIND.finditer(code), *(KIND_FIELDS.finditer(code) if has_json else ())):
+            yield (f"{path}:{source_text.line_of(code, found.start())}: {found[0]}: only tools/resolve knows the kind "
+                   "of run: ask the nodes for one of their NodeTraits")

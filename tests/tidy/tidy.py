@@ -70,10 +70,6 @@ BANS = [
     (r"\b(text|label|reason|words|why)\.(startsWith|endsWith|includes|match|search|indexOf)\("
      r"|\.(text|label|reason|words|why)\.split\((?!\"\\n\")|\.test\(([\w.]+\.)?(text|label|reason|words|why)\)",
      "tools/web/page", "", "a text is not searched for what it says: have the server send the fact"),
-    (r"\bcompose\.(empty|size)\(\)|(\.|->)serves\b|\btyped\.\w+\.empty\(\)", "tools",
-     "tools/resolve tools/run/config_fields.cc tools/run/node_json.cc tools/run/serve.cc "
-     "tools/cli/replay.cc tools/store/recorded.cc",  # These two resolve a stored run again.
-     "only tools/resolve knows the kind of run: ask the nodes for a property, such as HasContainers"),
     (r"\b(TODO|FIXME|XXX)\b", "checkers seeds sim tests tools workloads", "tests/tidy tools/store/store.cc tools/web/vendor",
      "finish it or leave it out"),
 ]
@@ -224,6 +220,7 @@ RULES = {
     "hash-order": each_file(SOURCES, lambda path, lines, files: check_hash_order(path, lines, header_of(path, files))),
     "includes": each_file(SOURCES, lambda path, lines, files: check_includes(path, lines, files.__contains__)),
     "journal-readers": definitions.check_journal_readers,
+    "kind-of-run": declarations.kind_of_run,
     "links": documents.check_links,
     "readme-length": documents.check_readme_length,
     "shape": each_file("", lambda path, lines, files: check_shape(path, lines)),

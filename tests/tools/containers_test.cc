@@ -1,5 +1,6 @@
 // Containers as nodes of a run: in run.json, and in which order they start.
 #include "tools/run/containers.h"
+#include "tools/resolve/provenance.h"
 
 #include <string>
 #include <vector>
@@ -80,7 +81,7 @@ TEST_CASE("containers start in the order that their dependencies ask for, and ot
         "kv init 1 3 5\napp settle 1 3 5 6\ndb settle 1 3 5 6\nmigrate settle 1 3 5 6\nkv x 7 8 9\n");
   // A search may have taken a node out.
   config = WithoutNode(WithoutNode(config, "db"), "migrate");
-  CHECK(config.stack.left_out == std::vector<std::string>{"db", "migrate"});
+  CHECK(config.provenance.left_out == std::vector<std::string>{"db", "migrate"});
   CHECK(SetupOf(config) == "app start\napp healthy 0\nkv init 1\napp settle 1 2\nkv x 3\n");
 }
 

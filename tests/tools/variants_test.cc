@@ -65,11 +65,11 @@ TEST_CASE("variants stay within the faults that the user asked for") {
     may_move = false;
   }
   SUBCASE("a user's test") {
-    AddNode({.name = "test", .role = NodeConfig::Role::kClient}, &config.nodes);
+    AddNode({.name = "test", .traits = node_kind::kClient}, &config.nodes);
     longest = Seconds(5);
   }
   SUBCASE("a user's test with faults by hand") {
-    AddNode({.name = "test", .role = NodeConfig::Role::kClient}, &config.nodes);
+    AddNode({.name = "test", .traits = node_kind::kClient}, &config.nodes);
     config.faults[0] = Kill("n0", "by-hand");
     may_move = false;
     longest = Seconds(2);

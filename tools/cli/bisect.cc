@@ -48,7 +48,7 @@ class BisectRun {
     const absl::StatusOr<RunConfig> runnable = WithSecrets(recorded->record.config);
     if (!runnable.ok()) return Refuse(runnable.status());
     const RunConfig& config = *runnable;
-    if (LoneTestOf(config) != nullptr) return BisectPauses(config);
+    if (HasNode(config, &NodeTraits::is_standalone)) return BisectPauses(config);
     // The search would be for nothing.
     const absl::Status can_store = StoreEntry::Create(line_.options.place.store, config.workload).status();
     if (!can_store.ok()) return Refuse(can_store);

@@ -8,8 +8,10 @@
 #include "sim/base/file.h"
 #include "sim/base/json_values.h"
 #include "sim/base/text_file.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/run.h"
 #include "tools/store/run_record.h"
+#include "workloads/registry.h"
 
 namespace gyre {
 namespace {
@@ -94,7 +96,7 @@ absl::StatusOr<std::string> ReadFolder(const fs::path& folder, HistorySource* so
     const absl::StatusOr<RunRecord> record = ReadRecord(folder);
     if (!record.ok()) return record.status();
     source->kind = record->config.workload;
-    source->workload_command = record->config.typed.workload;
+    if (FindWorkload(source->kind) == nullptr) source->workload_command = WorkloadArgumentOf(record->config);
     source->options = CheckOptionsOf(record->config);
     return ReadHistoryFile(folder / "history.jsonl");
   }

@@ -17,6 +17,7 @@
 #include "tools/base/progress.h"
 #include "tools/explain/search_text.h"
 #include "tools/resolve/run_options.h"
+#include "tools/resolve/user_command.h"
 #include "tools/run/cores.h"
 #include "tools/run/run.h"
 #include "tools/search/aim.h"
@@ -43,18 +44,13 @@ std::string OutputOfRun(const RunConfig& config) {
   return has_run ? output : "";
 }
 
-std::optional<RunConfig> WithOnlyTest(RunConfig command, std::string_view output, const std::string& test) {
-  Words& typed = command.typed.run_words;
-  const auto first = std::ranges::find(typed, "--") + 1;
+std::optional<RunConfig> WithOnlyTest(const RunConfig& command, std::string_view output, const std::string& test) {
+  const Words typed = TestCommandOf(command);
   const auto read = [&](const std::string& path) {
-    return ReadFile(path == *first ? command.program.bin : path).value_or("");
+    return ReadFile(path == typed[0] ? command.program.bin : path).value_or("");
   };
-  const Words single = CommandOfSingleTest({first, typed.end()}, output, test, read);
-  if (single.empty()) return std::nullopt;
-  typed.erase(first, typed.end());
-  typed.insert(typed.end(), single.begin(), single.end());
-  command.program.args.assign(single.begin() + 1, single.end());
-  return command;
+  const Words single = CommandOfSingleTest(typed, output, test, read);
+  return single.empty() ? std::nullopt : std::optional(WithTestCommand(command, single));
 }
 
 bool NeedsPauses(const absl::StatusOr<StoredCause>& found) {

@@ -23,6 +23,7 @@
 #include "tools/pack/overlay.h"
 #include "tools/resolve/interpreter.h"
 #include "tools/resolve/run_options.h"
+#include "tools/resolve/stack.h"
 #include "tools/run/run_files.h"
 #include "tools/store/recorded.h"
 #include "tools/store/store.h"
@@ -85,40 +86,17 @@ absl::Status CheckProgram(const Program& program) {
                                     " runs the program with the interpreter that is installed now."));
 }
 
-absl::Status CheckOptionsFit(const RunConfig& recorded, const CommandLine<ReplayOptions>& line) {
-  const ReplayOptions& flags = line.options;
-  if (recorded.docker.has_value() && !flags.images.empty()) {
-    return absl::InvalidArgumentError("--images does not apply to this run; use `gyre images add FILE`.");
-  }
-  if (recorded.compose.empty() && !recorded.docker.has_value() && (!flags.images.empty() || flags.as_recorded)) {
-    return absl::InvalidArgumentError("--images and --as-recorded apply only to Compose runs; this run uses --bin.");
-  }
-  if (!recorded.compose.empty() && (!flags.bin.empty() || line.has_program_arguments)) {
-    return absl::InvalidArgumentError(
-        "--bin does not apply to a Compose run. Rebuild the image, or use --images FILE.");
-  }
-  if (!recorded.pack.empty() && !flags.images.empty()) {
-    return absl::InvalidArgumentError(
-        "A pack has its own images. To use others, run `gyre save PACK FILE` in your checkout, and replay FILE.");
-  }
-  if (flags.as_recorded && !flags.images.empty()) {
-    return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
-  }
-  return absl::OkStatus();
-}
-
 // The run to do: the recorded one with what the command line changes.
 absl::StatusOr<RunConfig> Changed(const RunRecord& recorded, const CommandLine<ReplayOptions>& line,
                                   const Console& console) {
   const ReplayOptions& flags = line.options;
-  if (absl::Status status = CheckOptionsFit(recorded.config, line); !status.ok()) return status;
+  // For --bisect, the recorded containers say nothing about the commit that is checked out.
+  const StackOfReplay stack = {flags.images, flags.as_recorded, flags.bisect};
+  const bool replaces_program = !flags.bin.empty() || line.has_program_arguments;
+  if (absl::Status status = CheckReplayOptions(recorded.config, stack, replaces_program); !status.ok()) return status;
   std::vector<std::string> fallbacks;
-  absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, {flags.images, flags.as_recorded}, &fallbacks);
+  absl::StatusOr<RunConfig> current = ConfigOfReplay(recorded.config, stack, &fallbacks);
   if (!current.ok()) return current;
-  // The recorded containers say nothing about the commit that is checked out.
-  if (flags.bisect && !fallbacks.empty() && !recorded.config.compose.empty()) {
-    return absl::FailedPreconditionError("The compose project of this commit cannot be read, or lacks an image.");
-  }
   for (const std::string& note : fallbacks) console.Complain(note);
   RunConfig config = *std::move(current);
   if (line.has_program_arguments) config.program.args = line.program_arguments;

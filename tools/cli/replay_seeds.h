@@ -7,6 +7,7 @@
 
 #include "tools/base/console.h"
 #include "tools/base/exit_status.h"
+#include "tools/resolve/stack.h"
 #include "tools/run/worker_pool.h"
 #include "tools/store/recorded.h"
 

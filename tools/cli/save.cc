@@ -14,6 +14,7 @@
 #include "tools/cli/needed_inputs.h"
 #include "tools/cli/scenario.h"
 #include "tools/explain/variant_text.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/project.h"
 #include "tools/run/script_json.h"
 #include "tools/store/seed_file.h"

@@ -73,7 +73,7 @@ void PreferSturdyRival(const std::vector<VariantRun>& failing, uint64_t variants
   for (const VariantRun& run : failing) {
     if (needed(*best) <= kFewPasses || rivals == kMaxRivals || trials->stopped()) return;
     // A variant that draws its decisions again is less readable.
-    if (pinned(run.config) < pinned(best->config) || LoneTestOf(run.config) != nullptr) continue;
+    if (pinned(run.config) < pinned(best->config) || HasNode(run.config, &NodeTraits::takes_aimed_pauses)) continue;
     ++rivals;
     absl::StatusOr<RecordedScenario> rival = RecordScenario(run.config, GateOf(best->scenario.failure));
     if (!rival.ok() || !rival->fails) continue;

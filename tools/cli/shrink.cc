@@ -85,7 +85,7 @@ class ShrinkRun {
     if (absl::Status status = CanStore(recorded->record.config.workload); !status.ok()) return Refuse(status);
     const absl::StatusOr<RunConfig> config = WithSecrets(recorded->record.config);
     if (!config.ok()) return Refuse(config.status());
-    if (LoneTestOf(*config) != nullptr) {
+    if (HasNode(*config, &NodeTraits::is_standalone)) {
       const absl::Status told =
           TellWhyLate(*config, {line_.options.search, line_.options.place.store}, console_).status();
       if (told.ok()) PrintJson(BehindLink(LatestIn(line_.options.place.store)), nullptr);

@@ -93,8 +93,8 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<
   if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
-    console.Print(Concat("\nReplay with no other ", config.docker ? "delays" : "pauses", ":  ", ProgramName(),
-                         " replay", run, "\n", found->advice));
+    const char* const what = HasNode(config, &NodeTraits::creates_containers) ? "delays" : "pauses";
+    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay", run, "\n", found->advice));
   }
   console.Print(found->alone);
   return found->cause;

@@ -30,7 +30,7 @@ struct StoredCause {
 absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 
 // Finds and prints the pauses that trigger the failure. Stores a run with only those pauses as the latest run.
-// REQUIRES: LoneTestOf(config).
+// REQUIRES: the run has a standalone node.
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console);
 // Prints a cause that is already found.
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<StoredCause>& found,

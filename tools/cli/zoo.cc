@@ -18,6 +18,7 @@
 #include "tools/explain/search_text.h"
 #include "tools/explain/story/cause_words.h"
 #include "tools/explain/story/flip_words.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/seed_range.h"
 #include "tools/search/bisector.h"

@@ -59,8 +59,7 @@ class RunMapper {
 
   HistoryPlace Failure() const {
     const FirstProblem problem = FirstProblemOf(result_);
-    if (const NodeConfig* test = FindNode(config_.nodes, NodeConfig::Role::kTest);
-        test && !HangsOrCrashes(test->name)) {
+    if (const NodeConfig* test = FindNode(config_.nodes, &NodeTraits::runs_test); test && !HangsOrCrashes(test->name)) {
       if (HistoryPlace exit = FailingExit(test->name, Instant(), Instant::Max()); exit.place.exists()) return exit;
     }
     if (problem.anomaly != nullptr) {

@@ -18,6 +18,7 @@
 #include "tools/base/console.h"
 #include "tools/explain/words/findings.h"
 #include "tools/resolve/environment.h"
+#include "tools/resolve/user_command.h"
 
 namespace gyre {
 namespace {
@@ -45,12 +46,11 @@ constexpr std::pair<std::string_view, std::string_view> kCheaperSeeds[] = {
     {"jest mocha vitest node npm pnpm yarn rspec", "run one test file"},
 };
 
-std::string_view HowToMakeSeedsCheaper(const std::vector<std::string>& run_words) {
-  const auto command = std::ranges::find(run_words, "--");
-  const bool is_prepared = std::find(run_words.begin(), command, "--prepare") != command;
-  for (auto word = command; word != run_words.end(); ++word) {
+std::string_view HowToMakeSeedsCheaper(const RunConfig& config) {
+  const bool is_prepared = WasTyped(config, "--prepare");
+  for (const std::string& word : TestCommandOf(config)) {
     // The argument of `sh -c` starts with the program.
-    const std::string program = word->substr(0, word->find(' '));
+    const std::string program = word.substr(0, word.find(' '));
     const std::string name = Concat(" ", program.substr(program.rfind('/') + 1), " ");
     for (const auto& [names, advice] : kCheaperSeeds) {
       if (Concat(" ", names, " ").find(name) == std::string::npos) continue;
@@ -121,8 +121,7 @@ std::string AdviceAfterPass(const RunConfig& config, uint64_t seeds, bool is_cut
                                : Concat("This is weak evidence: a test that fails with 1 seed in ", 3 * seeds,
                                         " would probably have passed too.\n");
   if (!is_cut) return weak.empty() ? "" : weak + "To try more seeds, use --seeds 1-100.\n";
-  return Concat(weak, "To try more seeds, raise --time-budget SECONDS, or ",
-                HowToMakeSeedsCheaper(config.typed.run_words), ".\n");
+  return Concat(weak, "To try more seeds, raise --time-budget SECONDS, or ", HowToMakeSeedsCheaper(config), ".\n");
 }
 
 std::string DockerTotals(const RunConfig& config, const DockerUse& use) {
@@ -144,12 +143,13 @@ std::string DockerNotes(const RunConfig& config, const DockerUse& use, bool has_
 
 std::string HintForCommand(const RunConfig& config, const RunResult& result) {
   constexpr std::string_view kAdvice = "Start the service from within the command, or use --allow-network.\n";
+  const bool has_engine = HasNode(config, &NodeTraits::creates_containers);
   for (const std::string& address : result.nodes[0].connects) {
-    if (!address.ends_with("docker.sock") && (config.docker.has_value() || !address.ends_with(":2375"))) continue;
+    if (!address.ends_with("docker.sock") && (has_engine || !address.ends_with(":2375"))) continue;
     if (result.docker.has_value() && result.docker->containers > 0) continue;
     return Concat("Hint: the command tried to reach Docker at ", EscapeForTerminal(address),
-                  config.docker.has_value() ? ". The simulated engine is at the address in DOCKER_HOST.\n"
-                                            : ". To run its containers in the simulation, add --docker.\n");
+                  has_engine ? ". The simulated engine is at the address in DOCKER_HOST.\n"
+                             : ". To run its containers in the simulation, add --docker.\n");
   }
   for (const std::string& address : result.nodes[0].connects) {
     if (!IsServiceOfMachine(address)) continue;

@@ -10,8 +10,8 @@
 
 namespace gyre {
 
-// "The command exited with status 1.", or why it did not exit, in several lines. Not escaped. REQUIRES:
-// LoneTestOf(config).
+// "The command exited with status 1.", or why it did not exit, in several lines. Not escaped.
+// REQUIRES: the run has a standalone node.
 std::string EndOfCommand(const RunConfig& config, const RunResult& result);
 
 // A "Hint: ..." line if the command tried to reach another host, or a service now running on this machine. Otherwise

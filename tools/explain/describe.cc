@@ -10,6 +10,7 @@
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_schedule.h"
 #include "tools/run/run_files.h"

@@ -66,7 +66,9 @@ std::string HintOfNode(const NodeSpec& node, const RunConfig& config, const Simu
   };
   if (!hint.empty() || !never_up) return hint;
   if (std::none_of(simulation.findings.begin(), simulation.findings.end(), read_nothing)) return "";
-  if (WorkloadNodeOf(config) != nullptr) return "--bin is for JSON-lines nodes. For any other server, use --serve.";
+  if (HasNode(config, &NodeTraits::defines_operations)) {
+    return "--bin is for JSON-lines nodes. For any other server, use --serve.";
+  }
   return Concat(
       "a node reads requests from stdin. A server that speaks HTTP or its own protocol needs a workload "
       "program: `",
@@ -158,7 +160,7 @@ std::string LogOfStuckStart(const SimulationResult& simulation, const std::strin
 // Built-in workloads have small requests, so their timeouts have other causes.
 std::string HintOfTimeouts(const RunConfig& config, const RunResult& result) {
   const auto anomaly = std::ranges::find(result.anomalies, "no-success", &Anomaly::kind);
-  if (WorkloadNodeOf(config) == nullptr || anomaly == result.anomalies.end()) return "";
+  if (!HasNode(config, &NodeTraits::defines_operations) || anomaly == result.anomalies.end()) return "";
   if (const Json* error = anomaly->witness.Find("open"); error != nullptr && *error == Json("net-timeout")) {
     return "Hint: net-timeout means that invoke did not return within --rpc-timeout. Raise it if that is too short.\n";
   }

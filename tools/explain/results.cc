@@ -262,7 +262,8 @@ bool EndsByRemoval(const Op& op, const Nemesis& nemesis) {
 std::string FaultCounts(const RunConfig& config, const SimulationResult& simulation) {
   std::vector<std::string> counts;
   const auto& ops = simulation.history.ops();
-  const bool knows_effect = !config.docker.has_value();  // coverage omits the acts of a test on its containers
+  // Coverage omits the acts of a test on its containers.
+  const bool knows_effect = !HasNode(config, &NodeTraits::creates_containers);
   for (const Nemesis& nemesis : Nemeses()) {
     // The history has two entries for each act.
     const auto begins = [&](const Op& op) { return op.process == kNemesis && op.f.text() == nemesis.begin.f; };
@@ -323,9 +324,9 @@ std::string WhereToLook(const RunConfig& config, const RunResult& result, const 
 }  // namespace
 
 std::string FormatStart(const RunConfig& config) {
-  if (const NodeConfig* test = LoneTestOf(config)) {
+  if (HasNode(config, &NodeTraits::is_standalone)) {
     return Concat("Seed ", config.seed, ": ", ShellWord(config.program.bin), " in ",
-                  ShellWord(test->workspace->directory), "\n");
+                  ShellWord(TestDirectoryOf(config)), "\n");
   }
   // Saved operations have their own times, so the rate does not apply.
   const std::string load =

@@ -10,7 +10,6 @@
 #include "sim/faults/fault_names.h"
 #include "sim/faults/long_outage.h"
 #include "tools/base/console.h"
-#include "tools/run/serve.h"
 
 namespace gyre {
 namespace {
@@ -62,7 +61,7 @@ bool IsLongWait(Duration wait) { return wait > kLongWait; }
 
 void SweepExercise::Expect(const RunConfig& config) {
   const std::vector<std::string>& faults = config.nemesis.faults;
-  const auto is_real = [&](const NodeConfig& node) { return node.container.has_value() || IsServed(config, node); };
+  const auto is_real = [](const NodeConfig& node) { return node.container.has_value() || node.traits.listens; };
   options_ = {.has_faults = !faults.empty(),
               .has_real_servers = std::ranges::any_of(config.nodes, is_real),
               .has_several_servers = ServerNames(config.nodes).size() > 1,

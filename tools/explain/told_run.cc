@@ -17,6 +17,7 @@
 #include "tools/explain/story/story_json.h"
 #include "tools/explain/story/tellers.h"
 #include "tools/explain/words/findings.h"
+#include "tools/resolve/user_command.h"
 #include "tools/run/run_files.h"
 #include "tools/search/changes.h"
 
@@ -56,14 +57,15 @@ RunFinding FindingIn(const Json& json) {
 }
 
 // From cause.json or pauses.json. NotFound: nobody has looked for one.
-absl::StatusOr<Cause> ReadCause(const std::string& directory, const NodeConfig* lone_test = nullptr) {
-  const std::string path = Concat(directory, "/", lone_test != nullptr ? kPausesFile : kCauseFile);
+absl::StatusOr<Cause> ReadCause(const std::string& directory, const RunConfig* config = nullptr) {
+  const bool has_pauses = config != nullptr && HasNode(*config, &NodeTraits::is_standalone);
+  const std::string path = Concat(directory, "/", has_pauses ? kPausesFile : kCauseFile);
   const absl::StatusOr<std::string> text = ReadFile(path);
   if (!text.ok()) return text.status();
   const absl::StatusOr<Json> json = ParseJson(*text);
-  absl::StatusOr<Cause> cause = !json.ok()             ? json.status()
-                                : lone_test != nullptr ? PausesFromJson(*json, lone_test->workspace->directory)
-                                                       : CauseFromJson(*json);
+  absl::StatusOr<Cause> cause = !json.ok()   ? json.status()
+                                : has_pauses ? PausesFromJson(*json, TestDirectoryOf(*config))
+                                             : CauseFromJson(*json);
   if (cause.ok()) return cause;
   return absl::DataLossError(
       Concat(path, " cannot be read: ", cause.status().message(), "; remove it, or run `gyre bisect` again"));
@@ -186,11 +188,9 @@ absl::StatusOr<std::unique_ptr<ToldRun>> TellRun(const std::string& directory, c
   }
   std::stable_partition(stories.begin(), stories.end(),
                         [&](const Story& story) { return story.kind == summary.anomaly; });
-  absl::StatusOr<Cause> cause = ReadCause(directory, LoneTestOf(told->record.config));
+  absl::StatusOr<Cause> cause = ReadCause(directory, &told->record.config);
   if (!cause.ok() && !absl::IsNotFound(cause.status())) return cause.status();
-  if (cause.ok() && cause->pauses.has_value()) {
-    cause->pauses->native_command = NativeCommand(told->record.config.typed.run_words, cause->pauses->directory);
-  }
+  if (cause.ok() && cause->pauses.has_value()) cause->pauses->native_command = NativeCommand(told->record.config);
   if (cause.ok()) PutCauseFirst(*cause, told.get());
   std::stable_partition(stories.begin(), stories.end(), IsUsersOwn);
   const bool is_shrunk = Exists(Concat(directory, "/", kShrunkFile));

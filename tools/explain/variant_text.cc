@@ -98,7 +98,7 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
 std::string EvidenceOf(const VariantSearch& search, const Recorded& recorded, const RunConfig& config) {
   if (search.is_strong) return "That is strong evidence that this failure is gone.\n";
   std::string text = Concat("This pass is weak evidence: ", WhyWeak(search, recorded), ".\n");
-  if (WorkloadNodeOf(config) != nullptr && !config.script.has_value()) {
+  if (HasNode(config, &NodeTraits::defines_operations) && !config.script.has_value()) {
     text += "The recording does not list its operations, so an edit of the workload has changed them.\n";
   }
   return Concat(text, "To strengthen it, sweep: ", SweepFor(config), "\n");

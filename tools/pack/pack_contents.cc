@@ -100,9 +100,7 @@ class Collector {
     file.content = PackedFile::Content::kBlank;
     if ((file.status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0 && !path.ends_with(".so")) return;
     for (const std::string& each : InterpretersOf(path)) Add(config_.relocation.ToReal(each), true);
-    const NodeConfig* test = LoneTestOf(config_);
-    for (const std::string& each :
-         DebugFilesOf(path, config_.sources, test == nullptr ? "" : test->workspace->directory)) {
+    for (const std::string& each : DebugFilesOf(path, config_.sources, TestDirectoryOf(config_))) {
       AddCode(config_.relocation.ToReal(each));
     }
   }

@@ -71,7 +71,7 @@ absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig
       if (const NodeConfig* other = FindNode(run->nodes, node); other != nullptr && !other->container.has_value()) {
         return absl::InvalidArgumentError(Concat("--adapter: ", service, " is given two programs."));
       }
-      AddNode({.name = node, .role = NodeConfig::Role::kAdapter, .program = std::move(program)}, &run->nodes);
+      AddNode({.name = node, .traits = node_kind::kAdapter, .program = std::move(program)}, &run->nodes);
     }
   }
   return absl::OkStatus();
@@ -118,7 +118,7 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
     return absl::InvalidArgumentError(Concat(
         "--", name, " and --compose cannot be combined: the compose file defines the nodes and their programs."));
   }
-  const bool has_program = !run.typed.workload.empty();
+  const bool has_program = !run.provenance.workload.empty();
   const bool has_clients = has_program || !options->adapter.empty() || !options->client.empty();
   if (!options->env.empty() && !has_clients) {
     return absl::InvalidArgumentError(
@@ -136,15 +136,15 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   for (const std::string& archive : options->images) {
     const auto added = store.Add(archive);
     if (!added.ok()) return added.status();
-    run.stack.archives.push_back(WholePath(archive));
+    run.provenance.archives.push_back(WholePath(archive));
   }
   absl::StatusOr<ComposeCluster> cluster =
       ReadCompose(options->compose, [&](const std::string& reference) { return store.Find(reference); });
   if (!cluster.ok()) return cluster.status();
   words->notes.insert(words->notes.end(), cluster->notes.begin(), cluster->notes.end());
-  for (const std::string& file : options->compose) run.compose.push_back(WholePath(file));
-  run.usual_setup_timeout = TimeForSetup(cluster->nodes);
-  if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
+  for (const std::string& file : options->compose) run.provenance.compose.push_back(WholePath(file));
+  run.provenance.usual_setup_timeout = TimeForSetup(cluster->nodes);
+  if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.provenance.usual_setup_timeout;
   if (!has_clients && std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
     words->notes.emplace_back(
         "No container has test commands, so this is a smoke test: services must start and must "

@@ -70,11 +70,10 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
         "--client takes only one test with --compose; to run several, start them from a script.");
   }
   const std::string& typed = options->client[0];
-  run.typed.clients = options->client;
+  run.provenance.clients = options->client;
   DisableTestCommands(&run);
   if (NodeConfig* service = FindNode(run.nodes, typed)) {
-    service->role = NodeConfig::Role::kTest;
-    service->lifetime = NodeConfig::Lifetime::kTest;
+    service->traits = node_kind::kTestService;
     service->test.words = {typed};
     return absl::OkStatus();
   }
@@ -86,7 +85,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   const OwnTest test{command->variables, command->words};
   if (NodeConfig* service = FindNode(run.nodes, command->nodes[0])) {
     if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
-    service->role = NodeConfig::Role::kTest;
+    service->traits = node_kind::kTest;
     service->test = test;
     return absl::OkStatus();
   }
@@ -94,8 +93,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   if (!place.ok()) return place.status();
   const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
   if (!program.ok()) return program.status();
-  AddNode({command->nodes[0], NodeConfig::Role::kTest, NodeConfig::Lifetime::kTest, *program, {}, *place, test},
-          &run.nodes);
+  AddNode({command->nodes[0], node_kind::kTest, *program, {}, *place, test}, &run.nodes);
   return absl::OkStatus();
 }
 
@@ -104,7 +102,7 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
   if (options->client.empty()) return absl::OkStatus();
   const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
   if (!place.ok()) return place.status();
-  run.typed.clients = options->client;
+  run.provenance.clients = options->client;
   for (const std::string& typed : options->client) {
     const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
     if (!command.ok()) return command.status();
@@ -116,10 +114,10 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
                                                  " is a service of the compose file; give the "
                                                  "client, which runs on this machine, another name."));
       }
-      if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->is_client()) {
+      if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->traits.is_client) {
         return absl::InvalidArgumentError(Concat("--client: ", EscapeForTerminal(name), " is given two programs."));
       }
-      AddNode({.name = name, .role = NodeConfig::Role::kClient, .program = *program, .workspace = *place}, &run.nodes);
+      AddNode({.name = name, .traits = node_kind::kClient, .program = *program, .workspace = *place}, &run.nodes);
     }
   }
   return absl::OkStatus();

@@ -1,6 +1,6 @@
 resolve_lib = static_library('resolve',
-  'compose_options.cc', 'environment.cc', 'existing_test.cc', 'interpreter.cc', 'node_command.cc', 'old_version.cc',
-  'run_options.cc', 'serve_options.cc', 'shell_command.cc', 'stack.cc', 'upgrade_options.cc', 'user_command.cc',
-  'workload_options.cc',
+  'claim.cc', 'compose_options.cc', 'environment.cc', 'existing_test.cc', 'interpreter.cc', 'node_command.cc',
+  'old_version.cc', 'provenance.cc', 'run_options.cc', 'serve_options.cc', 'shell_command.cc', 'stack.cc',
+  'upgrade_options.cc', 'user_command.cc', 'workload_options.cc',
   kwargs: tool_code, dependencies: [run])
 resolve = declare_dependency(link_with: resolve_lib, dependencies: [run])

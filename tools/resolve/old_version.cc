@@ -63,12 +63,12 @@ absl::StatusOr<StackVersion> OldStackVersion(std::string_view option, const std:
     const auto in_checkout = [&](const std::string& file) {
       return (path / fs::path(file).lexically_relative(fs::current_path(ignored))).lexically_normal();
     };
-    for (const std::string& file : config.compose) version.compose.push_back(in_checkout(file));
-    for (const std::string& file : config.stack.archives) {
+    for (const std::string& file : config.provenance.compose) version.compose.push_back(in_checkout(file));
+    for (const std::string& file : config.provenance.archives) {
       if (Exists(in_checkout(file))) of_checkout.push_back(in_checkout(file));
     }
   }
-  if (version.compose.empty()) version.compose = config.compose;
+  if (version.compose.empty()) version.compose = config.provenance.compose;
   version.archives.insert(version.archives.begin(), of_checkout.begin(), of_checkout.end());
   return version;
 }
@@ -85,7 +85,7 @@ absl::StatusOr<ComposeCluster> OldStack(std::string_view option, const std::stri
 }  // namespace
 
 absl::StatusOr<OldVersion> OldVersion::Of(std::string_view option, const std::string& text, const RunConfig& config) {
-  if (config.compose.empty()) {
+  if (config.provenance.compose.empty()) {
     absl::StatusOr<Program> program = OldProgram(option, text, config);
     if (!program.ok()) return program.status();
     return OldVersion(*std::move(program));

@@ -87,7 +87,7 @@ absl::Status ResolveNodes(OtherWords* words, RunOptions* options) {
 // The nodes that the user can name as targets of faults.
 std::vector<std::string> TargetNames(const RunConfig& run) {
   std::vector<std::string> names = NodeNames(run.nodes);
-  if (const NodeConfig* workload = WorkloadNodeOf(run)) std::erase(names, workload->name);
+  if (const NodeConfig* node = FindNode(run.nodes, &NodeTraits::defines_operations)) std::erase(names, node->name);
   return names;
 }
 
@@ -111,7 +111,7 @@ absl::Status ReadFaults(OtherWords* words, RunOptions* options) {
                                   " are not injected, because the main phase ends then (--time-limit)."));
   }
   run.faults = run.faults_by_hand = *std::move(faults);
-  run.faults_file = options->faults;
+  run.provenance.faults_file = options->faults;
   return absl::OkStatus();
 }
 
@@ -157,7 +157,7 @@ uint64_t ClientsOf(std::string_view text, size_t nodes) {
 // Number of nodes by which --concurrency counts. Test commands of one container are run by as many clients as there are
 // nodes.
 size_t CountedNodes(const RunConfig& run) {
-  const bool has_test = FindNode(run.nodes, NodeConfig::Role::kTest) != nullptr;
+  const bool has_test = HasNode(run, &NodeTraits::runs_test);
   return (run.workload == kCommandsWorkload && !has_test ? ServerNames(run.nodes) : AskedNodes(run)).size();
 }
 
@@ -203,13 +203,13 @@ absl::Status FindProgram(std::string_view option, Program* program, std::vector<
 
 absl::Status FindPrograms(RunConfig* run, std::vector<std::string>* notes) {
   for (NodeConfig& node : run->nodes) {
-    if (!node.program.has_value() || node.role != NodeConfig::Role::kServer) continue;
+    if (!node.program.has_value() || !node.traits.is_server) continue;
     if (absl::Status status = FindProgram("--node " + node.name, &*node.program, notes); !status.ok()) return status;
   }
-  const char* const option = run->serves ? "--serve" : "--bin";
+  const char* const option = HasNode(*run, &NodeTraits::listens) ? "--serve" : "--bin";
   if (absl::Status status = FindProgram(option, &run->program, notes); !status.ok()) return status;
   for (NodeConfig& node : run->nodes) {
-    if (node.role == NodeConfig::Role::kServer && node.program == Program(run->program)) node.program.reset();
+    if (node.traits.is_server && node.program == Program(run->program)) node.program.reset();
   }
   return absl::OkStatus();
 }
@@ -255,8 +255,8 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
                                   " nodes, and there are ", count, "."));
   }
   const auto aims = [](const std::string& name) { return name != nemesis_name::kPartition; };
-  if (run.nemesis_schedule == kTimetable && run.compose.empty() && nemesis.targets != NemesisOptions().targets &&
-      std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
+  if (run.nemesis_schedule == kTimetable && run.provenance.compose.empty() &&
+      nemesis.targets != NemesisOptions().targets && std::none_of(nemesis.faults.begin(), nemesis.faults.end(), aims)) {
     words->notes.push_back("--fault-targets has no effect: it needs --nemesis with a fault other than partition.");
   }
   if (nemesis.restart_files != NemesisOptions().restart_files && !asked_for(nemesis_name::kKill)) {
@@ -287,7 +287,7 @@ bool NeedsEpisodes(const RunConfig& run) {
   if (nemesis.interval.has_value() || run.parity == "maelstrom") return false;
   return std::count(nemesis.targets.begin(), nemesis.targets.end(), kMinority) > 0 ||
          AnyFaultHas(&Nemesis::changes_version, nemesis) ||
-         nemesis.faults.size() > (run.compose.empty() ? kMostKindsInTimetable : 0);
+         nemesis.faults.size() > (run.provenance.compose.empty() ? kMostKindsInTimetable : 0);
 }
 
 // Sets what has another default in a run with the parity and the faults of `asked`, but for the options that were
@@ -300,19 +300,19 @@ void SetDefaultsFor(const RunConfig& asked, const std::vector<std::string>& give
   if (!is_given("longest-outage") && may_extend && PacesAllClients(asked)) run->longest_outage = Seconds(3600);
   // A single server needs several clients too, or no operations would overlap.
   constexpr uint32_t kMinProgramClients = 4;
-  if (WorkloadNodeOf(asked) != nullptr && !is_given("concurrency")) {
+  if (HasNode(asked, &NodeTraits::defines_operations) && !is_given("concurrency")) {
     run->concurrency = std::max(run->concurrency, kMinProgramClients);
   }
   if (asked.parity == "maelstrom") {
     if (!is_given("nemesis-interval") && asked.nemesis_schedule == kTimetable) run->nemesis.interval = Seconds(10);
     if (!is_given("recover-within")) run->recover_within = Duration();
-  } else if (!asked.nemesis.faults.empty() || !asked.faults_file.empty()) {
+  } else if (!asked.nemesis.faults.empty() || !asked.provenance.faults_file.empty()) {
     if (!is_given("latency")) run->network.latency = Milliseconds(10);
     if (!is_given("latency-dist")) run->network.distribution = LatencyDistribution::kExponential;
   }
   // A setup may make hundreds of requests, and a sweep draws latencies of up to 50 ms.
   constexpr int64_t kSetupMessages = 1000;
-  if (WorkloadNodeOf(asked) != nullptr && !is_given("init-timeout")) {
+  if (HasNode(asked, &NodeTraits::defines_operations) && !is_given("init-timeout")) {
     const Duration latency = std::min((is_given("latency") ? asked : *run).network.latency, Seconds(1));
     run->init_timeout = std::max(run->init_timeout, latency * kSetupMessages);
   }
@@ -348,9 +348,9 @@ absl::Status SetOptions(const Words& words, RunConfig* config) {
 
 RunConfig DefaultsOf(const RunConfig& run) {
   RunConfig defaults;
-  if (!run.compose.empty()) SetDefaultsOfContainers({}, &defaults);
-  if (run.serves) defaults.nodes = DefaultServedNodes();
-  defaults.setup_timeout = run.usual_setup_timeout;
+  if (!run.provenance.compose.empty()) SetDefaultsOfContainers({}, &defaults);
+  if (HasNode(run, &NodeTraits::listens)) defaults.nodes = DefaultServedNodes();
+  defaults.setup_timeout = run.provenance.usual_setup_timeout;
   defaults.concurrency = static_cast<uint32_t>(ClientsOf(RunOptions().concurrency, CountedNodes(run)));
   defaults.program.env = *NodeEnvironment({});
   SetDefaultsFor(run, {}, &defaults);
@@ -388,15 +388,17 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   run.program.args = words->program_arguments;
   const std::vector<std::string> named_faults = run.nemesis.faults;
   run.nemesis.faults = WithStandardFaults(std::move(run.nemesis.faults));
-  if (IsWorkloadCommand(run.workload)) run.typed.workload = run.workload;
-  if (!options->serve.empty()) {
+  if (IsWorkloadCommand(run.workload)) run.provenance.workload = run.workload;
+  const bool serves = !options->serve.empty();
+  if (serves) {
     if (absl::Status status = ReadServeCommand(*words, options); !status.ok()) return status;
   }
   const bool has_containers = !options->compose.empty();
   absl::Status nodes = has_containers ? ResolveCompose(words, options) : ResolveNodes(words, options);
-  const bool has_test = (has_containers || run.serves) && run.workload == kCommandsWorkload && !options->client.empty();
+  for (NodeConfig& node : run.nodes) node.traits.listens = serves;
+  const bool has_test = (has_containers || serves) && run.workload == kCommandsWorkload && !options->client.empty();
   if (nodes.ok() && has_test) nodes = ResolveExistingTest(store, words, options);
-  if (nodes.ok() && !run.typed.workload.empty()) nodes = ResolveWorkloadProgram(store, words, options);
+  if (nodes.ok() && !run.provenance.workload.empty()) nodes = ResolveWorkloadProgram(store, words, options);
   if (!nodes.ok()) return nodes;
   if (!has_containers && (!options->adapter.empty() || !options->images.empty())) {
     return absl::InvalidArgumentError("--adapter and --images need --compose FILE.");
@@ -422,7 +424,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (programs.ok()) programs = ResolveUpgrade(options->upgrade_from, &run);
   if (!programs.ok()) return programs;
   AddCallersSecrets(&run);
-  if (run.serves && std::ranges::count(words->given, "serve-as") == 0) ChooseServingUser(&run);
+  if (serves && std::ranges::count(words->given, "serve-as") == 0) ChooseServingUser(&run);
   if (has_containers) {
     NoteIdleFaults(run, words);
     return absl::OkStatus();
@@ -430,7 +432,7 @@ absl::Status ResolveRun(OtherWords* words, RunOptions* options, const std::strin
   if (run.workload == RunConfig().workload && std::count(words->given.begin(), words->given.end(), "workload") == 0) {
     words->notes.push_back(Concat("Testing the default workload, ", run.workload, ". To choose another, use -w NAME."));
   }
-  if (WorkloadNodeOf(run) == nullptr) NoteOptionsOfOtherWorkloads(run, words);
+  if (!HasNode(run, &NodeTraits::defines_operations)) NoteOptionsOfOtherWorkloads(run, words);
   NoteIdleFaults(run, words);
   return absl::OkStatus();
 }

@@ -8,7 +8,6 @@
 #include "sim/base/concat.h"
 #include "tools/resolve/node_command.h"
 #include "tools/run/run.h"
-#include "tools/run/serve.h"
 #include "tools/run/worker_pool.h"
 
 namespace gyre {
@@ -29,7 +28,7 @@ std::string OutcomeOfStart(const SimulationResult& simulation) {
 
 // Starts only the servers. Runs in a child process, because a run pins its process to one CPU.
 std::string TryStart(RunConfig config) {
-  std::erase_if(config.nodes, [&](const NodeConfig& node) { return !IsServed(config, node); });
+  std::erase_if(config.nodes, [](const NodeConfig& node) { return !node.traits.listens; });
   config.seed = config.seeds_per_start = 1;
   config.workload = "echo";
   config.asked = {};
@@ -68,14 +67,13 @@ absl::Status ReadServeCommand(const OtherWords& words, RunOptions* options) {
   if (std::find(words.given.begin(), words.given.end(), "workload") == words.given.end()) {
     run.workload = kCommandsWorkload;
   }
-  if (run.workload == kCommandsWorkload ? options->client.empty() : run.typed.workload.empty()) {
+  if (run.workload == kCommandsWorkload ? options->client.empty() : run.provenance.workload.empty()) {
     return absl::InvalidArgumentError(
         "--serve needs your own clients: a workload program (-w ./workload.py) or a test (--client COMMAND). "
         "`gyre new python workload` writes a workload program.");
   }
   const absl::StatusOr<NodeCommand> command = ParseNodeCommand("--serve", Concat("=", options->serve));
   if (!command.ok()) return command.status();
-  run.serves = true;
   run.nodes = DefaultServedNodes();
   run.program.bin = command->words[0];
   run.program.args.assign(command->words.begin() + 1, command->words.end());

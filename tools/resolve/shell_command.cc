@@ -9,6 +9,7 @@
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/resolve/node_command.h"
+#include "tools/resolve/provenance.h"
 #include "tools/resolve/run_options.h"
 #include "tools/resolve/serve_options.h"
 #include "tools/resolve/stack.h"
@@ -21,11 +22,11 @@
 namespace gyre {
 namespace {
 
-// The programs of the nodes with that role, by name, except the program of --bin.
-std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeConfig::Role role) {
+// The programs of the nodes with that trait, by name, except the program of --bin.
+std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeTrait trait) {
   std::map<std::string, Program> programs;
   for (const NodeConfig& node : config.nodes) {
-    if (node.role == role && node.program.has_value()) programs[node.name] = *node.program;
+    if (node.traits.*trait && node.program.has_value()) programs[node.name] = *node.program;
   }
   return programs;
 }
@@ -33,7 +34,7 @@ std::map<std::string, Program> OwnPrograms(const RunConfig& config, NodeConfig::
 // " --node n2,n3=/x/server", for each program that is not that of --bin.
 std::string NodeWords(const RunConfig& config) {
   std::string words;
-  std::map<std::string, Program> left = OwnPrograms(config, NodeConfig::Role::kServer);
+  std::map<std::string, Program> left = OwnPrograms(config, &NodeTraits::is_server);
   while (!left.empty()) {
     const Program program = left.begin()->second;
     std::vector<std::string> nodes;
@@ -51,7 +52,7 @@ std::string AdapterWords(const RunConfig& config, const Environment& usual) {
   std::string words;
   // Adapters with one program are named together, since each gets the list in GYRE_SERVICES.
   std::set<std::string> shown;
-  for (auto [node, program] : OwnPrograms(config, NodeConfig::Role::kAdapter)) {
+  for (auto [node, program] : OwnPrograms(config, &NodeTraits::forwards)) {
     const auto services = std::find_if(program.env.begin(), program.env.end(),
                                        [](const auto& variable) { return variable.first == "GYRE_SERVICES"; });
     if (services == program.env.end() || !shown.insert(services->second).second) continue;
@@ -64,11 +65,12 @@ std::string AdapterWords(const RunConfig& config, const Environment& usual) {
 
 std::string ClientWords(const RunConfig& config) {
   std::string words;
-  for (const std::string& typed : config.typed.clients) words += Concat(" --client ", ShellWord(typed));
+  for (const std::string& typed : config.provenance.clients) words += Concat(" --client ", ShellWord(typed));
   if (!words.empty()) return words;
   // Earlier releases did not record what was typed.
-  for (const auto& [client, program] : OwnPrograms(config, NodeConfig::Role::kClient)) {
-    const Environment& usual = config.compose.empty() ? config.program.env : program.env;
+  for (const auto& [client, program] : OwnPrograms(config, &NodeTraits::is_client)) {
+    if (FindNode(config.nodes, client)->traits.defines_operations) continue;
+    const Environment& usual = config.provenance.compose.empty() ? config.program.env : program.env;
     words += Concat(" --client ", ShellWord(ShowNodeCommand({client}, program, usual)));
   }
   return words;
@@ -121,7 +123,7 @@ std::string WithSecretsByName(const std::string& line, const std::vector<Secret>
 
 bool HasShellCommand(const RunConfig& config) {
   if (!config.overrides.empty() || config.script.has_value() || !HasScheduledFaults(config)) return false;
-  if (!config.compose.empty() || !config.typed.run_words.empty()) return true;
+  if (!config.provenance.compose.empty() || !config.provenance.run_words.empty()) return true;
   const auto has = [&](const auto& usual) {
     const Environment& env = config.program.env;
     return std::any_of(env.begin(), env.end(), [&](const auto& own) { return own.first == usual.first; });
@@ -132,9 +134,9 @@ bool HasShellCommand(const RunConfig& config) {
 
 std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
   const std::string seed = seeds.empty() ? Concat(" --seed ", config.seed) : Concat(" --seeds ", seeds);
-  if (!config.typed.run_words.empty()) {
+  if (!config.provenance.run_words.empty()) {
     std::string line = Concat(ProgramName(), " run", seed);
-    for (const std::string& word : config.typed.run_words) line += Concat(" ", ShellWord(word));
+    for (const std::string& word : config.provenance.run_words) line += Concat(" ", ShellWord(word));
     return WithSecretsByName(line, config.secrets);
   }
   Described<RunConfig> given, otherwise;
@@ -142,21 +144,20 @@ std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
   given.value.time_limit = LoadTimeOf(config);
   otherwise.value = DefaultsOf(given.value);
   std::string command = Concat(VariableWords(config), ProgramName(), seeds.empty() ? " test" : " sweep");
-  for (const std::string& file : config.compose) command += Concat(" --compose ", ShellWord(file));
-  if (!config.stack.archives.empty()) {
-    command += Concat(" --images ", ShellWord(absl::StrJoin(config.stack.archives, ",")));
+  for (const std::string& file : config.provenance.compose) command += Concat(" --compose ", ShellWord(file));
+  if (!config.provenance.archives.empty()) {
+    command += Concat(" --images ", ShellWord(absl::StrJoin(config.provenance.archives, ",")));
   }
-  const bool has_bin = config.compose.empty() && !config.serves;
-  if (has_bin || config.workload != kCommandsWorkload) {
-    command += Concat(" -w ", ShellWord(config.typed.workload.empty() ? config.workload : config.typed.workload));
-  }
+  const bool serves = HasNode(config, &NodeTraits::listens);
+  const bool has_bin = config.provenance.compose.empty() && !serves;
+  if (has_bin || config.workload != kCommandsWorkload) command += Concat(" -w ", ShellWord(WorkloadArgumentOf(config)));
   if (has_bin) command += Concat(" --bin ", ShellWord(config.program.bin));
-  if (config.serves) command += Concat(" --serve ", ShellWord(ServeCommandOf(config)));
-  std::erase_if(given.value.nodes, [](const NodeConfig& node) { return node.role == NodeConfig::Role::kTest; });
+  if (serves) command += Concat(" --serve ", ShellWord(ServeCommandOf(config)));
+  std::erase_if(given.value.nodes, [](const NodeConfig& node) { return node.traits.runs_test; });
   for (size_t i = 0; i < given.entries().size(); ++i) {
     const std::string_view name = given.entries()[i].spec.name;
     if (name == "workload" || name == "bin" || name == "env" || name == "seed") continue;
-    if (name == "nodes" && !config.compose.empty()) continue;
+    if (name == "nodes" && !config.provenance.compose.empty()) continue;
     const Json value = given.entries()[i].show();
     if (value == otherwise.entries()[i].show()) continue;
     if (name == "nodes" && AreCounted(TextsOf(value))) {
@@ -168,8 +169,9 @@ std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
   }
   const Environment& usual = otherwise.value.program.env;
   command += EnvironmentWords(config, usual);
-  command += config.compose.empty() ? NodeWords(config)
-                                    : AdapterWords(config, config.program.env.empty() ? usual : config.program.env);
+  command += config.provenance.compose.empty()
+                 ? NodeWords(config)
+                 : AdapterWords(config, config.program.env.empty() ? usual : config.program.env);
   command += ClientWords(config);
   for (const ConfigField& field : ConfigFields()) {
     const std::string argument = field.argument == nullptr ? "" : field.argument(config);
@@ -185,15 +187,16 @@ std::string ShellCommand(const RunConfig& config, std::string_view seeds) {
 std::string RelativeShellCommand(RunConfig config, std::string_view seeds) {
   std::error_code error;
   const std::string here = Concat(std::filesystem::current_path(error).string(), "/");
-  if (error || !config.typed.run_words.empty()) return ShellCommand(config, seeds);
+  if (error || !config.provenance.run_words.empty()) return ShellCommand(config, seeds);
   const auto shorten = [&](std::string& path) {
     if (path.starts_with(here)) path = Concat("./", path.substr(here.size()));
   };
   for (Program* program : ProgramsOf(config)) shorten(program->bin);
   for (std::string* path : PathsOfFields(config)) shorten(*path);
-  shorten(config.faults_file);
-  if (config.serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
-  if (!config.compose.empty() || config.serves || config.program.args.empty()) return ShellCommand(config, seeds);
+  shorten(config.provenance.faults_file);
+  const bool serves = HasNode(config, &NodeTraits::listens);
+  if (serves) std::for_each(config.program.args.begin(), config.program.args.end(), shorten);
+  if (!config.provenance.compose.empty() || serves || config.program.args.empty()) return ShellCommand(config, seeds);
   // Nodes start in another directory, so the shell must make the paths in their arguments absolute again.
   std::string arguments;
   for (const std::string& arg : config.program.args) {

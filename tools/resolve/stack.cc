@@ -8,12 +8,15 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/base/file.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/containers/images/reference.h"
 #include "tools/resolve/compose_options.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/containers.h"
+#include "tools/run/docker_run.h"
 #include "tools/secrets/detection.h"
 
 namespace gyre {
@@ -23,7 +26,7 @@ namespace {
 class RecordedEnvironment {
  public:
   explicit RecordedEnvironment(const RunConfig& config) {
-    for (const std::string& variable : config.stack.variables) {
+    for (const std::string& variable : config.input_variables) {
       const size_t equals = variable.find('=');
       Replace(variable.substr(0, equals),
               equals == std::string::npos ? std::nullopt : std::optional(variable.substr(equals + 1)));
@@ -82,8 +85,8 @@ void RecordInputs(const ComposeCluster& cluster, RunConfig* config) {
       variables.insert(name);
     }
   }
-  config->stack.files.assign(files.begin(), files.end());
-  config->stack.variables.assign(variables.begin(), variables.end());
+  config->input_files.assign(files.begin(), files.end());
+  config->input_variables.assign(variables.begin(), variables.end());
 }
 
 // Docker names a project after its directory, and that name is part of host names and of the names of built images.
@@ -104,7 +107,7 @@ void KeepNamesOfProject(const std::string& project, const Container& before, Con
 }  // namespace
 
 void SetStack(const ComposeCluster& cluster, RunConfig* config) {
-  const std::vector<std::string>& left_out = config->stack.left_out;
+  const std::vector<std::string>& left_out = config->provenance.left_out;
   for (const ContainerNode& service : cluster.nodes) {
     if (std::find(left_out.begin(), left_out.end(), service.name) != left_out.end()) continue;
     NodeConfig& node = IsContainer(config->nodes, service.name) ? *FindNode(config->nodes, service.name)
@@ -153,15 +156,59 @@ absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& clus
       KeepNamesOfProject(cluster.project, *node.container, &*FindNode(config.nodes, node.name)->container);
       continue;
     }
-    if (node.role == NodeConfig::Role::kTest) {
+    if (node.traits.runs_test) {
       return absl::FailedPreconditionError(
           Concat("The test runs in the service ", node.name, ", which the compose file lacks."));
     }
     config = WithoutNode(WithoutNode(std::move(config), node.name), node.name + kAdapterEnding);
-    std::erase(config.stack.left_out, node.name);
+    std::erase(config.provenance.left_out, node.name);
   }
-  if (FindNode(config.nodes, NodeConfig::Role::kTest) != nullptr) DisableTestCommands(&config);
+  if (HasNode(config, &NodeTraits::runs_test)) DisableTestCommands(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
+  return config;
+}
+
+absl::Status CheckReplayOptions(const RunConfig& stored, const StackOfReplay& stack, bool replaces_program) {
+  const bool has_engine = HasNode(stored, &NodeTraits::creates_containers);
+  if (has_engine && !stack.archives.empty()) {
+    return absl::InvalidArgumentError("--images does not apply to this run; use `gyre images add FILE`.");
+  }
+  if (stored.provenance.compose.empty() && !has_engine && (!stack.archives.empty() || stack.is_recorded)) {
+    return absl::InvalidArgumentError("--images and --as-recorded apply only to Compose runs; this run uses --bin.");
+  }
+  if (!stored.provenance.compose.empty() && replaces_program) {
+    return absl::InvalidArgumentError(
+        "--bin does not apply to a Compose run. Rebuild the image, or use --images FILE.");
+  }
+  if (!stored.pack.empty() && !stack.archives.empty()) {
+    return absl::InvalidArgumentError(
+        "A pack has its own images. To use others, run `gyre save PACK FILE` in your checkout, and replay FILE.");
+  }
+  if (stack.is_recorded && !stack.archives.empty()) {
+    return absl::InvalidArgumentError("Give --images or --as-recorded, not both.");
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,
+                                         std::vector<std::string>* notes) {
+  absl::StatusOr<RunConfig> config = WithSecrets(stored);
+  if (!config.ok() || stack.is_recorded || !stored.pack.empty()) return config;
+  if (HasNode(stored, &NodeTraits::creates_containers)) UseCurrentImages(&*config, notes);
+  if (stored.provenance.compose.empty()) return config;
+  StackVersion version{.compose = stored.provenance.compose, .is_same_project = true};
+  std::ranges::copy_if(stored.provenance.archives, std::back_inserter(version.archives), Exists);
+  version.archives.insert(version.archives.end(), stack.archives.begin(), stack.archives.end());
+  const absl::StatusOr<ComposeCluster> cluster = ReadStack(*config, version);
+  if (cluster.ok()) {
+    config->provenance.archives = version.archives;
+    return WithStack(*std::move(config), *cluster);
+  }
+  if (!stack.archives.empty()) return cluster.status();
+  if (stack.needs_project) {
+    return absl::FailedPreconditionError("The compose project of this commit cannot be read, or lacks an image.");
+  }
+  notes->push_back(Concat(cluster.status().message(), " The replay runs the recorded containers instead."));
   return config;
 }
 
@@ -190,13 +237,13 @@ std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig
 
 std::string VariableWords(const RunConfig& config) {
   std::string words;
-  for (const std::string& variable : config.stack.variables) {
+  for (const std::string& variable : config.input_variables) {
     const size_t equals = variable.find('=');
     if (equals == std::string::npos) continue;
     words += Concat(EscapeForTerminal(variable.substr(0, equals + 1)), ShellWord(variable.substr(equals + 1)), " ");
   }
   for (const Secret& secret : config.secrets) {
-    if (!config.compose.empty() && secret.file.empty()) {
+    if (!config.provenance.compose.empty() && secret.file.empty()) {
       words += EscapeForTerminal(Concat(secret.name, "=\"${", secret.name, ":?}\" "));
     }
   }

@@ -11,7 +11,7 @@
 namespace gyre {
 
 // Gives the run the containers of `cluster`, and records the files, variables and secrets that they were read from.
-// REQUIRES: config->compose is set.
+// REQUIRES: the run has compose files.
 void SetStack(const ComposeCluster& cluster, RunConfig* config);
 
 // Another version of a run's stack.
@@ -27,6 +27,22 @@ absl::StatusOr<ComposeCluster> ReadStack(const RunConfig& config, const StackVer
 
 // The same run on other containers. Services that `cluster` lacks leave the run, and new services join it.
 absl::StatusOr<RunConfig> WithStack(RunConfig config, const ComposeCluster& cluster);
+
+// How a replay gets the containers of a compose run.
+struct StackOfReplay {
+  std::vector<std::string> archives = {};  // of --images
+  bool is_recorded = false;                // run the recorded containers, whatever the project has now
+  bool needs_project = false;              // the recorded containers must not replace a project that cannot be read
+};
+
+// Whether the options of `gyre replay` apply to the run. `replaces_program`: --bin or arguments were given.
+absl::Status CheckReplayOptions(const RunConfig& stored, const StackOfReplay& stack, bool replaces_program);
+
+// The configuration that replays a stored one: with its secrets, and with the services and images that its compose
+// project has now, as a replay of nodes runs the programs that are there now. If the project cannot be read, it has the
+// recorded containers, and `notes` says why.
+absl::StatusOr<RunConfig> ConfigOfReplay(const RunConfig& stored, const StackOfReplay& stack,
+                                         std::vector<std::string>* notes);
 
 // The differences between the containers of two runs: "the image db:1", "the configuration of db".
 std::vector<std::string> ChangesOfStack(const RunConfig& before, const RunConfig& after);

@@ -26,7 +26,7 @@ absl::Status ResolveUpgrade(const std::string& text, RunConfig* config) {
     if (!is_scheduled) return absl::OkStatus();
     return absl::InvalidArgumentError("An upgrade needs the version to start with: add --upgrade-from OLD.");
   }
-  if (!is_scheduled && config->workload != kCommandsWorkload && config->typed.clients.empty()) {
+  if (!is_scheduled && config->workload != kCommandsWorkload && config->provenance.clients.empty()) {
     return absl::InvalidArgumentError("--upgrade-from alone would test only the old version: add --nemesis upgrade.");
   }
   const absl::StatusOr<OldVersion> version = OldVersion::Of("--upgrade-from", text, *config);
@@ -34,12 +34,12 @@ absl::Status ResolveUpgrade(const std::string& text, RunConfig* config) {
   const RunConfig old_run = version->In(*config);
   for (NodeConfig old : old_run.nodes) {
     const NodeConfig* node = FindNode(config->nodes, old.name);
-    if (node == nullptr || node->role != NodeConfig::Role::kServer) continue;
+    if (node == nullptr || !node->traits.is_server) continue;
     if (node->container.has_value() && !node->container->test_commands.empty()) continue;
     old.program = ProgramOf(old_run, old);
     if (!HasSameVersion(old, *node, *config)) config->old_nodes.push_back(std::move(old));
   }
-  config->typed.upgrade_from = text;
+  config->provenance.upgrade_from = text;
   config->secrets = old_run.secrets;  // those of both versions
   if (!config->old_nodes.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(

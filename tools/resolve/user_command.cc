@@ -80,7 +80,7 @@ absl::Status AddDocker(const UserCommandOptions& options, RunConfig* config) {
     if (!is_given(name)) variables[name] = value;
   }
   config->program.env.assign(variables.begin(), variables.end());
-  config->docker.emplace();
+  config->nodes[0].traits.creates_containers = true;
   // The order of the kinds decides what a seed draws.
   const bool has_standard = std::ranges::count(options.nemesis, kStandardFaults) > 0;
   config->nemesis.faults = has_standard ? WithStandardFaults(options.nemesis) : options.nemesis;
@@ -127,12 +127,12 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   place.directory = directory;
   place.hidden = {std::filesystem::absolute(store, error).lexically_normal()};
   place.date = dated.date->seconds;
-  config.typed.run_words = WordsOf(dated);
-  config.typed.run_words.emplace_back("--");
-  config.typed.run_words.insert(config.typed.run_words.end(), command.begin(), command.end());
+  Words& typed = config.provenance.run_words = WordsOf(dated);
+  typed.emplace_back("--");
+  typed.insert(typed.end(), command.begin(), command.end());
 
   config.workload = kCommandsWorkload;
-  config.nodes = {{kCommandNode, NodeConfig::Role::kTest, NodeConfig::Lifetime::kTimeLimit, {}, {}, place}};
+  config.nodes = {{kCommandNode, node_kind::kCommand, {}, {}, place}};
   config.concurrency = 1;
   config.service_time = Duration();
   config.thread_schedule = kLateSchedule;
@@ -153,6 +153,37 @@ absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, 
   AddCallersSecrets(&config);
   if (absl::Status status = CheckRun(config); !status.ok()) return status;
   return config;
+}
+
+Words TestCommandOf(const RunConfig& config) {
+  const Words& typed = config.provenance.run_words;
+  const auto dashes = std::ranges::find(typed, "--");
+  return typed.end() - dashes > 1 ? Words(dashes + 1, typed.end()) : Words{config.program.bin};
+}
+
+RunConfig WithTestCommand(RunConfig config, const Words& command) {
+  Words& typed = config.provenance.run_words;
+  typed.erase(std::ranges::find(typed, "--"), typed.end());
+  typed.emplace_back("--");
+  typed.insert(typed.end(), command.begin(), command.end());
+  config.program.args.assign(command.begin() + 1, command.end());
+  return config;
+}
+
+bool WasTyped(const RunConfig& config, const std::string& word) {
+  return std::ranges::count(config.provenance.run_words, word) > 0;
+}
+
+std::string NativeCommand(const RunConfig& config) {
+  const Words& typed = config.provenance.run_words;
+  std::string variables;
+  for (size_t i = 1; i < typed.size() && typed[i - 1] != "--"; ++i) {
+    if (typed[i - 1] == "--env" && typed[i].find('=') != std::string::npos) variables += " " + ShellWord(typed[i]);
+  }
+  std::string line =
+      Concat("cd ", ShellWord(TestDirectoryOf(config)), " &&", variables.empty() ? "" : " env", variables);
+  for (const std::string& word : TestCommandOf(config)) line += Concat(" ", ShellWord(word));
+  return line;
 }
 
 }  // namespace gyre

@@ -65,4 +65,13 @@ absl::Status Prepare(const UserCommandOptions& options);
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
                                              const std::string& store);
 
+// The test's program and arguments, as they were typed. Never empty.
+Words TestCommandOf(const RunConfig& config);
+// The same run with other arguments for the same program.
+RunConfig WithTestCommand(RunConfig config, const Words& command);
+// Whether run.json has the word as part of the typed command line.
+bool WasTyped(const RunConfig& config, const std::string& word);
+// The shell command that runs the test without gyre.
+std::string NativeCommand(const RunConfig& config);
+
 }  // namespace gyre

@@ -43,7 +43,7 @@ absl::StatusOr<NodeConfig> WorkloadNode(const std::string& typed, const std::str
   if (!place.ok()) return place.status();
   const absl::StatusOr<Program> program = ProgramOfClient(*command, variables, place->directory, words, "-w");
   if (!program.ok()) return program.status();
-  return NodeConfig{.name = "workload", .role = NodeConfig::Role::kWorkload, .program = *program, .workspace = *place};
+  return NodeConfig{.name = "workload", .traits = node_kind::kWorkload, .program = *program, .workspace = *place};
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ bool IsWorkloadCommand(const std::string& typed) {
 
 absl::Status ResolveWorkloadProgram(const std::string& store, OtherWords* words, RunOptions* options) {
   RunConfig& run = options->config;
-  absl::StatusOr<NodeConfig> node = WorkloadNode(run.typed.workload, store, options->env, words);
+  absl::StatusOr<NodeConfig> node = WorkloadNode(run.provenance.workload, store, options->env, words);
   if (!node.ok()) return node.status();
   while (FindNode(run.nodes, node->name) != nullptr) node->name.insert(0, "own-");
   run.workload = NameOfWorkload(*node->program);

@@ -58,7 +58,7 @@ Verdict StatsOf(const RunConfig& config, const SimulationResult& simulation, con
   const History& history = simulation.history;
   Verdict stats = CheckStats(history, options);
   if (stats.valid != Validity::kUnknown || *stats.details.Find("ok-count") == Json(0)) return stats;
-  const bool has_program = WorkloadNodeOf(config) != nullptr;
+  const bool has_program = HasNode(config, &NodeTraits::defines_operations);
   const std::set<std::string_view> strict =
       has_failed ? std::set<std::string_view>() : OperationsWithoutExcuse(history);
   std::erase_if(stats.anomalies, [&](const Anomaly& each) {
@@ -166,7 +166,7 @@ CheckOptions CheckOptionsOf(const RunConfig& config) {
   options.parity = config.parity == "maelstrom" ? Parity::kMaelstrom : Parity::kOurs;
   options.nodes = AskedNodes(config);
   // Reports name the service, not its adapter.
-  if (FindNode(config.nodes, NodeConfig::Role::kAdapter) != nullptr) {
+  if (HasNode(config, &NodeTraits::forwards)) {
     for (std::string& node : options.nodes) node = std::string(absl::StripSuffix(node, kAdapterEnding));
   }
   options.keeps_clients = KeepsClients(config.workload);
@@ -179,7 +179,7 @@ CheckOptions CheckOptionsOf(const RunConfig& config) {
 }
 
 Verdict JudgeHistory(const RunConfig& config, const History& history) {
-  if (WorkloadNodeOf(config) != nullptr) return JudgeWithProgram(config, history);
+  if (HasNode(config, &NodeTraits::defines_operations)) return JudgeWithProgram(config, history);
   const WorkloadRow* row = FindWorkload(config.workload);
   CHECK_THAT(row != nullptr, config.workload);
   return row->check(history, CheckOptionsOf(config));

@@ -133,54 +133,43 @@ static void ShowRecordedPaths(const Relocation& relocation, NodeSpec* spec) {
 std::vector<NodeSpec> NodesOf(const RunConfig& config) {
   std::vector<NodeSpec> specs;
   for (const NodeConfig& node : config.nodes) {
-    specs.push_back({node.name, node.is_client() ? NodeRole::kClient : NodeRole::kServer, ProgramOf(config, node),
+    specs.push_back({node.name, node.traits.is_client ? NodeRole::kClient : NodeRole::kServer, ProgramOf(config, node),
                      config.limits, node.container, node.workspace});
     NodeSpec& spec = specs.back();
-    spec.is_unprivileged = IsServed(config, node) && config.serve_as == "user";
-    if (node.lifetime == NodeConfig::Lifetime::kTimeLimit) spec.command->time_limit = config.time_limit;
-    if (IsServed(config, node)) spec.program = ServedProgramOf(config, node);
+    spec.is_unprivileged = node.traits.listens && config.serve_as == "user";
+    if (node.traits.stops_at_time_limit) spec.command->time_limit = config.time_limit;
+    if (node.traits.listens) spec.program = ServedProgramOf(config, node);
     if (!spec.container.has_value()) {
       spec.files = config.files;
       ShowRecordedPaths(config.relocation, &spec);
       continue;
     }
     spec.container->own_test = node.test;
-    if (node.lifetime == NodeConfig::Lifetime::kTest) RunProgramAsTest(&spec);
+    if (node.traits.program_is_test) RunProgramAsTest(&spec);
   }
   return specs;
 }
 
-const NodeConfig* LoneTestOf(const RunConfig& config) {
-  const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest);
-  return test != nullptr && test->lifetime == NodeConfig::Lifetime::kTimeLimit ? test : nullptr;
+std::string TestDirectoryOf(const RunConfig& config) {
+  const NodeConfig* test = FindNode(config.nodes, &NodeTraits::runs_test);
+  return test != nullptr && test->workspace.has_value() ? test->workspace->directory : "";
 }
 
 std::vector<std::string> AskedNodes(const RunConfig& config) {
-  if (const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest)) return {test->name};
+  if (const NodeConfig* test = FindNode(config.nodes, &NodeTraits::runs_test)) return {test->name};
   std::vector<std::string> asked;
   const bool asks_tests = config.workload == kCommandsWorkload;
-  const bool has_program = WorkloadNodeOf(config) != nullptr;
+  const bool has_program = HasNode(config, &NodeTraits::defines_operations);
   for (const NodeConfig& node : config.nodes) {
     if (has_program) {
-      const bool is_named = std::count(config.asked.begin(), config.asked.end(), node.name) > 0 && !node.is_client();
+      const bool is_named = std::ranges::count(config.asked, node.name) > 0 && !node.traits.is_client;
       if (config.asked.empty() ? IsTested(config, node) : is_named) asked.push_back(node.name);
       continue;
     }
     const bool has_tests = node.container.has_value() && !node.container->test_commands.empty();
-    if (asks_tests ? has_tests : !node.container.has_value() && !node.is_client()) asked.push_back(node.name);
+    if (asks_tests ? has_tests : !node.container.has_value() && !node.traits.is_client) asked.push_back(node.name);
   }
   return asked.empty() ? ServerNames(config.nodes) : asked;
-}
-
-RunConfig WithoutNode(RunConfig config, const std::string& node) {
-  if (IsContainer(config.nodes, node)) config.stack.left_out.push_back(node);
-  for (NodeList* list : {&config.nodes, &config.old_nodes}) {
-    std::erase_if(*list, [&](const NodeConfig& each) { return each.name == node; });
-  }
-  for (const Fault& fault : std::exchange(config.faults, {})) {
-    if (std::optional<Fault> rest = WithoutNode(node, fault)) config.faults.push_back(*std::move(rest));
-  }
-  return config;
 }
 
 }  // namespace gyre

@@ -221,29 +221,27 @@ struct LimitOptions : NodeLimits {
   }
 };
 
-// Parts of the command line, as they were typed. They are only printed in the command that repeats the run.
-struct TypedWords {
-  std::vector<std::string> clients = {};    // after each --client
-  std::string workload = {};                // after -w, if it is a program
-  std::vector<std::string> run_words = {};  // after `gyre run`, without the seed
-  std::string upgrade_from = {};
-};
+// Where a RunConfig came from, and how searches have changed it since. It does not affect the run. It reveals the kind
+// of run, so only tools/resolve and the code for run.json may name it. tests/tidy checks that.
+struct Provenance {
+  std::vector<std::string> compose;             // absolute paths of the compose files
+  std::vector<std::string> archives;            // of --images: absolute paths
+  std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file
 
-// The inputs from which the containers were read, other than RunConfig::compose.
-struct StackInputs {
-  std::vector<std::string> archives = {};   // of --images: absolute paths
-  std::vector<std::string> files = {};      // compose files, included files, and env files without secrets
-  std::vector<std::string> variables = {};  // looked up in the shell, except secrets: "MODE=bad", or "MODE" if unset
-  std::vector<std::string> left_out = {};   // services that the shrinker removed; a replay does not add them again
+  // As they were typed.
+  std::vector<std::string> clients;    // after each --client
+  std::string workload;                // after -w, if it is a program
+  std::vector<std::string> run_words;  // after `gyre run`, without the seed
+  std::string upgrade_from;
+  std::string faults_file;
+
+  std::vector<std::string> left_out;  // services that the shrinker removed; a replay does not add them again
+  std::string episodes_digest;        // of the faults that episodes chose; shows whether a search has changed them
 };
 
 struct RecordedImage {
   std::string digest;
   std::string description;  // as in Image
-};
-
-struct DockerSettings {
-  std::map<std::string, RecordedImage> images = {};  // by name; other names are looked up during the run
 };
 
 // A run, whole: after parsing nothing is looked up elsewhere. A member that is not an option needs a row in
@@ -264,15 +262,16 @@ struct RunConfig {
                                  .help = "Workload (`gyre doc`) or your program",
                                  .letter = 'w',
                                  .is_safe = true});
-  ProgramOptions program;            // of each node that has none of its own
-  bool serves = false;               // that program is an ordinary server (tools/run/serve.h)
-  std::vector<std::string> asked;    // the nodes that a workload program names for its clients; empty: all
-  std::vector<std::string> files;    // absolute paths; each node that is not a container gets a copy
-  std::vector<std::string> compose;  // absolute paths of the compose files
-  NodeList old_nodes;                // the versions that nodes run until an upgrade (tools/run/upgrade.h)
-  TypedWords typed;
-  StackInputs stack;
-  std::optional<DockerSettings> docker;  // the test has a Docker engine (tools/run/docker_run.h)
+  ProgramOptions program;          // of each node that has none of its own
+  std::vector<std::string> asked;  // the nodes that a workload program names for its clients; empty: all
+  std::vector<std::string> files;  // absolute paths; each node that is not a container gets a copy
+  NodeList old_nodes;              // the versions that nodes run until an upgrade (tools/run/upgrade.h)
+  // For containers that nodes create, by name. Other names are looked up during the run.
+  std::map<std::string, RecordedImage> images;
+  // The files and shell variables that the nodes were read from, except secrets: "MODE=bad", or "MODE" if unset.
+  std::vector<std::string> input_files;
+  std::vector<std::string> input_variables;
+  Provenance provenance;
   std::vector<Secret> secrets;
   // The path mapping of a moved run. Arguments and environment variables keep their recorded paths. All other
   // paths in this struct are real.
@@ -314,7 +313,6 @@ struct RunConfig {
                                   .takes = "SECONDS",
                                   .help = "Timeout for setup-complete (default: 10 or 300)",
                                   .page = HelpPage::kLimits});
-  std::optional<Duration> usual_setup_timeout;  // of containers that were read from their file; not stored
   OptionsOfWorkloads of_workloads;
   TransactionOptions txn;
   std::vector<std::string> consistency_models =
@@ -400,10 +398,8 @@ struct RunConfig {
   // The run has not happened yet, and episodes or bursts will add to `faults`. A stored run never has this
   // (fault_schedule.h).
   bool awaits_episodes = false;  // not stored
-  std::string episodes_digest;  // of the faults that episodes chose; shows whether a search has changed them
-  // Of these, those of --faults, and its file. In run.json they are among the others.
+  // Of these, those of --faults. In run.json they are among the others.
   std::vector<Fault> faults_by_hand;  // not stored
-  std::string faults_file;
   Duration service_time = Option(&service_time, Microseconds(50),
                                  {.name = "service-time",
                                   .takes = "MS",
@@ -482,13 +478,11 @@ inline const Program& ProgramOf(const RunConfig& config, const NodeConfig& node)
 // The nodes as the host starts them.
 std::vector<NodeSpec> NodesOf(const RunConfig& config);
 
-// The node of a test that runs alone, as `gyre run` makes it, or nullptr. Only thread pauses can make such a test fail.
-const NodeConfig* LoneTestOf(const RunConfig& config);
-
-// The node of the user's workload program, or nullptr. RunConfig::workload is then that program's name.
-inline const NodeConfig* WorkloadNodeOf(const RunConfig& config) {
-  return FindNode(config.nodes, NodeConfig::Role::kWorkload);
-}
+inline bool HasNode(const RunConfig& config, NodeTrait trait) { return FindNode(config.nodes, trait) != nullptr; }
+// A snapshot cannot hold a Docker engine.
+inline bool FitsSnapshot(const RunConfig& config) { return !HasNode(config, &NodeTraits::creates_containers); }
+// The user's directory that the test runs in. Empty if the run has no test on this machine.
+std::string TestDirectoryOf(const RunConfig& config);
 
 // The nodes that the workload's clients send requests to: the node of the test, the adapters, or the containers that
 // have test commands. All servers if there are none of these.
@@ -504,7 +498,7 @@ auto ProgramsOf(Config& config) {
   const std::vector<const NodeConfig*> nodes = SortedByName(config.nodes);
   for (const bool of_clients : {false, true}) {
     for (const NodeConfig* node : nodes) {
-      if (!node->program.has_value() || node->container.has_value() || node->is_client() != of_clients) continue;
+      if (!node->program.has_value() || node->container.has_value() || node->traits.is_client != of_clients) continue;
       programs.push_back(const_cast<Pointer>(&*node->program));
     }
   }
@@ -520,9 +514,6 @@ bool IsNodeName(std::string_view name);
 absl::Status CheckIsNode(std::string_view option, const std::string& name, const std::vector<std::string>& nodes);
 // Whether such a run can be done, whoever wrote down what it is. Errors are one sentence.
 absl::Status CheckRun(const RunConfig& run);
-
-// The run without that node. Faults that affected only that node are dropped.
-RunConfig WithoutNode(RunConfig config, const std::string& node);
 
 // run.json's config member. It has placeholders instead of the values of secrets.
 Json ConfigToJson(const RunConfig& config);

@@ -26,7 +26,7 @@ bool IsFileName(std::string_view name) {
 }
 
 absl::Status CheckWorkload(const RunConfig& run) {
-  if (WorkloadNodeOf(run) != nullptr) {
+  if (HasNode(run, &NodeTraits::defines_operations)) {
     // The name is a directory of the store.
     if (IsFileName(run.workload) && FindWorkload(run.workload) == nullptr) return absl::OkStatus();
     return absl::InvalidArgumentError(Concat("A workload program cannot be named ", ShellWord(run.workload), "."));
@@ -115,10 +115,10 @@ absl::Status CheckSchedule(const RunConfig& run) {
     return absl::InvalidArgumentError("--converge-within and --recover-within: the maximum is one year.");
   }
   for (const std::string& name : run.nemesis.faults) {
-    if (!run.docker.has_value() || SuitsCreatedContainers(NemesisOf(name))) continue;
+    if (!HasNode(run, &NodeTraits::creates_containers) || SuitsCreatedContainers(NemesisOf(name))) continue;
     return absl::InvalidArgumentError(Concat("--nemesis ", name, " does not apply to the containers of a test."));
   }
-  if (run.repeats_client && FindNode(run.nodes, NodeConfig::Role::kTest) == nullptr) {
+  if (run.repeats_client && !HasNode(run, &NodeTraits::runs_test)) {
     return absl::InvalidArgumentError("--repeat-client needs --compose or --serve, and a test: --client COMMAND.");
   }
   return absl::OkStatus();
@@ -128,9 +128,9 @@ absl::Status CheckPrograms(const RunConfig& run) {
   const auto has_none = [&](const NodeConfig& node) { return !node.container && ProgramOf(run, node).bin.empty(); };
   const auto node = std::find_if(run.nodes.begin(), run.nodes.end(), has_none);
   if (node == run.nodes.end()) return absl::OkStatus();
-  const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.is_client(); };
+  const auto has_own = [](const NodeConfig& other) { return other.program.has_value() && !other.traits.is_client; };
   const bool names_node = std::any_of(run.nodes.begin(), run.nodes.end(), has_own);
-  if (!names_node && WorkloadNodeOf(run) != nullptr) {
+  if (!names_node && HasNode(run, &NodeTraits::defines_operations)) {
     return absl::InvalidArgumentError("Which system? Give it with --serve COMMAND, --compose FILE or --bin PATH.");
   }
   const std::string which = names_node ? Concat("Which program does ", node->name, " run") : "Which program";
@@ -157,10 +157,10 @@ absl::Status CheckRun(const RunConfig& run) {
        {CheckWorkload, CheckPrograms, CheckWords, CheckNodes, CheckClients, CheckTimes, CheckSchedule}) {
     if (absl::Status status = check(run); !status.ok()) return status;
   }
-  const auto created = std::ranges::count(run.nodes, NodeConfig::Lifetime::kCreated, &NodeConfig::lifetime);
+  const auto created = std::ranges::count_if(run.nodes, [](const NodeConfig& node) { return node.traits.is_created; });
   const bool is_alone =
       std::ssize(run.nodes) == 1 + created && !run.nodes[0].container.has_value() && run.faults.empty();
-  if (LoneTestOf(run) != nullptr && (!is_alone || run.workload != kCommandsWorkload)) {
+  if (HasNode(run, &NodeTraits::is_standalone) && (!is_alone || run.workload != kCommandsWorkload)) {
     return absl::InvalidArgumentError("A command must run alone, without faults, in the `commands` workload.");
   }
   return absl::OkStatus();

@@ -4,19 +4,23 @@
 
 #include "absl/strings/str_join.h"
 #include "sim/base/concat.h"
-#include "tools/run/docker_run.h"
 #include "tools/run/node_json.h"
 #include "tools/run/script_json.h"
 
 namespace gyre {
 namespace {
 
+Json StringOrNull(const std::string& text) { return text.empty() ? Json() : text; }
 Json ListOrNull(const Texts& texts) { return texts.empty() ? Json() : JsonList(texts); }
 
 template <typename Value>
 absl::Status Assign(Value* field, Value value) {
   *field = std::move(value);
   return absl::OkStatus();
+}
+
+absl::Status ReadString(const Json& json, std::string* field) {
+  return Assign(field, json.is_string() ? json.AsString() : std::string());
 }
 
 PathList PathsIn(std::initializer_list<Texts*> lists) {
@@ -83,18 +87,20 @@ absl::Status ReadOverrides(const Json& json, RunConfig* config) {
 }
 
 Json WriteStackInputs(const RunConfig& config) {
-  const StackInputs& stack = config.stack;
-  if (stack.files.empty() && stack.left_out.empty()) return {};
-  Json inputs = Json::ObjectOf({{"archives", JsonList(stack.archives)},
-                                {"files", JsonList(stack.files)},
-                                {"variables", JsonList(stack.variables)}});
-  if (!stack.left_out.empty()) inputs.Set("left-out", JsonList(stack.left_out));
+  const Texts& left_out = config.provenance.left_out;
+  if (config.input_files.empty() && left_out.empty()) return {};
+  Json inputs = Json::ObjectOf({{"archives", JsonList(config.provenance.archives)},
+                                {"files", JsonList(config.input_files)},
+                                {"variables", JsonList(config.input_variables)}});
+  if (!left_out.empty()) inputs.Set("left-out", JsonList(left_out));
   return inputs;
 }
 
 absl::Status ReadStackInputs(const Json& json, RunConfig* config) {
-  return Assign(&config->stack, {TextsIn(json, "archives"), TextsIn(json, "files"), TextsIn(json, "variables"),
-                                 TextsIn(json, "left-out")});
+  config->input_files = TextsIn(json, "files");
+  config->input_variables = TextsIn(json, "variables");
+  config->provenance.archives = TextsIn(json, "archives");
+  return Assign(&config->provenance.left_out, TextsIn(json, "left-out"));
 }
 
 Json WriteRelocation(const RunConfig& config) {
@@ -148,18 +154,19 @@ constexpr ConfigField kConfigFields[] = {
     {.name = "upgrade-from",
      .write = WriteOldNodes,
      .read = ReadOldNodes,
-     .argument = [](const RunConfig& config) { return config.old_nodes.empty() ? "" : config.typed.upgrade_from; }},
+     .argument =
+         [](const RunConfig& config) { return config.old_nodes.empty() ? "" : config.provenance.upgrade_from; }},
     {.name = "serve",
-     .write = [](const RunConfig& config) { return config.serves ? Json(true) : Json(); },
-     .read = [](const Json& json, RunConfig* config) { return Assign(&config->serves, json == Json(true)); },
+     .write = [](const RunConfig& config) { return HasNode(config, &NodeTraits::listens) ? Json(true) : Json(); },
+     .read = ReadServe,
      .argument = nullptr},
     {.name = "workload-program", .write = WriteWorkloadProgram, .read = ReadWorkloadProgram, .argument = nullptr},
     {.name = "client-place", .write = WriteClientPlace, .read = ReadClientPlace, .argument = nullptr},
     {.name = "compose",
-     .write = [](const RunConfig& config) { return ListOrNull(config.compose); },
-     .read = [](const Json& json, RunConfig* config) { return Assign(&config->compose, TextsOf(json)); },
+     .write = [](const RunConfig& config) { return ListOrNull(config.provenance.compose); },
+     .read = [](const Json& json, RunConfig* config) { return Assign(&config->provenance.compose, TextsOf(json)); },
      .argument = nullptr,
-     .paths = [](RunConfig& config) { return PathsIn({&config.compose}); },
+     .paths = [](RunConfig& config) { return PathsIn({&config.provenance.compose}); },
      .is_safe = true,
      .is_read_first = true},
     {.name = "files",
@@ -173,7 +180,7 @@ constexpr ConfigField kConfigFields[] = {
     {.name = "faults",
      .write = WriteFaults,
      .read = ReadFaults,
-     .argument = [](const RunConfig& config) { return config.faults_file; },
+     .argument = [](const RunConfig& config) { return config.provenance.faults_file; },
      .is_safe = true},
     {.name = "slow-periods", .write = WritePaceChanges, .read = ReadPaceChanges, .argument = nullptr, .is_safe = true},
     {.name = "varied",
@@ -181,11 +188,8 @@ constexpr ConfigField kConfigFields[] = {
      .read = [](const Json& json, RunConfig* config) { return Assign(&config->is_varied, json == Json(true)); },
      .argument = nullptr},
     {.name = "episodes",
-     .write = [](const RunConfig& config) { return config.episodes_digest.empty() ? Json() : config.episodes_digest; },
-     .read =
-         [](const Json& json, RunConfig* config) {
-           return Assign(&config->episodes_digest, json.is_string() ? json.AsString() : std::string());
-         },
+     .write = [](const RunConfig& config) { return StringOrNull(config.provenance.episodes_digest); },
+     .read = [](const Json& json, RunConfig* config) { return ReadString(json, &config->provenance.episodes_digest); },
      .argument = nullptr,
      .is_safe = true},
     {.name = "stack",
@@ -194,16 +198,13 @@ constexpr ConfigField kConfigFields[] = {
      .argument = nullptr,
      .paths =
          [](RunConfig& config) {
-           return PathsIn({&config.stack.archives, &config.stack.files});
+           return PathsIn({&config.provenance.archives, &config.input_files});
          },
      .is_read_first = true},
     {.name = "relocation", .write = WriteRelocation, .read = ReadRelocation, .argument = nullptr, .is_safe = true},
     {.name = "pack",
-     .write = [](const RunConfig& config) { return config.pack.empty() ? Json() : config.pack; },
-     .read =
-         [](const Json& json, RunConfig* config) {
-           return Assign(&config->pack, json.is_string() ? json.AsString() : std::string());
-         },
+     .write = [](const RunConfig& config) { return StringOrNull(config.pack); },
+     .read = [](const Json& json, RunConfig* config) { return ReadString(json, &config->pack); },
      .argument = nullptr,
      .is_safe = true},
 };

@@ -10,7 +10,6 @@
 #include "sim/host/host.h"
 #include "tools/containers/images/image_store.h"
 #include "tools/run/pack_root.h"
-#include "tools/run/serve.h"
 
 namespace gyre {
 namespace {
@@ -83,7 +82,7 @@ absl::Status FindImages(std::vector<NodeSpec>* nodes) {
 std::vector<SetupRequest> SetupWithContainers(const RunConfig& config, std::vector<SetupRequest> workload) {
   const auto containers = ContainersOf(config);
   for (const NodeConfig& node : config.nodes) {
-    if (IsServed(config, node)) workload.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok"});
+    if (node.traits.listens) workload.push_back({node.name, Json::ObjectOf({{"type", "listen"}}), "listen_ok"});
   }
   if (containers.empty()) return workload;
   std::vector<SetupRequest> setup;
@@ -132,7 +131,7 @@ void DisableTestCommands(RunConfig* config) {
 }
 
 bool IsTested(const RunConfig& config, const NodeConfig& node) {
-  if (node.role != NodeConfig::Role::kServer) return false;
+  if (!node.traits.is_server) return false;
   if (!node.container.has_value()) return true;
   return node.container->test_commands.empty() && !SparesFromAll(node.container->spared_from) &&
          !IsAwaitedToEnd(config, node.name);

@@ -14,7 +14,6 @@
 #include "tools/containers/images/image_store.h"
 #include "tools/run/containers.h"
 #include "tools/run/fault_request.h"
-#include "tools/run/node_json.h"
 
 namespace gyre {
 namespace {
@@ -55,8 +54,8 @@ void DockerRun::AddTo(Host* host, RunFiles* files, SimulationHooks* hooks) {
   const auto add_node = [this, files](const NodeSpec& spec) {
     // The rest of a container comes from the test, and its environment may have secrets.
     const Container container = {.image = spec.container->image, .digest = spec.container->digest};
-    config_.nodes.push_back({spec.name, NodeConfig::Role::kServer, NodeConfig::Lifetime::kCreated,
-                             Program{.bin = spec.program.bin}, container});
+    config_.nodes.push_back(
+        {spec.name, {.is_server = true, .is_created = true}, Program{.bin = spec.program.bin}, container});
     files->AddNode(spec.name);
   };
   engine_ = std::make_unique<docker::DockerEngine>(docker::EngineOptions{
@@ -83,8 +82,8 @@ void DockerRun::AddTo(SimulationConfig* config, std::vector<std::unique_ptr<Node
 }
 
 absl::StatusOr<Image> DockerRun::FindImage(const std::string& name) const {
-  const auto recorded = config_.docker->images.find(name);
-  if (recorded == config_.docker->images.end()) {
+  const auto recorded = config_.images.find(name);
+  if (recorded == config_.images.end()) {
     return config_.pack.empty() ? FindCurrentImage(name) : absl::NotFoundError(name);
   }
   absl::StatusOr<ImageConfig> settings = ReadImageConfig(recorded->second.description);
@@ -144,57 +143,27 @@ bool SuitsCreatedContainers(const Nemesis& nemesis) {
 }
 
 RunConfig WithoutCreatedNodes(RunConfig config) {
-  std::erase_if(config.nodes, [](const NodeConfig& node) { return node.lifetime == NodeConfig::Lifetime::kCreated; });
+  std::erase_if(config.nodes, [](const NodeConfig& node) { return node.traits.is_created; });
   return config;
 }
 
 RunConfig WithCreatedNodes(RunConfig config, const RunResult& result) {
-  if (!config.docker.has_value()) return config;
+  if (!HasNode(config, &NodeTraits::creates_containers)) return config;
   config = WithoutCreatedNodes(std::move(config));
   config.nodes.insert(config.nodes.end(), result.created_nodes.begin(), result.created_nodes.end());
-  config.docker->images = result.used_images;
+  config.images = result.used_images;
   return config;
 }
 
 void UseCurrentImages(RunConfig* config, std::vector<std::string>* notes) {
   EnterUserNamespace();
-  for (auto& [name, recorded] : config->docker->images) {
+  for (auto& [name, recorded] : config->images) {
     const absl::StatusOr<Image> image = FindCurrentImage(name);
     if (!image.ok() || image->digest == recorded.digest) continue;
     notes->push_back(Concat("The image ", EscapeForTerminal(name),
                             " has changed since the recording. To run the recorded image, add --as-recorded."));
     recorded = {image->digest, image->description};
   }
-}
-
-Json WriteDocker(const RunConfig& config) {
-  if (!config.docker.has_value()) return {};
-  Json images = Json::Object();
-  for (const auto& [name, image] : config.docker->images) {
-    Json fields = ParseJson(image.description).value_or(Json::Object());
-    fields.Set("digest", image.digest);
-    images.Set(name, std::move(fields));
-  }
-  return Json::ObjectOf({{"images", std::move(images)}});
-}
-
-absl::Status ReadDocker(const Json& json, RunConfig* config) {
-  const Json* const images = json.Find("images");
-  if (images == nullptr || !images->is_object() || LoneTestOf(*config) == nullptr) {
-    return absl::InvalidArgumentError("has an invalid 'docker': it needs images and a command");
-  }
-  DockerSettings& settings = config->docker.emplace();
-  for (const auto& [name, fields] : images->AsObject()) {
-    const Texts digest = TextsIn(fields, "digest");
-    if (digest.size() != 1) {
-      return absl::InvalidArgumentError(Concat("has no digest for the image ", EscapeForTerminal(name)));
-    }
-    settings.images[name] = {digest[0], ImageDescription(fields.Dump())};
-  }
-  for (NodeConfig& node : config->nodes) {
-    if (node.container.has_value()) node.lifetime = NodeConfig::Lifetime::kCreated;
-  }
-  return absl::OkStatus();
 }
 
 }  // namespace gyre

@@ -13,7 +13,7 @@ namespace gyre {
 
 class DockerRun {
  public:
-  // Moves the process into a user namespace. REQUIRES: config.docker, no created nodes, and one thread.
+  // Moves the process into a user namespace. REQUIRES: a node creates containers, none exist yet, and one thread.
   explicit DockerRun(RunConfig config);
 
   // These add the engine to the parts of a run, in this order. All pointers are borrowed.
@@ -49,9 +49,5 @@ RunConfig WithoutCreatedNodes(RunConfig config);
 
 // Replaces each recorded image by the image that has its name now, if there is one. Adds a sentence for each change.
 void UseCurrentImages(RunConfig* config, std::vector<std::string>* notes);
-
-// The field `docker` of run.json (config_fields.cc).
-Json WriteDocker(const RunConfig& config);
-absl::Status ReadDocker(const Json& json, RunConfig* config);
 
 }  // namespace gyre

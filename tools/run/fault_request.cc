@@ -68,8 +68,8 @@ absl::Status CheckCanApply(const Fault& fault, const RunConfig& config) {
   if (fault.details.Find(kNodes) == nullptr) return absl::OkStatus();
   const Nemesis& nemesis = NemesisOf(fault);
   for (const std::string& name : NamesIn(fault)) {
-    const NodeConfig::Role role = FindNode(config.nodes, name)->role;
-    if (!nemesis.is_of_network && (role == NodeConfig::Role::kTest || role == NodeConfig::Role::kWorkload)) {
+    const NodeTraits& traits = FindNode(config.nodes, name)->traits;
+    if (!nemesis.is_of_network && (traits.runs_test || traits.defines_operations)) {
       return absl::FailedPreconditionError(Concat(name, " runs the test; choose another node."));
     }
     if (nemesis.changes_version && FindNode(config.old_nodes, name) == nullptr) {

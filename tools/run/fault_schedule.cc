@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "sim/base/digest.h"
 #include "sim/faults/crash_point.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
@@ -25,7 +24,8 @@ bool UsesEpisodes(const RunConfig& config) {
 
 std::vector<Fault> TimetableOf(const RunConfig& config) {
   std::vector<Fault> plan;
-  if (config.docker.has_value()) return plan;  // its faults are decisions (sim/loop/disturber.h)
+  // Faults of containers that do not exist yet are decisions (sim/loop/disturber.h).
+  if (HasNode(config, &NodeTraits::creates_containers)) return plan;
   NemesisOptions one = config.nemesis;
   for (const std::string& nemesis : config.nemesis.faults) {
     one.faults = {nemesis};
@@ -35,20 +35,6 @@ std::vector<Fault> TimetableOf(const RunConfig& config) {
   // Test commands may go on after the time limit, and must not wait for a fault that never ends.
   if (config.workload == kCommandsWorkload) plan = Merged(plan, Healing(plan, config.time_limit));
   return plan;
-}
-
-std::vector<Fault> FaultsKnownInAdvance(const RunConfig& config) {
-  return Merged(UsesEpisodes(config) ? std::vector<Fault>() : TimetableOf(config), config.faults_by_hand);
-}
-
-// Also covers what a search changes besides the faults, because episodes depend on that too.
-std::string EpisodesDigestOf(const RunConfig& config) {
-  DigestStream digest;
-  for (const Fault& fault : config.faults) digest.Add(ToJson(fault).Dump());
-  for (const std::string& name : NodeNames(config.nodes)) digest.Add(name);
-  digest.Add(static_cast<uint64_t>(config.time_limit.ns()));
-  digest.Add(uint64_t{config.concurrency});
-  return digest.Get().Hex();
 }
 
 // Whether clients enter the application through this service. A fault there only shows that the application is down.
@@ -133,7 +119,7 @@ bool PacesAllClients(const RunConfig& config) {
     return path.find("/singleton_driver_") != std::string::npos;
   };
   return std::ranges::none_of(config.nodes, [&](const NodeConfig& node) {
-    return node.role == NodeConfig::Role::kClient || (node.role == NodeConfig::Role::kTest && !config.repeats_client) ||
+    return (node.traits.paces_itself && !config.repeats_client) ||
            (node.container.has_value() && std::ranges::any_of(node.container->test_commands, is_singleton));
   });
 }
@@ -141,27 +127,8 @@ bool PacesAllClients(const RunConfig& config) {
 void ScheduleFaults(RunConfig* config) {
   config->time_limit = LoadTimeOf(*config);
   config->pace_changes.clear();
-  config->faults = FaultsKnownInAdvance(*config);
   config->awaits_episodes = UsesEpisodes(*config);
-}
-
-RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation) {
-  if (!std::exchange(config.awaits_episodes, false)) return config;
-  config.faults = simulation.faults;
-  config.pace_changes = simulation.pace_changes;
-  // No step reaches this far beyond the end of the run, so the replay is equal.
-  const Duration after_end = simulation.end - simulation.main_start + Seconds(10);
-  if (config.pace_changes.size() % 2 == 1) config.pace_changes.push_back(after_end);
-  for (size_t i = 0; i < config.pace_changes.size(); i += 2) {
-    config.time_limit = config.time_limit + (config.pace_changes[i + 1] - config.pace_changes[i]);
-  }
-  config.episodes_digest = EpisodesDigestOf(config);
-  return config;
-}
-
-bool HasScheduledFaults(const RunConfig& config) {
-  if (!UsesEpisodes(config)) return config.faults == FaultsKnownInAdvance(config);
-  return config.awaits_episodes || config.episodes_digest == EpisodesDigestOf(config);
+  config->faults = Merged(UsesEpisodes(*config) ? std::vector<Fault>() : TimetableOf(*config), config->faults_by_hand);
 }
 
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config) {
@@ -207,7 +174,8 @@ bool ChangesAddresses(const RunConfig& config) {
 DiskUse DiskUseOf(const RunConfig& config) {
   DiskUse use = DiskUseOf(config.faults);
   // The seeds of a shared start have different timetables, and need the same seccomp filter.
-  if (!UsesEpisodes(config) && config.seeds_per_start == 1 && !config.docker.has_value()) return use;
+  const bool draws_faults = UsesEpisodes(config) || HasNode(config, &NodeTraits::creates_containers);
+  if (!draws_faults && config.seeds_per_start == 1) return use;
   use.changes = use.changes || config.nemesis.crash_at == "call";
   for (const std::string& name : config.nemesis.faults) {
     use.changes = use.changes || NemesisOf(name).disk_use.changes;

@@ -16,9 +16,6 @@ namespace gyre {
 // Sets the faults of a new run from its seed and options.
 void ScheduleFaults(RunConfig* config);
 
-// The configuration that repeats a finished run: the faults of its episodes become a plain list.
-RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation);
-
 // The slow periods within the time limit, which a search may have shortened.
 std::vector<Duration> PaceChangesOf(const RunConfig& config);
 // The time limit without the slow periods: the value of --time-limit.
@@ -30,9 +27,6 @@ bool PacesAllClients(const RunConfig& config);
 
 // Whether both nodes are replicas of one service.
 bool AreReplicas(const NodeConfig& a, const NodeConfig& b);
-
-// Whether the seed and the options alone give these faults. That is no longer true after shrinking.
-bool HasScheduledFaults(const RunConfig& config);
 
 // The faults that the schedule can inject, as Coverage names them.
 std::vector<std::string> ScheduledFaultNames(const RunConfig& config);

@@ -14,7 +14,7 @@ NodeList ServersNamed(const std::vector<std::string>& names) {
 
 NodeConfig& AddNode(NodeConfig node, NodeList* nodes) {
   const auto comes_later = [&](const NodeConfig& other) {
-    return other.is_client() && (!node.is_client() || node.name < other.name);
+    return other.traits.is_client && (!node.traits.is_client || node.name < other.name);
   };
   const auto position = std::find_if(nodes->begin(), nodes->end(), comes_later);
   return *nodes->insert(position, std::move(node));
@@ -29,8 +29,8 @@ NodeConfig* FindNode(NodeList& nodes, std::string_view name) {
   return const_cast<NodeConfig*>(FindNode(std::as_const(nodes), name));
 }
 
-const NodeConfig* FindNode(const NodeList& nodes, NodeConfig::Role role) {
-  const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const auto& node) { return node.role == role; });
+const NodeConfig* FindNode(const NodeList& nodes, NodeTrait trait) {
+  const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const auto& node) { return node.traits.*trait; });
   return found == nodes.end() ? nullptr : &*found;
 }
 
@@ -59,7 +59,7 @@ std::vector<std::string> NodeNames(const NodeList& nodes) {
 std::vector<std::string> ServerNames(const NodeList& nodes) {
   std::vector<std::string> names;
   for (const NodeConfig& node : nodes) {
-    if (!node.is_client()) names.push_back(node.name);
+    if (!node.traits.is_client) names.push_back(node.name);
   }
   return names;
 }

@@ -1,9 +1,11 @@
 #include "tools/run/node_json.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/containers/images/image_config.h"
 #include "tools/run/container_json.h"
 #include "tools/run/summary.h"
 #include "workloads/program.h"
@@ -17,6 +19,8 @@ std::string StringIn(const Json& json, const char* name) {
 }
 
 bool IsTrueIn(const Json& json, const char* name) { return json.Find(name) != nullptr && *json.Find(name) == true; }
+
+bool IsUsersClient(const NodeConfig& node) { return node.traits.is_client && node.traits.paces_itself; }
 
 absl::Status WrongField(std::string_view field, std::string_view why) {
   return absl::InvalidArgumentError(Concat("has an invalid '", field, "': ", why));
@@ -65,12 +69,12 @@ absl::Status ReadHostProgram(const char* field, const Json& json, const RunConfi
 absl::Status ReadOwnProgram(const std::string& name, const Json& json, RunConfig* config) {
   NodeConfig* node = FindNode(config->nodes, name);
   if (node == nullptr) return WrongField("programs", Concat("the run has no node '", EscapeForTerminal(name), "'"));
-  if (!config->compose.empty()) node->role = NodeConfig::Role::kAdapter;  // unless `test` names the node
+  if (!config->provenance.compose.empty()) node->traits = node_kind::kAdapter;  // unless `test` names the node
   return ReadHostProgram("programs", json, *config, node);
 }
 
 absl::Status ReadClient(const std::string& name, const Json& json, RunConfig* config) {
-  return ReadHostProgram("clients", json, *config, &AddNode({name, NodeConfig::Role::kClient}, &config->nodes));
+  return ReadHostProgram("clients", json, *config, &AddNode({name, node_kind::kClient}, &config->nodes));
 }
 
 absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig* config) {
@@ -81,7 +85,7 @@ absl::Status ReadContainer(const std::string& name, const Json& json, RunConfig*
   }
   NodeConfig* node = FindNode(config->nodes, name);
   if (node == nullptr) {  // earlier releases kept the containers that the shrinker had removed
-    config->stack.left_out.push_back(name);
+    config->provenance.left_out.push_back(name);
     return absl::OkStatus();
   }
   node->container = *std::move(container);
@@ -121,11 +125,11 @@ Texts TextsIn(const Json& json, const char* name) {
 }
 
 Json WritePrograms(const RunConfig& config) {
-  return WriteGroup(config, [](const NodeConfig& node) { return !node.container.has_value() && !node.is_client(); });
+  return WriteGroup(config, [](const NodeConfig& node) { return !node.container && !node.traits.is_client; });
 }
 
 Json WriteClients(const RunConfig& config) {
-  return WriteGroup(config, [](const NodeConfig& node) { return !node.container.has_value() && node.is_client(); });
+  return WriteGroup(config, [](const NodeConfig& node) { return !node.container && node.traits.is_client; });
 }
 
 Json WriteContainers(const RunConfig& config) {
@@ -133,13 +137,13 @@ Json WriteContainers(const RunConfig& config) {
 }
 
 Json WriteCommand(const RunConfig& config) {
-  const NodeConfig* node = FindNode(config.nodes, NodeConfig::Role::kTest);
-  if (node == nullptr || node->lifetime != NodeConfig::Lifetime::kTimeLimit) return {};
+  const NodeConfig* node = FindNode(config.nodes, &NodeTraits::is_standalone);
+  if (node == nullptr) return {};
   const UserCommand workspace = node->workspace.value_or(UserCommand());
   Json command = Json::ObjectOf({{"directory", workspace.directory},
                                  {"hidden", JsonList(workspace.hidden)},
                                  {"date", ShowOption({}, Date{workspace.date.value_or(0)})},
-                                 {"words", JsonList(config.typed.run_words)},
+                                 {"words", JsonList(config.provenance.run_words)},
                                  {"aimed", config.has_aimed_pauses}});
   if (const RunConfig::RunnerStart& start = config.runner_start; start.loads > 0) {
     command.Set("runner-start", Json::ObjectOf({{"loads", uint64_t{start.loads}}, {"seed", start.seed}}));
@@ -148,29 +152,30 @@ Json WriteCommand(const RunConfig& config) {
 }
 
 Json WriteTest(const RunConfig& config) {
-  const NodeConfig* node = FindNode(config.nodes, NodeConfig::Role::kTest);
-  if (node == nullptr || node->lifetime == NodeConfig::Lifetime::kTimeLimit) return {};
+  const NodeConfig* node = FindNode(config.nodes, &NodeTraits::runs_test);
+  if (node == nullptr || node->traits.is_standalone) return {};
   const UserCommand workspace = node->workspace.value_or(UserCommand());
-  return Json::ObjectOf({{"typed", config.typed.clients.empty() ? "" : config.typed.clients[0]},
+  return Json::ObjectOf({{"typed", config.provenance.clients.empty() ? "" : config.provenance.clients[0]},
                          {"node", node->name},
                          {"variables", JsonList(node->test.variables)},
                          {"words", JsonList(node->test.words)},
                          {"directory", workspace.directory},
                          {"hidden", JsonList(workspace.hidden)},
-                         {"service", node->container.has_value() && node->lifetime == NodeConfig::Lifetime::kTest}});
+                         {"service", node->container.has_value() && node->traits.program_is_test}});
 }
 
 Json WriteOldNodes(const RunConfig& config) {
   Json::Object nodes;
   for (const NodeConfig& node : config.old_nodes) nodes.emplace_back(node.name, VersionOf(node, config));
-  return nodes.empty() ? Json() : Json::ObjectOf({{"typed", config.typed.upgrade_from}, {"nodes", std::move(nodes)}});
+  return nodes.empty() ? Json()
+                       : Json::ObjectOf({{"typed", config.provenance.upgrade_from}, {"nodes", std::move(nodes)}});
 }
 
 Json WriteWorkloadProgram(const RunConfig& config) {
-  const NodeConfig* workload = WorkloadNodeOf(config);
+  const NodeConfig* workload = FindNode(config.nodes, &NodeTraits::defines_operations);
   if (workload == nullptr) return {};
   return Json::ObjectOf({{"version", kWorkloadProtocolVersion},
-                         {"typed", config.typed.workload},
+                         {"typed", config.provenance.workload},
                          {"node", workload->name},
                          {"nodes", JsonList(config.asked)},
                          {"directory", workload->workspace->directory},
@@ -179,9 +184,9 @@ Json WriteWorkloadProgram(const RunConfig& config) {
 
 Json WriteClientPlace(const RunConfig& config) {
   // Clients of earlier releases have no workspace.
-  const NodeConfig* client = FindNode(config.nodes, NodeConfig::Role::kClient);
-  if (client == nullptr || !client->workspace.has_value()) return {};
-  return Json::ObjectOf({{"typed", JsonList(config.typed.clients)},
+  const auto client = std::ranges::find_if(config.nodes, IsUsersClient);
+  if (client == config.nodes.end() || !client->workspace.has_value()) return {};
+  return Json::ObjectOf({{"typed", JsonList(config.provenance.clients)},
                          {"directory", client->workspace->directory},
                          {"hidden", JsonList(client->workspace->hidden)}});
 }
@@ -198,9 +203,9 @@ absl::Status ReadContainers(const Json& json, RunConfig* config) {
 
 absl::Status ReadClientPlace(const Json& json, RunConfig* config) {
   if (StringIn(json, "directory").empty()) return WrongField("client-place", "it needs a directory");
-  config->typed.clients = TextsIn(json, "typed");
+  config->provenance.clients = TextsIn(json, "typed");
   for (NodeConfig& node : config->nodes) {
-    if (node.role != NodeConfig::Role::kClient) continue;
+    if (!IsUsersClient(node)) continue;
     node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
   }
   return absl::OkStatus();
@@ -213,7 +218,7 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   Date date;
   const absl::Status status = ReadOption({}, TextsIn(json, "date"), &date);
   if (!status.ok()) return WrongField("command", ToStd(status.message()));
-  config->typed.run_words = TextsIn(json, "words");
+  config->provenance.run_words = TextsIn(json, "words");
   config->has_aimed_pauses = IsTrueIn(json, "aimed");
   if (const Json* start = json.Find("runner-start")) {
     const Json* loads = start->Find("loads");
@@ -225,8 +230,7 @@ absl::Status ReadCommand(const Json& json, RunConfig* config) {
   }
   for (NodeConfig& node : config->nodes) {
     if (node.container.has_value()) continue;
-    node.role = NodeConfig::Role::kTest;
-    node.lifetime = NodeConfig::Lifetime::kTimeLimit;
+    node.traits = node_kind::kCommand;
     node.workspace = {StringIn(json, "directory"), TextsIn(json, "hidden"), date.seconds};
   }
   return absl::OkStatus();
@@ -237,12 +241,12 @@ absl::Status ReadWorkloadProgram(const Json& json, RunConfig* config) {
     return WrongField("workload-program", Concat("this gyre only runs version ", kWorkloadProtocolVersion));
   }
   NodeConfig* node = FindNode(config->nodes, StringIn(json, "node"));
-  if (node == nullptr || !node->is_client() || StringIn(json, "directory").empty()) {
+  if (node == nullptr || !node->traits.is_client || StringIn(json, "directory").empty()) {
     return WrongField("workload-program", "it needs a client node and a directory");
   }
-  node->role = NodeConfig::Role::kWorkload;
+  node->traits = node_kind::kWorkload;
   node->workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
-  config->typed.workload = StringIn(json, "typed");
+  config->provenance.workload = StringIn(json, "typed");
   config->asked = TextsIn(json, "nodes");
   return absl::OkStatus();
 }
@@ -250,11 +254,45 @@ absl::Status ReadWorkloadProgram(const Json& json, RunConfig* config) {
 absl::Status ReadTest(const Json& json, RunConfig* config) {
   NodeConfig* node = FindNode(config->nodes, StringIn(json, "node"));
   if (node == nullptr || TextsIn(json, "words").empty()) return WrongField("test", "it needs a node and words");
-  config->typed.clients = {StringIn(json, "typed")};
-  node->role = NodeConfig::Role::kTest;
+  config->provenance.clients = {StringIn(json, "typed")};
+  node->traits = IsTrueIn(json, "service") ? node_kind::kTestService : node_kind::kTest;
   node->test = {TextsIn(json, "variables"), TextsIn(json, "words")};
-  if (!node->container.has_value() || IsTrueIn(json, "service")) node->lifetime = NodeConfig::Lifetime::kTest;
   if (!node->container.has_value()) node->workspace = {StringIn(json, "directory"), TextsIn(json, "hidden")};
+  return absl::OkStatus();
+}
+
+Json WriteDocker(const RunConfig& config) {
+  if (!HasNode(config, &NodeTraits::creates_containers)) return {};
+  Json images = Json::Object();
+  for (const auto& [name, image] : config.images) {
+    Json fields = ParseJson(image.description).value_or(Json::Object());
+    fields.Set("digest", image.digest);
+    images.Set(name, std::move(fields));
+  }
+  return Json::ObjectOf({{"images", std::move(images)}});
+}
+
+absl::Status ReadDocker(const Json& json, RunConfig* config) {
+  const Json* const images = json.Find("images");
+  if (images == nullptr || !images->is_object() || !HasNode(*config, &NodeTraits::is_standalone)) {
+    return WrongField("docker", "it needs images and a command");
+  }
+  for (const auto& [name, fields] : images->AsObject()) {
+    const Texts digest = TextsIn(fields, "digest");
+    if (digest.size() != 1) {
+      return absl::InvalidArgumentError(Concat("has no digest for the image ", EscapeForTerminal(name)));
+    }
+    config->images[name] = {digest[0], ImageDescription(fields.Dump())};
+  }
+  for (NodeConfig& node : config->nodes) {
+    node.traits.is_created = node.container.has_value();
+    node.traits.creates_containers = node.traits.is_standalone;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status ReadServe(const Json& json, RunConfig* config) {
+  for (NodeConfig& node : config->nodes) node.traits.listens = node.traits.is_server && json == Json(true);
   return absl::OkStatus();
 }
 
@@ -262,10 +300,10 @@ absl::Status ReadOldNodes(const Json& json, RunConfig* config) {
   constexpr char kField[] = "upgrade-from";
   const Json* nodes = json.Find("nodes");
   if (nodes == nullptr || !nodes->is_object()) return WrongField(kField, "it needs nodes");
-  config->typed.upgrade_from = StringIn(json, "typed");
+  config->provenance.upgrade_from = StringIn(json, "typed");
   for (const auto& [name, fields] : nodes->AsObject()) {
     const NodeConfig* node = FindNode(config->nodes, name);
-    if (node == nullptr || node->role != NodeConfig::Role::kServer) {
+    if (node == nullptr || !node->traits.is_server) {
       return WrongField(kField, Concat("the run has no server '", EscapeForTerminal(name), "'"));
     }
     NodeConfig& old = config->old_nodes.emplace_back(NodeConfig{name});

@@ -37,17 +37,6 @@ std::string CheckoutOf(const std::string& directory) {
   return directory;
 }
 
-std::string ProjectOfRun(const RunConfig& config) {
-  for (const NodeConfig& node : config.nodes) {
-    if (node.workspace.has_value()) return CheckoutOf(node.workspace->directory);
-  }
-  std::string current = CheckoutOf(CurrentDirectory());
-  std::vector<std::string> files = config.compose;
-  files.push_back(config.program.bin);
-  const std::string& file = files.front();
-  return file.starts_with(current + "/") || IsSystem(file) ? current : CheckoutOf(fs::path(file).parent_path());
-}
-
 bool IsWithin(const std::string& path, const std::string& directory) {
   const bool is_private =
       std::count(directory.begin(), directory.end(), '/') > 1 ||

@@ -4,14 +4,10 @@
 #include <set>
 #include <string>
 
-#include "tools/run/config.h"
-
 namespace gyre {
 
 // The root of the git checkout around the directory, or otherwise the directory itself.
 std::string CheckoutOf(const std::string& directory);
-// The checkout that has the programs or the compose file of the run.
-std::string ProjectOfRun(const RunConfig& config);
 
 // Whether the path is the directory or lies below it. False for a directory near the root, which does not belong to one
 // project or user.

@@ -24,7 +24,6 @@
 #include "tools/run/run_files.h"
 #include "tools/run/run_host.h"
 #include "tools/run/run_script.h"
-#include "tools/run/serve.h"
 #include "tools/run/upgrade.h"
 #include "tools/run/workload_program.h"
 #include "tools/trace/recorder.h"
@@ -142,7 +141,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   simulation.seed = config.seed;
   simulation.nodes = ServerNames(config.nodes);
   simulation.asked = AskedNodes(config);
-  if (const NodeConfig* workload = WorkloadNodeOf(config)) simulation.driver = workload->name;
+  if (const NodeConfig* node = FindNode(config.nodes, &NodeTraits::defines_operations)) simulation.driver = node->name;
   simulation.concurrency = config.concurrency;
   simulation.network = config.network;
   simulation.faults = config.faults;
@@ -156,7 +155,7 @@ SimulationConfig SimulationConfigOf(const RunConfig& config) {
   for (const NodeConfig& node : config.nodes) {
     const bool has_health_check = node.container.has_value() && !node.container->health.command.empty();
     if (has_health_check && IsTested(config, node)) simulation.health_checked.push_back(node.name);
-    if (node.is_client()) simulation.others.push_back({.name = node.name, .role = NodeRole::kClient});
+    if (node.traits.is_client) simulation.others.push_back({.name = node.name, .role = NodeRole::kClient});
   }
   for (const ServiceRow& service : Services()) {
     simulation.others.push_back({.name = service.name, .role = NodeRole::kService});
@@ -192,7 +191,7 @@ WorkloadOptions WorkloadOptionsOf(const RunConfig& config) {
     if (node.container.has_value() && !node.container->test_commands.empty()) {
       options.test_commands[node.name] = node.container->test_commands;
     }
-    if (node.role != NodeConfig::Role::kTest) continue;
+    if (!node.traits.runs_test) continue;
     const std::string& path = node.test.words.empty() ? ProgramOf(config, node).bin : node.test.words[0];
     options.command = path.substr(path.rfind('/') + 1);
   }
@@ -216,7 +215,7 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
   hooks.interrupted = surroundings.interrupted;
   hooks.parse_fault_request = [&config](std::string_view text) { return ParseFaultRequest(text, config); };
   // Each check with a workload program's model would start that program again.
-  if (WorkloadNodeOf(config) == nullptr) {
+  if (!HasNode(config, &NodeTraits::defines_operations)) {
     hooks.is_invalid_prefix = [&config](const History& history) { return IsInvalidPrefix(config, history); };
   }
   hooks.progress = [&](const Progress& progress) {
@@ -247,7 +246,7 @@ SimulationHooks HooksOf(const RunConfig& config, const NodeList& nodes, const Ru
 }
 
 void ReportNoTests(const RunConfig& config, SimulationResult* simulation) {
-  const NodeConfig* test = FindNode(config.nodes, NodeConfig::Role::kTest);
+  const NodeConfig* test = FindNode(config.nodes, &NodeTraits::runs_test);
   simulation->findings.push_back({.time = simulation->end,
                                   .node = test == nullptr ? "" : test->name,
                                   .kind = kNoTests,
@@ -283,7 +282,7 @@ void AdaptNodes(const RunConfig& config, const std::vector<NodeSpec>& specs, Tes
     std::unique_ptr<Node>& node = (*nodes)[i];
     const bool is_command = specs[i].role == NodeRole::kServer && specs[i].command.has_value();
     if (is_command) node = MakeCommandNode(std::move(node), specs[i].command->directory, tests);
-    if (IsServed(config, config.nodes[i])) node = MakeServerNode(std::move(node));
+    if (config.nodes[i].traits.listens) node = MakeServerNode(std::move(node));
   }
 }
 
@@ -376,7 +375,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
   absl::StatusOr<std::vector<std::unique_ptr<Node>>> made = host.MakeNodes(std::move(host_config), *specs);
   if (!made.ok()) return made.status();
   std::vector<std::unique_ptr<Node>>& nodes = *made;
-  TestsOfCommand tests = {.lists_failures = LoneTestOf(config) != nullptr};
+  TestsOfCommand tests = {.lists_failures = HasNode(config, &NodeTraits::lists_failed_tests)};
   AdaptNodes(config, *specs, &tests, &nodes);
   AddServices(config, choose, &nodes);
 
@@ -429,7 +428,7 @@ absl::StatusOr<RunResult> RunOn(RunHost& host, const RunConfig& config, const Ru
 // Starts the workload program, unless the run has none or borrows one. `owner` gets a started program.
 absl::Status ProvideWorkloadProgram(const RunConfig& config, RunSurroundings* surroundings,
                                     std::unique_ptr<WorkloadProgram>* owner) {
-  if (WorkloadNodeOf(config) == nullptr || surroundings->workload_program != nullptr) return absl::OkStatus();
+  if (!HasNode(config, &NodeTraits::defines_operations) || surroundings->workload_program) return absl::OkStatus();
   absl::StatusOr<std::unique_ptr<WorkloadProgram>> started =
       StartWorkloadProgram(config, surroundings->before_workload);
   if (!started.ok()) return started.status();
@@ -471,7 +470,7 @@ absl::StatusOr<RunResult> Run(const RunConfig& config, const RunSurroundings& gi
   if (!root.status().ok()) return root.status();
   std::unique_ptr<WorkloadProgram> program;
   if (absl::Status status = ProvideWorkloadProgram(config, &surroundings, &program); !status.ok()) return status;
-  if (config.docker.has_value()) {
+  if (HasNode(config, &NodeTraits::creates_containers)) {
     const RunConfig start = WithoutCreatedNodes(config);
     DockerRun docker(start);
     RunHost host(start, StartUse::kNone, nullptr);

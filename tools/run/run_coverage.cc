@@ -40,7 +40,7 @@ std::vector<CommandSeen> CommandsSeen(const RunConfig& config, const History& hi
 }
 
 std::vector<CommandSeen> OperationsSeen(const RunConfig& config, const History& history) {
-  if (WorkloadNodeOf(config) == nullptr) return {};
+  if (!HasNode(config, &NodeTraits::defines_operations)) return {};
   std::map<std::string_view, bool> has_succeeded;
   for (const Op& op : history.ops()) {
     if (op.process != kNemesis) has_succeeded[op.f.text()] |= op.type == OpType::kOk;
@@ -96,7 +96,7 @@ std::vector<ServiceSeen> ServicesOf(const RunConfig& config, const std::vector<S
   if (of_nodes.empty()) return {};
   std::vector<std::vector<const NodeConfig*>> groups;
   for (const NodeConfig& node : config.nodes) {
-    if (node.role != NodeConfig::Role::kServer || !IsTested(config, node)) continue;
+    if (!node.traits.is_server || !IsTested(config, node)) continue;
     const auto group = std::ranges::find_if(groups, [&](const auto& each) { return ShareRow(*each[0], node); });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(&node);
   }

@@ -17,9 +17,9 @@ absl::Status RunScript::Check(const Workload& workload) const {
     return absl::InvalidArgumentError(
         "This kind of run cannot have saved operations. Remove \"operations\" from its file.");
   }
-  const bool is_built_in = WorkloadNodeOf(config_) == nullptr && workload.scripting == Workload::Scripting::kGenerated;
-  const absl::Status status =
-      is_built_in ? CheckScriptFits(*config_.script, *FindWorkload(config_.workload)) : workload.script_error;
+  const WorkloadRow* row = FindWorkload(config_.workload);
+  const bool is_built_in = row != nullptr && workload.scripting == Workload::Scripting::kGenerated;
+  const absl::Status status = is_built_in ? CheckScriptFits(*config_.script, *row) : workload.script_error;
   return status.ok() ? status : absl::InvalidArgumentError(EscapeLines(ToStd(status.message())));
 }
 

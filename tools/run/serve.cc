@@ -36,14 +36,10 @@ std::string WithPlaceholdersFilled(const std::string& word, const NodeLists& lis
 
 }  // namespace
 
-bool IsServed(const RunConfig& config, const NodeConfig& node) {
-  return config.serves && node.role == NodeConfig::Role::kServer;
-}
-
 Program ServedProgramOf(const RunConfig& config, const NodeConfig& node) {
   NodeLists lists = {{"node", {node.name}}, {"nodes", {}}, {"peers", {}}};
   for (const NodeConfig& other : config.nodes) {
-    if (!IsServed(config, other)) continue;
+    if (!other.traits.listens) continue;
     if (other.name == node.name) lists["index"] = {Concat(lists["nodes"].size())};
     lists["nodes"].push_back(other.name);
     if (other.name != node.name) lists["peers"].push_back(other.name);

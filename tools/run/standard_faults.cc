@@ -5,7 +5,6 @@
 #include "sim/faults/fault_names.h"
 #include "sim/faults/nemesis.h"
 #include "tools/run/containers.h"
-#include "tools/run/serve.h"
 
 namespace gyre {
 
@@ -21,9 +20,7 @@ std::vector<std::string> WithStandardFaults(std::vector<std::string> faults) {
 }
 
 bool HasTcpClients(const RunConfig& run) {
-  const bool has_client = std::ranges::any_of(run.nodes, &NodeConfig::is_client);
-  const auto is_served = [&](const NodeConfig& node) { return IsServed(run, node); };
-  return has_client && (std::ranges::any_of(run.nodes, is_served) || HasContainers(run.nodes));
+  return HasNode(run, &NodeTraits::is_client) && (HasNode(run, &NodeTraits::listens) || HasContainers(run.nodes));
 }
 
 void RemoveIdleStandardFaults(const std::vector<std::string>& named, RunConfig* run) {

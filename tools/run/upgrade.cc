@@ -52,7 +52,8 @@ absl::StatusOr<std::vector<NodeSpec>> StartingNodesOf(const RunConfig& config) {
   if (config.old_nodes.empty()) return current;
   RunConfig old_run = config;
   for (NodeConfig& node : old_run.nodes) {
-    if (const NodeConfig* old = FindNode(config.old_nodes, node.name)) node = *old;
+    const NodeConfig* old = FindNode(config.old_nodes, node.name);
+    if (old != nullptr) node = {node.name, node.traits, old->program, old->container};
   }
   std::vector<NodeSpec> specs = NodesOf(old_run);
   if (const absl::Status images = FindImages(&specs); !images.ok()) return images;

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/check.h"
 #include "sim/base/colors.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
@@ -13,7 +14,6 @@
 #include "tools/run/containers.h"
 #include "tools/run/pack_root.h"
 #include "tools/run/run.h"
-#include "tools/run/serve.h"
 #include "workloads/judges.h"
 #include "workloads/program_check.h"
 #include "workloads/program_load.h"
@@ -47,11 +47,13 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
                                                                       const std::function<void()>& before_exec) {
   const ScopedPackRoot root(config.pack);
   if (!root.status().ok()) return root.status();
-  const NodeConfig& own = *WorkloadNodeOf(config);
-  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program = WorkloadProgram::Start(
-      config.relocation.WithRealArguments(*own.program), own.workspace->directory, config.step_wall_limit, before_exec);
+  const NodeConfig* own = FindNode(config.nodes, &NodeTraits::defines_operations);
+  CHECK(own != nullptr);
+  absl::StatusOr<std::unique_ptr<WorkloadProgram>> program =
+      WorkloadProgram::Start(config.relocation.WithRealArguments(*own->program), own->workspace->directory,
+                             config.step_wall_limit, before_exec);
   if (!program.ok()) return EscapedMistake(program.status());
-  const auto speaks_json_lines = [&](const NodeConfig& node) { return !node.container && !IsServed(config, node); };
+  const auto speaks_json_lines = [](const NodeConfig& node) { return !node.container && !node.traits.listens; };
   const absl::Status can_run =
       CheckCanRun((*program)->description(), std::ranges::all_of(config.nodes, speaks_json_lines));
   if (!can_run.ok()) return EscapedMistake(can_run);
@@ -59,8 +61,8 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunC
 }
 
 Workload ProgramRun::MakeWorkload(const WorkloadOptions& options, Decisions* decisions, bool records_script) {
-  return MakeProgramWorkload(
-      {program_, WorkloadNodeOf(config_)->name, decisions, &mistake_, records_script ? &derived_ : nullptr}, options);
+  return MakeProgramWorkload({program_, node_->name, decisions, &mistake_, records_script ? &derived_ : nullptr},
+                             options);
 }
 
 void ProgramRun::WatchLog(SimulationHooks* hooks) {
@@ -97,7 +99,7 @@ absl::StatusOr<Verdict> ProgramRun::Check(SimulationResult* simulation) {
 }
 
 absl::Status ProgramRun::CheckWorkloadNode(const SimulationResult& simulation) const {
-  const std::string& name = WorkloadNodeOf(config_)->name;
+  const std::string& name = node_->name;
   const std::string tail = IndentedTail(logs_[own_node()]);
   bool has_server_failed = false;
   for (const RunFinding& finding : simulation.findings) {

@@ -1,5 +1,5 @@
 // `-w PROGRAM`: a run whose workload is the user's program. The program runs twice: inside the simulation as the node
-// with NodeConfig::Role::kWorkload, and outside as a WorkloadProgram. Errors are escaped for a terminal. One thread.
+// that defines the operations, and outside as a WorkloadProgram. Errors are escaped for a terminal. One thread.
 #pragma once
 
 #include <memory>
@@ -17,7 +17,7 @@ namespace gyre {
 
 // `limit` is the wall time for one response; 0: none.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartProgramOf(const NodeConfig& node, Duration limit);
-// REQUIRES: WorkloadNodeOf(config). `before_exec` is as in WorkloadProgram::Start.
+// REQUIRES: a node defines the operations. `before_exec` is as in WorkloadProgram::Start.
 absl::StatusOr<std::unique_ptr<WorkloadProgram>> StartWorkloadProgram(const RunConfig& config,
                                                                       const std::function<void()>& before_exec = {});
 
@@ -43,9 +43,10 @@ class ProgramRun {
   // Fails if the workload's node exited, or never got ready although the servers were fine.
   absl::Status CheckWorkloadNode(const SimulationResult& simulation) const;
   std::string DescribeFailedSetup() const;
-  size_t own_node() const { return static_cast<size_t>(WorkloadNodeOf(config_) - config_.nodes.data()); }
+  size_t own_node() const { return static_cast<size_t>(node_ - config_.nodes.data()); }
 
   const RunConfig& config_;
+  const NodeConfig* const node_ = FindNode(config_.nodes, &NodeTraits::defines_operations);
   WorkloadProgram* const program_;
   absl::Status mistake_;
   std::vector<DerivedOp> derived_;

@@ -237,8 +237,7 @@ std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count) {
 }
 
 bool PauseAimer::NeedsCalibration(uint64_t seed) const {
-  // A snapshot cannot hold a Docker engine.
-  return seed % (config_.docker.has_value() ? 2 : kSeedsPerWholeRun) != 1 && config_.late > Duration();
+  return seed % (FitsSnapshot(config_) ? kSeedsPerWholeRun : 2) != 1 && config_.late > Duration();
 }
 
 uint64_t PauseAimer::seeds_per_start() const {
@@ -253,7 +252,7 @@ void PauseAimer::Calibrate() {
   config.has_aimed_pauses = true;
   config.overrides = {{std::string(kPauseKind), "*", 0, 0}, {std::string(kAimedSiteKind), "*", kCalibratedHits, 0}};
   const std::vector<PassedPoint> points = PointsOf(config);
-  const RunnerProgress runner = config.docker.has_value() ? RunnerProgress() : StartToShare(points);
+  const RunnerProgress runner = FitsSnapshot(config) ? StartToShare(points) : RunnerProgress();
   PauseTargets targets = TargetsOf(points, runner.loads);
   targets.runner = runner;
   targets_ = std::make_shared<PauseTargets>(std::move(targets));

@@ -16,7 +16,7 @@ namespace gyre {
 using Pause = std::vector<Decision>;
 
 // Runs the config in this process, and returns `count` long pauses that might each trigger a failure, the most likely
-// first. REQUIRES: LoneTestOf(config).
+// first. REQUIRES: a node takes aimed pauses.
 std::vector<Pause> LikelyPauses(const RunConfig& config, size_t count);
 
 class PauseTargets;
@@ -24,7 +24,7 @@ class PauseTargets;
 // Gives each seed of `gyre run` its overrides. All seeds share one calibration run, which has no pauses.
 class PauseAimer {
  public:
-  // REQUIRES: LoneTestOf(config).
+  // REQUIRES: a node takes aimed pauses.
   explicit PauseAimer(RunConfig config) : config_(std::move(config)) { config_.runner_start = {}; }
 
   bool NeedsCalibration(uint64_t seed) const;

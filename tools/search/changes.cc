@@ -65,7 +65,7 @@ RunConfig WithPauses(RunConfig config, const std::vector<Pause>& pauses) {
     config = WithOverrides(std::move(config), kind, {{std::string(kind), kAnyKey, 0, 0}});
   };
   std::ranges::for_each(kPauseKinds, clear);
-  if (config.docker.has_value()) std::ranges::for_each(kDisturbanceKinds, clear);
+  if (HasNode(config, &NodeTraits::creates_containers)) std::ranges::for_each(kDisturbanceKinds, clear);
   for (const Pause& pause : pauses) config.overrides.insert(config.overrides.end(), pause.begin(), pause.end());
   return config;
 }
@@ -79,7 +79,7 @@ bool HasShortScript(const RunConfig& config) {
 }
 
 bool HasUsersTest(const RunConfig& config) {
-  return config.workload == kCommandsWorkload || FindNode(config.nodes, NodeConfig::Role::kClient) != nullptr;
+  return config.workload == kCommandsWorkload || HasNode(config, &NodeTraits::paces_itself);
 }
 
 std::vector<Decision> DelaysOfStart(const Trial& trial) {

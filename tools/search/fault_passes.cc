@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "tools/resolve/provenance.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 
@@ -120,7 +121,7 @@ void FindThresholds(Shrinker& shrinker) {
 
 void RemoveNodes(Shrinker& shrinker) {
   const RunConfig& best = shrinker.best();
-  const bool has_program = WorkloadNodeOf(best) != nullptr;
+  const bool has_program = HasNode(best, &NodeTraits::defines_operations);
   // The services of a stack have different jobs, and so do nodes that a workload program asks by name.
   if (HasUsersTest(best) || (has_program && (HasContainers(best.nodes) || !best.asked.empty()))) return;
   for (bool has_changed = true; has_changed;) {

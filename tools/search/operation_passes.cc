@@ -301,7 +301,7 @@ RunConfig WithMovedClients(const Shrinker& shrinker, RunConfig smaller) {
 }
 
 void RemoveClients(Shrinker& shrinker) {
-  if (WorkloadNodeOf(shrinker.best()) == nullptr) return;
+  if (!HasNode(shrinker.best(), &NodeTraits::defines_operations)) return;
   constexpr uint32_t kMaxTried = 3;
   shrinker.Try(std::min(shrinker.best().concurrency - 1, kMaxTried), [&](size_t i) {
     RunConfig config = shrinker.best();

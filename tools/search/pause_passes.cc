@@ -133,7 +133,8 @@ void TrySinglePauses(Shrinker& shrinker) {
     single[0] = WithLength(single[0], shrinker.best().late.ns() * (is_start ? kSlowStartFactor : 1));
   }
   const bool has_disturbance = std::ranges::any_of(pauses, [](const Pause& each) { return IsDisturbance(each[0]); });
-  if (TryPauses(shrinker, singles) || has_disturbance || shrinker.stopped() || !LoneTestOf(shrinker.best())) return;
+  if (TryPauses(shrinker, singles) || has_disturbance || shrinker.stopped()) return;
+  if (!HasNode(shrinker.best(), &NodeTraits::takes_aimed_pauses)) return;
   singles.clear();
   for (const Pause& pause : LikelyPauses(WithPauses(shrinker.best(), {}), kOtherPausesTried))
     singles.push_back({pause});

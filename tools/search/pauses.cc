@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "tools/base/interrupt.h"
+#include "tools/resolve/user_command.h"
 #include "tools/search/changes.h"
 #include "tools/search/passes.h"
 #include "tools/search/source_text.h"
@@ -34,13 +35,13 @@ PauseCause WhatElseDecides(const RunConfig& config, const FailureGate& failure, 
   drawn.overrides.clear();
   drawn.has_aimed_pauses = false;
   PauseCause cause;
-  cause.directory = LoneTestOf(config)->workspace->directory;
+  cause.directory = TestDirectoryOf(config);
   cause.kind = passes_one(WithPauses(config, {}), kSeedsWithoutPauses)  ? PauseCause::Kind::kRandomNumbers
                : others_pass || passes_one(drawn, kSeedsWithPauses - 1) ? PauseCause::Kind::kPlainOrder
                                                                         : PauseCause::Kind::kAlways;
   cause.seeds = seeds;
   if (cause.kind != PauseCause::Kind::kAlways) return cause;
-  cause.native_command = NativeCommand(config.typed.run_words, cause.directory);
+  cause.native_command = NativeCommand(config);
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   const absl::StatusOr<RunResult> result = Run(WithPauses(config, {}), surroundings);
@@ -92,7 +93,7 @@ absl::StatusOr<FoundPauses> FindPauses(Shrinker* shrinker, Trials* trials, bool 
   shrinker->Shrink();
   found.smallest = WithPauses(shrinker->Result(), PausesIn(shrinker->trial()));
   PauseCause& cause = found.cause.pauses.emplace();
-  cause.directory = LoneTestOf(config)->workspace->directory;
+  cause.directory = TestDirectoryOf(config);
   cause.is_smallest = shrinker->is_finished() && shrinker->size().pauses <= kMaxShortenedPauses;
   cause.events = Watch(found.smallest, failure);
   return found;

@@ -69,7 +69,7 @@ absl::Status Shrinker::Begin(const RunSummary* recorded, const std::string& test
   failure_ = FailureGate::Of(trial->summary, test);
   Accept(best_, *std::move(trial));
   original_size_ = size_;
-  if (LoneTestOf(best_) != nullptr) return absl::OkStatus();
+  if (HasNode(best_, &NodeTraits::is_standalone)) return absl::OkStatus();
   // A candidate that sends ever more messages is useless.
   best_.max_messages = std::min(best_.max_messages, 2 * (trial_.summary.messages + trial_.summary.packets) + 1000);
   // The recovery check adds nothing to the history, so it cannot change a witness.
@@ -109,7 +109,8 @@ void Shrinker::Shrink() {
       {"thresholds", FindThresholds, kIsFinal},
       {"pause lengths", ShortenPauses, kIsFinal | kForCommands},
   };
-  std::erase_if(passes, [&](const Pass& pass) { return LoneTestOf(best_) && (pass.traits & kForCommands) == 0; });
+  const bool is_standalone = HasNode(best_, &NodeTraits::is_standalone);
+  std::erase_if(passes, [&](const Pass& pass) { return is_standalone && (pass.traits & kForCommands) == 0; });
   for (const Round& round : kRounds) {
     seeds_ = round.seeds;
     const auto is_last = [&] { return size_.operations + size_.faults <= round.enough || !HasFreeDecisions(); };

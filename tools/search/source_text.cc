@@ -36,8 +36,7 @@ std::string FindSourceFile(const std::string& directory, const std::string& name
 
 void AddSourceText(const RunConfig& config, std::vector<ThreadEvent>* events) {
   if (events->empty()) return;
-  const NodeConfig* test = LoneTestOf(config);
-  const std::string directory = test != nullptr ? test->workspace->directory : ".";
+  const std::string directory = TestDirectoryOf(config).empty() ? "." : TestDirectoryOf(config);
   const ScopedPackRoot root(config.pack);
   struct File {
     std::string path;

@@ -91,7 +91,7 @@ bool Trials::IsConfirmedBy(const RunSummary& rerun) const {
 
 // `generate` and `step` must keep no state, but a check may. So a program with a check serves only one run.
 std::unique_ptr<WorkloadProgram> Trials::TakeProgram(const RunConfig& config) {
-  if (!shares_programs_ || WorkloadNodeOf(config) == nullptr) return nullptr;
+  if (!shares_programs_ || !HasNode(config, &NodeTraits::defines_operations)) return nullptr;
   if (idle_programs_.empty()) {
     absl::StatusOr<std::unique_ptr<WorkloadProgram>> started = StartWorkloadProgram(config);
     if (!started.ok()) return nullptr;  // the run reports the error

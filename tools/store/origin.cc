@@ -14,6 +14,7 @@
 #include "sim/host/host.h"
 #include "tools/resolve/environment.h"
 #include "tools/resolve/interpreter.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/project.h"
 #include "tools/store/run_record.h"
 #include "tools/store/seed_paths.h"
@@ -103,7 +104,7 @@ void ShowRecordedUser(const RunOrigin& origin, RunConfig* config) {
   const bool sees_user = config->serve_as == "user" || std::ranges::any_of(config->nodes, [](const NodeConfig& node) {
                            return node.workspace.has_value();
                          });
-  const bool has_containers = HasContainers(config->nodes) || config->docker.has_value();
+  const bool has_containers = HasContainers(config->nodes) || HasNode(*config, &NodeTraits::creates_containers);
   if (!sees_user || has_containers || (origin.user == geteuid() && origin.group == getegid())) return;
   config->relocation.user = origin.user;
   config->relocation.group = origin.group;

@@ -11,6 +11,7 @@
 #include "sim/base/file.h"
 #include "tools/containers/compose/variables.h"
 #include "tools/resolve/environment.h"
+#include "tools/resolve/user_command.h"
 #include "tools/run/project.h"
 #include "tools/secrets/detection.h"
 
@@ -51,18 +52,18 @@ bool IsShareable(const PrivateVariable& variable) {
 
 // gyre records the command line of `gyre run`, but only the resulting environment of other runs.
 bool IsTyped(const RunConfig& config, const PrivateVariable& variable) {
-  if (std::ranges::count(config.typed.run_words, Concat(variable.name, "=", variable.value)) > 0) return true;
+  if (WasTyped(config, Concat(variable.name, "=", variable.value))) return true;
   const bool inherits = std::ranges::any_of(config.nodes, [](const auto& node) { return node.workspace.has_value(); });
   return !inherits && variable.value.size() < kMinSearchedSecretBytes &&
          CallersVariable(variable.name.c_str()) != variable.value;
 }
 
 void AddVariablesOfCompose(const RunConfig& config, const std::string& project, std::vector<PrivateVariable>* all) {
-  for (const std::string& text : config.stack.variables) {
+  for (const std::string& text : config.input_variables) {
     const size_t equals = text.find('=');
     if (equals != std::string::npos) all->push_back({text.substr(0, equals), text.substr(equals + 1), true});
   }
-  std::set<std::string> files(config.stack.files.begin(), config.stack.files.end());
+  std::set<std::string> files(config.input_files.begin(), config.input_files.end());
   for (const Secret& secret : config.secrets) files.insert(secret.file);
   if (!HasContainers(config.nodes)) return;
   const std::set<std::string> tracked = TrackedFilesOf(project);

@@ -10,6 +10,7 @@
 #include "sim/history/history_files.h"
 #include "sim/host/manifest.h"
 #include "tools/base/console.h"
+#include "tools/resolve/provenance.h"
 #include "tools/resolve/run_options.h"
 #include "tools/run/docker_run.h"
 #include "tools/run/fault_schedule.h"
@@ -72,7 +73,7 @@ RunRecord MakeRecord(const RunConfig& config, const RunResult& result) {
     record.nodes.push_back({node.name, node.call_digest.Hex(), node.stops, node.calls});
   }
   std::map<std::string, std::string> files(result.manifest.begin(), result.manifest.end());
-  for (const std::string& path : config.stack.files) files[path] = HashOfInput(path);
+  for (const std::string& path : config.input_files) files[path] = HashOfInput(path);
   record.manifest.assign(files.begin(), files.end());
   return record;
 }

@@ -124,11 +124,12 @@ void MakePathsAbsolute(const std::string& seed_file, RunRecord* record) {
     if (word.starts_with(kHome)) return CallersVariable("HOME") + word.substr(kHome.size());
     return word.starts_with(kHere) ? Absolute(word.substr(kHere.size()), directory) : word;
   };
+  // A standalone node leaves it to the kernel to find the interpreter.
+  const bool is_standalone = HasNode(record->config, &NodeTraits::is_standalone);
   for (Program* program : ProgramsOf(record->config)) {
     program->bin = Absolute(program->bin, directory);
-    // `gyre run` leaves it to the kernel to find the interpreter.
     std::vector<std::string> ignored;
-    if (LoneTestOf(record->config) == nullptr) program->interpreter = InterpreterOf(program->bin, &ignored);
+    if (!is_standalone) program->interpreter = InterpreterOf(program->bin, &ignored);
     for (std::string& arg : program->args) arg = expand(arg);
     EditPathLists(&program->env, expand);
     RestoreBlanks(&program->env);

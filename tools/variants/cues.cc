@@ -103,7 +103,7 @@ CueRecorder::CueRecorder(const RunConfig* config, RunSurroundings* surroundings)
 void CueRecorder::EndSetup() {
   std::map<std::string, std::vector<Cue>> by_node;
   for (const auto& [what, first] : std::exchange(window_, {})) {
-    if (!first.is_shared && FindNode(config_.nodes, first.cue.node)->role == NodeConfig::Role::kServer) {
+    if (!first.is_shared && FindNode(config_.nodes, first.cue.node)->traits.is_server) {
       by_node[first.cue.node].push_back(first.cue);
     }
   }

@@ -214,7 +214,7 @@ PauseSearch SearchMovedPauses(const RunRecord& recorded, const RunConfig& config
   if (config.thread_schedule != kLateSchedule || config.late == Duration() || has_none) return result;
   PauseMover mover(recorded, config, failure, trials, &result);
   if (!recorded.pauses.empty()) mover.TryMovedPauses();
-  if (recorded.pauses.empty() && LoneTestOf(config) != nullptr) mover.TryLikelyPauses();
+  if (recorded.pauses.empty() && HasNode(config, &NodeTraits::takes_aimed_pauses)) mover.TryLikelyPauses();
   return result;
 }
 

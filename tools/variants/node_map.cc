@@ -56,7 +56,7 @@ bool NodeMap::AreInterchangeable(const std::string& a, const std::string& b) con
   const NodeConfig* first = FindNode(config_.nodes, a);
   const NodeConfig* second = FindNode(config_.nodes, b);
   const auto is_plain_server = [](const NodeConfig* node) {
-    return node != nullptr && node->role == NodeConfig::Role::kServer &&
+    return node != nullptr && node->traits.is_server &&
            (!node->container.has_value() || node->container->test_commands.empty());
   };
   if (!is_plain_server(first) || !is_plain_server(second) || !AreReplicas(*first, *second)) return false;

@@ -60,11 +60,11 @@ void ShuffleNodes(Draw& draw, RunConfig* config) {
 
 VariantMaker::VariantMaker(const RunConfig* config, const SavedFailure* failure)
     : config_(*config), failure_(*failure), aimer_(WithoutPauses(*config)) {
-  if (LoneTestOf(config_) != nullptr) aimer_.Calibrate();
+  if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) aimer_.Calibrate();
 }
 
 Variant VariantMaker::Make(uint64_t number) {
-  if (LoneTestOf(config_) != nullptr) return {aimer_.ConfigOf(config_.seed + number)};
+  if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) return {aimer_.ConfigOf(config_.seed + number)};
   const VariantStyle style = number == 0 ? kStyles[0] : kStyles[(number - 1) % std::size(kStyles)];
   Variant variant = {config_};
   RunConfig& config = variant.config;

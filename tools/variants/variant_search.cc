@@ -26,7 +26,7 @@ Trials::Clock::time_point DeadlineOf(uint64_t count, const VariantSearchOptions&
 
 // A stored run or an older seed file has no script. Another seed would then change the operations.
 RunConfig WithScript(RunConfig config) {
-  if (config.script.has_value() || LoneTestOf(config) != nullptr) return config;
+  if (config.script.has_value() || HasNode(config, &NodeTraits::is_standalone)) return config;
   RunSurroundings surroundings;
   surroundings.interrupted = InterruptFlag();
   surroundings.needs_manifest = false;
@@ -99,7 +99,8 @@ VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const V
   config = WithScript(std::move(config));
   VariantMaker maker(&config, &saved);
   // Calibration cannot measure variant 0, which repeats the saved run on an unchanged program. So it is an extra.
-  const bool follows = (!saved.cues.empty() || !saved.messages.empty()) && LoneTestOf(config) == nullptr;
+  const bool follows =
+      (!saved.cues.empty() || !saved.messages.empty()) && !HasNode(config, &NodeTraits::takes_aimed_pauses);
   if (follows) Tally(RunVariants(maker, {0}, &failure, &trials), failure, &trials, &search);
   const uint64_t extra = search.passed;
   // A variant that checks nothing is replaced, unless the user has set the number.

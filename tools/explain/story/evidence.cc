@@ -88,7 +88,7 @@ std::optional<std::string> Evidence::DecodedTextOf(uint32_t packet) const {
 }
 
 bool Evidence::IsInternal(uint32_t message) const {
-  const NodeConfig* driver = WorkloadNodeOf(config_);
+  const NodeConfig* driver = FindNode(config_.nodes, &NodeTraits::defines_operations);
   const TraceMessage& m = trace_->messages[message];
   const auto is_between = [&](uint32_t node, uint32_t client) {
     return trace_->endpoints[node].name == driver->name && client >= config_.nodes.size() && trace_->IsClient(client);
@@ -113,7 +113,7 @@ bool Evidence::RepeatsMessage(const LogLine& line) const {
 
 std::string Evidence::Does(const Operation& operation) const {
   if (!operation.command.empty()) return Concat("runs ", operation.command);
-  if (WorkloadNodeOf(config_) != nullptr) {
+  if (HasNode(config_, &NodeTraits::defines_operations)) {
     const std::string call = EscapeForTerminal(CallText(operation.f, *operation.asked));
     if (operation.end != OpType::kOk) return Concat("calls ", call);
     return Concat("gets ", Brief(UserResultOf(*operation.asked, *operation.value)), " from ", call);

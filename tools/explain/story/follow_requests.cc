@@ -119,7 +119,7 @@ class RequestSelector {
     const RunConfig& config = evidence_.config();
     const auto is_of_client = [&](uint32_t i) {
       const uint32_t from = graph_.calls[i].from;
-      return from < config.nodes.size() && config.nodes[from].role != NodeConfig::Role::kServer;
+      return from < config.nodes.size() && !config.nodes[from].traits.is_server;
     };
     const bool is_of_stack = IsOfTest() && (!story_.operations.empty() || HasContainers(config.nodes));
     if (!is_of_stack && std::none_of(own.begin(), own.end(), is_of_client)) return false;

@@ -137,7 +137,7 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
   const ValueTrail trail = FollowValues(story, evidence);
   std::vector<ReportEvent> events;
   for (const uint32_t invoke : trail.operations) {
-    const bool has_messages = WorkloadNodeOf(evidence.config()) == nullptr &&
+    const bool has_messages = !HasNode(evidence.config(), &NodeTraits::defines_operations) &&
                               std::count(story.operations.begin(), story.operations.end(), invoke) > 0;
     AddOperationEvents(evidence.OperationAt(invoke), has_messages ? kOperationValueColumns : kMaxWireText, evidence,
                        &events);

@@ -147,7 +147,7 @@ void AddRequests(const Evidence& evidence, Story* story) {
   AddCrossedFaults(evidence, story);
   const CallGraph& graph = evidence.calls();
   const bool is_test = !story->operations.empty() && !evidence.OperationAt(story->operations.back()).command.empty();
-  if (is_test || WorkloadNodeOf(evidence.config()) != nullptr) {
+  if (is_test || HasNode(evidence.config(), &NodeTraits::defines_operations)) {
     if (story->blamed.empty()) AddPathMoments(evidence, story);
     std::erase_if(story->lines, [&](uint32_t i) {
       return std::none_of(story->moments.begin(), story->moments.end(), [&](const Moment& moment) {

@@ -309,7 +309,7 @@ Json CauseIn(const Story& story) {
 
 Json ToJson(const Story& story, const Evidence& evidence) {
   const int64_t end = story.moments.empty() ? INT64_MAX : story.moments.back().time.ns();
-  const NodeConfig* driver = WorkloadNodeOf(evidence.config());
+  const NodeConfig* driver = FindNode(evidence.config().nodes, &NodeTraits::defines_operations);
   Json::Array blamed;
   for (const uint32_t number : story.blamed) blamed.emplace_back(uint64_t{number});
   return Json::ObjectOf({{"kind", story.kind},

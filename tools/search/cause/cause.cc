@@ -101,17 +101,4 @@ absl::StatusOr<Cause> PausesFromJson(const Json& json, const std::string& direct
   return cause;
 }
 
-std::string NativeCommand(const std::vector<std::string>& run_words, const std::string& directory) {
-  std::string variables;
-  auto word = run_words.begin();
-  for (; word != run_words.end() && *word != "--"; ++word) {
-    const bool sets = word != run_words.begin() && word[-1] == "--env" && word->find('=') != std::string::npos;
-    if (sets) variables += Concat(" ", ShellWord(*word));
-  }
-  if (word == run_words.end()) return "";
-  std::string line = Concat("cd ", ShellWord(directory), " &&", variables.empty() ? "" : " env", variables);
-  while (++word != run_words.end()) line += Concat(" ", ShellWord(*word));
-  return line;
-}
-
 }  // namespace gyre

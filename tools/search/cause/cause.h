@@ -170,8 +170,6 @@ struct PauseCause {
 };
 
 Json ToJson(const PauseCause& cause);
-// The shell command that runs a test without gyre. `run_words` are the arguments of `gyre run`.
-std::string NativeCommand(const std::vector<std::string>& run_words, const std::string& directory);
 
 // The result of all root-cause searches for a failure. Each search sets the parts that it found.
 struct Cause {

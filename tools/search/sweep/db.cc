@@ -10,7 +10,7 @@
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
-#include "tools/search/sweep/claim.h"
+#include "tools/resolve/claim.h"
 
 namespace gyre {
 namespace {

@@ -8,6 +8,7 @@
 #include "sim/base/digest.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
+#include "tools/resolve/provenance.h"
 #include "tools/run/project.h"
 
 namespace gyre {
@@ -26,21 +27,10 @@ std::string StampOf(const std::string& path) {
 absl::StatusOr<ProgramFiles> ProgramFiles::Of(const RunConfig& config) {
   ProgramFiles program;
   std::string digests;
-  std::vector<std::string> paths = config.compose;
-  if (!paths.empty()) program.name_ = paths[0].substr(paths[0].rfind('/') + 1);
   for (const NodeConfig* node : SortedByName(config.nodes)) digests += node->container ? node->container->digest : "";
-  for (const Program* each : ProgramsOf(config)) {
-    paths.push_back(each->bin);
-    std::string own = each->bin;
-    for (const std::string& arg : each->args) {
-      if (!IsSystem(each->bin) || arg.find('/') == std::string::npos) continue;
-      if (own == each->bin) own = arg;
-      paths.push_back(arg);
-    }
-    if (program.name_.empty()) program.name_ = own.substr(own.rfind('/') + 1);
-  }
-  paths.insert(paths.end(), config.files.begin(), config.files.end());
-  for (const std::string& path : paths) {
+  const TestedFiles tested = TestedFilesOf(config);
+  program.name_ = tested.main.substr(tested.main.rfind('/') + 1);
+  for (const std::string& path : tested.paths) {
     const std::string stamp = StampOf(path);
     if (stamp.empty()) continue;
     const absl::StatusOr<Digest> digest = DigestOfFile(path);

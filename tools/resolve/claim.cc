@@ -1,4 +1,4 @@
-#include "tools/search/sweep/claim.h"
+#include "tools/resolve/claim.h"
 
 #include <algorithm>
 #include <map>

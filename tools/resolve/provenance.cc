@@ -1,0 +1,88 @@
+#include "tools/resolve/provenance.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "sim/base/digest.h"
+#include "tools/run/fault_schedule.h"
+#include "tools/run/project.h"
+
+namespace gyre {
+namespace {
+
+// Also covers what a search changes besides the faults, because episodes depend on that too.
+std::string EpisodesDigestOf(const RunConfig& config) {
+  DigestStream digest;
+  for (const Fault& fault : config.faults) digest.Add(ToJson(fault).Dump());
+  for (const std::string& name : NodeNames(config.nodes)) digest.Add(name);
+  digest.Add(static_cast<uint64_t>(config.time_limit.ns()));
+  digest.Add(uint64_t{config.concurrency});
+  return digest.Get().Hex();
+}
+
+}  // namespace
+
+std::string ProjectOfRun(const RunConfig& config) {
+  for (const NodeConfig& node : config.nodes) {
+    if (node.workspace.has_value()) return CheckoutOf(node.workspace->directory);
+  }
+  std::error_code ignored;
+  std::string current = CheckoutOf(std::filesystem::current_path(ignored));
+  const std::string& file = config.provenance.compose.empty() ? config.program.bin : config.provenance.compose[0];
+  if (file.starts_with(current + "/") || IsSystem(file)) return current;
+  return CheckoutOf(std::filesystem::path(file).parent_path());
+}
+
+TestedFiles TestedFilesOf(const RunConfig& config) {
+  const std::vector<std::string>& compose = config.provenance.compose;
+  TestedFiles files = {compose.empty() ? "" : compose[0], compose};
+  for (const Program* each : ProgramsOf(config)) {
+    files.paths.push_back(each->bin);
+    for (const std::string& arg : each->args) {
+      if (!IsSystem(each->bin) || arg.find('/') == std::string::npos) continue;
+      if (files.main.empty()) files.main = arg;
+      files.paths.push_back(arg);
+    }
+    if (files.main.empty()) files.main = each->bin;
+  }
+  files.paths.insert(files.paths.end(), config.files.begin(), config.files.end());
+  return files;
+}
+
+std::string WorkloadArgumentOf(const RunConfig& config) {
+  return config.provenance.workload.empty() ? config.workload : config.provenance.workload;
+}
+
+RunConfig WithoutNode(RunConfig config, const std::string& node) {
+  if (IsContainer(config.nodes, node)) config.provenance.left_out.push_back(node);
+  for (NodeList* list : {&config.nodes, &config.old_nodes}) {
+    std::erase_if(*list, [&](const NodeConfig& each) { return each.name == node; });
+  }
+  for (const Fault& fault : std::exchange(config.faults, {})) {
+    if (std::optional<Fault> rest = WithoutNode(node, fault)) config.faults.push_back(*std::move(rest));
+  }
+  return config;
+}
+
+RunConfig WithInjectedFaults(RunConfig config, const SimulationResult& simulation) {
+  if (!std::exchange(config.awaits_episodes, false)) return config;
+  config.faults = simulation.faults;
+  config.pace_changes = simulation.pace_changes;
+  // No step reaches this far beyond the end of the run, so the replay is equal.
+  const Duration after_end = simulation.end - simulation.main_start + Seconds(10);
+  if (config.pace_changes.size() % 2 == 1) config.pace_changes.push_back(after_end);
+  for (size_t i = 0; i < config.pace_changes.size(); i += 2) {
+    config.time_limit = config.time_limit + (config.pace_changes[i + 1] - config.pace_changes[i]);
+  }
+  config.provenance.episodes_digest = EpisodesDigestOf(config);
+  return config;
+}
+
+bool HasScheduledFaults(const RunConfig& config) {
+  RunConfig fresh = config;
+  ScheduleFaults(&fresh);
+  if (!fresh.awaits_episodes) return config.faults == fresh.faults;
+  return config.awaits_episodes || config.provenance.episodes_digest == EpisodesDigestOf(config);
+}
+
+}  // namespace gyre

@@ -119,6 +119,7 @@ bool IsRepeated(Kind kind) { return kind == Kind::kParallel || kind == Kind::kSe
 
 // REQUIRES: there are commands.
 const TestCommand& DrawOne(const std::vector<TestCommand>& commands, uint64_t seed, const std::string& path) {
+  CHECK(!commands.empty());
   return commands[Draw(seed, "operation", Key(path).hash()).Below(commands.size())];
 }
 

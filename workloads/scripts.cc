@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "checkers/witness.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
@@ -58,6 +59,7 @@ std::set<std::string> GeneratedShapesOf(const WorkloadRow& row) {
 }  // namespace
 
 Script ScriptOf(std::vector<ScriptedOp> main, const SimulationResult& simulation, Workload::Scripting scripting) {
+  CHECK(scripting != Workload::Scripting::kNever);
   Script script = {std::move(main)};
   if (script.main.size() > kMaxOrderedOperations && scripting != Workload::Scripting::kOrdered) {
     for (ScriptedOp& op : script.main) op.overlaps.reset();

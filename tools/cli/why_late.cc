@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -81,6 +82,7 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+  CHECK(HasNode(config, &NodeTraits::is_standalone));
   return TellWhyLate(config, FindWhyLate(config, request, console), request, console);
 }
 

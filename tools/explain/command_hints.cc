@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "checkers/commands.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
@@ -87,6 +88,7 @@ bool IsServiceOfMachine(const std::string& address) {
 }  // namespace
 
 std::string EndOfCommand(const RunConfig& config, const RunResult& result) {
+  CHECK(HasNode(config, &NodeTraits::is_standalone));
   constexpr int kStatusOfSignals = 128;
   const SimulationResult& simulation = result.simulation;
   for (RunFinding finding : simulation.findings) {

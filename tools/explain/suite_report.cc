@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/test_output/runner_commands.h"
 #include "tools/base/console.h"
@@ -56,6 +57,7 @@ std::string SuiteReport::MissingProof(const FailedTests& failed) const {
 }
 
 void SuiteReport::Add(const RunSummary& run) {
+  CHECK(tests_.empty() || tests_.back().first.seed <= run.seed);
   ++seeds_;
   if (run.valid == Validity::kValid) ++passed_;
   if (run.valid != Validity::kValid && Accepts(run) && MissingProof(run.failed_tests).empty()) has_whole_run_ = true;
@@ -71,6 +73,7 @@ void SuiteReport::Add(const RunSummary& run) {
 }
 
 std::string SuiteReport::WhyNotIgnored(const RunSummary& run) const {
+  CHECK(!Accepts(run));
   if (ignored_.empty()) return "";
   for (const std::string& name : run.failed_tests.names) {
     if (!IsIgnored(name)) return Concat("Not ignored: ", EscapeForTerminal(name), "\n");

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
@@ -112,6 +113,7 @@ void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* r
 }
 
 absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
+  CHECK(!options->compose.empty());
   RunConfig& run = options->config;
   for (const char* name : {"bin", "node", "node-count", "nodes", "nodes-file"}) {
     if (!IsGiven(words->given, name)) continue;

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/host.h"
@@ -64,6 +65,7 @@ absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<
 }
 
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options) {
+  CHECK(!options->client.empty());
   RunConfig& run = options->config;
   if (options->client.size() > 1) {
     return absl::InvalidArgumentError(

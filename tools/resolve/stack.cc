@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/host.h"
@@ -107,6 +108,7 @@ void KeepNamesOfProject(const std::string& project, const Container& before, Con
 }  // namespace
 
 void SetStack(const ComposeCluster& cluster, RunConfig* config) {
+  CHECK(!config->provenance.compose.empty());
   const std::vector<std::string>& left_out = config->provenance.left_out;
   for (const ContainerNode& service : cluster.nodes) {
     if (std::find(left_out.begin(), left_out.end(), service.name) != left_out.end()) continue;

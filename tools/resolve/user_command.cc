@@ -10,6 +10,7 @@
 #include <map>
 
 #include "absl/strings/str_join.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
@@ -107,6 +108,7 @@ absl::Status Prepare(const UserCommandOptions& options) {
 
 absl::StatusOr<RunConfig> ResolveUserCommand(const UserCommandOptions& options, const Words& command,
                                              const std::string& store) {
+  CHECK(!command.empty());
   std::error_code error;
   const std::string directory = std::filesystem::current_path(error);
   if (error) return FileError("find", "the current directory", error.value());

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "checkers/commands.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "tools/base/console.h"
@@ -46,7 +47,10 @@ void RenameNodes(const docker::DockerEngine& engine, Json* json) {
 
 }  // namespace
 
-DockerRun::DockerRun(RunConfig config) : config_(std::move(config)) { EnterUserNamespace(); }
+DockerRun::DockerRun(RunConfig config) : config_(std::move(config)) {
+  CHECK(HasNode(config_, &NodeTraits::creates_containers) && !HasNode(config_, &NodeTraits::is_created));
+  EnterUserNamespace();
+}
 
 void DockerRun::AddTo(HostConfig* config) { docker::DockerEngine::AddToHost(&engine_, config); }
 

@@ -95,6 +95,7 @@ absl::StatusOr<std::vector<std::unique_ptr<Node>>> RunHost::MakeNodes(HostConfig
 
 // A search takes its snapshot as late as possible. A shared start ends earlier, so each seed picks its first_ command.
 void RunHost::AddHooks(SimulationHooks* hooks) {
+  CHECK(hooks->decisions != nullptr);
   const auto change_seed = [this, decisions = hooks->decisions] {
     absl::Status status = AtSnapshot();
     decisions->set_seed(config_.seed);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/loop/director.h"
 #include "tools/base/console.h"
@@ -52,6 +53,7 @@ void RunScript::Report(ProgramRun* program, RunResult* result) {
 }
 
 RunConfig WithRecordedScript(RunConfig config, const RunResult& result) {
+  CHECK(!config.awaits_episodes);
   if (!result.script.has_value()) return config;
   config.script = result.script;
   const std::vector<ScriptedOp>& main = config.script->main;

@@ -23,6 +23,7 @@ namespace {
 
 // REQUIRES: `status` is an error of workloads/program.h.
 absl::Status EscapedMistake(const absl::Status& status) {
+  CHECK(!status.ok());
   return absl::UnknownError(EscapeLines(ToStd(status.message())));
 }
 

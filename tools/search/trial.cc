@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/history/history_files.h"
 #include "tools/base/console.h"
@@ -136,6 +137,7 @@ std::string RunTrial(const RunConfig& config, RunSurroundings surroundings, cons
   surroundings.line_report = &lines;
   surroundings.needs_manifest = false;
   surroundings.command = ShellCommand(config);
+  CHECK(!request.report || !request.wants_details);
   DecisionLog log;
   if (request.wants_details) log.Listen(request.only_for == nullptr, &surroundings);
   TraceRecorder recorder;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/clients/recovery.h"
 #include "tools/base/interrupt.h"
 #include "tools/run/cores.h"
@@ -77,6 +78,7 @@ void Tally(std::vector<VariantRun> runs, const FailureGate& failure, Trials* tri
 }  // namespace
 
 VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const VariantSearchOptions& options) {
+  CHECK(recorded.failure.has_value());
   const SavedFailure& saved = *recorded.failure;
   const FailureGate failure = GateOf(saved);
   const std::optional<uint64_t> needed = PassesNeeded(saved);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
 #include "tools/containers/compose/fields.h"
@@ -236,6 +237,7 @@ class Reader {
 }  // namespace
 
 Yaml ReadDocuments(const std::vector<std::string>& files, Variables* variables, Remarks* remarks) {
+  CHECK(!files.empty());
   const std::string directory = DirectoryOf(files[0]);
   std::vector<Yaml> documents = ParseFiles(files, directory, variables->inputs(), remarks);
   variables->set_project(ProjectName(documents, directory, *variables));

@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/check.h"
 #include "sim/base/file.h"
 #include "tools/containers/compose/fields.h"
 
@@ -58,6 +59,7 @@ void ReadDotEnv(const std::string& directory, Variables* scope, Remarks* remarks
 
 std::vector<std::string> FindProjectFiles(const std::vector<std::string>& paths, Variables* outer, Variables* inner,
                                           Remarks* remarks) {
+  CHECK(!paths.empty());
   const bool is_directory = paths.size() == 1 && IsDirectory(paths[0]);
   const std::string working_directory = is_directory ? paths[0] : ".";
   const Texts env_files = PathsIn(*outer, "COMPOSE_ENV_FILES", ",", working_directory);

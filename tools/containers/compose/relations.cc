@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "sim/base/check.h"
 #include "sim/base/spelling.h"
 #include "tools/base/console.h"
 #include "tools/containers/compose/service_part.h"
@@ -251,6 +252,7 @@ void Connect(const ComposeFile& file, std::vector<ContainerNode>* nodes, Remarks
   auto node = nodes->begin();
   for (const Service& service : file.services) {
     for (uint32_t replica = 1; replica <= service.replicas; ++replica, ++node) {
+      CHECK(node != nodes->end());
       addresses.TakeFixed(service, node->name, &node->container);
       node->container.network = service.network;
       node->container.network.has_ipv6 = HasIpv6(file, service);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/fault_plan.h"
@@ -168,6 +169,7 @@ void Lifecycle::SetPaused(bool is_paused) const {
 }
 
 void Lifecycle::Stop(uint32_t signal, std::optional<Duration> grace, std::function<void()> done) const {
+  CHECK(container_->is_running());
   DockerContainer& container = *container_;
   container.is_stopping = true;
   container.on_exit.push_back(std::move(done));

@@ -70,6 +70,7 @@ bool Evidence::HasCredentials(uint32_t packet) const {
 }
 
 std::string Evidence::BodyOf(uint32_t message) const {
+  CHECK(trace_ != nullptr);
   std::string body = trace_->Body(message).value_or("");
   PacketSummary packet;
   if (!HasCredentials(message) || !ParseSummary(body, &packet)) return body;

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/faults/fault_names.h"
 #include "tools/search/cause/facts.h"
 
@@ -58,6 +59,7 @@ class Exchange {
   // REQUIRES: the client's request was answered.
   Exchange(const Trace& trace, EventId operation) : trace_(trace), operation_(operation) {
     const EventId answer = trace[operation].answer;
+    CHECK(answer != kNoEvent);
     for (EventId id = operation; id < answer; ++id) {
       const TraceEvent& event = trace[id];
       if (event.root != operation || event.node != trace[answer].node) continue;

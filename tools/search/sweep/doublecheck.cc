@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/base/check.h"
 #include "sim/base/rng.h"
 
 namespace gyre {
@@ -18,6 +19,7 @@ bool RunsTwice(const SweepOptions& options, uint64_t seed, RunCost cost) {
   if (options.run.doublecheck) return true;
   if (options.doublecheck_ratio.num == 0) return false;
   if (options.doublecheck_ratio.num >= options.doublecheck_ratio.den) return true;
+  CHECK(options.seeds.has_value());
   const SeedRange& seeds = *options.seeds;
   const uint64_t unchecked = cost == RunCost::kCheap ? 0 : std::min(kUncheckedExpensiveSeeds, seeds.last - seeds.first);
   const uint64_t first = seeds.first + unchecked;

@@ -51,7 +51,7 @@ uint64_t SlurmArraySize() {
 
 absl::StatusOr<std::string> SubmitSlurmArray(const std::string& script, std::span<const uint64_t> jobs,
                                              std::optional<uint64_t> at_once) {
-  CHECK(!jobs.empty());
+  CHECK(!jobs.empty() && std::ranges::is_sorted(jobs));
   const std::string task = Concat("exec sh ", SingleQuoted(script), " $((SLURM_ARRAY_TASK_ID + ", jobs[0], "))");
   const ShellResult submitted = RunShellCommand(
       Concat("sbatch --parsable --no-requeue --job-name=gyre --output=/dev/null --array=", TaskIndexes(jobs),

@@ -9,6 +9,7 @@ import platform
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import unittest
@@ -377,6 +378,19 @@ class Suites(RacesTestCase):
         for name, lines in ("TestSell", "[67]"), ("TestBook/<a&b>", "1[12]"):
             self.assertRegex(cases[name].attrib["message"], rf"suite.c:{lines}\b")
             self.assertIn(f"FAIL: {name}", self.gyre(*cases[name].text.split()[1:], status=1).out)
+
+    def test_an_interrupted_list_gives_no_test_the_message_of_another(self) -> None:
+        long_name = "TestB/" + "b" * 70
+        self.write("suite.sh", f"echo '--- FAIL: TestA (0.00s)'; echo '    a_test.go:1: out of stock'\n"
+                               f"echo '--- FAIL: {long_name} (0.00s)'; echo '    b_test.go:1: overbooked'; echo FAIL; exit 1")
+        with subprocess.Popen([runs.GYRE, "run", "--keep-going", "--seeds", "1-2", "--jobs", "1", "sh", "suite.sh"],
+                              cwd=self.scratch, text=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
+            self.assertIn("These tests failed", run.stdout.readline())
+            run.send_signal(signal.SIGINT)
+            out = run.communicate(timeout=120)[0]
+        # The long line is whole, because stdout is not a terminal.
+        _, second = out.split(f"\n{long_name}: 2 of 2 seeds, first seed 1\n")
+        self.assertNotIn("out of stock", second)
 
     @runs.long
     def test_tests_are_listed_by_their_delay_with_their_own_commands(self) -> None:

@@ -1,6 +1,8 @@
 // `gyre run`: a user's command under one seed after another, until it fails.
 #include "tools/run/run.h"
 
+#include <unistd.h>
+
 #include <chrono>
 #include <cstdio>
 #include <map>
@@ -278,7 +280,9 @@ class CommandRuns {
       if (IsOwnFault(test.first)) return Worst(report_.status(), ExitStatus::kUnknown);
       Count(test.first, Examine(&test));
     }
-    console_.Print(suite_.FailedText());
+    // In a file, each test keeps its own lines for grep.
+    const std::string list = suite_.FailedText();
+    console_.PrintLines(isatty(fileno(console_.out)) != 0 ? WrapProse(list, console_.columns) : list);
     return report_.status();
   }
 
@@ -286,7 +290,10 @@ class CommandRuns {
   ExitStatus Examine(SuiteReport::Test* test) {
     const RunSummary& first = test->first;
     test->command = ShellCommand(WithSeed(first.seed));
-    test->why = EscapeForTerminal(first.text);
+    // The run's text has only the message of its first failed test.
+    const bool has_message = test->name.empty() || test->name == first.failed_tests.names[0];
+    test->why =
+        has_message ? EscapeForTerminal(first.text) : "The cause is unknown. The seed's output has the message.";
     if (first.valid != Validity::kInvalid || Interrupted()) return StatusOf(first);
     const WhyLateRequest request{options_.search, options_.place.store, test->failures < suite_.seeds(), test->name};
     const absl::StatusOr<StoredCause> found =

@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: Build on Debian 12
-        run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/package /source/dist'
+        run: docker run --rm --env GITHUB_REPOSITORY --volume "$PWD:/source" debian:12 sh -c 'apt-get update && /source/tools/release/package /source/dist'
       - name: Allow user namespaces
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - name: Try the archive, without root
@@ -61,7 +61,7 @@ jobs:
           merge-multiple: true
           path: dist
       - name: Make the other packages, from the archives of both CPUs
-        run: tools/packages/repackage.py dist "${GITHUB_REF_NAME#v}"
+        run: tools/release/repackage.py dist "${GITHUB_REF_NAME#v}"
       - working-directory: dist
         env:
           GH_TOKEN: ${{ github.token }}

@@ -114,8 +114,8 @@ class InstallPackages(unittest.TestCase):
     def test_an_ordinary_user_without_sudo_learns_the_other_ways(self):
         ways = ("Without root, you can:\n"
                 "  - ask an administrator to run: apt-get install missing\n"
-                "  - unpack a release archive, or an archive built by tools/package on another machine (no installation needed)\n"
-                "  - run gyre in Docker or Podman with tools/container/gyre\n")
+                "  - unpack a release archive, or an archive built by tools/release/package on another machine (no installation needed)\n"
+                "  - run gyre in Docker or Podman with tools/release/container/gyre\n")
         self.assertEqual(Machine(self, user=1000, sudo=False, lists_days=2).install("missing", "old"),
                          (254, [], f"Missing packages: missing\nsudo is not available to install them. {ways}"))
         refusing = Machine(self, user=1000)

@@ -26,7 +26,7 @@ SUMMARY = "Deterministic simulation testing for distributed systems"
 LICENSE = "Apache-2.0"
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64"}
 LIBRARIES = "share/gyre/libraries/workload/"
-# Only the archive and the Debian package have users of the paths that tools/package keeps for earlier releases.
+# Only the archive and the Debian package have users of the paths that tools/release/package keeps for earlier releases.
 OLD_PATHS = ("share/doc/gyre/tests/guide/", "share/doc/gyre/tools/libraries/")
 README = f"""# gyre
 
@@ -161,7 +161,7 @@ def main(output: Path, version: str) -> None:
     archives = {machine: output / f"gyre-{version}-{architecture}.tar.gz" for architecture, machine in MACHINES.items()}
     releases = {machine: read_archive(path) for machine, path in archives.items() if path.exists()}
     if not releases:
-        sys.exit(f"{output} has no archive of gyre {version}. Run tools/package first.")
+        sys.exit(f"{output} has no archive of gyre {version}. Run tools/release/package first.")
     for machine, release in releases.items():
         write_wheel(output, version, machine, release)
     write_npm_package(output, version, releases)

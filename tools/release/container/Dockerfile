@@ -1,7 +1,7 @@
 # gyre as it is packaged for Debian, with the languages that most nodes are written in. README.md says how to use it.
 FROM debian:bookworm-slim AS build
 COPY . /source
-RUN apt-get update && /source/tools/package --deb /packages
+RUN apt-get update && /source/tools/release/package --deb /packages
 
 FROM debian:bookworm-slim
 RUN --mount=from=build,source=/packages,target=/packages \

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/interrupt.h"
@@ -81,6 +82,7 @@ absl::StatusOr<StoredCause> FindWhyLate(const RunConfig& config, const WhyLateRe
 }
 
 absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const WhyLateRequest& request, const Console& console) {
+  CHECK(HasNode(config, &NodeTraits::is_standalone));
   return TellWhyLate(config, FindWhyLate(config, request, console), request, console);
 }
 
@@ -93,8 +95,8 @@ absl::StatusOr<Cause> TellWhyLate(const RunConfig& config, const absl::StatusOr<
   if (!found->run.ok()) return found->run.status();
   if (found->cause.pauses->kind == PauseCause::Kind::kPauses) {
     const std::string run = request.store == DefaultStore() ? "" : Concat(" ", ShellWord(LatestIn(request.store)));
-    console.Print(Concat("\nReplay with no other ", config.docker ? "delays" : "pauses", ":  ", ProgramName(),
-                         " replay", run, "\n", found->advice));
+    const char* const what = HasNode(config, &NodeTraits::creates_containers) ? "delays" : "pauses";
+    console.Print(Concat("\nReplay with no other ", what, ":  ", ProgramName(), " replay", run, "\n", found->advice));
   }
   console.Print(found->alone);
   return found->cause;

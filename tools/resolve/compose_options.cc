@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
@@ -71,7 +72,7 @@ absl::Status AddAdapters(const RunOptions& options, OtherWords* words, RunConfig
       if (const NodeConfig* other = FindNode(run->nodes, node); other != nullptr && !other->container.has_value()) {
         return absl::InvalidArgumentError(Concat("--adapter: ", service, " is given two programs."));
       }
-      AddNode({.name = node, .role = NodeConfig::Role::kAdapter, .program = std::move(program)}, &run->nodes);
+      AddNode({.name = node, .traits = node_kind::kAdapter, .program = std::move(program)}, &run->nodes);
     }
   }
   return absl::OkStatus();
@@ -112,13 +113,14 @@ void SetDefaultsOfContainers(const std::vector<std::string>& given, RunConfig* r
 }
 
 absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
+  CHECK(!options->compose.empty());
   RunConfig& run = options->config;
   for (const char* name : {"bin", "node", "node-count", "nodes", "nodes-file"}) {
     if (!IsGiven(words->given, name)) continue;
     return absl::InvalidArgumentError(Concat(
         "--", name, " and --compose cannot be combined: the compose file defines the nodes and their programs."));
   }
-  const bool has_program = !run.typed.workload.empty();
+  const bool has_program = !run.provenance.workload.empty();
   const bool has_clients = has_program || !options->adapter.empty() || !options->client.empty();
   if (!options->env.empty() && !has_clients) {
     return absl::InvalidArgumentError(
@@ -136,15 +138,15 @@ absl::Status ResolveCompose(OtherWords* words, RunOptions* options) {
   for (const std::string& archive : options->images) {
     const auto added = store.Add(archive);
     if (!added.ok()) return added.status();
-    run.stack.archives.push_back(WholePath(archive));
+    run.provenance.archives.push_back(WholePath(archive));
   }
   absl::StatusOr<ComposeCluster> cluster =
       ReadCompose(options->compose, [&](const std::string& reference) { return store.Find(reference); });
   if (!cluster.ok()) return cluster.status();
   words->notes.insert(words->notes.end(), cluster->notes.begin(), cluster->notes.end());
-  for (const std::string& file : options->compose) run.compose.push_back(WholePath(file));
-  run.usual_setup_timeout = TimeForSetup(cluster->nodes);
-  if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.usual_setup_timeout;
+  for (const std::string& file : options->compose) run.provenance.compose.push_back(WholePath(file));
+  run.provenance.usual_setup_timeout = TimeForSetup(cluster->nodes);
+  if (!IsGiven(words->given, "setup-timeout")) run.setup_timeout = run.provenance.usual_setup_timeout;
   if (!has_clients && std::none_of(cluster->nodes.begin(), cluster->nodes.end(), HasCommands)) {
     words->notes.emplace_back(
         "No container has test commands, so this is a smoke test: services must start and must "

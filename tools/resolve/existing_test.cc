@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/host.h"
@@ -64,17 +65,17 @@ absl::StatusOr<Program> ProgramOfClient(const NodeCommand& command, std::vector<
 }
 
 absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, RunOptions* options) {
+  CHECK(!options->client.empty());
   RunConfig& run = options->config;
   if (options->client.size() > 1) {
     return absl::InvalidArgumentError(
         "--client takes only one test with --compose; to run several, start them from a script.");
   }
   const std::string& typed = options->client[0];
-  run.typed.clients = options->client;
+  run.provenance.clients = options->client;
   DisableTestCommands(&run);
   if (NodeConfig* service = FindNode(run.nodes, typed)) {
-    service->role = NodeConfig::Role::kTest;
-    service->lifetime = NodeConfig::Lifetime::kTest;
+    service->traits = node_kind::kTestService;
     service->test.words = {typed};
     return absl::OkStatus();
   }
@@ -86,7 +87,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   const OwnTest test{command->variables, command->words};
   if (NodeConfig* service = FindNode(run.nodes, command->nodes[0])) {
     if (!options->env.empty()) words->notes.emplace_back("--env has no effect: the test runs in a container.");
-    service->role = NodeConfig::Role::kTest;
+    service->traits = node_kind::kTest;
     service->test = test;
     return absl::OkStatus();
   }
@@ -94,8 +95,7 @@ absl::Status ResolveExistingTest(const std::string& store, OtherWords* words, Ru
   if (!place.ok()) return place.status();
   const absl::StatusOr<Program> program = ProgramOfClient(*command, options->env, place->directory, words);
   if (!program.ok()) return program.status();
-  AddNode({command->nodes[0], NodeConfig::Role::kTest, NodeConfig::Lifetime::kTest, *program, {}, *place, test},
-          &run.nodes);
+  AddNode({command->nodes[0], node_kind::kTest, *program, {}, *place, test}, &run.nodes);
   return absl::OkStatus();
 }
 
@@ -104,7 +104,7 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
   if (options->client.empty()) return absl::OkStatus();
   const absl::StatusOr<UserCommand> place = PlaceOfClients(store);
   if (!place.ok()) return place.status();
-  run.typed.clients = options->client;
+  run.provenance.clients = options->client;
   for (const std::string& typed : options->client) {
     const absl::StatusOr<NodeCommand> command = ParseClient(typed, run);
     if (!command.ok()) return command.status();
@@ -116,10 +116,10 @@ absl::Status ResolveClients(const std::string& store, OtherWords* words, RunOpti
                                                  " is a service of the compose file; give the "
                                                  "client, which runs on this machine, another name."));
       }
-      if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->is_client()) {
+      if (const NodeConfig* other = FindNode(run.nodes, name); other != nullptr && other->traits.is_client) {
         return absl::InvalidArgumentError(Concat("--client: ", EscapeForTerminal(name), " is given two programs."));
       }
-      AddNode({.name = name, .role = NodeConfig::Role::kClient, .program = *program, .workspace = *place}, &run.nodes);
+      AddNode({.name = name, .traits = node_kind::kClient, .program = *program, .workspace = *place}, &run.nodes);
     }
   }
   return absl::OkStatus();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/loop/director.h"
 #include "tools/base/console.h"
@@ -17,9 +18,9 @@ absl::Status RunScript::Check(const Workload& workload) const {
     return absl::InvalidArgumentError(
         "This kind of run cannot have saved operations. Remove \"operations\" from its file.");
   }
-  const bool is_built_in = WorkloadNodeOf(config_) == nullptr && workload.scripting == Workload::Scripting::kGenerated;
-  const absl::Status status =
-      is_built_in ? CheckScriptFits(*config_.script, *FindWorkload(config_.workload)) : workload.script_error;
+  const WorkloadRow* row = FindWorkload(config_.workload);
+  const bool is_built_in = row != nullptr && workload.scripting == Workload::Scripting::kGenerated;
+  const absl::Status status = is_built_in ? CheckScriptFits(*config_.script, *row) : workload.script_error;
   return status.ok() ? status : absl::InvalidArgumentError(EscapeLines(ToStd(status.message())));
 }
 
@@ -52,6 +53,7 @@ void RunScript::Report(ProgramRun* program, RunResult* result) {
 }
 
 RunConfig WithRecordedScript(RunConfig config, const RunResult& result) {
+  CHECK(!config.awaits_episodes);
   if (!result.script.has_value()) return config;
   config.script = result.script;
   const std::vector<ScriptedOp>& main = config.script->main;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/base/probe.h"
 #include "sim/faults/aimed_faults.h"
 #include "sim/faults/fault_names.h"
 #include "sim/faults/some_nodes.h"
@@ -86,7 +87,7 @@ void Bursts::Burst(const SystemView& view, const std::optional<std::string>& log
   }
   if (of_nodes_.empty() || (!of_network_.empty() && OneIn(2))) return;
   const Nemesis& kind = *of_nodes_[draw_.Below(of_nodes_.size())];
-  if (kind.restarts_nodes && ++restarts_ > kMaxRestarts) return;
+  if (kind.restarts_nodes && PROBE_IF("bursts: too many restarts", ++restarts_ > kMaxRestarts)) return;
   // A node that restarts at once has lost its memory, while its peers still act on its earlier messages.
   const bool is_instant = kind.restarts_nodes && !OneIn(4);
   const bool hits_several = !hits_leaders && (is_instant ? !OneIn(4) : OneIn(4));
@@ -117,6 +118,7 @@ void Bursts::DelayFewMessages(const NodeNameList& group) {
   const auto has_no_id = [](const OpenFault& open) { return open.begun.id.empty(); };
   if (candidates.empty() || HasTarget(config_, kLeaders) || std::ranges::any_of(open_, has_no_id)) return;
   Fault fault = DrawAimedFault(lag, candidates, candidates[draw_.Below(candidates.size())], config_, draw_);
+  PROBE("bursts: a few messages are delayed");
   SetDelay("by", Units(2, 128).ns(), &fault);
   fault.at = earliest_;
   open_.push_back({fault, earliest_ + Units(1, 4)});
@@ -136,6 +138,7 @@ void Bursts::EndFaults(Duration time, bool heals_network) {
 
 void Bursts::OnRareLine(const std::string& node, Duration now) {
   if (!follows_log_ || !unit_.has_value() || !next_look_.has_value() || now < next_early_burst_) return;
+  PROBE("bursts: a log line starts one");
   logger_ = node;
   next_look_ = now;
 }

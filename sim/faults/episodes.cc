@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/faults/aimed_faults.h"
 #include "sim/faults/some_nodes.h"
 
@@ -131,6 +132,7 @@ bool Episodes::WantsUpgrade(const SystemView& view) const {
 }
 
 void Episodes::UpgradeNext() {
+  PROBE("episodes: an upgrade");
   const Json::Array nodes = {Json(config_.upgrade_order[upgraded_++])};
   opened_ = changed_ = earliest_;
   wants_second_ = false;
@@ -162,6 +164,7 @@ void Episodes::Inject(const Nemesis& nemesis, const Target& target, const System
   // Client libraries give up only after their timeouts and retries. Periodic work meets a wrong clock only at its turn.
   const bool acts_late = config_.groups.size() > 1 || !nemesis.is_outage;
   if (may_outlast_ && is_best_kind && outlasts_from_.value_or(time_limit_) <= view.now) {
+    PROBE("episodes: a drawn long outage");
     wants_second_ = can_react && !spares_majority_ && open_.empty() && OneIn(2);
     BeginLongOutage(LongOutage::Goal::kDrawnTime, view);
   } else if (OneIn(6)) {
@@ -184,6 +187,7 @@ void Episodes::Inject(const Nemesis& nemesis, const Target& target, const System
 void Episodes::AwaitReaction(const SystemView& view) {
   const auto took_over = [&](const std::string& name) { return name != target_.node && view.nodes.at(name).leads; };
   if (hit_leader_ && !elected_.has_value() && std::any_of(target_.group.begin(), target_.group.end(), took_over)) {
+    PROBE("episodes: a new leader is elected");
     elected_ = view.now;
     // The new leader has not yet brought the others up to date.
     if (wants_second_ && OneIn(2)) return Enter(State::kLingering, view.now + Magnitude(kLookEvery, unit_ / 16));
@@ -196,6 +200,7 @@ void Episodes::AwaitReaction(const SystemView& view) {
   const bool serves = view.served_since.has_value() ? *view.served_since >= since : held >= unit_;
   if (view.now < until_ && (held < shortest_hold_ || awaits_election || !serves)) return;
   if (!serves && may_outlast_ && open_.size() == 1) {
+    PROBE("episodes: a hold becomes a long outage");
     // Otherwise a system that always needs a long outage would never get one that lasts beyond its failover.
     const bool is_drawn = outlasts_from_.has_value();
     return BeginLongOutage(is_drawn ? LongOutage::Goal::kDrawnTime : LongOutage::Goal::kTakeover, view);
@@ -226,7 +231,7 @@ void Episodes::ContinueLongOutage(const SystemView& view) {
   time_limit_ = time_limit_ + long_outage_->extension();
   long_outage_.reset();
   if (is_suspended) return;
-  const bool strikes_reaction = status == Status::kReacted && wants_second_;
+  const bool strikes_reaction = PROBE_IF("episodes: a reaction", status == Status::kReacted) && wants_second_;
   // The node that has been away for long is stale. A later takeover may have to rely on that node.
   may_outlast_ = (wants_second_ || status == Status::kReacted) && long_outages_ < kMaxLongOutages;
   Enter(State::kLingering,
@@ -242,6 +247,7 @@ void Episodes::InjectSecond(const SystemView& view) {
   NodeNameList others = group;
   std::erase(others, *target_.node);
   if (others.empty()) return;
+  PROBE("episodes: a second fault");
   const bool wants_leader = HasTarget(config_, kLeaders) || !OneIn(3);
   const std::optional<std::string> leader = wants_leader ? LeaderOf(others, view, sent_at_change_) : std::nullopt;
   const auto hit_earlier = [&](const std::string& a, const std::string& b) { return last_hit_[a] < last_hit_[b]; };
@@ -283,6 +289,7 @@ void Episodes::Enter(State state, Duration until) {
 
 void Episodes::OnRareLine(const std::string& node, Duration now) {
   if (!next_look_.has_value() || (state_ != State::kAwaitingLogLine && state_ != State::kOutlasting)) return;
+  PROBE("episodes: a log line causes a look");
   logger_ = node;
   next_look_ = now;
 }

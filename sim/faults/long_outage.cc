@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -55,6 +56,7 @@ LongOutage::Status LongOutage::Look(const SystemView& view, Duration earliest, D
   } else if ((has_takeover || has_sign) && slow_since_.has_value() && ++reactions_ <= kMaxReactions) {
     // A new slow period starts at the full rate, so clients observe the reaction closely.
     End(earliest, pace_changes);
+    PROBE("episodes: a reaction restarts the slow period");
     slow_since_ = pace_changes->back();
     pace_changes->push_back(*slow_since_);
   }

@@ -29,6 +29,7 @@ def capture(command: Sequence[str], program: Program, log: Path) -> str:
     """Returns stdout and stderr together, and appends them to the log."""
     with tempfile.TemporaryDirectory() as scratch:
         environment = {"PATH": os.environ["PATH"], "HOME": scratch, "LANG": "C.UTF-8"}
+        environment.update((name, value) for name, value in os.environ.items() if name.startswith("GYRE_PROBES"))
         child = subprocess.Popen(command, cwd=program.directory or scratch, env=environment, stdin=subprocess.DEVNULL,
                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
         try:

@@ -56,7 +56,7 @@ class Containers(runs.RunsTestCase):
         self.write("compose.yaml", text)
         os.makedirs(self.path("bin"), exist_ok=True)
         env = {"HOME": self.scratch, "GYRE_IMAGES": self.path("store-of-images"), "USER": os.environ.get("USER", "root"),
-               "PATH": self.path("bin") + ":/usr/sbin:/usr/bin:/bin"}
+               "PATH": self.path("bin") + ":/usr/sbin:/usr/bin:/bin", **runs.PROBES}
         more = ["--images", images] if images else []
         return self.gyre("test", "--compose", "compose.yaml", *more, *words, status=status, env=env)
 

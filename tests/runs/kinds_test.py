@@ -38,7 +38,8 @@ class Project:
         self.is_command = " -- " in kind.options
         self.home = case.path("projects/shop")
         self.env = {"PATH": os.environ["PATH"], "HOME": case.path("home"), "GYRE_IMAGES": case.path("images"),
-                    "USER": os.environ.get("USER", "root"), "GIT_CONFIG_NOSYSTEM": "1", "API_TOKEN": SECRET}
+                    "USER": os.environ.get("USER", "root"), "GIT_CONFIG_NOSYSTEM": "1", "API_TOKEN": SECRET,
+                    **runs.PROBES}
         os.makedirs(case.path("home"))
         os.makedirs(self.home)
         self.sh("git init -q . && git config user.name test && git config user.email test@example.com")

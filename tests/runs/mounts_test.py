@@ -57,7 +57,8 @@ class Containers(Project):
         for name, (script, keys) in services.items():
             text += f"  {name}: {{image: 'box:1', command: [sh, -ec, {json.dumps(script.replace('$', '$$'))}], {keys}}}\n"
         self.write("compose.yaml", text + rest)
-        env = {"HOME": self.scratch, "GYRE_IMAGES": self.path("store-of-images"), "PATH": "/usr/sbin:/usr/bin:/bin", **variables}
+        env = {"HOME": self.scratch, "GYRE_IMAGES": self.path("store-of-images"), "PATH": "/usr/sbin:/usr/bin:/bin", **variables,
+               **runs.PROBES}
         done = self.gyre("test", "--compose", "compose.yaml", "--images", "images.tar", "--seed", 1, "--time-limit", 10,
                          "--doublecheck", *words, status=status, env=env)
         self.assertIn("determinism exact", done.out)

@@ -59,7 +59,7 @@ class RunnerStart(runs.RunsTestCase):
     def search(self, seeds, *command, status):
         """Returns the result, and how often a snapshot was saved and inherited."""
         self.write("copies", "")
-        env = {"PATH": os.environ["PATH"], "GYRE_TEST_COPY_LOG": self.path("copies")}
+        env = {"PATH": os.environ["PATH"], "GYRE_TEST_COPY_LOG": self.path("copies"), **runs.PROBES}
         result = self.gyre("run", *OPTIONS, "--seeds", seeds, *command, status=status, env=env)
         return result, collections.Counter(line.split(maxsplit=1)[1] for line in self.read("copies").splitlines())
 

@@ -34,6 +34,7 @@ GYRE = os.path.abspath(os.environ.get("GYRE", "build/gyre"))
 # Python nodes run on the interpreter of the tests, and on no shim of pyenv, which gyre would mention. gyre is last, so that
 # printed commands call it that, wherever it is.
 os.environ["PATH"] = os.pathsep.join([os.path.dirname(sys.executable), os.environ["PATH"], os.path.dirname(GYRE)])
+PROBES = {name: value for name, value in os.environ.items() if name.startswith("GYRE_PROBES")}
 HERE = os.path.dirname(os.path.abspath(__file__))
 NODES = os.path.join(os.path.dirname(HERE), "nodes")
 BUILT = os.path.join(os.path.abspath(os.environ.get("GYRE_BUILD", "build")), "tests/nodes")

@@ -32,7 +32,8 @@ class Sharing(runs.RunsTestCase):
         self.project = Path(self.scratch, "shop")
         for name in "shop", "home", "elsewhere", "runner":
             os.mkdir(self.path(name))
-        self.env = {"PATH": os.environ["PATH"], "HOME": self.path("home"), "GYRE_IMAGES": self.path("images")}
+        self.env = {"PATH": os.environ["PATH"], "HOME": self.path("home"), "GYRE_IMAGES": self.path("images"),
+                    **runs.PROBES}
         self.sh("git init -q")
 
     def sh(self, line, status=0):

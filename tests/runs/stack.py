@@ -15,7 +15,7 @@ class StackTestCase(runs.RunsTestCase):
     def setUp(self):
         super().setUp()
         self.env = {"HOME": self.path("home"), "GYRE_IMAGES": self.path("home/images"), "PATH": os.environ["PATH"],
-                    "USER": os.environ.get("USER", "root")}
+                    "USER": os.environ.get("USER", "root"), **runs.PROBES}
         os.mkdir(self.path("home"))
 
     def sh(self, line, status=0):

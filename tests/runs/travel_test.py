@@ -22,7 +22,8 @@ on_x86 = unittest.skipUnless(platform.machine() == "x86_64", "needs x86-64")
 class Travel(runs.RunsTestCase):
     def setUp(self):
         super().setUp()
-        self.env = {"PATH": os.environ["PATH"], "HOME": self.path("home"), "GYRE_IMAGES": self.path("images")}
+        self.env = {"PATH": os.environ["PATH"], "HOME": self.path("home"), "GYRE_IMAGES": self.path("images"),
+                    **runs.PROBES}
         os.makedirs(self.path("home"))
         self.write("home/settings", "settings\n")
 

@@ -43,6 +43,7 @@ std::map<std::string, std::string> CallersVariables() {
   std::map<std::string, std::string> variables;
   for (char** each = environ; *each != nullptr; ++each) {
     const std::string_view variable = *each;
+    if (variable.starts_with("GYRE_PROBES")) continue;  // sim/base/probe.h must not change a run
     const size_t equals = variable.find('=');
     if (equals == 0 || equals == std::string_view::npos || IsOfSession(variable)) continue;
     variables.emplace(variable.substr(0, equals), variable.substr(equals + 1));

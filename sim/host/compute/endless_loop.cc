@@ -35,6 +35,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/probe.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/data_flow.h"
 #include "sim/host/arch/vdso_functions.h"
@@ -119,6 +120,7 @@ class Stepper {
   }
   // The call may read or change the signal mask, so it runs with the thread's own mask and without a trap.
   bool StepOverCall() {
+    PROBE("loop: a step over a call");
     has_made_call_ = true;
     RestoreMask();
     const auto next_stop = [&] {
@@ -311,6 +313,7 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
   Stepper stepper(thread.tid, wait, status);
   // On arm64 the registers show whether a thread is stepped, so the first state is one after a step, as the others are.
   if (!stepper.AwaitInterruption() || !stepper.Step()) return Found::kStop;
+  PROBE("loop: a look");
   const State start = stepper.state();
   std::vector<State> round;
   do {
@@ -330,6 +333,7 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
       if (!stepper.Step()) return Found::kStop;
     } while (++steps < round.size() && stepper.state() != *place);
     if (steps == round.size() && stepper.state() == *place && DigestOfState(thread) == before) {
+      PROBE("loop: a state repeats");
       return Settle(thread, stepper, steps, place->second);
     }
   }
@@ -343,11 +347,14 @@ Found LookForEndlessLoop(Thread& thread, const RunTime& time, uint64_t turn, boo
   }
   const std::vector<uint64_t> period = PeriodOf(std::move(instructions));
   const Found skipped = SkipRounds(stepper, period, turn);
-  if (skipped == Found::kEndlessLoop) return Settle(thread, stepper, period.size(), stepper.state().first);
+  if (PROBE_IF("loop: proved to only count", skipped == Found::kEndlessLoop)) {
+    return Settle(thread, stepper, period.size(), stepper.state().first);
+  }
   if (skipped == Found::kStop) return skipped;
   if (must_give_way) thread.loop_code.insert(code.begin(), code.end());
   if (std::includes(thread.loop_code.begin(), thread.loop_code.end(), code.begin(), code.end())) {
     thread.loop_repeats = thread.loop_steps > 0 ? thread.loop_repeats + 1 : 0;
+    PROBE("loop: gives way by wall time");
     thread.loop_steps = 1;
     return Found::kCountingLoop;
   }
@@ -359,7 +366,7 @@ bool IsLateInterruption(int status) { return WIFSTOPPED(status) && status >> 8 =
 
 void HoldInLoop(NodeState& node, Thread& thread) {
   Deadline deadline;
-  if (thread.loop_repeats >= kRepeatsUntilVain) {
+  if (PROBE_IF("loop: vain turns", thread.loop_repeats >= kRepeatsUntilVain)) {
     ++node.vain_turns;
     const uint32_t doublings = std::min(thread.loop_repeats - kRepeatsUntilVain, kMostLoopPauseDoublings);
     deadline = Deadline(node.now() + (kFirstLoopPause << doublings));
@@ -370,6 +377,7 @@ void HoldInLoop(NodeState& node, Thread& thread) {
 }
 
 void HoldUntilSignal(NodeState& node, Thread& thread, int64_t span) {
+  PROBE("loop: held until a signal");
   thread.loop_code.clear();
   Call call = CallOf(node, thread);
   Hold(call, std::make_unique<LoneLoopWait>(), node.clock.DeadlineAfter(span));

@@ -17,6 +17,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/pauses/late_threads.h"
@@ -118,6 +119,7 @@ void LineStops::ArmForPauses(const Thread& thread, uint64_t start, uint64_t end)
   const auto is_library = [](const auto& each) { return !each.second->other_code.is_own; };
   const bool skips_own_code = draws_.prefers_libraries() && std::ranges::any_of(to_sample, is_library);
   for (const auto& [mapping, table] : to_sample) {
+    PROBE("pauses: a sampled site");
     space.has_other_code = true;
     const bool is_own = table->other_code.is_own;
     const std::optional<uint64_t> round = draws_.SampleRound(space.has_lines && !is_own);
@@ -187,6 +189,7 @@ void LineStops::StartPausesIfShared(const Thread& thread, const std::string& res
   for (const auto& other : node_.threads) {
     if (other->state == ThreadState::kDead || other->process->address_space == thread.process->address_space) continue;
     if (resource.empty() ? !other->process->shares_memory : !SpaceOf(*other).files.contains(resource)) continue;
+    PROBE("pauses: processes share a resource");
     StartPauses(thread);
     StartPauses(*other);
   }
@@ -244,7 +247,7 @@ bool LineStops::StepOver(Thread& thread, bool is_stepped, absl::FunctionRef<void
   if (space.python.has_value() && space.python->entry().address == at.mapped()) breakpoint = &space.python->entry();
   if (breakpoint == nullptr || !breakpoint->is_set) return false;
   is_displaced_ = !is_stepped && thread.regs.instruction() == at.mapped() && space.displaced.Begin(thread, *breakpoint);
-  if (is_displaced_) return false;
+  if (PROBE_IF("pauses: a displaced step", is_displaced_)) return false;
   thread.regs.WriteChanges(thread.tid);
   SetBreakpoint(thread.tid, false, breakpoint);
   step();
@@ -311,6 +314,7 @@ void LineStops::OnTrapAction(const Thread& thread) {
   uint64_t handler = 0;
   if (thread.process->linked_by_go || !ReadValue(thread.tid, thread.regs.arguments()[1], &handler) || handler == 0)
     return;
+  PROBE("pauses: a process handles SIGTRAP");
   SpaceOf(thread).handles_traps = true;
   Remove(thread);
   for (const auto& other : node_.threads) {
@@ -398,6 +402,7 @@ LineStops::Stop LineStops::OnAgentRequest(Thread& thread, const AgentRequest& re
     SpendTime(node_, thread, kJavaTick);
     return Stop::kPaused;
   }
+  PROBE("pauses: a line of Java");
   java_lines_[thread.ordinal] = request.line;
   if (node_.config->at_line) visited_line_ = request.line;
   if (node_.watch != nullptr) node_.watch->AtLine(thread, request.line, {});

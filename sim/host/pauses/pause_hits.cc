@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/probe.h"
+
 namespace gyre {
 namespace {
 
@@ -27,6 +29,7 @@ void PauseHits::Spend(pid_t tid, Breakpoint& point, uint16_t first_hits, bool pa
   if (--point.pause_hits_left == 0) {
     exhausted_.push_back(point.address);
   } else if (parks) {
+    PROBE("pauses: a point is parked");
     point.is_parked = true;
     parked_.push_back(point.address);
   }
@@ -44,6 +47,7 @@ void PauseHits::Unpark(pid_t tid, Breakpoints* breakpoints) {
 
 void PauseHits::Revive(pid_t tid, Breakpoints* breakpoints) {
   if (exhausted_.empty()) return;
+  PROBE("pauses: a point is revived");
   const uint64_t address = exhausted_.front();
   exhausted_.pop_front();
   breakpoints->Change(tid, address, address + 1, [](Breakpoint& each) { each.pause_hits_left = kRevivedHits; });

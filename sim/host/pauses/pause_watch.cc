@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_text.h"
 #include "sim/host/pauses/line_stops.h"
@@ -148,6 +149,7 @@ void PauseWatch::AtLine(const Thread& thread, SourceLine line, const Goroutine& 
 void PauseWatch::ReportBlockedGoroutines(const Process& process) {
   for (const auto& [id, last] : of_goroutine_) {
     if (id.first != process.pid || !IsBlocked(process.pid, last.goroutine)) continue;
+    PROBE("pauses: a blocked goroutine is reported");
     ThreadEvent event = last.event;
     event.kind = ThreadEvent::Kind::kWaits;
     event.time = node_.now();

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/probe.h"
 #include "sim/host/arch/breakpoint.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/arch/watching_jump.h"
@@ -176,6 +177,7 @@ void PythonCoverage::OnJump(Thread& thread) {
     marked_.erase(found);
     return;
   }
+  PROBE("pauses: a Python line is marked");
   const size_t index = (address - code.bytecodes) / kBytecodeBytes;
   const int64_t line = code.lines[index];
   if (IsPrinted(code.file, line)) Print(thread, code, index);

@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/compute/endless_loop.h"
@@ -92,6 +93,7 @@ bool CountWorkIfUseful(Call& call) {
 
 bool ChargeCalls(Call& call) {
   if (++call.thread.work.calls < kCallsPerSlice || !IsTestCommand(call.node)) return false;
+  PROBE("work: calls are charged");
   call.thread.work.calls = 0;
   call.node.clock.AddWork(kSliceTime);
   return true;
@@ -109,6 +111,7 @@ void ResetWorkCounter(NodeState& node) {
 bool IsWorkUsedUp(const Call& call) { return call.nr == SYS_sched_yield && call.node.clock.page->work_left <= 0; }
 
 Outcome ChargeWork(Call& call) {
+  PROBE("work: a slice is used up");
   Thread& thread = call.thread;
   ThreadWork& work = thread.work;
   if (const std::optional<uint64_t> probe = std::exchange(work.probe, std::nullopt)) {
@@ -123,6 +126,7 @@ Outcome ChargeWork(Call& call) {
     return Hold(call, std::make_unique<SliceWait>(), call.node.clock.DeadlineAfter(kSliceTime << slowdowns));
   }
   // The loop changes nothing, so it can wait until another thread has run.
+  PROBE("work: a slice changed nothing");
   thread.loop_steps = 1;
   thread.loop_repeats = work.idle_slices - 1;
   HoldInLoop(call.node, thread);

@@ -36,6 +36,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/check.h"
+#include "sim/base/probe.h"
 #include "sim/host/arch/architecture.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/call_text.h"
@@ -206,6 +207,7 @@ bool Runner::FinishesPollFirst(Thread& thread) {
   const bool is_passed = thread.at_call && !thread.answer.has_value();
   if (!is_passed || thread.busy_polls <= VirtualClock::kPollsUntilBusy || !IsPollCall(thread.regs.call())) return false;
   if (!limits_.TimeIsUp() && NextSignal(node_) > node_.now()) return false;
+  PROBE("scheduler: a poll finishes first");
   thread.stops_at_exit = true;
   return true;
 }
@@ -303,7 +305,7 @@ Turn Runner::RunUntilTurnEnds(Thread& thread) {
     }
     // Only where its call was answered: one that is yet to be made may block once others have run.
     if (node_.now() >= node_.clock.turn_end && thread.answer.has_value()) {
-      if (!IsAlone(node_)) {
+      if (PROBE_IF("scheduler: a turn of clock reads ends", !IsAlone(node_))) {
         node_.run_queue.push_back(&thread);
         return Turn::kYielded;
       }
@@ -325,6 +327,7 @@ std::optional<Turn> Runner::OnBytecode(Thread& thread) {
   const int64_t before = node_.now();
   if (IsLateAtBytecode(node_, thread)) return Turn::kLate;
   if (node_.now() == before || IsAlone(node_)) return std::nullopt;
+  PROBE("scheduler: bytecodes end a turn");
   node_.run_queue.push_back(&thread);
   return Turn::kYielded;
 }
@@ -422,6 +425,7 @@ bool Runner::MadeRoom() {
 // quiescent. True if a thread can run.
 bool Runner::WaitForOutside() {
   if (!node_.reaches_outside) return false;
+  PROBE("scheduler: a wait for the outside");
   constexpr int kLooks = 100;
   for (int i = 0; i < kLooks; ++i) {
     usleep(1000);

@@ -9,6 +9,7 @@
 
 #include "sim/base/concat.h"
 #include "sim/base/open_in_root.h"
+#include "sim/base/probe.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/pauses/late_threads.h"
 
@@ -49,6 +50,7 @@ bool IsSlowAtStep(const Call& call, const StartDelays& delays) {
   step->is_port_open = node.listens;
   const Duration delay = delays(*step);
   if (delay == Duration()) return false;
+  PROBE("scheduler: a slow start");
   SpendTime(node, thread, delay.ns());
   thread.lateness.resumes = true;
   return true;

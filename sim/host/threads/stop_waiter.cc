@@ -9,6 +9,7 @@
 #include <cerrno>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/probe.h"
 #include "sim/host/pauses/line_stops.h"
 #include "sim/host/source/source_finder.h"
 #include "sim/host/threads/thread_lives.h"
@@ -55,6 +56,7 @@ bool StopWaiter::DrainFullPipes(pid_t process, pid_t tid) {
     if (is_full && StatusField(process, tid, "State").starts_with('S')) {
       node_.out.DrainIfFull();
       node_.err.DrainIfFull();
+      PROBE("scheduler: a full pipe is drained");
       ++drains;
       polls_left = kPolls;
     }
@@ -139,6 +141,7 @@ bool StopWaiter::WaitFor(pid_t tid, int* status) {
 }
 
 bool StopWaiter::WaitForExec(Thread& thread, int* status) {
+  PROBE("scheduler: a thread other than the leader execs");
   for (;;) {
     watchdog_.BeginWait();
     const pid_t got = waitpid(-1, status, __WALL);

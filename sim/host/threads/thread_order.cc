@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
+#include "sim/base/probe.h"
 #include "sim/base/rng.h"
 
 namespace gyre {
@@ -94,6 +95,7 @@ void PickNext(NodeState& node) {
 
 // After how many instructions a thread gives way that has the turn by its priority.
 int64_t StepsByPriority(NodeState& node, Thread& running, Draw& draw) {
+  PROBE("scheduler: threads have priorities");
   const auto is_higher = [&](Thread* other) { return PriorityOf(node, *other) > PriorityOf(node, running); };
   if (std::any_of(node.run_queue.begin(), node.run_queue.end(), is_higher)) return 1;
   Draw rate(node.config->seed, "priority", KeyOf(node, "rate"));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/base/probe.h"
 #include "sim/host/clock/virtual_clock.h"
 
 namespace gyre {
@@ -27,6 +28,7 @@ bool OnlyYieldersRun(NodeState& node, size_t yields) {
   if (yields <= kFewestRounds * (node.run_queue.size() + 1)) return false;
   const auto waits = [](const Thread* thread) { return thread->yields >= thread->most_yields; };
   if (!std::all_of(node.run_queue.begin(), node.run_queue.end(), waits)) return false;
+  PROBE("scheduler: only yielders run");
   for (Thread* thread : node.run_queue) {
     if (thread->times_left++ == 0) thread->most_yields /= kLessPatience;
   }

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/tellers.h"
@@ -103,6 +104,7 @@ void AddDamagedValues(const Json& witness, const Json* key, std::vector<DamagedV
 
 void AddWrite(const Operation& write, const Evidence& evidence, Story* story) {
   if (std::ranges::count(story->operations, write.invoke) > 0) return;
+  PROBE("damage: a write is added");
   story->operations.insert(story->operations.begin(), write.invoke);
   if (!story->names.empty()) story->names.insert(story->names.begin(), write.client);
   if (!story->words.empty()) story->words.insert(story->words.begin(), evidence.Does(write));
@@ -113,6 +115,7 @@ void AddWrite(const Operation& write, const Evidence& evidence, Story* story) {
 
 // For a witness that names values but no operation.
 void TellWrites(const std::vector<DamagedValue>& values, const Evidence& evidence, Story* story) {
+  PROBE("damage: the witness has no operation");
   std::vector<uint32_t>& writes = story->operations;
   for (const DamagedValue& value : values) {
     const std::optional<uint32_t> writer = WriterOf(value.tokens, *story, evidence);
@@ -263,6 +266,7 @@ void AddDamage(const Evidence& evidence, Story* story) {
   // A teller that has found the lost message has told more.
   if (!carriers.empty() && std::ranges::count(story->moments, Moment::Kind::kFault, &Moment::kind) == 0) {
     const TraceMessage& m = evidence.trace()->messages[last.second];
+    PROBE("damage: a carrier is told");
     const Moment moment = MomentOfCarrier(m, values[0], end, *evidence.trace());
     if (last.first && m.fate == Fate::kLost) AddCrossing(last.second, evidence, story);
     // The write comes first, although its response may reach the client later.

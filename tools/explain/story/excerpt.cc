@@ -11,6 +11,8 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/base/probe.h"
+
 namespace gyre {
 namespace {
 
@@ -116,7 +118,7 @@ class Excerpter {
       });
       each.content = body.Dump();
       each.names_object = NamesObject(body, story_);
-      if (each.names_object) naming.insert(each.number);
+      if (PROBE_IF("excerpt: a message names an object", each.names_object)) naming.insert(each.number);
     }
     for (Candidate* answer : answers) answer->names_object |= naming.contains(messages_[answer->number].cause);
   }
@@ -253,6 +255,7 @@ class Excerpter {
 
 Excerpt ExcerptOf(const Story& story, const Evidence& evidence) {
   if (evidence.trace() == nullptr || evidence.trace()->has_packets || story.moments.empty()) return {};
+  PROBE("excerpt: one is selected");
   return Excerpter(story, evidence).Make();
 }
 

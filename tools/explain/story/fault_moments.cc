@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/tellers.h"
@@ -41,7 +42,8 @@ void CrossTotalOutages(const Evidence& evidence, Story* story) {
     if (written.ns() <= death.time && death.time <= read.ns()) dead[death.fault].insert(death.node);
   }
   for (const auto& [fault, nodes] : dead) {
-    if (nodes.size() >= ServerNames(evidence.config().nodes).size()) story->crossed.insert(fault);
+    const bool is_total = nodes.size() >= ServerNames(evidence.config().nodes).size();
+    if (PROBE_IF("story: a value crossed a total outage", is_total)) story->crossed.insert(fault);
   }
 }
 

@@ -14,6 +14,7 @@
 
 #include "absl/strings/match.h"
 #include "sim/base/digest.h"
+#include "sim/base/probe.h"
 #include "tools/explain/story/fault_moments.h"
 #include "tools/trace/tokens.h"
 
@@ -72,6 +73,7 @@ class RequestSelector {
     const auto first =
         std::max_element(chosen.begin(), chosen.end(), [&](size_t a, size_t b) { return rank(a) < rank(b); });
     std::rotate(chosen.begin(), first, first + 1);
+    PROBE("requests: some are selected");
     std::vector<RequestTrace> requests;
     requests.reserve(chosen.size());
     for (const size_t i : chosen) requests.push_back(Trimmed(std::move(all_[i].request)));
@@ -261,7 +263,7 @@ class RequestSelector {
   std::optional<size_t> RetryOf(size_t failed) const {
     const ServiceCall& call = MainCallOf(all_[failed].request, evidence_);
     for (size_t i = failed + 1; i < all_.size() && all_[failed].has_failed; ++i) {
-      if (!all_[i].has_failed && IsSameRequest(call, i)) return i;
+      if (!all_[i].has_failed && PROBE_IF("requests: a retry", IsSameRequest(call, i))) return i;
     }
     return std::nullopt;
   }
@@ -297,6 +299,7 @@ class RequestSelector {
     }
     if (!write_.has_value()) return;
     // Equal requests are attempts of one write as long as they fail.
+    PROBE("requests: a value has a path");
     const ServiceCall& call = MainCallOf(all_[*write_].request, evidence_);
     const auto has_failed = [&](size_t i) { return MainCallOf(all_[i].request, evidence_).has_failed(); };
     for (size_t i = *write_; i-- > 0 && (!IsSameRequest(call, i) || has_failed(i));) {

@@ -12,6 +12,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sim/base/probe.h"
 #include "sim/history/packet_text.h"
 #include "tools/explain/story/damage.h"
 #include "tools/trace/delivery_order.h"
@@ -145,6 +146,7 @@ class ValueFollower {
         for (size_t i = 0; i < probes_.size(); ++i) {
           const double carrying = applies(probes_[i]) ? CarryingOf(tokens, probes_[i].tokens) : 0;
           if (carrying == 0) continue;
+          PROBE("values: a message carries one");
           const double repetition = ++earlier[{i, LinkOf(number)}];
           const double score =
               1 / (repetition * repetition) + (IsDisturbed(number) ? kScoreForDisturbed / repetition : 0);
@@ -162,6 +164,7 @@ class ValueFollower {
     std::map<std::pair<Link, bool>, double> later;
     for (auto i = static_cast<uint32_t>(end); i-- > end - std::min(end, kMaxScannedMessages);) {
       if (IsOfClient(trace_.messages[i]) || !IsDisturbed(i)) continue;
+      PROBE("values: only disturbed messages");
       Raise(i, kScoreForDisturbed / ++later[{LinkOf(i), trail_.second_deliveries.contains(i)}]);
     }
   }
@@ -211,7 +214,9 @@ class ValueFollower {
       for (size_t probe = 0; probe < probes_.size(); ++probe) {
         if (log[i].time < probes_[probe].since || CarryingOf(tokens, probes_[probe].tokens) < 1) continue;
         const double score = kScoreForStory * probes_[probe].weight / ++earlier[{probe, log[i].node, log[i].alike}];
-        if (score >= kMinTrailScore && !evidence_.RepeatsMessage(log[i])) lines_[i] += score;
+        if (score < kMinTrailScore || evidence_.RepeatsMessage(log[i])) continue;
+        PROBE("values: a log line carries one");
+        lines_[i] += score;
       }
     }
   }

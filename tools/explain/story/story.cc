@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sim/base/concat.h"
+#include "sim/base/probe.h"
 #include "sim/clients/recovery.h"
 #include "sim/test_output/error_line.h"
 #include "sim/test_output/test_failure.h"
@@ -128,6 +129,7 @@ void AddDeadThread(const Evidence& evidence, Instant until, Story* story) {
   const std::optional<DeadThread> dead = FirstDeadThread(evidence.log(), until);
   if (!dead.has_value()) return;
   const std::string& node = evidence.config().nodes[dead->node].name;
+  PROBE("story: a dead thread");
   const std::string error = Shortened(EscapeForTerminal(dead->error), kLogColumns);
   std::erase_if(story->moments, [](const Moment& moment) { return moment.kind == Moment::Kind::kLog; });
   story->moments.push_back({dead->time, Moment::Kind::kCause, Concat("A thread of ", node, " dies: ", error)});
@@ -206,9 +208,11 @@ void AddObjects(const Json& witness, Story* story) {
 }
 
 bool TellWell(const Anomaly& anomaly, const Evidence& evidence, Story* story) {
-  return TellOldValue(anomaly, evidence, story) || TellTransaction(anomaly, evidence, story) ||
-         TellElement(anomaly, evidence, story) || TellCycle(anomaly, evidence, story) ||
-         TellAnswer(anomaly, evidence, story);
+  return PROBE_IF("story: an old value", TellOldValue(anomaly, evidence, story)) ||
+         PROBE_IF("story: a transaction", TellTransaction(anomaly, evidence, story)) ||
+         PROBE_IF("story: an element", TellElement(anomaly, evidence, story)) ||
+         PROBE_IF("story: a cycle", TellCycle(anomaly, evidence, story)) ||
+         PROBE_IF("story: an answer", TellAnswer(anomaly, evidence, story));
 }
 
 }  // namespace
@@ -261,6 +265,7 @@ Story TellFinding(const RunFinding& finding, const Evidence& evidence) {
     AddSurroundings(evidence, true, &story);
     return story;
   }
+  PROBE("story: no recovery");
   TellOutage(finding, evidence, &story);
   if (!story.moments.empty()) {
     AddLog(evidence, {story.moments.front().time, story.moments.back().time + kMostBefore}, true, &story);

@@ -3,9 +3,6 @@
 // therefore cannot observe when they are mapped.
 #include "sim/host/code/handler_planting.h"
 
-#include <sys/mman.h>
-#include <sys/syscall.h>
-
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -13,7 +10,7 @@
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_handler.h"
 #include "sim/host/arch/vdso_functions.h"
-#include "sim/host/tracee/injected_call.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre {
 namespace {
@@ -23,12 +20,6 @@ constexpr uint32_t kStopsUntilHandler = 16;
 constexpr uint32_t kStopsUntilDetour = 2;
 // The distance from the program down to its island. Neither the heap nor the stack grows there.
 constexpr uint64_t kBelowProgram = 0x10000;
-
-bool MapCode(Thread& thread, uint64_t address, size_t size) {
-  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
-  return InjectCall(thread, SYS_mmap, {address, size, PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0}) ==
-         static_cast<int64_t>(address);
-}
 
 // The kernel maps libraries downwards from the last mapping before the stack, and leaves 128 MiB or more above it.
 std::vector<Detours::Island> IslandsOf(pid_t pid) {
@@ -58,9 +49,9 @@ bool IsFileBacked(const Process& process, uint64_t address) {
   return !found.empty() && found[0].inode != 0 && !found[0].shared && !found[0].writable;
 }
 
-bool PlantHandler(Thread& thread, const ScopedFd& memory) {
+bool PlantHandler(Thread& thread, CodePatcher& patcher) {
   const std::string code = HandlerCode();
-  return MapCode(thread, kHandlerAddress, code.size()) && WriteCode(memory, kHandlerAddress, code.data(), code.size());
+  return MapPages(thread, kHandlerAddress, code.size()) && patcher.Write(kHandlerAddress, code);
 }
 
 void PlantDetour(Call& call, uint64_t address) {
@@ -72,13 +63,13 @@ void PlantDetour(Call& call, uint64_t address) {
     const std::vector<CodePatch> patches = DetourOf({address, call.nr, code}, island.address + island.used);
     if (patches.empty() || island.used + patches[0].bytes.size() > PageSize()) continue;
     if (!IsFileBacked(*call.thread.process, address)) return;
-    const ScopedFd memory = OpenMemory(call.pid());
-    detours.has_handler = detours.has_handler || (memory.valid() && PlantHandler(call.thread, memory));
-    if (!detours.has_handler || (island.used == 0 && !MapCode(call.thread, island.address, PageSize()))) return;
+    CodePatcher patcher(call.pid());
+    detours.has_handler = detours.has_handler || PlantHandler(call.thread, patcher);
+    if (!detours.has_handler || (island.used == 0 && !MapPages(call.thread, island.address, PageSize()))) return;
     island.used += patches[0].bytes.size();
     // A patch becomes reachable only through later patches, so a partial write is safe.
     for (const CodePatch& patch : patches) {
-      if (!WriteCode(memory, patch.address, patch.bytes.data(), patch.bytes.size())) break;
+      if (!patcher.Write(patch.address, patch.bytes)) break;
     }
     return;
   }
@@ -91,7 +82,7 @@ std::vector<uint64_t> TakeIslands(Thread& thread) {
   islands = IslandsOf(thread.process->pid);
   std::vector<uint64_t> mapped;
   for (Detours::Island& island : islands) {
-    if (!MapCode(thread, island.address, PageSize())) continue;
+    if (!MapPages(thread, island.address, PageSize())) continue;
     island.used = PageSize();
     mapped.push_back(island.address);
   }

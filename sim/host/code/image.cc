@@ -32,6 +32,7 @@
 #include "sim/host/code/vdso_page.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/project_files.h"
+#include "sim/host/tracee/code_patcher.h"
 #include "sim/host/tracee/cpu_time.h"
 #include "sim/host/tracee/descriptors.h"
 #include "sim/host/tracee/processors.h"
@@ -178,11 +179,10 @@ void RewriteAuxiliaryVector(NodeState& node, Thread& thread) {
 }
 
 void PatchSites(NodeState& node, Process& process, const std::vector<TrapSite>& sites, const Mapping& mapping) {
-  const ScopedFd memory = sites.empty() ? ScopedFd() : OpenMemory(process.pid);
+  CodePatcher patcher(process.pid);
   for (const TrapSite& site : sites) {
-    const std::vector<uint8_t> trap = TrapFor(site);
     const uint64_t address = mapping.start + site.offset;
-    if (!WriteCode(memory, address + site.opcode_at, trap.data(), trap.size())) {
+    if (!patcher.Write(address + site.opcode_at, TrapFor(site))) {
       node.FindLeak("instruction", "unreplaced-instruction", {{"file", mapping.path}});
       continue;
     }

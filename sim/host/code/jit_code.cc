@@ -27,6 +27,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre {
 namespace {
@@ -194,7 +195,7 @@ class FileOfMapping {
 // Writes to code: in the process's own memory, or where others share it in the file behind it, or in the mapping by
 // which the process itself writes to it.
 bool WriteMark(const Process& process, const Mapping& mapping, uint64_t address, absl::Span<const uint8_t> mark) {
-  if (WriteCode(process.pid, address, mark.data(), mark.size())) return true;
+  if (CodePatcher(process.pid).Write(address, mark)) return true;
   if (!mapping.shared) return false;
   const auto offset = static_cast<off_t>(address - mapping.start + mapping.offset);
   const ScopedFd file = FileBehind(process, mapping, O_RDWR);

@@ -26,6 +26,7 @@
 #include "sim/host/arch/vdso_functions.h"
 #include "sim/host/clock/virtual_clock.h"
 #include "sim/host/code/vdso.h"
+#include "sim/host/tracee/code_patcher.h"
 #include "sim/host/tracee/injected_call.h"
 #include "sim/host/tracee/processors.h"
 
@@ -105,7 +106,7 @@ bool PatchImage(NodeState& node, Thread& thread, uint64_t image) {
     if (found == nullptr) continue;
     instruction = image + patch.offset + static_cast<uint64_t>(static_cast<const uint8_t*>(found) - patch.bytes.data());
   }
-  if (instruction == 0 || !WriteCode(pid, image + begin, bytes.data() + begin, end - begin)) return false;
+  if (instruction == 0 || !CodePatcher(pid).Write(image + begin, bytes.data() + begin, end - begin)) return false;
   if (!LeaveExec(node, thread)) return false;
   const SignalsBlocked blocked(thread.tid);
   PadKernelMappings(node, thread, instruction, mappings);

@@ -4,7 +4,6 @@
 #include "sim/host/compute/work_counter.h"
 
 #include <fcntl.h>
-#include <sys/mman.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -16,11 +15,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/host/arch/call_desk.h"
-#include "sim/host/arch/call_numbers.h"
 #include "sim/host/arch/counting_jump.h"
 #include "sim/host/source/elf_sections.h"
+#include "sim/host/tracee/code_patcher.h"
 #include "sim/host/tracee/elf_image.h"
-#include "sim/host/tracee/injected_call.h"
 
 namespace gyre {
 namespace {
@@ -79,7 +77,6 @@ void FindCountedFunctions(pid_t pid, const Mapping& code, bool counts_allocation
 
 void PatchFunctions(Thread& thread, const FunctionSizes& functions, uint64_t page) {
   constexpr uint64_t kCounter = kClockPageAddress + offsetof(ClockPage, work_left);
-  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
   Process& process = *thread.process;
   std::string code;
   std::vector<std::pair<uint64_t, CountingEntry>> entries;
@@ -91,14 +88,10 @@ void PatchFunctions(Thread& thread, const FunctionSizes& functions, uint64_t pag
     code += entry->code;
     entries.emplace_back(address, *std::move(entry));
   }
-  if (entries.empty()) return;
-  const int64_t mapped = InjectCall(thread, SYS_mmap, {page, PageSize(), PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
-  const ScopedFd memory = OpenMemory(process.pid);
-  if (mapped != static_cast<int64_t>(page) || !WriteCode(memory, page, code.data(), code.size())) return;
+  CodePatcher patcher(process.pid);
+  if (entries.empty() || !MapPages(thread, page, PageSize()) || !patcher.Write(page, code)) return;
   for (const auto& [address, entry] : entries) {
-    if (WriteCode(memory, address, entry.patch.data(), entry.patch.size())) {
-      process.work.origins.insert(entry.origins.begin(), entry.origins.end());
-    }
+    if (patcher.Write(address, entry.patch)) process.work.origins.insert(entry.origins.begin(), entry.origins.end());
   }
 }
 

@@ -14,6 +14,7 @@
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/compute/endless_loop.h"
 #include "sim/host/compute/watchdog.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre::debug {
 namespace {
@@ -33,12 +34,10 @@ bool IsBreakpointInstruction(const void* code) {
 
 // Swaps `*bytes` with the code at the address. Returns false if that is not mapped.
 bool SwapCode(pid_t tid, uint64_t address, std::string* bytes) {
-  const uint64_t inside = address % sizeof(int64_t);
-  errno = 0;
-  int64_t word = ptrace(PTRACE_PEEKTEXT, tid, address - inside, nullptr);
-  if (errno != 0) return false;
-  std::swap_ranges(bytes->begin(), bytes->end(), reinterpret_cast<char*>(&word) + inside);
-  return ptrace(PTRACE_POKETEXT, tid, address - inside, word) == 0;
+  return CodePatcher(tid).Edit(address, [&](char* code) {
+    std::swap_ranges(bytes->begin(), bytes->end(), code);
+    return true;
+  });
 }
 
 // Such a call copies or drops the memory that has the breakpoints.

@@ -20,6 +20,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/open_in_root.h"
+#include "sim/host/tracee/code_patcher.h"
 #include "sim/host/tracee/virtual_pids.h"
 
 namespace gyre {
@@ -92,7 +93,7 @@ bool Overwrite(const Thread& thread, uint64_t at, const void* bytes, size_t size
     std::memcpy(&word, bytes, size);
     if (ptrace(PTRACE_POKEDATA, thread.tid, at, word) == 0) return true;
   }
-  return WriteMemory(thread.process->pid, at, bytes, size) || WriteCode(thread.process->pid, at, bytes, size);
+  return WriteMemory(thread.process->pid, at, bytes, size) || CodePatcher(thread.process->pid).Write(at, bytes, size);
 }
 
 // Writes the bytes at the address until the call's exit.

@@ -1,13 +1,11 @@
 #include "sim/host/pauses/breakpoints.h"
 
-#include <sys/ptrace.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <cstring>
 #include <string>
 
 #include "sim/host/arch/breakpoint.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre {
 namespace {
@@ -26,11 +24,7 @@ bool PatchCopy(char* code, bool is_set, Breakpoint* breakpoint) {
 
 void SetBreakpoint(pid_t tid, bool is_set, Breakpoint* breakpoint) {
   if (breakpoint->is_set == is_set) return;
-  const uint64_t inside = breakpoint->address % sizeof(int64_t);
-  errno = 0;
-  int64_t word = ptrace(PTRACE_PEEKTEXT, tid, breakpoint->address - inside, nullptr);
-  if (errno != 0 || !PatchCopy(reinterpret_cast<char*>(&word) + inside, is_set, breakpoint)) return;
-  ptrace(PTRACE_POKETEXT, tid, breakpoint->address - inside, word);
+  CodePatcher(tid).Edit(breakpoint->address, [&](char* code) { return PatchCopy(code, is_set, breakpoint); });
 }
 
 std::vector<Breakpoint>::iterator Breakpoints::From(uint64_t address) {
@@ -58,7 +52,7 @@ void Breakpoints::Change(pid_t tid, uint64_t start, uint64_t end, absl::Function
     if (each->is_needed() != each->is_set) changed.push_back(&*each);
   }
   if (changed.empty()) return;
-  const ScopedFd memory = OpenMemory(tid);
+  CodePatcher patcher(tid);
   // munmap does not stop, so the addresses of an unloaded library may hold data by now.
   const std::vector<Mapping> mappings = ReadMappings(tid, changed.front()->address, changed.back()->address + 1);
   std::string page(PageSize(), '\0');
@@ -72,7 +66,7 @@ void Breakpoints::Change(pid_t tid, uint64_t start, uint64_t end, absl::Function
     for (; i < changed.size() && changed[i]->address - base < page.size(); ++i) {
       if (is_there) PatchCopy(&page[changed[i]->address - base], changed[i]->is_needed(), changed[i]);
     }
-    if (is_there) WriteCode(memory, base, page.data(), page.size());
+    if (is_there) patcher.Write(base, page);
   }
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/host/code/handler_planting.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre {
 namespace {
@@ -20,12 +21,7 @@ std::optional<DisplacedCode> WriteCopy(pid_t tid, const Breakpoint& breakpoint, 
   if (!ReadValue(tid, breakpoint.address, &original)) return std::nullopt;
   std::memcpy(original.data(), &breakpoint.sites.back().original, BreakpointInstruction().size());
   std::optional<DisplacedCode> code = Displace(original, breakpoint.address, slot);
-  for (size_t at = 0; code.has_value() && at < code->bytes.size(); at += sizeof(uint64_t)) {
-    uint64_t word = 0;
-    std::memcpy(&word, &code->bytes[at], std::min(sizeof word, code->bytes.size() - at));
-    if (ptrace(PTRACE_POKETEXT, tid, slot + at, word) != 0) return std::nullopt;
-  }
-  return code;
+  return code.has_value() && CodePatcher(tid).Write(slot, code->bytes) ? code : std::nullopt;
 }
 
 }  // namespace

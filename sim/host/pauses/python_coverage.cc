@@ -1,11 +1,9 @@
 // sys.settrace and patched bytecodes would both change the run: they allocate, and they prevent specialization. So the
-// breakpoints are marks outside the interpreter's memory. The opcode table (bytecode_counter.cc) is redirected to code
+// breakpoints are marks outside the interpreter's memory. The opcode table (python_runtime.h) is redirected to code
 // that looks up the mark of each bytecode. A real breakpoint on PyEval_EvalCode reveals each module before it runs.
 //
 // All bytecodes of a line are marked, because a superinstruction or a cold opcode bypasses the lookup.
 #include "sim/host/pauses/python_coverage.h"
-
-#include <sys/mman.h>
 
 #include <algorithm>
 #include <utility>
@@ -13,11 +11,9 @@
 
 #include "sim/base/probe.h"
 #include "sim/host/arch/breakpoint.h"
-#include "sim/host/arch/call_numbers.h"
 #include "sim/host/arch/watching_jump.h"
 #include "sim/host/code/python_evaluation.h"
-#include "sim/host/compute/bytecode_counter.h"
-#include "sim/host/tracee/injected_call.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre {
 namespace {
@@ -32,7 +28,7 @@ void WriteMarks(pid_t tid, const PythonCode& code, absl::FunctionRef<bool(int64_
   const uint64_t offset = code.bytecodes % kMarksBytes;
   std::vector<uint8_t> marks;
   for (const int64_t line : code.lines) marks.insert(marks.end(), kBytecodeBytes, line > 0 && is_marked(line) ? 1 : 0);
-  WriteCode(tid, kMarksAddress + offset, marks.data(), std::min<uint64_t>(marks.size(), kMarksBytes - offset));
+  CodePatcher(tid).Write(kMarksAddress + offset, marks.data(), std::min<uint64_t>(marks.size(), kMarksBytes - offset));
 }
 
 void ClearMarks(pid_t tid, const PythonCode& code) {
@@ -51,12 +47,9 @@ std::optional<PythonCoverage> PythonCoverage::Install(NodeState* node, Thread& t
                                                       LineReport* report) {
   std::optional<PythonRuntime> runtime = FindPython(thread.process->pid);
   if (!runtime.has_value() || runtime->version == 0 || WatchingJump(0, {}, 0).empty()) return std::nullopt;
-  // Read-only memory counts against no limit, and gyre can still write to it.
-  constexpr uint64_t kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE | MAP_NORESERVE;
   thread.at_call = true;
-  const int64_t mapped =
-      InjectCall(thread, SYS_mmap, {kMarksAddress, kMarksRegionBytes, PROT_READ | PROT_EXEC, kFlags, UINT64_MAX, 0});
-  if (mapped != static_cast<int64_t>(kMarksAddress)) return std::nullopt;
+  // Read-only memory counts against no limit, and gyre can still write to it.
+  if (!MapPages(thread, kMarksAddress, kMarksRegionBytes, PROT_READ | PROT_EXEC, MAP_NORESERVE)) return std::nullopt;
   PythonCoverage coverage;
   coverage.node_ = node;
   coverage.own_ = own;
@@ -77,19 +70,18 @@ void PythonCoverage::WriteJumps(pid_t tid) const {
     const std::vector<uint8_t> jump = WatchingJump(kWatchingJumps + jumps.size(), pointer_, kMovedTable + i * sizeof i);
     jumps.insert(jumps.end(), jump.begin(), jump.end());
   }
-  WriteCode(tid, kWatchingJumps, jumps.data(), jumps.size());
+  CodePatcher(tid).Write(kWatchingJumps, jumps);
 }
 
 void PythonCoverage::Redirect(Process& process) {
   runtime_ = FindPython(process.pid).value_or(runtime_);  // the loader has mapped more since Install
-  std::optional<DispatchTable> table = FindDispatchTable(process.pid, runtime_);
+  std::optional<OpcodeTable> table = FindOpcodeTable(process.pid, runtime_);
   if (!table.has_value()) return;
   WriteJumps(process.pid);
-  if (!WriteCode(process.pid, kMovedTable, table->entries.data(), kOpcodes * sizeof(uint64_t))) return;
-  for (uint64_t i = 0; i < kOpcodes; ++i) {
-    if (IsInLoop(runtime_, table->entries[i])) table->entries[i] = kWatchingJumps + i * kWatchingJumpBytes;
-  }
-  WriteCode(process.pid, table->address, table->entries.data(), kOpcodes * sizeof(uint64_t));
+  CodePatcher patcher(process.pid);
+  if (!patcher.Write(kMovedTable, table->entries)) return;
+  table->Redirect(runtime_, [](uint64_t opcode, uint64_t) { return kWatchingJumps + opcode * kWatchingJumpBytes; });
+  patcher.Write(table->address, table->entries);
   process.bytecodes.moved_table = kMovedTable;
 }
 

@@ -8,6 +8,7 @@
 
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/snapshot/proc_text.h"
+#include "sim/host/tracee/code_patcher.h"
 
 namespace gyre::snapshot {
 namespace {
@@ -305,7 +306,7 @@ void AddressSpace::Restore(pid_t pid, const LentFiles& lent, const ByteStore& by
     }
     for (size_t i = 0; IsOfKernel(region) && i < region.pages.size() && attempt.ok(); ++i) {
       const std::string code = bytes.Read(region.pages[i], attempt);
-      if (!WriteCode(pid, region.pages[i].position, code.data(), code.size())) attempt.Fail("cannot patch the vDSO");
+      if (!CodePatcher(pid).Write(region.pages[i].position, code)) attempt.Fail("cannot patch the vDSO");
     }
   }
   if (shared.empty()) return;

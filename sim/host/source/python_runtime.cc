@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/types/span.h"
 #include "sim/base/mapped_file.h"
 #include "sim/host/tracee/elf_image.h"
 
@@ -43,6 +45,12 @@ std::optional<PythonRuntime> RuntimeIn(pid_t pid, const Mapping& code) {
   return runtime;
 }
 
+constexpr size_t kMinTargets = 32;  // distinct targets in the loop; more than any other table has
+
+bool IsInLoop(const PythonRuntime& runtime, uint64_t address) {
+  return address >= runtime.loop && address < runtime.loop_end;
+}
+
 }  // namespace
 
 std::optional<PythonRuntime> FindPython(pid_t pid) {
@@ -56,6 +64,52 @@ std::optional<PythonRuntime> FindPython(pid_t pid) {
     return runtime;
   }
   return std::nullopt;
+}
+
+void OpcodeTable::Redirect(const PythonRuntime& runtime, absl::FunctionRef<uint64_t(uint64_t, uint64_t)> jump_for) {
+  for (uint64_t i = 0; i < entries.size(); ++i) {
+    if (IsInLoop(runtime, entries[i])) entries[i] = jump_for(i, entries[i]);
+  }
+}
+
+// The table has no symbol. It is found as the window of 256 code addresses with the most distinct targets inside the
+// loop. Entries that point outside the loop, to opcodes that the compiler moved away as cold, are left unchanged.
+// Not supported: interpreters that dispatch by tail calls (an option in 3.14), which have no such table.
+std::optional<OpcodeTable> FindOpcodeTable(pid_t pid, const PythonRuntime& runtime, uint64_t moved_to) {
+  if (OpcodeTable moved{moved_to, std::vector<uint64_t>(kOpcodes)};
+      moved_to != 0 && ReadMemory(pid, moved_to, moved.entries.data(), kOpcodes * sizeof(uint64_t))) {
+    return moved;
+  }
+  const auto code = std::find_if(runtime.mappings.begin(), runtime.mappings.end(), [&](const Mapping& mapping) {
+    return runtime.loop >= mapping.start && runtime.loop < mapping.end;
+  });
+  std::optional<OpcodeTable> table;
+  size_t most = kMinTargets - 1;
+  for (const Mapping& mapping : runtime.mappings) {
+    if (mapping.writable || mapping.executable) continue;
+    std::vector<uint64_t> words((mapping.end - mapping.start) / sizeof(uint64_t));
+    if (!ReadMemory(pid, mapping.start, words.data(), mapping.end - mapping.start)) continue;
+    size_t in_row = 0;
+    size_t in_loop = 0;  // among the last kOpcodes words
+    for (size_t i = 0; i < words.size(); ++i) {
+      if (words[i] < code->start || words[i] >= code->end) {
+        in_row = in_loop = 0;
+        continue;
+      }
+      in_loop += IsInLoop(runtime, words[i]) ? 1 : 0;
+      if (++in_row > kOpcodes) in_loop -= IsInLoop(runtime, words[i - kOpcodes]) ? 1 : 0;
+      if (in_row < kOpcodes || in_loop <= most) continue;
+      const absl::Span<const uint64_t> window(&words[i + 1 - kOpcodes], kOpcodes);
+      std::set<uint64_t> targets;
+      for (const uint64_t entry : window) {
+        if (IsInLoop(runtime, entry)) targets.insert(entry);
+      }
+      if (targets.size() <= most) continue;
+      most = targets.size();
+      table = {mapping.start + (i + 1 - kOpcodes) * sizeof(uint64_t), {window.begin(), window.end()}};
+    }
+  }
+  return table;
 }
 
 }  // namespace gyre

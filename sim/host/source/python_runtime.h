@@ -1,4 +1,4 @@
-// Finds the CPython interpreter in a process. One thread: the tracer.
+// Finds the CPython interpreter in a process, and its opcode table. One thread: the tracer.
 #pragma once
 
 #include <sys/types.h>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -25,5 +26,19 @@ struct PythonRuntime {
 
 // Looks into the mapped files that have "python" in their names.
 std::optional<PythonRuntime> FindPython(pid_t pid);
+
+inline constexpr size_t kOpcodes = 256;
+
+// A copy of the table through which the interpreter loop jumps to the code of each opcode.
+struct OpcodeTable {
+  // Replaces each entry that leads into the loop with the result of `jump_for`. Changes only this copy.
+  void Redirect(const PythonRuntime& runtime, absl::FunctionRef<uint64_t(uint64_t opcode, uint64_t target)> jump_for);
+
+  uint64_t address = 0;
+  std::vector<uint64_t> entries;
+};
+
+// Reads the table at `moved_to`, or searches the interpreter for it if that address is 0.
+std::optional<OpcodeTable> FindOpcodeTable(pid_t pid, const PythonRuntime& runtime, uint64_t moved_to = 0);
 
 }  // namespace gyre

@@ -81,18 +81,6 @@ bool WriteMemory(pid_t pid, uint64_t address, const void* data, size_t size) {
   return process_vm_writev(pid, &local, 1, &remote, 1, 0) == static_cast<ssize_t>(size);
 }
 
-bool WriteCode(pid_t pid, uint64_t address, const void* data, size_t size) {
-  return WriteCode(OpenMemory(pid), address, data, size);
-}
-
-ScopedFd OpenMemory(pid_t pid) {
-  return ScopedFd(open(absl::StrCat("/proc/", pid, "/mem").c_str(), O_RDWR | O_CLOEXEC));
-}
-
-bool WriteCode(const ScopedFd& memory, uint64_t address, const void* data, size_t size) {
-  return memory.valid() && pwrite(memory.get(), data, size, static_cast<off_t>(address)) == static_cast<ssize_t>(size);
-}
-
 bool ReadString(pid_t pid, uint64_t address, size_t limit, std::string* out) {
   out->clear();
   char piece[256];

@@ -23,11 +23,6 @@ uint64_t PageSize();
 // Reads or writes `size` bytes at `address` of process `pid` (process_vm_readv(2)). False unless all of it worked.
 bool ReadMemory(pid_t pid, uint64_t address, void* out, size_t size);
 bool WriteMemory(pid_t pid, uint64_t address, const void* data, size_t size);
-// The same through /proc/<pid>/mem, which also writes to read-only pages (code).
-bool WriteCode(pid_t pid, uint64_t address, const void* data, size_t size);
-// For many writes: that file, opened once.
-ScopedFd OpenMemory(pid_t pid);
-bool WriteCode(const ScopedFd& memory, uint64_t address, const void* data, size_t size);
 
 template <typename T>
 bool ReadValue(pid_t pid, uint64_t address, T* out) {

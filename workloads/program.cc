@@ -3,21 +3,19 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "checkers/witness.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 
 namespace gyre {
@@ -29,23 +27,8 @@ constexpr size_t kShownOutputBytes = 3000;
 constexpr size_t kMaxResponseBytes = 64u << 20;
 constexpr uint64_t kMaxQuestions = 100'000;  // for one request
 
-std::vector<char*> NullTerminated(std::vector<std::string>& words) {
-  std::vector<char*> pointers;
-  pointers.reserve(words.size() + 1);
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  return pointers;
-}
-
-// Runs in the child process.
-[[noreturn]] void ExecWorkload(const Program& program, const std::string& directory, int socket, int output) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
-  setpgid(0, 0);  // Ctrl-C ends the run, which is then still checked
-  socket = fcntl(socket, F_DUPFD_CLOEXEC, kProtocolDescriptor + 1);
-  dup2(output, 1);
-  dup2(output, 2);
-  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), 0);
-  dup2(socket, kProtocolDescriptor);
+pid_t StartWorkload(const Program& program, const std::string& directory, int socket, int output,
+                    const std::function<void()>& before_exec) {
   std::vector<std::string> words = program.interpreter;
   words.push_back(program.bin);
   words.insert(words.end(), program.args.begin(), program.args.end());
@@ -55,12 +38,12 @@ std::vector<char*> NullTerminated(std::vector<std::string>& words) {
   for (const auto& [name, value] : program.env) {
     if (name != "PYTHONHASHSEED") variables.push_back(Concat(name, "=", value));
   }
-  if (chdir(directory.c_str()) == 0) {
-    execve(words[0].c_str(), NullTerminated(words).data(), NullTerminated(variables).data());
-  }
-  const char* const why = errno == ENOEXEC ? "a script must start with a #! line" : std::strerror(errno);
-  dprintf(2, "cannot run %s in %s: %s\n", words[0].c_str(), directory.c_str(), why);
-  _exit(1);
+  return StartChild(std::move(words), {.fds = {kNullFd, output, output, socket},
+                                       .directory = directory,
+                                       .environment = std::move(variables),
+                                       .has_own_group = true,  // Ctrl-C ends the run, which is then still checked
+                                       .orphan_signal = SIGKILL,
+                                       .before_exec = before_exec});
 }
 
 absl::Status BadDescription(std::string_view field, std::string_view expected, const Json& value) {
@@ -130,8 +113,7 @@ absl::StatusOr<std::unique_ptr<WorkloadProgram>> WorkloadProgram::Start(const Pr
 WorkloadProgram::~WorkloadProgram() {
   if (pid_ <= 0) return;
   kill(-pid_, SIGKILL);
-  while (waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  WaitForChild(pid_);
 }
 
 absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& directory,
@@ -144,12 +126,9 @@ absl::Status WorkloadProgram::Spawn(const Program& program, const std::string& d
   socket_ = ScopedFd(ends[0]);
   const ScopedFd written_end(pipe[1]);
   const ScopedFd other_end(ends[1]);
-  if (!can_talk || (pid_ = fork()) < 0) {
+  if (!can_talk || (pid_ = StartWorkload(program, directory, other_end.get(), written_end.get(), before_exec)) < 0) {
     return absl::ResourceExhaustedError(Concat("Cannot start the workload: ", std::strerror(errno), "."));
   }
-  if (pid_ == 0 && before_exec) before_exec();
-  if (pid_ == 0) ExecWorkload(program, directory, other_end.get(), written_end.get());
-  setpgid(pid_, pid_);  // the child may not have run yet
   return absl::OkStatus();
 }
 

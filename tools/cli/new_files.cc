@@ -10,6 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/check.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/json.h"
 #include "tools/cli/text_files.h"
@@ -22,8 +23,8 @@ namespace {
 
 // Asks the interpreter that will run the workload. The directory must not shadow the standard library.
 bool HasPythonPackage() {
-  constexpr char kProbe[] = "cd / && python3 -c 'import importlib.metadata as m; m.version(\"gyre-sim\")' 2>/dev/null";
-  return std::system(kProbe) == 0;  // NOLINT(cert-env33-c): a constant
+  constexpr char kCommand[] = "cd / && python3 -c 'import importlib.metadata as m; m.version(\"gyre-sim\")'";
+  return RunChild({"/bin/sh", "-c", kCommand}, kNullFd).status == 0;
 }
 
 bool HasNpmPackage() {

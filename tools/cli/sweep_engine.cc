@@ -205,7 +205,7 @@ class Elsewhere {
     command += " :::";
     const std::string script = Concat("sh ", SingleQuoted(Script()), " ");
     for (const uint64_t job : jobs) command += Concat(" ", SingleQuoted(Concat(script, job)));
-    const ShellResult ended = RunShellCommand(command);
+    const ChildResult ended = RunShellCommand(command);
     // Up to 101 it is how many of the jobs failed, as those do that find something.
     if (ended.status > 101 && !Interrupted()) {
       return absl::UnavailableError("GNU parallel could not run the jobs: see its output above.");

@@ -3,7 +3,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -17,6 +16,7 @@
 #include <cstring>
 
 #include "absl/strings/str_replace.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/owned_directory.h"
@@ -147,17 +147,8 @@ absl::Status ImitateRr(const std::string& directory, const std::string& address,
 
 pid_t StartDebugger(std::vector<std::string> words, const std::vector<std::string>& first_arguments) {
   words.insert(words.begin() + 1, first_arguments.begin(), first_arguments.end());
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
   (void)std::fflush(nullptr);
-  const pid_t pid = fork();
-  if (pid != 0) return pid;
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  execv(arguments[0], arguments.data());
-  std::perror(arguments[0]);
-  _exit(1);
+  return StartChild(std::move(words), {.orphan_signal = SIGTERM});
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "tools/resolve/interpreter.h"
 
-#include <stdio.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -10,6 +9,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "tools/base/console.h"
@@ -52,17 +52,6 @@ std::string ManagerOf(const std::string& path) {
   return "";
 }
 
-// What the shell command prints, without the newline; empty when it fails.
-std::string OutputOf(const std::string& command) {
-  FILE* const pipe = popen(command.c_str(), "re");
-  if (pipe == nullptr) return "";
-  std::string output;
-  char buffer[4096];
-  while (const size_t size = fread(buffer, 1, sizeof buffer, pipe)) output.append(buffer, size);
-  const bool failed = pclose(pipe) != 0;
-  return failed ? "" : std::string(absl::StripTrailingAsciiWhitespace(output));
-}
-
 // The program that `env NAME` runs; empty if there is none.
 std::string OnPath(const std::string& name) {
   if (name.find('/') != std::string::npos) return name[0] == '/' && access(name.c_str(), X_OK) == 0 ? name : "";
@@ -97,7 +86,8 @@ std::string BehindShim(const std::string& path, std::vector<std::string>* notes)
   const std::string manager = ManagerOf(path);
   if (manager.empty()) return program;
   const std::string name = path.substr(path.rfind('/') + 1);
-  const std::string found = OutputOf(Concat(SingleQuoted(manager), " which ", SingleQuoted(name), " 2>/dev/null"));
+  const ChildResult which = RunChild({manager, "which", name}, kNullFd);
+  const std::string found(which.status == 0 ? absl::StripTrailingAsciiWhitespace(which.out) : "");
   // Where the manager knows none, its shim says why when the node starts.
   if (found.empty() || found[0] != '/' || access(found.c_str(), X_OK) != 0) return program;
   program = found;

@@ -1,14 +1,13 @@
 #include "tools/run/project.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <utility>
 
+#include "absl/strings/str_split.h"
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
-#include "tools/base/console.h"
 
 namespace gyre {
 namespace {
@@ -69,19 +68,10 @@ bool IsSystem(const std::string& path) {
 std::set<std::string> TrackedFilesOf(const std::string& checkout) {
   std::set<std::string> paths;
   if (!Exists(checkout + "/.git") || IsHome(checkout)) return paths;
-  const std::string command =
-      Concat("git -C ", SingleQuoted(checkout), " ls-files -z --recurse-submodules 2>/dev/null");
-  FILE* const pipe = popen(command.c_str(), "re");
-  if (pipe == nullptr) return paths;
-  std::string name;
-  for (int c = 0; (c = std::getc(pipe)) != EOF;) {
-    if (c != '\0') {
-      name.push_back(static_cast<char>(c));
-    } else {
-      paths.insert(Concat(checkout, "/", std::exchange(name, "")));
-    }
+  const ChildResult git = RunChild({"git", "-C", checkout, "ls-files", "-z", "--recurse-submodules"}, kNullFd);
+  for (const absl::string_view name : absl::StrSplit(git.out, '\0', absl::SkipEmpty())) {
+    paths.insert(Concat(checkout, "/", ToStd(name)));
   }
-  pclose(pipe);
   return paths;
 }
 

@@ -10,7 +10,6 @@
 #include <fcntl.h>
 #include <pwd.h>
 #include <sched.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -21,6 +20,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "sim/base/child_process.h"
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
 
@@ -29,7 +29,6 @@ namespace {
 
 constexpr uint32_t kSubordinateIdCount = 65536;  // what Debian gives each user, and all that images use
 constexpr uint32_t kFirstSubordinateId = 100000;
-constexpr int kNoSuchProgram = 127;  // as in a shell
 constexpr char kConsequence[] =
     "All files in images belong to root, and their programs cannot switch to another user, because ";
 
@@ -64,21 +63,9 @@ std::vector<std::string> MapOf(uint32_t own, const std::vector<IdRange>& ranges)
 }
 
 // Runs a program, discards its output, and returns its exit status.
-int RunQuietly(const char* program, const std::string& process, const std::vector<std::string>& map) {
-  const pid_t pid = fork();
-  if (pid == 0) {
-    std::vector<char*> words = {const_cast<char*>(program), const_cast<char*>(process.c_str())};
-    for (const std::string& word : map) words.push_back(const_cast<char*>(word.c_str()));
-    words.push_back(nullptr);
-    const int null = open("/dev/null", O_RDWR);
-    for (const int fd : {0, 1, 2}) dup2(null, fd);
-    execvp(program, words.data());
-    _exit(kNoSuchProgram);
-  }
-  int status = 0;
-  while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+int RunQuietly(const char* program, const std::string& process, std::vector<std::string> words) {
+  words.insert(words.begin(), {program, process});
+  return WaitForChild(StartChild(words, {.fds = {kNullFd, kNullFd, kNullFd}}));
 }
 
 struct Ids {
@@ -135,7 +122,7 @@ std::string WhyOneId(const Ids& ids, int refused, int status) {
     return absl::StrCat("user ", ids.user, " has no subordinate ids. To add them, run as root: usermod --add-subuids ",
                         range, " --add-subgids ", range, " ", ids.user);
   }
-  if (status == kNoSuchProgram) return "newuidmap is not installed. To install it, run as root: apt-get install uidmap";
+  if (status == kCannotRun) return "newuidmap is not installed. To install it, run as root: apt-get install uidmap";
   return absl::StrCat("newuidmap could not map the subordinate ids of user ", ids.user,
                       ". To see why, run: unshare --map-root-user --map-auto true");
 }
@@ -181,12 +168,10 @@ UserNamespace EnterUserNamespace() {
   const int refused = unshare(CLONE_NEWUSER) == 0 ? 0 : errno;
   if (refused == 0) (void)!write(go_write.get(), "g", 1);
   go_write.Reset();
-  int status = -1;
-  while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
+  const int status = WaitForChild(child);
   if (refused == 0 && status == 0) return {AvailableIds(), ""};
   if (refused == 0) MapOneId(user, group);
-  return {1, absl::StrCat(kConsequence, WhyOneId(ids, refused, WIFEXITED(status) ? WEXITSTATUS(status) : -1))};
+  return {1, absl::StrCat(kConsequence, WhyOneId(ids, refused, status))};
 }
 
 }  // namespace gyre

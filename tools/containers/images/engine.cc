@@ -2,10 +2,8 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -14,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/child_process.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/base/scoped_fd.h"
@@ -22,8 +21,6 @@
 
 namespace gyre {
 namespace {
-
-constexpr int kNoProgram = 127;
 
 // Podman mistakes root in a user namespace for the machine's root, who has different images. These environment
 // variables, which Podman sets for its own children, prevent that.
@@ -38,18 +35,6 @@ void SetPodmanRootlessVariables() {
   setenv("_CONTAINERS_USERNS_CONFIGURED", "done", 1);
 }
 
-// Runs in the child process.
-[[noreturn]] void ExecEngine(std::vector<std::string> words, int output, int errors) {
-  SetPodmanRootlessVariables();
-  dup2(open("/dev/null", O_RDONLY), 0);
-  dup2(output, 1);
-  dup2(errors, 2);
-  std::vector<char*> argv(words.size() + 1);
-  std::transform(words.begin(), words.end(), argv.begin(), [](std::string& word) { return word.data(); });
-  execvp(argv[0], argv.data());
-  _exit(errno == ENOENT || errno == EACCES ? kNoProgram : 1);
-}
-
 // Runs an engine's command and gives its output to `use`. The last word names an image. Errors are as for SaveFrom.
 absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<absl::Status(FileStream&)> use) {
   const std::string& engine = words[0];
@@ -59,17 +44,15 @@ absl::Status RunEngine(const std::vector<std::string>& words, absl::FunctionRef<
   if (pipe2(ends, O_CLOEXEC) != 0) return FileError("start", engine, errno);
   ScopedFd output(ends[0]), input(ends[1]);
   const ScopedFd errors(memfd_create("errors", MFD_CLOEXEC));
-  const pid_t child = fork();
+  const pid_t child =
+      StartChild(words, {.fds = {kNullFd, input.get(), errors.get()}, .before_exec = SetPodmanRootlessVariables});
   if (child < 0) return FileError("start", engine, errno);
-  if (child == 0) ExecEngine(words, input.get(), errors.get());
   input.Reset();
   FileStream archive(output.get(), engine);
   absl::Status used = use(archive);
   output.Reset();  // the engine gets SIGPIPE if it writes more
-  int status = 0;
-  while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (WIFEXITED(status) && WEXITSTATUS(status) == kNoProgram) return absl::NotFoundError(engine);
+  const int status = WaitForChild(child);
+  if (status == kCannotRun) return absl::NotFoundError(engine);
   // If the pipe was closed early, the engine's complaint about that is not the real error.
   if (status != 0 && (used.ok() || archive.position() == 0)) {
     const std::string said = ReadFile(Concat("/proc/self/fd/", errors.get())).value_or("");

@@ -3,14 +3,14 @@
 
 #include <string>
 
+#include "sim/base/child_process.h"
+#include "tools/base/interrupt.h"
+
 namespace gyre {
 
-struct ShellResult {
-  int status = 0;  // the exit status; -1 if the command was killed or interrupted
-  std::string out = {};
-};
-
 // Runs `command` in a shell, in its own process group. Ctrl-C terminates it. It inherits stderr.
-ShellResult RunShellCommand(const std::string& command);
+inline ChildResult RunShellCommand(const std::string& command) {
+  return RunChild({"/bin/sh", "-c", command}, kInheritedFd, Interrupted);
+}
 
 }  // namespace gyre

@@ -53,7 +53,7 @@ absl::StatusOr<std::string> SubmitSlurmArray(const std::string& script, std::spa
                                              std::optional<uint64_t> at_once) {
   CHECK(!jobs.empty());
   const std::string task = Concat("exec sh ", SingleQuoted(script), " $((SLURM_ARRAY_TASK_ID + ", jobs[0], "))");
-  const ShellResult submitted = RunShellCommand(
+  const ChildResult submitted = RunShellCommand(
       Concat("sbatch --parsable --no-requeue --job-name=gyre --output=/dev/null --array=", TaskIndexes(jobs),
              at_once ? Concat("%", *at_once) : "", " --wrap ", SingleQuoted(task)));
   // "17", or "17;cluster"
@@ -64,7 +64,7 @@ absl::StatusOr<std::string> SubmitSlurmArray(const std::string& script, std::spa
 }
 
 absl::StatusOr<bool> IsSlurmArrayQueued(const std::string& id) {
-  const ShellResult queue = RunShellCommand(Concat("squeue --noheader --array --jobs=", id, " --format=%i 2>&1"));
+  const ChildResult queue = RunShellCommand(Concat("squeue --noheader --array --jobs=", id, " --format=%i 2>&1"));
   if (queue.status == 0) {
     // Other lines are warnings.
     const std::vector<std::string> lines = absl::StrSplit(queue.out, '\n');
@@ -77,7 +77,7 @@ absl::StatusOr<bool> IsSlurmArrayQueued(const std::string& id) {
 
 absl::Status CancelSlurmArray(const std::string& id) {
   // After Ctrl-C, RunShellCommand would terminate scancel at once.
-  if (std::system(Concat("scancel ", id).c_str()) == 0) return absl::OkStatus();
+  if (WaitForChild(StartChild({"scancel", id})) == 0) return absl::OkStatus();
   return absl::UnavailableError(Concat("Interrupted, but scancel ", id, " failed: the jobs may still be running."));
 }
 

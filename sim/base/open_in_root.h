@@ -8,11 +8,14 @@
 #include <cerrno>
 #include <cstdint>
 
+#include "sim/base/check.h"
+
 namespace gyre {
 
 // Returns a file descriptor, or -1 and errno. `resolve` has additional RESOLVE_ flags of openat2(2).
 // REQUIRES: no O_NONBLOCK.
 inline int OpenInRoot(int root, const char* path, uint64_t flags, uint64_t resolve = 0) {
+  CHECK((flags & O_NONBLOCK) == 0);
   const open_how how{.flags = flags, .mode = 0, .resolve = RESOLVE_IN_ROOT | resolve};
   while (true) {
     const auto fd = static_cast<int>(syscall(SYS_openat2, root, path, &how, sizeof how));

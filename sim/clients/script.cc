@@ -178,6 +178,7 @@ const Json* FindByPath(const Json& json, const Json::Array& path) {
 }
 
 void SetByPath(Json* json, const Json::Array& path, Json value) {
+  CHECK(FindByPath(*json, path) != nullptr);
   for (const Json& step : path) {
     json = step.is_string() ? &std::ranges::find(json->AsObject(), step.AsString(), &Json::Member::first)->second
                             : &json->AsArray()[step.AsUint()];

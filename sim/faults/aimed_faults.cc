@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -95,6 +96,7 @@ NodeNameList CandidatesIn(const NodeNameList& group, const Nemesis& nemesis, con
 
 Fault DrawAimedFault(const Nemesis& nemesis, const NodeNameList& candidates, const std::optional<std::string>& target,
                      const EpisodeConfig& config, Draw& draw) {
+  CHECK(!candidates.empty() && (!target.has_value() || std::ranges::count(candidates, *target) > 0));
   const std::string_view name = nemesis.name;
   Fault fault;
   fault.f = nemesis.begin.f;

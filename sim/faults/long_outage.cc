@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/probe.h"
 #include "sim/faults/some_nodes.h"
 
@@ -34,6 +35,7 @@ LongOutage::LongOutage(Goal goal, const EpisodeConfig& config, const SystemView&
       other_signs_(view.other_signs),
       next_sign_(begun + kEarliestReaction) {
   const Duration longest = LongestOutageOf(config);
+  CHECK(longest > kLongestOrdinaryHold);
   const bool is_drawn = goal == Goal::kDrawnTime;
   until_ = begun + (is_drawn ? Duration(DrawMagnitude(kLongestOrdinaryHold.ns(), longest.ns(), draw)) : longest);
   if (config.longest_outage == Duration()) return;

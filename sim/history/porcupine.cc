@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/match.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/history/lines.h"
 
@@ -77,6 +78,7 @@ bool IsPorcupineOperation(const Json& record) {
 }
 
 absl::StatusOr<Json> FromPorcupine(const Json& operation) {
+  CHECK(IsPorcupineOperation(operation));
   const Json& input = GoMember(operation, "Input");
   const Json& output = GoMember(operation, "Output");
   Json record = Json::ObjectOf({{"process", GoMember(operation, "ClientId")}, {"start", GoMember(operation, "Call")}});

@@ -4,6 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
 #include "sim/host/calls/process.h"
@@ -56,7 +57,10 @@ void ProcessNode::LoseUnsynced(int64_t now, StepResult* result) {
   result->findings.push_back({"power", Json::ObjectOf({{"what", "power"}, {"lost", loss.lost}})});
 }
 
-void ProcessNode::CrashAt(const Crash& crash) { disk_->CrashAt(crash); }
+void ProcessNode::CrashAt(const Crash& crash) {
+  CHECK(crash.changes > 0);
+  disk_->CrashAt(crash);
+}
 
 std::vector<NodeFinding> ProcessNode::SetDiskFault(DiskFault fault, uint64_t chance) {
   if (disk_ == nullptr) return {};  // the run only repairs disks, and breaks none

@@ -21,6 +21,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/calls/futex.h"
@@ -151,6 +152,7 @@ void ConsiderDetour(Call& call) {
 }
 
 void OpenDesk(NodeState& node, Thread& thread, uint64_t digested_left) {
+  CHECK(!thread.stops_at_exit && thread.at_exit.empty() && thread.lateness.planned.empty());
   const Process& process = *thread.process;
   const std::optional<struct stat> opened = std::exchange(thread.opened, std::nullopt);
   CallDesk* desk = DeskOf(process);

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/call_handler.h"
 #include "sim/host/arch/vdso_functions.h"
@@ -90,6 +91,7 @@ std::vector<uint64_t> TakeIslands(Thread& thread) {
 }
 
 void CountNeedlessStop(Call& call) {
+  CHECK(call.thread.at_call);
   constexpr uint32_t kTried = UINT32_MAX;
   Detours& detours = *call.thread.process->detours;
   const uint64_t address = call.thread.regs.instruction() - SystemCallInstruction().size();

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "sim/base/check.h"
 #include "sim/host/arch/counting_jump.h"
 #include "sim/host/source/python_runtime.h"
 #include "sim/host/tracee/code_patcher.h"
@@ -24,6 +25,7 @@ constexpr uint64_t kCounterAddress = 0x600000200000;
 }  // namespace
 
 void InstallBytecodeCounter(Thread& thread) {
+  CHECK(thread.at_call);
   Process& process = *thread.process;
   if (std::exchange(process.bytecodes.is_sought, true)) return;
   const std::optional<PythonRuntime> runtime = FindPython(process.pid);
@@ -43,6 +45,7 @@ void InstallBytecodeCounter(Thread& thread) {
 }
 
 int64_t BytecodesRun(const Process& process) {
+  CHECK(process.bytecodes.is_installed);
   int64_t left = 0;
   ReadValue(process.pid, kCounterAddress, &left);
   return process.bytecodes.next_stop - left;

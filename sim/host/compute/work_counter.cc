@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/base/check.h"
 #include "sim/host/arch/call_desk.h"
 #include "sim/host/arch/counting_jump.h"
 #include "sim/host/source/elf_sections.h"
@@ -98,6 +99,7 @@ void PatchFunctions(Thread& thread, const FunctionSizes& functions, uint64_t pag
 }  // namespace
 
 void InstallWorkCounter(Thread& thread, bool counts_allocations) {
+  CHECK(thread.at_call);
   Process& process = *thread.process;
   if (std::exchange(process.work.is_sought, true) || process.clock_page == nullptr || process.has_own_filter) return;
   std::vector<Mapping> files = ReadMappings(process.pid);

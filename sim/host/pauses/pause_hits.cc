@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/probe.h"
 
 namespace gyre {
@@ -40,6 +41,7 @@ void PauseHits::BeginTurn(pid_t tid, Breakpoints* breakpoints) {
 }
 
 void PauseHits::Unpark(pid_t tid, Breakpoints* breakpoints) {
+  CHECK(has_parked());
   const auto [first, last] = std::ranges::minmax(parked_);
   parked_.clear();
   breakpoints->Change(tid, first, last + 1, [](Breakpoint& each) { each.is_parked = false; });

@@ -116,6 +116,7 @@ void Place(const ImagePlan& image, const Mount& mount, ImagePlan::Part* part) {
 }  // namespace
 
 ImagePlan PlanImage(const SandboxConfig& config, bool user_namespace) {
+  CHECK(config.container.has_value());
   const Container& container = *config.container;
   const ContainerLimits& limits = container.limits;
   Planner planner(config, user_namespace);

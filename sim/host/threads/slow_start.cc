@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/open_in_root.h"
 #include "sim/base/probe.h"
@@ -36,6 +37,7 @@ std::optional<StartStep> StartStepAt(const Call& call) {
 }  // namespace
 
 bool IsSlowAtStep(const Call& call, const StartDelays& delays) {
+  CHECK(call.node.config->late == Duration());
   NodeState& node = call.node;
   Thread& thread = call.thread;
   if (std::exchange(thread.lateness.resumes, false)) return false;

@@ -4,6 +4,7 @@
 // The time stamp counter is not advertised as constant. A program that trusts it reads the time with RDTSC, which costs
 // a ptrace stop, instead of clock_gettime, which costs none.
 #include "sim/host/arch/cpu_model.h"
+#include "sim/base/check.h"
 
 #include <cpuid.h>
 
@@ -165,6 +166,7 @@ bool HideProcessor(Elf64_auxv_t* entry) {
 }
 
 void AnswerModelQuery(const TrapSite& site, const VirtualCpu& cpu, Registers* regs) {
+  CHECK(AsksForModel(site.kind));
   user_regs_struct& machine = regs->Change();
   Leaf leaf;
   if (site.kind == TrappedKind::kEnabledState) {

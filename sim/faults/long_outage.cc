@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/base/check.h"
+#include "sim/base/probe.h"
 #include "sim/faults/some_nodes.h"
 
 namespace gyre {
@@ -33,6 +35,7 @@ LongOutage::LongOutage(Goal goal, const EpisodeConfig& config, const SystemView&
       other_signs_(view.other_signs),
       next_sign_(begun + kEarliestReaction) {
   const Duration longest = LongestOutageOf(config);
+  CHECK(longest > kLongestOrdinaryHold);
   const bool is_drawn = goal == Goal::kDrawnTime;
   until_ = begun + (is_drawn ? Duration(DrawMagnitude(kLongestOrdinaryHold.ns(), longest.ns(), draw)) : longest);
   if (config.longest_outage == Duration()) return;
@@ -55,6 +58,7 @@ LongOutage::Status LongOutage::Look(const SystemView& view, Duration earliest, D
   } else if ((has_takeover || has_sign) && slow_since_.has_value() && ++reactions_ <= kMaxReactions) {
     // A new slow period starts at the full rate, so clients observe the reaction closely.
     End(earliest, pace_changes);
+    PROBE("episodes: a reaction restarts the slow period");
     slow_since_ = pace_changes->back();
     pace_changes->push_back(*slow_since_);
   }

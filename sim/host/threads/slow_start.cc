@@ -7,8 +7,10 @@
 #include <optional>
 #include <utility>
 
+#include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "sim/base/open_in_root.h"
+#include "sim/base/probe.h"
 #include "sim/host/arch/call_numbers.h"
 #include "sim/host/pauses/late_threads.h"
 
@@ -35,6 +37,7 @@ std::optional<StartStep> StartStepAt(const Call& call) {
 }  // namespace
 
 bool IsSlowAtStep(const Call& call, const StartDelays& delays) {
+  CHECK(call.node.config->late == Duration());
   NodeState& node = call.node;
   Thread& thread = call.thread;
   if (std::exchange(thread.lateness.resumes, false)) return false;
@@ -49,6 +52,7 @@ bool IsSlowAtStep(const Call& call, const StartDelays& delays) {
   step->is_port_open = node.listens;
   const Duration delay = delays(*step);
   if (delay == Duration()) return false;
+  PROBE("scheduler: a slow start");
   SpendTime(node, thread, delay.ns());
   thread.lateness.resumes = true;
   return true;

@@ -63,10 +63,11 @@ def faults_of(gyre, directory, store):
 
 
 def named_in(report, faults):
-    """The faults that a moment names, as "Kill: n1.", and a partition that only the summary mentions."""
+    """The faults that a moment names, as "gyre kills n1.", and a partition that only the summary mentions."""
     def is_named(time, fault):
-        name = fault["f"].removeprefix("start-").capitalize()
-        return any(moment["time"] == time and moment["text"].startswith(name) for moment in report["moments"])
+        name = fault["f"].removeprefix("start-")
+        return any(moment["time"] == time and moment["text"].lower().removeprefix("gyre ").startswith(name)
+                   for moment in report["moments"])
     named = [(time, fault) for time, fault in faults if is_named(time, fault)]
     if "partition" in report["summary"] and not any(fault["f"] == "start-partition" for _, fault in named):
         named.append((None, {"f": "start-partition"}))

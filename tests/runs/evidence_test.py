@@ -87,7 +87,7 @@ class Evidence(StackTestCase):
 
         printed = self.sh("gyre shrink", status=1)
         self.assertRegex(printed, r"(?s)faults +2 -> 1\n.*, 1 fault,.*shrunk from .*, 2 faults,")
-        self.assertIn("Kill: store.", [moment["text"] for moment in self.report()["moments"]])
+        self.assertIn("gyre kills store.", [moment["text"] for moment in self.report()["moments"]])
 
     def test_a_missing_element_is_followed_from_its_write(self):
         self.nodes("skips-appends.py", "-w txn-list-append --node-count 2 --rate 30 --time-limit 2 --jitter 0 "
@@ -109,6 +109,10 @@ class Evidence(StackTestCase):
         self.assertNotRegex(printed, r"between nodes|\binfo\b|\.\d{7}")
         self.assertEqual({node for event in self.report()["events"] if " -> " in event["text"] for node in event["text"].split(" -> ")},
                          {"workload", "n0"})
+        # Each operation is one moment and one request, without the packets that open and close its connection.
+        report = self.sh("gyre explain")
+        self.assertEqual(report.split("\n", 1)[1].count("page-0"), 2, report)
+        self.assertNotIn("port 8000", report)
 
     @runs.long
     def test_looking_into_a_container(self):

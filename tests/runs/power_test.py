@@ -83,7 +83,7 @@ class PowerFailures(runs.RunsTestCase):
                                    '{"at": "2900ms", "f": "power-off", "nodes": ["n0"]}\n{"at": "2990ms", "f": "power-on"}\n')
         self.gyre("test", "-w", "g-set", "--bin", runs.built("cpp-g-set"), "--node-count", 1, "--time-limit", 3,
                   "--rpc-timeout", 0.5, "--faults", "faults.jsonl", "--seed", 1, status=1)
-        self.assertRegex(self.gyre("explain", status=0).out, r"\*\*2\.9\d+ s\*\*  Power: n0")
+        self.assertRegex(self.gyre("explain", status=0).out, r"\*\*2\.9\d+ s\*\*  gyre cuts the power of n0")
 
     def test_only_a_power_failure_changes_the_boot_id(self):
         self.write("node", f"#!/bin/sh\ncat /proc/sys/kernel/random/boot_id >&2\nexec {runs.built('cpp-echo')}\n", 0o755)

@@ -10,6 +10,7 @@
 #include "tests/checkers/notation.h"
 #include "tests/golden/golden.h"
 #include "tools/explain/story/evidence.h"
+#include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/markdown.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/possible_values.h"
@@ -42,6 +43,15 @@ TEST_CASE("operations in words") {
     CAPTURE(row.words);
     CHECK(InWords(FindWorkload(row.workload)->phrases, row.f, *ParseJson(row.value), "nothing") == Golden(row.words));
   }
+}
+
+TEST_CASE("each nemesis has a sentence") {
+  std::string sentences;
+  for (const Nemesis& nemesis : Nemeses()) {
+    Fault fault{.at = {}, .f = nemesis.begin.f, .kind = "", .details = *ParseJson(nemesis.begin.example)};
+    sentences += MomentOfFault({Instant(), Instant(), nemesis.name, fault}).text + " ";
+  }
+  CHECK(sentences == Golden("@fault-sentences"));
 }
 
 // Two nodes, and each process a client of its own.

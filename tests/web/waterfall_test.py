@@ -23,6 +23,11 @@ return [...document.querySelectorAll(".picture-of-failure .label, .picture-of-fa
   return lines.some((line) => Array.from({length: 200}, (_, i) => line.getPointAtLength(line.getTotalLength() * i / 199))
     .some((point) => point.x > x && point.x < x + width && point.y > y + 1 && point.y < y + height - 1));
 }).map((text) => text.textContent);"""
+# The words of operations that are less than 8 px from those of another.
+CROWDED = """
+const texts = [...document.querySelectorAll(".picture-of-failure .operation text")];
+const isNear = (a, b) => a.x < b.x + b.width + 8 && b.x < a.x + a.width + 8 && Math.abs(a.y - b.y) < 12;
+return texts.filter((a) => texts.some((b) => a !== b && isNear(a.getBBox(), b.getBBox()))).map((text) => text.textContent);"""
 
 
 class Waterfall(StackTestCase):
@@ -37,12 +42,12 @@ class Waterfall(StackTestCase):
         browser.size(1280, 900)
         browser.open(f"file://{self.path('report.html')}")
         browser.wait("document.querySelector('.request')")
-        self.assertRegex(browser.text(".request"), r"(?s)kill: store.*→ front.*order-\d+.*front → store.*refused")
+        self.assertRegex(browser.text(".request.main"), r"(?s)kill: store.*→ front.*order-\d+.*front → store.*refused")
         self.assertIn("kill: store", browser.text("#cause"))
-        self.assertLess(browser.js("return document.querySelector('.request').getBoundingClientRect().bottom;"), 900)
-        outer, inner = browser.js("return [...document.querySelector('.request').querySelectorAll('.call .track i')].map((e) => e.offsetWidth);")
+        self.assertLess(browser.js("return document.querySelector('.request.main').getBoundingClientRect().bottom;"), 900)
+        outer, inner = browser.js("return [...document.querySelector('.request.main').querySelectorAll('.call .track i')].map((e) => e.offsetWidth);")
         self.assertGreater(outer, inner)
-        browser.click(".call summary")
+        browser.click(".main .call summary")
         self.assertIn(MARKUP, browser.text(".call[open] pre:last-child"))
         self.assertEqual(browser.js("return document.images.length;"), 0)
         for scheme, width in ("light", 1280), ("dark", 400):
@@ -61,6 +66,9 @@ class Waterfall(StackTestCase):
         browser.open(f"file://{self.path('report.html')}")
         browser.wait("document.querySelector('.picture-of-failure .lane')")
         self.assertEqual(browser.js(CROSSED), [])
+        self.assertEqual(browser.js(CROWDED), [])
+        starts = browser.js("return [...document.querySelectorAll('.request h3 .quiet')].map((e) => parseFloat(e.textContent));")
+        self.assertEqual(starts, sorted(starts))
         return browser
 
     def test_one_scale_and_no_red_for_success(self):
@@ -68,7 +76,8 @@ class Waterfall(StackTestCase):
         shutil.copytree(f"{runs.HERE}/evidence/lost-order", self.scratch, dirs_exist_ok=True)
         self.write("more.jsonl", '{"at":"1.9s","f":"pause","nodes":["front"]}\n{"at":"2.4s","f":"resume"}\n' + self.read("faults.jsonl"))
         browser = self.open_report("--compose compose.yaml --client ./test.sh --faults more.jsonl --latency 10")
-        calls = [call for request in json.loads(self.sh("gyre explain --json"))["requests"] for call in request["calls"]]
+        requests = sorted(json.loads(self.sh("gyre explain --json"))["requests"], key=lambda request: request["from"])
+        calls = [call for request in requests for call in request["calls"]]
         rows = browser.js("""return [...document.querySelectorAll(".call")].map((call) =>
           [parseFloat(call.querySelector(".track i").style.width), getComputedStyle(call.querySelector(".result")).color]);""")
         scales = [width / (call["ended"] - call["start"]) for call, (width, _) in zip(calls, rows)]

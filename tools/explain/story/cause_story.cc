@@ -5,6 +5,7 @@
 
 #include "sim/base/concat.h"
 #include "tools/explain/story/cause_words.h"
+#include "tools/explain/story/fault_moments.h"
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/tellers.h"
 
@@ -133,7 +134,7 @@ void AddCause(const Cause& cause, const Evidence& evidence, Story* story) {
   for (const FaultSpan& fault : evidence.faults()) {
     const bool is_told = blame.event.kind == TraceEvent::Kind::kDeath && blame.event.time == fault.from;
     if (blame.changed.kind != TraceEvent::Kind::kFault || fault.from != blame.changed.time || is_told) continue;
-    story->moments.push_back({fault.from, Moment::Kind::kFault, AsSentence(InWords(fault))});
+    story->moments.push_back(MomentOfFault(fault));
   }
   for (const std::optional<EventSummary>& seen : {blame.earlier, std::optional(blame.event)}) {
     if (!seen.has_value() || seen->time > end || seen->kind == TraceEvent::Kind::kStart) continue;

@@ -7,25 +7,40 @@
 #include <set>
 #include <utility>
 
+#include "sim/base/check.h"
+#include "sim/faults/fault_names.h"
+#include "sim/faults/some_nodes.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
 #include "tools/explain/story/tellers.h"
+#include "tools/explain/words/template.h"
 #include "tools/search/changes.h"
 
 namespace gyre {
 namespace {
 
 constexpr size_t kMaxFaultMoments = 3;
-constexpr size_t kFaultColumns = 100;
+constexpr size_t kFaultColumns = 90;
 
-Moment MomentOfFault(const FaultSpan& fault) {
-  std::string text = InWords(fault);
-  if (text.size() > kFaultColumns) {
-    const size_t part = text.rfind("; ", kFaultColumns);  // between the blocked links of a partition
-    text = part == std::string::npos ? Shortened(text, kFaultColumns) : Concat(text.substr(0, part), "; and so on");
-  }
-  return {fault.from, Moment::Kind::kFault, AsSentence(std::move(text))};
-}
+// By nemesis. {details} is the fault's own description, which names its nodes.
+constexpr std::pair<std::string_view, std::string_view> kFaultSentences[] = {
+    {nemesis_name::kChildProcess, "gyre sends {details}."},
+    {nemesis_name::kClock, "The clock of {details}."},
+    {nemesis_name::kDisk, "gyre injects a disk fault on {details}."},
+    {nemesis_name::kHangUp, "Clients start to hang up on {details}."},
+    {nemesis_name::kKill, "gyre kills {details}."},
+    {nemesis_name::kLag, "gyre delays messages {details}."},
+    {nemesis_name::kMember, "gyre asks {details} to leave the cluster."},
+    {nemesis_name::kPartition, "gyre partitions the network: {details}."},
+    {nemesis_name::kPause, "gyre pauses {details}."},
+    {nemesis_name::kPower, "gyre cuts the power of {details}."},
+    {"reassign", "gyre stops {details} to reassign addresses."},
+    {"replace", "gyre stops {details} to change addresses."},
+    {nemesis_name::kReset, "gyre resets the connections of {details}."},
+    {nemesis_name::kRestart, "gyre restarts {details}."},
+    {nemesis_name::kSlow, "gyre slows {details}."},
+    {"upgrade", "gyre upgrades {details}."},
+};
 
 // A value that was written before all servers died, and read afterward, has crossed that fault wherever it was.
 void CrossTotalOutages(const Evidence& evidence, Story* story) {
@@ -48,13 +63,26 @@ void CrossTotalOutages(const Evidence& evidence, Story* story) {
 std::string NoteOnFaults(size_t count, bool is_crossed, bool is_shrunk, const RunConfig& config) {
   const std::string began = Concat(count == 1 ? "1 fault" : Concat(count, " faults"), " began before the failure");
   const std::string shrink = Concat("`", ProgramName(), " shrink`");
-  if (is_shrunk) return Concat(began, ". ", shrink, " could remove no more.");
+  if (is_shrunk) return Concat(shrink, " could not remove ", count == 1 ? "the fault." : Concat(count, " faults."));
   const std::string note = Concat(began, is_crossed ? ", and this one crossed its path." : ".");
   if (IsReduced(config)) return note;
   return Concat(note, " ", shrink, " will tell ", count == 1 ? "whether it is needed." : "which are needed.");
 }
 
 }  // namespace
+
+Moment MomentOfFault(const FaultSpan& span) {
+  const auto* row = std::ranges::find(kFaultSentences, span.name, [](const auto& each) { return each.first; });
+  CHECK_THAT(row != std::end(kFaultSentences), Concat("no sentence for the nemesis ", span.name));
+  std::string details = FindNemesisAct(span.fault.f)->words(span.fault);
+  if (details.size() > kFaultColumns) {
+    const size_t part = details.rfind("; ", kFaultColumns);  // between the blocked links of a partition
+    details = part == std::string::npos ? Shortened(details, kFaultColumns) : details.substr(0, part) + "; and so on";
+  }
+  // A run does not record whose clock such a fault changed.
+  if (span.fault.kind == kLeaders && span.fault.details.Find(kNodes) == nullptr) details += " (leaders only)";
+  return {span.from, Moment::Kind::kFault, FillTemplate(row->second, [&](std::string_view) { return details; })->text};
+}
 
 std::string_view ResultWithout(const FaultSpan& fault, const Story& story) {
   if (!story.cause.has_value()) return FaultNeed::kUntested;

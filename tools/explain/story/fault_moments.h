@@ -7,6 +7,9 @@
 
 namespace gyre {
 
+// The beginning of a fault as a sentence: "gyre kills n1 n2."
+Moment MomentOfFault(const FaultSpan& span);
+
 // The result of the run without the fault, as in FaultNeed.
 std::string_view ResultWithout(const FaultSpan& fault, const Story& story);
 

@@ -6,6 +6,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
+#include "checkers/user_call.h"
+#include "checkers/witness.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
 #include "tools/base/program_name.h"
@@ -13,6 +15,7 @@
 #include "tools/explain/story/pause_story.h"
 #include "tools/explain/story/phrases.h"
 #include "tools/explain/story/report_events.h"
+#include "tools/explain/story/tellers.h"
 #include "tools/explain/words/layout.h"
 #include "tools/resolve/run_options.h"
 #include "tools/trace/traffic.h"
@@ -47,8 +50,41 @@ std::string Row(const ReportEvent& event, size_t time_width) {
   return Concat(head, fate, "\n", below(event.body), below(after("=> ", event.response)), below(event.note));
 }
 
+bool IsMoment(const Operation& operation, const Story& story, const Evidence& evidence) {
+  return std::ranges::count(story.moments, evidence.Tell(operation), &Moment::text) > 0;
+}
+
+// An operation of a workload program needs no rows if a moment has its whole result, and the timeline has its request.
+void EraseToldOperations(const Story& story, const Evidence& evidence, std::vector<ReportEvent>* events) {
+  if (WorkloadNodeOf(evidence.config()) == nullptr) return;
+  for (const uint32_t invoke : story.operations) {
+    const Operation operation = evidence.OperationAt(invoke);
+    if (operation.end != OpType::kOk || !IsMoment(operation, story, evidence)) continue;
+    const Json result = UserResultOf(*operation.asked, *operation.value);
+    const bool has_request = std::ranges::any_of(story.requests, [&](const RequestTrace& request) {
+      return operation.from.ns() <= request.from && request.to <= operation.to.ns();
+    });
+    if (!has_request || Brief(result) != result.Dump()) continue;
+    std::erase_if(*events, [&](const ReportEvent& event) { return event.operation == invoke; });
+  }
+}
+
+// Whether the checker's text has only the headline, the summary and the operations of the moments.
+bool RepeatsStory(const Story& story, const Evidence& evidence) {
+  const std::optional<AnomalyWords> words =
+      WordsOf({story.kind, story.witness}, evidence.history(), evidence.options(), OpPositions::kOmitted);
+  if (!words.has_value() || !words->steps.empty() || story.witness.Find("why") != nullptr) return false;
+  if (AsSentence(words->what.text) != story.headline.text) return false;
+  if (!words->how.empty() && (!ShowsSummary(story) || story.why != SummaryOf(*words))) return false;
+  return std::ranges::all_of(OperationsOf(story.witness), [&](const NamedOperation& named) {
+    const Json holder = Json::ObjectOf({{"op", named.position}});
+    return NamesOperation(evidence, holder, "op") && IsMoment(OperationIn(evidence, holder, "op"), story, evidence);
+  });
+}
+
 std::string Timeline(const Story& story, const Evidence& evidence) {
-  const std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
+  std::vector<ReportEvent> events = ReportEventsOf(story, evidence);
+  EraseToldOperations(story, evidence, &events);
   std::string text;
   for (const ReportEvent& event : events) text += Row(event, ReportTime(events.back().time).size());
   return text;
@@ -152,9 +188,8 @@ std::string ToMarkdown(const Story& story, const Evidence& evidence, std::string
   text += "\n## Reproduce this run\n\n";
   if (HasShellCommand(config)) text += Concat("    ", ShellCommand(config), "\n");
   text += Concat("    ", ProgramName(), " replay ", RunWord(std::string(directory)), "\n");
-  text += "\nTo try a fix, change the program or rebuild its image, and run that replay. It exits with 0 if the run "
-          "passes.\n";
-  text += Concat("\n## What the checker says\n\n", Indented(story.reason));
+  text += "\nTo try a fix, rebuild the program or its image, and replay. A pass exits with 0.\n";
+  if (!RepeatsStory(story, evidence)) text += Concat("\n## What the checker says\n\n", Indented(story.reason));
   return text;
 }
 

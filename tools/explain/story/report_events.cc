@@ -139,8 +139,10 @@ std::vector<ReportEvent> ReportEventsOf(const Story& story, const Evidence& evid
   for (const uint32_t invoke : trail.operations) {
     const bool has_messages = WorkloadNodeOf(evidence.config()) == nullptr &&
                               std::count(story.operations.begin(), story.operations.end(), invoke) > 0;
+    const size_t first = events.size();
     AddOperationEvents(evidence.OperationAt(invoke), has_messages ? kOperationValueColumns : kMaxWireText, evidence,
                        &events);
+    for (size_t i = first; i < events.size(); ++i) events[i].operation = invoke;
   }
   for (const uint32_t number : trail.messages) {
     events.push_back(MessageEvent(number, story, evidence));

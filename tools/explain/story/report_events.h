@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ struct ReportEvent {
   std::string response = {};  // of a call
   uint32_t depth = 0;         // of a call
   bool is_blamed = false;
+  std::optional<uint32_t> operation = {};  // of an invocation or a completion: the position of the invocation
 };
 
 // In the order of time.

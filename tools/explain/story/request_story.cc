@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sim/history/packet.h"
 #include "tools/base/console.h"
 #include "tools/explain/story/call_words.h"
 #include "tools/explain/story/fault_moments.h"
@@ -126,6 +127,46 @@ std::vector<uint32_t> LinesOfRequests(const Story& story, const Evidence& eviden
   return lines;
 }
 
+// Whether the packet only opens or closes a connection without trouble. A decoded call's outcome covers that.
+bool IsRoutinePacket(uint32_t number, const Evidence& evidence) {
+  using Kind = Packet::Kind;
+  const TraceMessage& m = evidence.trace()->messages[number];
+  if (!m.is_packet || m.size > 0 || m.fate == Fate::kLost || m.sent_again) return false;
+  const std::string body = evidence.BodyOf(number);
+  PacketSummary packet;
+  if (!ParseSummary(body, &packet)) return false;
+  if (packet.kind == Kind::kSyn) return m.fate == Fate::kTaken;
+  return packet.kind == Kind::kAccept || packet.kind == Kind::kAck || packet.kind == Kind::kFin;
+}
+
+// The first packet with data in each direction stands for the call in the diagram.
+void AddPacketsOfCall(const ServiceCall& call, const Trace& trace, std::set<uint32_t>* packets) {
+  for (const uint32_t sender : {call.from, call.to}) {
+    const auto first = std::find_if(call.packets.begin(), call.packets.end(), [&](uint32_t number) {
+      const TraceMessage& packet = trace.messages[number];
+      return packet.from == sender && (packet.size > 0 || call.protocol == "tcp");
+    });
+    if (first != call.packets.end()) packets->insert(*first);
+  }
+}
+
+// A close may have been the story's only packet from the server, so each of its calls gets its response.
+void ReplaceRoutinePackets(const Evidence& evidence, Story* story) {
+  std::set<uint32_t> packets;
+  std::set<uint32_t> calls;
+  for (const uint32_t number : story->messages) {
+    if (IsRoutinePacket(number, evidence) && !std::ranges::binary_search(story->blamed, number)) continue;
+    packets.insert(number);
+    calls.insert(evidence.calls().CallOf(number));
+  }
+  for (const RequestTrace& request : story->requests) {
+    for (const CallSpan& span : request.spans) {
+      if (calls.contains(span.call)) AddPacketsOfCall(evidence.calls().calls[span.call], *evidence.trace(), &packets);
+    }
+  }
+  story->messages.assign(packets.begin(), packets.end());
+}
+
 Json FaultsOfRequest(const RequestTrace& request, const Evidence& evidence) {
   std::set<size_t> places;
   for (const CallSpan& span : request.spans) {
@@ -145,6 +186,7 @@ void AddRequests(const Evidence& evidence, Story* story) {
   story->requests = FollowRequests(*story, evidence);
   if (story->requests.empty()) return;
   AddCrossedFaults(evidence, story);
+  ReplaceRoutinePackets(evidence, story);
   const CallGraph& graph = evidence.calls();
   const bool is_test = !story->operations.empty() && !evidence.OperationAt(story->operations.back()).command.empty();
   if (is_test || WorkloadNodeOf(evidence.config()) != nullptr) {
@@ -172,16 +214,7 @@ void AddRequests(const Evidence& evidence, Story* story) {
   }
   for (const RequestTrace& request : story->requests) {
     for (const CallSpan& span : request.spans) {
-      const ServiceCall& call = graph.calls[span.call];
-      if (span.depth > 0 && !span.fault.has_value()) continue;
-      // The first packet with data in each direction stands for the call in the diagram.
-      for (const uint32_t sender : {call.from, call.to}) {
-        const auto first = std::find_if(call.packets.begin(), call.packets.end(), [&](uint32_t number) {
-          const TraceMessage& packet = evidence.trace()->messages[number];
-          return packet.from == sender && (packet.size > 0 || call.protocol == "tcp");
-        });
-        if (first != call.packets.end()) packets.insert(*first);
-      }
+      if (span.depth == 0 || span.fault) AddPacketsOfCall(graph.calls[span.call], *evidence.trace(), &packets);
     }
   }
   story->messages.assign(packets.begin(), packets.end());

@@ -123,6 +123,9 @@ Json MessagesOf(const Evidence& evidence, const std::vector<uint32_t>& numbers, 
       json.Set("port", PortOf(trace, m));
       json.Set("words", Shortened(PacketInWords(packet), kPacketColumns));
     }
+    if (const uint32_t call = evidence.calls().CallOf(number); call != kNoCall) {
+      json.Set("call", Json::Array{evidence.calls().calls[call].sent, evidence.calls().calls[call].ended});
+    }
     messages.push_back(std::move(json));
   }
   return messages;

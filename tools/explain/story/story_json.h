@@ -20,7 +20,8 @@ namespace gyre {
 //   its container is the client, and there is no node
 //  "sights": [{"from", "to", "text", "missed"}]: what these saw of one another, by their positions,
 //  "messages": [{"number", "sent", "ended", "from", "to", "label", "body", "fate": "taken" | "lost" | "under way",
-//   "reason", "news": its label says more than a size or "done", "client" if one end is one}],
+//   "reason", "news": its label says more than a size or "done", "client" if one end is one,
+//   "call": [start, end] of a decoded packet}],
 //  "traffic": [{"from", "to", "rare": [message], "packets", "directions": [{"from", "to", "port", "words"}]}]: packets
 //   from one moment to the next that are not among the messages, which have the "port" and "words" of those that are
 //  "lines": [{"time", "node", "text", "meaning", "rare"} | {"left_out"}]: the log; of common lines only some

@@ -8,7 +8,6 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
-#include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
 #include "tools/run/run.h"
 
@@ -41,6 +40,10 @@ std::string AsSentence(std::string text) {
   constexpr std::string_view kOpen = ".?!{[(,:=";
   if (!text.empty() && kOpen.find(text.back()) == std::string_view::npos) text += ".";
   return text;
+}
+
+std::string SummaryOf(const AnomalyWords& words) {
+  return AsSentence(EscapeForTerminal(words.how.substr(std::min(words.how.find_first_not_of(". "), words.how.size()))));
 }
 
 bool NamesOperation(const Evidence& evidence, const Json& witness, std::string_view member) {
@@ -107,8 +110,7 @@ void TellPlainly(const Anomaly& anomaly, const Evidence& evidence, Story* story)
   if (const auto words = WordsOf(anomaly, evidence.history(), options, OpPositions::kOmitted)) {
     story->headline = EscapeForTerminal(words->what);
     story->headline.text = AsSentence(std::move(story->headline.text));
-    story->why = AsSentence(
-        EscapeForTerminal(words->how.substr(std::min(words->how.find_first_not_of(". "), words->how.size()))));
+    story->why = SummaryOf(*words);
   } else {  // of a run that an earlier gyre stored
     story->headline.text = EscapeForTerminal(story->reason.substr(0, story->reason.find('\n')));
   }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tools/explain/story/story.h"
+#include "tools/explain/words/anomaly.h"
 
 namespace gyre {
 
@@ -31,6 +32,8 @@ Operation OperationIn(const Evidence& evidence, const Json& witness, std::string
 bool NamesOperation(const Evidence& evidence, const Json& witness, std::string_view member);
 // With a capital, unless it begins with a name, and a full stop.
 std::string AsSentence(std::string text);
+// The checker's evidence as a sentence; may be empty.
+std::string SummaryOf(const AnomalyWords& words);
 // Notes that the failing value's path crossed the fault that dropped this message, if a fault did.
 void AddCrossing(uint32_t message, const Evidence& evidence, Story* story);
 

@@ -32,7 +32,9 @@ void AddModelPath(Facts& facts, AnomalyWords* words) {
   const uint32_t wrong = facts.Operation("op");
   words->what = Marked(CallAt(facts, wrong), " returned ", MarkWrong(facts.InWords(facts.Get("result"))),
                        ", but the model expects ", MarkRight(Alternatives(facts, "expected")), ".");
-  words->how = Concat(" The model's state is ", Alternatives(facts, "states"), ".");
+  // Null is the state of a model that holds nothing.
+  const bool has_state = facts.List("states") != Json::Array{Json()};
+  if (has_state) words->how = Concat(" The model's state is ", Alternatives(facts, "states"), ".");
   const int64_t earlier = facts.Number("earlier");
   words->drawing = "\nThe longest order of the operations that the model accepts:";
   if (earlier > 0)

@@ -2,7 +2,7 @@
 // Drawn anew for each frame: it has some hundred elements at most.
 import {valueStretches} from "./cause.js";
 import {duration, svg, visible} from "./dom.js";
-import {BAND, HEAD, lanesOf, placeOf, wallsOf} from "./picture_lanes.js";
+import {BAND, GAP, HEAD, lanesOf, placeOf, wallsOf} from "./picture_lanes.js";
 import {evenScale, trueScale} from "./scale.js";
 import {operationText} from "./story_events.js";
 
@@ -29,6 +29,11 @@ function crosses([x1, y1, x2, y2], [left, top, right, bottom]) {
   const [across, down] = [range(x1, x2, left, right), range(y1, y2, top, bottom)];
   return Math.max(across[0], down[0], 0) <= Math.min(across[1], down[1], 1);
 }
+
+function overlap(a, b) { return a[0] < b[2] && b[0] < a[2] && a[1] < b[3] && b[1] < a[3]; }
+
+// Hides the lines that would pass through a text.
+function backing(x, y, width, height) { return svg("path", {class: "backing", d: `M${x - 2} ${y}h${width + 4}v${height}H${x - 2}z`}); }
 
 export function isWrong(story, operation) {
   return story.moments.some((moment) => moment.kind === "wrong" && moment.time === operation.to);
@@ -83,7 +88,7 @@ export class Picture {
       (isWrong(this.story, operation) && this.story.expected ? EXPECTED + this.story.expected : "");
     const extentOf = (operation, wide) => {
       const starts = Object.values(this.scales).map((each) => this.inside(each.x(operation.from), wide));
-      return [Math.min(...starts), Math.max(...starts) + wide + 12];
+      return [Math.min(...starts), Math.max(...starts) + wide + GAP];
     };
     this.layout = lanesOf({...this.story, ...this.cast}, this.nodes,
       {room: Math.min(width - this.left - 8, WIDEST_WORDS), widthOf: (text) => widthOf(text, WORDS), wordsOf, extentOf});
@@ -111,7 +116,7 @@ export class Picture {
   inside(x, wide) { return Math.max(Math.min(x, this.width - wide - 4), this.left); }
   isCrossed(box) { return this.arrows.some((arrow) => arrow && crosses([arrow.x1, arrow.y1, arrow.reach, arrow.y2], box)); }
   isFree(box) {
-    return !this.isCrossed(box) && !this.taken.some((other) => box[0] < other[2] && other[0] < box[2] && box[1] < other[3] && other[1] < box[3]);
+    return !this.isCrossed(box) && !this.taken.some((other) => overlap(box, other));
   }
   later(time) { return this.cursor !== null && time > this.cursor ? " later" : ""; }
   thing(key, time, kind, ...children) {
@@ -128,6 +133,7 @@ export class Picture {
       this.element.setAttribute(name, value);
     }
     this.arrows = story.messages.map((message) => this.arrow(message));
+    this.homes = story.operations.map((operation, i) => this.home(operation, i));
     const operations = story.operations.map((operation, i) => this.operation(operation, i));  // their words take room first
     const sights = this.sights();
     const values = this.values();
@@ -168,7 +174,9 @@ export class Picture {
       // The longest of the words that has room between the two.
       const text = (begin, end, ...words) => {
         const fitting = words.find((each) => widthOf(each, "12px") + 6 < end - begin);
-        return fitting ? svg("text", {class: "halo", x: (begin + end) / 2, y: HEAD - 12, "text-anchor": "middle"}, fitting) : null;
+        if (!fitting) return null;
+        const [x, wide] = [(begin + end) / 2, widthOf(fitting, "12px")];
+        return svg("g", {}, backing(x - wide / 2, HEAD - 22, wide, 12), svg("text", {x, y: HEAD - 12, "text-anchor": "middle"}, fitting));
       };
       if (to > from) {
         parts.push(svg("path", {class: "ruler", d: `M${x1 + 1} ${HEAD - 20}v8m0-4H${x2 - 1}m0-4v8`}), text(x1, x2, duration(to - from)));
@@ -240,7 +248,7 @@ export class Picture {
       const wide = widthOf(name, "12px");
       let x = from + 8;
       while (x + wide + 8 < to && this.isCrossed([x - 2, y - 7, x + wide + 2, y + 7])) x += 4;
-      const words = x + wide + 8 < to ? svg("text", {class: "halo", x, y: y + 4}, name) : null;
+      const words = x + wide + 8 < to ? [backing(x, y - 6, wide, 12), svg("text", {x, y: y + 4}, name)] : null;
       this.taken.push([from, y - 5, to, y + 5]);
       return this.thing(`fault ${number}`, fault.from, "fault", svg("rect", {x: from, y: y - 5, width: to - from, height: 10, fill: HATCH}), words);
     };
@@ -253,20 +261,28 @@ export class Picture {
     return [...walls, ...onNodes].filter(Boolean);
   }
 
+  // The box of an operation's words if they start above its bar, with a margin that other words keep out of.
+  home(operation, i) {
+    const {y, lines, lift} = this.layout.rows[i];
+    const wide = Math.max(...lines.map(({text}) => widthOf(text, WORDS)));
+    const at = this.inside(this.x(operation.from), wide);
+    return [at - GAP, y - 11 - lift - 18 * lines.length, at + wide + GAP, y - 12 - lift];
+  }
+
   operation(operation, i) {
     const {y, lines, lift} = this.layout.rows[i];
     const wrong = isWrong(this.story, operation);
     const x = this.x(operation.from);
     const width = Math.max(this.x(operation.to) - x, 4);
     const tall = operation.end === "fail" ? 5 : 10;  // not by colour alone
-    const wide = Math.max(...lines.map(({text}) => widthOf(text, WORDS)));
-    // Above the start of the bar, or as near to it as the arrows leave room.
-    const top = y - 11 - lift - 18 * lines.length;
-    const isFree = (start) => this.isFree([start - 2, top, start + wide + 2, y - 12 - lift]);
+    const [left, top, right, bottom] = this.homes[i];
+    const wide = right - left - 2 * GAP;
+    // Above the start of the bar, or as near to it as the arrows and the words of other operations leave room.
+    const isFree = (start) => this.isFree([start - 2, top, start + wide + 2, bottom]) &&
+      !this.homes.some((other, j) => j !== i && overlap([start, top, start + wide, bottom], other));
     const starts = Array.from({length: 2 * Math.ceil((wide + width) / 8) + 4}, (_, step) => this.inside(x + (step % 2 ? -4 : 4) * step, wide));
-    const at = starts.filter((start) => start + wide > x - 16 && start < x + width + 16).find(isFree) ?? this.inside(x, wide);
-    // An arrow that cannot be avoided passes behind the words.
-    const backing = isFree(at) ? null : svg("path", {class: "backing", d: `M${at - 2} ${top}h${wide + 4}V${y - 12 - lift}H${at - 2}z`});
+    const at = starts.filter((start) => start + wide > x - 16 && start < x + width + 16).find(isFree) ?? left + GAP;
+    this.homes[i] = [at - GAP, top, at + wide + GAP, bottom];
     const ownLength = operationText(operation).length;  // behind it comes what it should have shown
     const words = lines.map(({text, begin}, number) => {
       const base = top + 13 + 18 * number;
@@ -279,7 +295,8 @@ export class Picture {
       svg("rect", {x, y: y - tall, width, height: tall, rx: 2}),
       // It only waited while silence is folded away.
       this.bursts.slice(1).map(([next], number) => [this.bursts[number][1], next]).filter(([from, to]) => operation.from <= from && to <= operation.to)
-        .map(([from, to]) => svg("path", {class: "waits", d: `M${this.x(from)} ${y - tall / 2}H${this.x(to)}`})), backing, words);
+        .map(([from, to]) => svg("path", {class: "waits", d: `M${this.x(from)} ${y - tall / 2}H${this.x(to)}`})),
+      backing(at, top + 2, wide, bottom - top - 1), words);
   }
 
   // What operations saw of one another, between their bars. Each has a place of its own on a bar.
@@ -305,8 +322,8 @@ export class Picture {
   // The line of a message, from (x1, y1) to (reach, y2). Returns null if the picture does not have the message.
   arrow(message) {
     const [x1, x2] = [this.x(message.sent), this.x(Math.max(message.ended, message.sent))];
-    const y1 = placeOf(message.from, message.to, message.sent, this.story, this.layout);
-    const y2 = placeOf(message.to, message.from, message.ended, this.story, this.layout);
+    const y1 = placeOf(message.from, message.to, message.sent, message.call, this.story, this.layout);
+    const y2 = placeOf(message.to, message.from, message.ended, message.call, this.story, this.layout);
     if (message.sent >= this.end || y1 === undefined || y2 === undefined) return null;
     const isLate = message.fate !== "lost" && message.ended > this.end;  // still in flight at the failure
     const arrived = message.fate === "taken" && !isLate;

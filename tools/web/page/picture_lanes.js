@@ -5,6 +5,7 @@ const LINE = 18;        // px of a line of an operation's words
 const MOST_WORDS = 3;   // lines of them
 const SIGHTS = 24;      // px between operations for what they saw of one another
 
+export const GAP = 20;   // px between the words of two operations
 export const HEAD = 50;  // px above the rows, for the moments and the lengths of time
 export const BAND = 26;  // px of the band of what the key could hold
 
@@ -85,11 +86,12 @@ export function lanesOf(story, nodes, text) {
 }
 
 // Where a message begins or ends: on its node's lane, or on that of the client that it belongs to. The message of a
-// driver belongs to the operation that is open at that time, and has no place if there is none.
-export function placeOf(name, peer, time, {operations, driver}, {rows, lanes}) {
+// driver belongs to an operation that is open at that time, best for its whole call. It has no place if there is none.
+export function placeOf(name, peer, time, call, {operations, driver}, {rows, lanes}) {
   if (lanes.has(name)) return lanes.get(name).y;
   if (name !== driver) return rows[operations.findIndex(({client}) => client === name)]?.y;
-  const open = [...operations.keys()].filter((i) => operations[i].from <= time && time <= operations[i].to);
+  const openFor = ([from, to]) => [...operations.keys()].filter((i) => operations[i].from <= from && to <= operations[i].to);
+  const open = [...openFor(call ?? [time, time]), ...openFor([time, time])];
   return rows[open.find((i) => operations[i].node === peer) ?? open[0]]?.y;
 }
 

@@ -4,6 +4,7 @@ import {duration, el, visible} from "./dom.js";
 import {secondsText} from "./story_events.js";
 
 const MAX_INDENT = 8;
+const MAX_EARLIER_ROWS = 6;  // more would push the most relevant request off the first screen
 
 // `axis` has the start of the request, and the length of time that a track stands for.
 // The content security policy forbids style attributes, so the position is set through the DOM.
@@ -34,22 +35,26 @@ function callRow(axis, call) {
     whole(call.request, call.request_body), call.failed || !call.response ? whole(call.result) : whole(call.response, call.response_body));
 }
 
-function requestElement(request, length) {
+function requestElement(request, length, isMain) {
   const axis = {from: request.from, length};
   const notes = [secondsText(request.from), request.repeats ? `${request.repeats + 1} times with the same result` : "",
     request.left_out ? `without ${request.left_out} of its calls` : ""];
-  return el("div", {class: "request"},
+  return el("div", {class: isMain ? "request main" : "request"},
     el("h3", {}, el("span", {}, visible(request.title)), el("span", {class: "quiet"}, notes.filter(Boolean).join(", "))),
     request.faults.map((fault) => faultRow(axis, fault)), request.calls.map((call) => callRow(axis, call)));
 }
 
-// Returns null for a story without decoded requests.
+// The requests are in the order of time. Returns null for a story without decoded requests.
 export function waterfallElement({requests = []}) {
   if (!requests.length) return null;
   const length = Math.max(1, ...requests.map(({from, to}) => to - from));
-  const [first, ...others] = requests.map((request) => requestElement(request, length));
+  const sorted = requests.toSorted((a, b) => a.from - b.from);
+  const elements = sorted.map((request) => requestElement(request, length, request === requests[0]));
+  const main = sorted.indexOf(requests[0]);
+  const earlier = elements.slice(0, main);
+  const rows = sorted.slice(0, main).reduce((sum, {calls, faults}) => sum + 1 + calls.length + faults.length, 0);
   const ruler = el("div", {class: "span ruler"}, el("span", {}, "From → to"), el("span", {}, "Request"), el("span", {}, "Response"),
     el("span", {class: "ticks"}, el("span", {}, "0"), el("span", {}, duration(length / 2)), el("span", {}, duration(length))), el("time", {}, "Took"));
-  return el("section", {id: "waterfall", "aria-label": "Requests across services"}, ruler, first,
-    others.length ? el("details", {open: true}, el("summary", {}, `Related requests: ${others.length}`), others) : null);
+  return el("section", {id: "waterfall", "aria-label": "Requests across services"}, ruler,
+    rows > MAX_EARLIER_ROWS ? el("details", {}, el("summary", {}, `Earlier requests: ${main}`), earlier) : earlier, elements.slice(main));
 }

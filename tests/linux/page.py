@@ -1,4 +1,4 @@
-"""The tables of docs/internals/linux-comparison.md, made from the rows."""
+"""The table of docs/internals/linux-comparison.md, made from the rows."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ _TABLES = re.compile(r"(?<=<!-- rows -->\n).*?(?=<!-- end of rows -->)", re.S)
 
 
 def tables() -> str:
-    text = ""
+    """Names the rows that differ. Limits describes those differences, and the rows' files have the claims."""
+    text = "\n| topic | rows | rows that differ on purpose |\n|---|---|---|\n"
     for group, title in table.GROUPS.items():
-        text += f"\n### {title}\n\n| on Linux | in gyre |\n|---|---|\n"
-        for row in table.rows().values():
-            if row.group == group:
-                text += f"| {row.title} | {row.differs or 'the same'} |\n"
+        rows = {name: row for name, row in table.rows().items() if row.group == group}
+        differing = ", ".join(f"`{name}`" for name, row in rows.items() if row.differs)
+        text += f"| [{title}](../../tests/linux/{group}.py) | {len(rows)} | {differing or 'none'} |\n"
     return text + "\n"
 
 

@@ -119,7 +119,8 @@ class PowerFailures(runs.RunsTestCase):
         wrong = ("--", "--bug", "acknowledges-first")
         Message("explains-read-null").assert_in(self.gyre(*run, *wrong, status=1).out)
         self.gyre(*run, "--parity", "maelstrom", *wrong, status=0)  # Maelstrom never looks.
-        self.gyre(*run, status=0)
+        result = self.gyre(*run, "--disk", "posix", status=0)
+        self.assertNotIn("no effect", result.out + result.err)
 
     def test_many_files_without_a_sync(self):
         """A few are named, and the rest counted. Where gyre may not open them all, the run says so, and is not exact."""

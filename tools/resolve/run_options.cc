@@ -275,7 +275,9 @@ void NoteIdleFaults(const RunConfig& run, OtherWords* words) {
   if (run.late != kUsualLate && run.thread_schedule != kLateSchedule) {
     words->notes.push_back("--late has no effect: it needs --thread-schedule late.");
   }
-  if (run.disk != RunConfig().disk && !asked_for(nemesis_name::kPower)) {
+  const auto cuts_power = [](const Fault& fault) { return &NemesisOf(fault) == &NemesisOf(nemesis_name::kPower); };
+  if (run.disk != RunConfig().disk && !asked_for(nemesis_name::kPower) &&
+      std::ranges::none_of(run.faults_by_hand, cuts_power)) {
     words->notes.push_back("--disk has no effect: it needs --nemesis power.");
   }
 }

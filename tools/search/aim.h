@@ -24,11 +24,11 @@ class PauseTargets;
 // Gives each seed of `gyre run` its overrides. All seeds share one calibration run, which has no pauses.
 class PauseAimer {
  public:
-  // REQUIRES: a node takes aimed pauses.
   explicit PauseAimer(RunConfig config) : config_(std::move(config)) { config_.runner_start = {}; }
 
   bool NeedsCalibration(uint64_t seed) const;
-  // Makes the calibration run in this process, once. REQUIRES: this process has no other children.
+  // Makes the calibration run in this process, once.
+  // REQUIRES: a node takes aimed pauses, and this process has no other children.
   void Calibrate();
   // The run for that seed. An even seed picks only short pauses at random, and gets a few targeted long pauses as
   // overrides. Calibrates if necessary.

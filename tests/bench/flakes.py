@@ -190,7 +190,7 @@ def needed_delay(gyre: str, tree: Tree, seed: int, others: list[str]) -> str:
         cause = json.loads(path.read_text(encoding="utf-8"))
     if cause["kind"] != "pauses":
         return f"fails without pauses: {cause['kind']}"
-    spans = [event["span"] for event in cause["events"] if event["kind"] in PAUSE_EVENTS]
+    spans = [event["span_ns"] for event in cause["events"] if event["kind"] in PAUSE_EVENTS]
     return f"needs {'' if cause['is_smallest'] else 'at most '}{sum(spans) / 1e6:.3f} ms in {len(spans)} pauses"
 
 

@@ -18,6 +18,8 @@ constexpr int64_t kLooksOfTurn = 2'000;
 constexpr int64_t kLinesOfPause = 400;
 constexpr size_t kLinesBeforePause = 40;
 constexpr int kMaxRewatches = 12;
+// An unfinished search leaves hundreds of pauses. Later ones get ever fewer looks, so that the total is bounded.
+constexpr int64_t kPausesWithAllLooks = 3;
 // Python's switch interval, and how far a wait for its lock may differ from that.
 constexpr int64_t kSwitchInterval = 5'000'000;
 constexpr int64_t kClockReadTime = 5'000;
@@ -68,8 +70,9 @@ void PauseWatch::PlanPause(const Thread& thread) { planned_[thread.ordinal] = Li
 
 void PauseWatch::BeginPause(const Thread& thread, const PlannedPause& pause) {
   turns_left_[thread.ordinal] = 2;
-  looks_left_ = kLooksOfPause;
   if (++pauses_ <= kMaxRewatches) node_.lines->WatchAll(thread);
+  const int64_t rank = std::max<int64_t>(pauses_, kPausesWithAllLooks);
+  looks_left_ = std::max(looks_left_, kLooksOfPause * kPausesWithAllLooks * kPausesWithAllLooks / (rank * rank));
   lines_left_ = kLinesOfPause;
   const LastLine& last = of_thread_[thread.ordinal];
   const bool has_run_line = last.turn == node_.turns;

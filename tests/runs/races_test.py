@@ -233,15 +233,17 @@ class Races(RacesTestCase):
         self.assertEqual({out.splitlines()[0] for out in outputs}, {"listeners: 1", "listeners: 2"})
 
     def test_files_with_the_same_name_are_told_apart(self) -> None:
-        for directory, text in (("src", "extern int done;\nvoid* work(void* p) {\n  done = 1;\n  return p;\n}\n"),
+        # The main thread waits for the worker's first line, so that the report has a line of each file.
+        for directory, text in (("src", "extern int done;\nvoid* work(void* p) {\n  done = 1;\n  done = 2;\n  return p;\n}\n"),
                                 ("tests", "#include <pthread.h>\nint done;\nvoid* work(void*);\nint main(void) {\n"
-                                 "  pthread_create(&(pthread_t){0}, 0, work, 0);\n  usleep(100);\n  return !done;\n}\n")):
+                                 "  pthread_create(&(pthread_t){0}, 0, work, 0);\n  do usleep(100); while (!done);\n"
+                                 "  return done != 2;\n}\n")):
             os.mkdir(self.path(directory))
             self.write(f"{directory}/worker.c", text)
         subprocess.run("cc -g -w -pthread src/worker.c tests/worker.c -o race".split(), cwd=self.scratch, check=True)
         self.run_command("./race")
         out = self.gyre("bisect", status=None).out
-        self.assertRegex(out, r"(?m)^  tests/worker.c:7 .*return !done;")
+        self.assertRegex(out, r"(?m)^  tests/worker.c:7 .*return done != 2;")
         self.assertNotRegex(out, r"(?m)^  worker.c")
 
     def test_an_installed_tool_needs_no_debug_information(self) -> None:
@@ -395,7 +397,7 @@ class Suites(RacesTestCase):
     @runs.long
     def test_tests_are_listed_by_their_delay_with_their_own_commands(self) -> None:
         self.write("deadlines.py", TWO_DEADLINES)
-        out = self.run_command("--keep-going", "--seeds", "1-12", PYTHON, "-S", "deadlines.py").out
+        out = self.run_command("--keep-going", "--seeds", "1-30", PYTHON, "-S", "deadlines.py").out
         self.assertEqual(re.findall(r"(?m)^(test_\w+) \(", out), ["test_short", "test_long"])
         for name, line in zip(("test_short", "test_long"), re.findall(r"Search only this test:  (.*)", out), strict=True):
             alone = self.gyre(*shlex.split(line)[1:], status=1).out

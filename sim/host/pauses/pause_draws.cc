@@ -85,7 +85,8 @@ DrawnPause PauseDraws::At(const PausePoint& point, uint64_t index, Draw& draw) c
   if (style_ == Style::kWokenFirst && point.wakes && draw.Below(1 + every) == 0 && draw.Below(4) != 0) {
     // A woken Python thread needs the interpreter's lock, which the waker still holds.
     const bool gives_lock = point.has_bytecodes && draw.Below(2) == 0;
-    return gives_lock ? DrawnPause{kUntilLockIsAskedFor, {.bytecodes = 1}} : DrawnPause{Span(point, draw), {.steps = 1}};
+    return gives_lock ? DrawnPause{kUntilLockIsAskedFor, {.bytecodes = 1}}
+                      : DrawnPause{Span(point, draw), {.steps = 1}};
   }
   if (!IsLate(point, draw)) return {};
   if (point.has_bytecodes && point.longest >= kUntilLockIsAskedFor && draw.Below(2) == 0) {

@@ -48,9 +48,9 @@ struct PassedPoint {
   int64_t bytecodes = 0;  // that Python has run since the point before, beside other threads of its process
   uint64_t site = 0;      // its name, if the point is a line
   RunnerProgress runner = {};
-  uint32_t thread = 0;  // its ordinal
+  uint32_t thread = 0;      // its ordinal
   bool is_handoff = false;  // the thread begins a turn, or may wake another thread
-  Duration slack = {};  // until the last deadline of the node that a pause here could outlast
+  Duration slack = {};      // until the last deadline of the node that a pause here could outlast
 };
 
 // A thread's arrival at one of the user's lines, or at a sampled site, at which a pause could begin.

@@ -398,7 +398,7 @@ struct RunConfig {
   // The run has not happened yet, and episodes or bursts will add to `faults`. A stored run never has this
   // (fault_schedule.h).
   bool awaits_episodes = false;  // not stored
-  // Of these, those of --faults. In run.json they are among the others.
+  // The faults from --faults. `faults` and run.json include them too.
   std::vector<Fault> faults_by_hand;  // not stored
   Duration service_time = Option(&service_time, Microseconds(50),
                                  {.name = "service-time",

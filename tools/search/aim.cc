@@ -52,9 +52,9 @@ constexpr int64_t kCalibratedHits = 16;  // of each line
 enum class Goal : uint8_t {
   kDeadlines,  // pauses that end just after a wait or a timeout; without those, as kOrders
   kOrders,     // many short pauses
-  kMargins,    // a few long pauses, for limits that only a look at the clock reveals
+  kMargins,    // a few long pauses, for a test that measures the elapsed time
 };
-// Seeds take turns, so that even a few seeds try each goal. The length is odd, because even seeds aim more often.
+// Goals rotate, so that a short search tries each. The length is odd, because odd seeds aim less often.
 constexpr Goal kGoals[] = {Goal::kOrders, Goal::kMargins,   Goal::kDeadlines, Goal::kDeadlines,
                            Goal::kOrders, Goal::kDeadlines, Goal::kMargins};
 
@@ -222,7 +222,7 @@ class PauseTargets {
 
   Duration longest_;
   Weighted<Burst> bursts_;
-  Weighted<size_t> waits_;                               // that a pause can outlast; the index of the burst before
+  Weighted<size_t> waits_;  // shorter than longest_; each is the index of the burst before it
   Weighted<std::pair<PassedPoint, int64_t>> stretches_;  // a point, and how many bytecodes followed it
   Groups by_thread_;                                     // its handoffs
   Groups by_site_;

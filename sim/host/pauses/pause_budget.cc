@@ -16,12 +16,12 @@ namespace {
 
 constexpr int64_t kBudgetsPerReserve = 10;
 constexpr int64_t kBudgetsPerFreePart = 4;
-constexpr int64_t kLongestOrderingPause = 4'200'000;  // ns; as the brief pauses at lines
+constexpr int64_t kLongestOrderingPause = 4'200'000;  // ns; just above the longest brief pause at a line
 constexpr int64_t kTimeToOvertake = 100'000;          // ns; about a hundred system calls
 // A pause within another pause is free, but must leave most of that pause to the threads that overtake.
 constexpr int64_t kNestedShares = 8;
-// With an empty budget, an average pause may take the rest divided by one of these.
-constexpr int64_t kThrifts[] = {0, 16, 256, 4096};
+// Each seed draws one rate. A higher rate drops more pauses as the budget empties.
+constexpr int64_t kSavingRates[] = {0, 16, 256, 4096};
 // One in so many of the pauses that the node cannot afford still lets the runnable threads go first.
 constexpr uint64_t kPausesPerYield = 4;
 constexpr int64_t kYield = 1'000;  // ns
@@ -66,9 +66,9 @@ int64_t AffordableSpan(NodeState& node, const DrawnPause& pause, Draw& draw) {
   if (budget.spent <= free_part) return std::min(span, left + overlap);
   if (span <= kLongestOrderingPause) span = SpanToOvertake(node, span, overlap);
   if (span <= overlap) return span;
-  const int64_t thrift = kThrifts[Draw(node.config->seed, "thrift", 0).Below(std::size(kThrifts))];
+  const int64_t rate = kSavingRates[Draw(node.config->seed, "thrift", 0).Below(std::size(kSavingRates))];
   const double emptiness = static_cast<double>(budget.spent - free_part) / static_cast<double>(whole - free_part);
-  const int64_t share = left / (1 + static_cast<int64_t>(static_cast<double>(thrift) * emptiness));
+  const int64_t share = left / (1 + static_cast<int64_t>(static_cast<double>(rate) * emptiness));
   const int64_t cost = span - overlap;
   if (cost <= left && draw.Between(1, cost) <= share) return span;
   return pause.distance.bytecodes == 0 && draw.Below(kPausesPerYield) == 0 ? kYield : 0;

@@ -409,7 +409,7 @@ TEST_CASE("a search without end is given up, and says so") {
 TEST_CASE("a search stops at the first step beyond its budget") {
   // Eight concurrent calls that commute, so most steps reach a known place. No state allows the call after them.
   constexpr uint32_t kCalls = 8;
-  LinearProblem problem{.pure = std::vector<bool>(kCalls + 1, false)};
+  LinearProblem problem{.calls = {}, .pure = std::vector<bool>(kCalls + 1, false)};
   for (uint32_t i = 0; i < kCalls; ++i) problem.calls.push_back({.invoke = i, .ret = kCalls + i, .kind = i});
   problem.calls.push_back({.invoke = 2 * kCalls, .ret = 2 * kCalls + 1, .kind = kCalls});
   const auto transition = [&](uint32_t state, uint32_t kind) { return kind == kCalls ? kIllegal : state + 1; };

@@ -13,7 +13,7 @@ TEST_CASE("an outage keeps the first of its strongest reactions") {
   const std::vector<std::string> nodes = {"n0", "n1", "n2"};
   const auto at = [](int64_t seconds) { return Instant() + Seconds(seconds); };
   OutageWatch watch(&nodes);
-  watch.Begin({.f = "kill"}, Json::ObjectOf({{"n0", "killed"}}), at(1));
+  watch.Begin({.at = {}, .f = "kill", .kind = ""}, Json::ObjectOf({{"n0", "killed"}}), at(1));
   watch.OnNewLink(1, 2, at(2));
   watch.OnLog(1, "peer is unreachable\n", at(3));
   watch.OnLog(2, "starting an election\n", at(4));

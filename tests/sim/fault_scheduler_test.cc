@@ -1,0 +1,102 @@
+#include "sim/faults/fault_scheduler.h"
+
+#include <doctest/doctest.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "sim/faults/bursts.h"
+#include "sim/faults/episodes.h"
+#include "sim/faults/fault_names.h"
+#include "sim/faults/some_nodes.h"
+
+namespace gyre::fault_scheduler_test {
+namespace {
+
+constexpr Duration kElectionTime = Seconds(2);
+
+EpisodeConfig ThreeNodes(const char* nemesis) {
+  const NodeNameList nodes = {"n0", "n1", "n2"};
+  EpisodeConfig config;
+  config.options.faults = {nemesis};
+  config.groups = {nodes};
+  config.allowed[nemesis] = nodes;
+  config.time_limit = Seconds(60);
+  return config;
+}
+
+bool Pauses(const Fault& fault, const std::string& node) {
+  return fault.f == act_name::kPause && NamesIn(fault) == NodeNameList{node};
+}
+
+// A cluster that always serves. n0 leads, until a pause of n0 alone has lasted for kElectionTime. Then n1 leads.
+std::vector<Fault> FaultsFrom(FaultScheduler& scheduler, size_t enough = SIZE_MAX) {
+  std::vector<Fault> faults;
+  bool has_elected = false;
+  while (const std::optional<Duration> now = scheduler.next_look()) {
+    if (faults.size() >= enough) break;
+    if (!faults.empty() && Pauses(faults.back(), "n0") && *now >= faults.back().at + kElectionTime) has_elected = true;
+    const SystemView view = {.now = *now,
+                             .served_since = now,
+                             .nodes = {{"n0", {.leads = !has_elected}}, {"n1", {.leads = has_elected}}, {"n2", {}}},
+                             .setup_time = Seconds(1),
+                             .has_written = true,
+                             .served = 1000};
+    for (Fault& fault : scheduler.Look(view, *now).faults) faults.push_back(std::move(fault));
+  }
+  return faults;
+}
+
+TEST_CASE("episodes hold a fault of the leader until the election, and sometimes hit the new leader") {
+  EpisodeConfig config = ThreeNodes(nemesis_name::kPause);
+  config.options.targets = {kLeaders};
+  int too_short = 0;
+  int held = 0;
+  int at_new_leader = 0;
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    CAPTURE(seed);
+    Episodes episodes(seed, config);
+    const std::vector<Fault> faults = FaultsFrom(episodes, 3);
+    REQUIRE(faults.size() > 2);
+    REQUIRE(Pauses(faults[0], "n0"));
+    const Duration length = faults[1].at - faults[0].at;
+    // A fault that is meant to be too short for a reaction lasts a 48th of the time limit at most.
+    if (length <= Milliseconds(1260)) {
+      ++too_short;
+      continue;
+    }
+    ++held;
+    CHECK(length > kElectionTime);
+    if (Pauses(faults[2], "n1") && faults[2].at < faults[0].at + kElectionTime + Milliseconds(330)) ++at_new_leader;
+  }
+  CHECK(held > 3 * too_short);
+  CHECK(too_short > 0);
+  CHECK(at_new_leader > 2);
+}
+
+TEST_CASE("in some seeds, bursts delay a few messages for longer than the lag lasts") {
+  int seeds = 0;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    Bursts bursts(seed, ThreeNodes(nemesis_name::kLag));
+    const std::vector<Fault> faults = FaultsFrom(bursts);
+    std::optional<Fault> open;
+    bool is_overtaken = false;
+    // These lags have no id, so that their end does not release the messages in flight.
+    for (const Fault& fault : faults) {
+      if (!fault.id.empty()) continue;
+      REQUIRE(fault.f == (open.has_value() ? act_name::kStopLag : act_name::kStartLag));
+      if (open.has_value()) is_overtaken |= Duration(open->details.Find("by")->AsInt()) > fault.at - open->at;
+      open = open.has_value() ? std::nullopt : std::optional(fault);
+    }
+    CHECK_FALSE(open.has_value());
+    if (is_overtaken) ++seeds;
+  }
+  CHECK(seeds >= 5);
+  CHECK(seeds <= 15);
+}
+
+}  // namespace
+}  // namespace gyre::fault_scheduler_test

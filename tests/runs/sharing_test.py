@@ -74,7 +74,8 @@ class Sharing(runs.RunsTestCase):
                 paths[-1].symlink_to(target)
         for _ in range(6):
             secrets.append(word(draw.randint(12, 40)))
-            self.env["V" + word(7).upper() + "_0"] = draw.choice(["{}", "https://example.invalid/{}", "a=1;b={}"]).format(secrets[-1])
+            # The X keeps the name from ending like that of a secret, such as PW. The test would not get that variable.
+            self.env["V" + word(7).upper() + "X_0"] = draw.choice(["{}", "https://example.invalid/{}", "a=1;b={}"]).format(secrets[-1])
         self.track("planted", "".join(f"{path}\n" for path in paths))
         self.env["PLANTED"] = os.fspath(self.project / "planted")
         return secrets

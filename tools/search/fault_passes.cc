@@ -49,6 +49,38 @@ bool IsSeparable(const RunConfig& config, const Episode& episode, size_t act) {
   return !HasUsersTest(config) && config.faults[act].id.empty();
 }
 
+// Returns whether an episode was removed. The last episodes before the failure are the most likely to be needed.
+bool RemoveEpisodes(Shrinker& shrinker) {
+  const std::vector<Fault> faults = shrinker.best().faults;
+  const std::vector<Episode> episodes = EpisodesOf(shrinker.best());
+  std::vector<double> weights;
+  for (size_t i = 0; i < episodes.size(); ++i) {
+    weights.push_back(shrinker.shows_in_main_phase() ? 1 / static_cast<double>(episodes.size() - i) : 1);
+  }
+  shrinker.Remove(episodes, NeedOf(std::move(weights), 1), [&](const std::vector<Episode>& kept) {
+    std::vector<size_t> acts;
+    for (const Episode& episode : kept) acts.insert(acts.end(), episode.acts.begin(), episode.acts.end());
+    return WithActs(shrinker.best(), faults, std::move(acts));
+  });
+  return shrinker.best().faults.size() < faults.size();
+}
+
+// Returns whether an act was removed. A fault without its end lasts until the end of the main phase.
+bool RemoveActs(Shrinker& shrinker) {
+  const RunConfig left = shrinker.best();
+  std::vector<double> need(left.faults.size(), 1);
+  for (const Episode& episode : EpisodesOf(left)) {
+    for (const size_t act : episode.acts) need[act] = IsSeparable(left, episode, act) ? 0.3 : 1;
+    if (IsBeginning(left.faults[episode.acts[0]]) && HasUsersTest(left)) need[episode.acts[0]] = 1;
+  }
+  shrinker.Remove(left.faults, need, [&](std::vector<Fault> kept) {
+    RunConfig config = shrinker.best();
+    config.faults = std::move(kept);
+    return config;
+  });
+  return shrinker.best().faults.size() < left.faults.size();
+}
+
 // Finds the least size that fails, to within about 3%. That is a threshold if a smaller size has passed.
 void ShortenFault(Shrinker& shrinker, FaultSize fault) {
   constexpr Duration kSmallest = Milliseconds(100);
@@ -82,32 +114,13 @@ RunConfig WithTimeSpan(RunConfig config, Duration from, Duration limit) {
   return WithActs(config, config.faults, std::move(acts));
 }
 
-// Removes whole episodes, of which the last ones before the failure are the most likely to be needed. Then it removes
-// single acts. A fault without its end lasts until the end of the main phase.
 void RemoveFaults(Shrinker& shrinker) {
-  const std::vector<Fault> faults = shrinker.best().faults;
-  const std::vector<Episode> episodes = EpisodesOf(shrinker.best());
-  std::vector<double> weights;
-  for (size_t i = 0; i < episodes.size(); ++i) {
-    weights.push_back(shrinker.shows_in_main_phase() ? 1 / static_cast<double>(episodes.size() - i) : 1);
+  RemoveEpisodes(shrinker);
+  if (shrinker.best().faults.size() > kFewItems) return;
+  // A fault that has lost its end lasts longer, which can make another episode unnecessary.
+  for (bool has_changed = true; has_changed;) {
+    has_changed = RemoveActs(shrinker) && EpisodesOf(shrinker.best()).size() > 1 && RemoveEpisodes(shrinker);
   }
-  shrinker.Remove(episodes, NeedOf(std::move(weights), 1), [&](const std::vector<Episode>& kept) {
-    std::vector<size_t> acts;
-    for (const Episode& episode : kept) acts.insert(acts.end(), episode.acts.begin(), episode.acts.end());
-    return WithActs(shrinker.best(), faults, std::move(acts));
-  });
-  const RunConfig left = shrinker.best();
-  std::vector<double> need(left.faults.size(), 1);
-  for (const Episode& episode : EpisodesOf(left)) {
-    for (const size_t act : episode.acts) need[act] = IsSeparable(left, episode, act) ? 0.3 : 1;
-    if (IsBeginning(left.faults[episode.acts[0]]) && HasUsersTest(left)) need[episode.acts[0]] = 1;
-  }
-  if (need.size() > kFewItems) return;
-  shrinker.Remove(left.faults, need, [&](std::vector<Fault> kept) {
-    RunConfig config = shrinker.best();
-    config.faults = std::move(kept);
-    return config;
-  });
   shrinker.has_minimal_faults = !shrinker.stopped();
 }
 

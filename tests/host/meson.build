@@ -46,18 +46,20 @@ foreach name, command : guest_lang
   test(name, guest_runner, args: command, depends: guest_lang_targets, suite: name.contains('py_') or name.contains('sh_') ? 'guests' : ['guests', 'languages'],
     timeout: 240)
 endforeach
-# Once more as an ordinary user, with a restored copy after each step.
-foreach i : range(guest_names.length())
-  if guest_names[i] not in guest_leaks and guest_names[i] not in ['fallocate_long', 'jit_timestamp']
-    test('copied_' + guest_names[i], as_user, args: [guest_runner, '-p', guest_targets[i]],
-      env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', guest_names[i] in busy_guests ? 'wide' : 'long'],
-      timeout: 120)
-  endif
-endforeach
-foreach name, command : guest_lang
-  test('copied_' + name, as_user, args: [guest_runner, '-p', command], depends: guest_lang_targets,
-    env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', 'wide'], timeout: 600)
-endforeach
+# Once more as an ordinary user, with a restored copy after each step. Only x86-64 has snapshots.
+if host_arch == 'x86_64'
+  foreach i : range(guest_names.length())
+    if guest_names[i] not in guest_leaks and guest_names[i] not in ['fallocate_long', 'jit_timestamp']
+      test('copied_' + guest_names[i], as_user, args: [guest_runner, '-p', guest_targets[i]],
+        env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', guest_names[i] in busy_guests ? 'wide' : 'long'],
+        timeout: 120)
+    endif
+  endforeach
+  foreach name, command : guest_lang
+    test('copied_' + name, as_user, args: [guest_runner, '-p', command], depends: guest_lang_targets,
+      env: {'GYRE_BUILD': meson.project_build_root()}, suite: ['guests', 'wide'], timeout: 600)
+  endforeach
+endif
 # Those whose threads or processes meet, once more in an order drawn from the seed. What they check holds in every order.
 foreach i : range(guest_names.length())
   if guest_names[i] in ['barrier', 'closed_meanwhile', 'cond_broadcast', 'cond_timed', 'epoll_shared', 'exclusives', 'exec_thread', 'exit_group_threads',

@@ -11,6 +11,10 @@ project('gyre', 'cpp',
 cpp = meson.get_compiler('cpp')
 # GCC 12 sees overlaps in std::string that are not there (its bug 105651).
 add_project_arguments(cpp.get_supported_arguments('-Wno-restrict'), language: 'cpp')
+if cpp.get_id() == 'gcc'
+  # Unlike Clang, GCC also warns of members that a designated initializer omits. CI builds the tests only with Clang.
+  add_project_arguments('-Wno-missing-field-initializers', language: 'cpp')
+endif
 if get_option('unity') != 'off'
   # A class of a .cc file may have members of that file's own types, though another file includes it then.
   add_project_arguments(cpp.get_supported_arguments('-Wno-subobject-linkage'), language: 'cpp')

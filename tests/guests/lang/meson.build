@@ -24,7 +24,8 @@ foreach script : [
 ]
   # Where a version manager puts a shell script in front of it, the system's own is meant.
   interpreter = find_program('/usr/bin' / script[1], script[1], required: false)
-  if interpreter.found()
+  # The tests of a cross build run on another machine, which may lack the interpreter.
+  if interpreter.found() and import('fs').exists(meson.get_external_property('sys_root', '') + interpreter.full_path())
     guest_lang += {script[0]: [interpreter.full_path(), lang_dir / script[2]]}
   else
     message('tests/guests: no @0@: @1@ not found@2@'.format(script[0], script[1],

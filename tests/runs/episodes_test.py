@@ -55,6 +55,8 @@ class Episodes(runs.RunsTestCase):
         self.write("down.jsonl", '{"at": "1s", "f": "kill", "nodes": ["n0"], "for": "18s"}\n')
         done, share = sweep("--nemesis-schedule", "episodes", "--faults", "down.jsonl")
         self.assertIn(f"Warning: {int(100 - 100 * share)}% of the echo operations failed or timed out", done.out)
+        done, _ = sweep("--nemesis-interval", 0.3, "--rpc-timeout", 0.02)
+        self.assertRegex(done.out, r"Remove\s+--nemesis-interval")
 
     def test_a_request_to_a_dead_node_fails_at_once(self):
         self.raft(1, "--nemesis", "kill", "--nemesis-schedule", "episodes")

@@ -65,6 +65,7 @@ void SweepExercise::Expect(const RunConfig& config) {
   options_ = {.has_faults = !faults.empty(),
               .has_real_servers = std::ranges::any_of(config.nodes, is_real),
               .has_several_servers = ServerNames(config.nodes).size() > 1,
+              .has_interval = config.nemesis.interval.has_value() && config.parity.empty(),
               .allows_long_outages = config.longest_outage > kLongestOrdinaryHold,
               .missing_faults = {}};
   if (!options_->has_several_servers || !config.parity.empty()) return;
@@ -177,10 +178,14 @@ std::string SweepExercise::WarningOfFailures() const {
     worst = name;
   }
   if (worst.empty()) return "";
+  const char* advice = "Raise --time-limit, so that the server has time to recover.";
+  // With an interval, each fault is active for half of the time, however long the run is.
+  if (options_->has_interval) advice = "Remove --nemesis-interval, so that the server has time to recover.";
+  if (options_->has_several_servers) {
+    advice = "Send requests to a node that can serve them, or use --fault-targets minority.";
+  }
   return Concat(percent, "% of the ", NameCell(worst), " operations failed or timed out, so the checks saw little. ",
-                options_->has_several_servers
-                    ? "Send requests to a node that can serve them, or use --fault-targets minority."
-                    : "Raise --time-limit, so that the server has time to recover.");
+                advice);
 }
 
 std::string SweepExercise::Warning() const {

@@ -40,6 +40,7 @@ class SweepExercise {
     bool has_faults = false;
     bool has_real_servers = false;
     bool has_several_servers = false;
+    bool has_interval = false;
     bool allows_long_outages = false;
     std::vector<std::string> missing_faults;
   };

@@ -528,9 +528,11 @@ class Libraries(OwnWorkloadTestCase):
 
 # The options of each service, in which BUG stands for a planted bug, and its bugs.
 SERVICES = {
-    "seats": ("-w ./seats.py --serve './seatd.py BUG' --node-count 3 --nemesis kill,partition", "late-confirm failover"),
+    "seats": ("-w ./seats.py --serve './seatd.py BUG' --node-count 3 --nemesis kill,partition --nemesis-interval 0.5",
+              "late-confirm failover"),
+    # The race needs a server that is mostly up.
     "jobs": ("-w ./jobs --serve './jobd BUG' --nemesis kill,pause", "forgets-leases racy-take"),
-    "orders": ("-w ./orders.js --compose compose.yaml --nemesis kill,partition", "double-charge forgets-outbox"),
+    "orders": ("-w ./orders.js --compose compose.yaml --nemesis kill,partition --nemesis-interval 0.5", "double-charge forgets-outbox"),
 }
 
 
@@ -542,7 +544,7 @@ class Services(OwnWorkloadTestCase):
     def sweep(self, name, bug, *more, status):
         with unittest.mock.patch.dict(os.environ, BUG=bug):
             self.gyre("sweep", *shlex.split(SERVICES[name][0].replace("BUG", bug)), "--time-limit", 5, "--rate", 20,
-                      "--nemesis-interval", 0.5, *more, status=status, timeout=3600)
+                      *more, status=status, timeout=3600)
 
     def cross(self, name, *options_of_correct):
         for bug in SERVICES[name][1].split():

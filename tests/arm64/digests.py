@@ -69,6 +69,8 @@ def compare(words):
 
 def main():
     os.chdir(ROOT)
+    # Both machines must run Debian's interpreters. Another build of Python behaves differently.
+    os.environ["PATH"] = "/usr/bin:" + os.environ["PATH"]
     words = sys.argv[1:]
     if words[:1] != ["--build"]:
         return compare(words)

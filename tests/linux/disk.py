@@ -32,13 +32,24 @@ _HEALTHY, _WRITES_FAIL, _READS_FAIL, _SLOW = range(4)
 _FAULTS = {"fsync-error": _WRITES_FAIL, "read-error": _READS_FAIL, "slow": _SLOW}
 
 
+def _grow_until_full(path: str) -> None:
+    file, size, part = os.open(path, os.O_WRONLY | os.O_CREAT), 0, SIZE
+    while part >= BLOCK:
+        try:
+            os.posix_fallocate(file, size, part)
+            size += part
+        except OSError:
+            part //= 2
+    os.close(file)
+
+
 class Disk:
     """An ext4, mounted at `folder`. All files that it needs are in `scratch`, another folder."""
 
     def __init__(self, scratch: str, folder: str) -> None:
         self.image, self.blank, self.log = (os.path.join(scratch, name) for name in ("image", "blank", "log"))
         self._folder = folder
-        self._filler = os.path.join(folder, "lost+found/filler")  # what the disk is full of
+        self._fillers: list[str] = []  # what the disk is full of
         with open(self.blank, "wb") as file:
             file.truncate(SIZE)
         subprocess.run(["mkfs.ext4", "-q", "-b", str(BLOCK), "-J", "size=4", "-E", "lazy_itable_init=0", self.blank], check=True)
@@ -69,19 +80,17 @@ class Disk:
 
     def mend(self) -> None:
         self._fault[0] = _HEALTHY
-        if os.path.exists(self._filler):
-            os.remove(self._filler)
+        while self._fillers:
+            os.remove(self._fillers.pop())
 
     def _fill(self) -> None:
-        """Takes all blocks that are free."""
-        file, size, part = os.open(self._filler, os.O_WRONLY | os.O_CREAT), 0, SIZE
-        while part >= BLOCK:
-            try:
-                os.posix_fallocate(file, size, part)
-                size += part
-            except OSError:
-                part //= 2
-        os.close(file)
+        """Takes all blocks that are free.
+
+        One file may leave the last block free, because its fifth extent needs a second block for the extent tree.
+        """
+        while not self._fillers or os.stat(self._fillers[-1]).st_blocks > 0:
+            self._fillers.append(os.path.join(self._folder, f"lost+found/filler{len(self._fillers)}"))
+            _grow_until_full(self._fillers[-1])
 
     def written(self) -> int:
         """How many bytes of the log there are: a moment at which the power may fail."""

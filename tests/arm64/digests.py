@@ -5,6 +5,8 @@ usage: digests.py [--quick] [WORD...]    (--quick: the first seed of each progra
        digests.py --build FOLDER ...     prints the digests of the gyre in that folder alone
 """
 
+import hashlib
+import json
 import os
 import re
 import subprocess
@@ -31,6 +33,8 @@ RUNS = [
     ("echo", "BUILD/tests/nodes/go-echo", []),
     ("echo", "BUILD/tests/nodes/java-echo", []),
 ]
+# The JVM sleeps at startup on x86-64 alone, which delays the whole run. All else in its history must be equal.
+STARTS_LATER_ON_X86_64 = "BUILD/tests/nodes/java-echo"
 # An emulator may need minutes for a step.
 COMMON = ["--node-count", "2", "--rate", "20", "--time-limit", "4", "--latency", "10", "--latency-dist", "exponential",
           "--step-wall-limit", "3600"]
@@ -43,6 +47,14 @@ def chosen(words):
     return [(run, seed) for run in RUNS if not words or any(word in run[1] for word in words) for seed in seeds]
 
 
+def history_digest(folder):
+    """A hash of a stored run's history, with times counted from the first operation."""
+    with open(f"{folder}/history.jsonl", encoding="utf-8") as file:
+        _header, *events = map(json.loads, file)
+    shifted = [{**event, "time": event["time"] - events[0]["time"]} for event in events]
+    return f"history of {len(events)} events {hashlib.sha256(json.dumps(shifted).encode()).hexdigest()[:32]}"
+
+
 def digest(build, run, seed):
     """What gyre prints as the run's digest, or the end of what it printed instead. The first seed is run twice."""
     workload, node, options = run
@@ -50,7 +62,10 @@ def digest(build, run, seed):
                str(seed), "--store", f"{build}/digests", *(["--doublecheck"] if seed == SEEDS[0] else [])]
     done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     found = re.search(r"determinism (\w+), digest ([0-9a-f]{32})", done.stdout)
-    return f"{found.group(2)} {found.group(1)}" if found else f"none, status {done.returncode}: {done.stdout.strip()[-200:]!r}"
+    if not found:
+        return f"none, status {done.returncode}: {done.stdout.strip()[-200:]!r}"
+    value = history_digest(f"{build}/digests/latest") if node == STARTS_LATER_ON_X86_64 else found.group(2)
+    return f"{value} {found.group(1)}"
 
 
 def compare(words):

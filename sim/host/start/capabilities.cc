@@ -187,7 +187,6 @@ constexpr char kNamespaces[] =
     "run as root, or allow user namespaces: sysctl kernel.unprivileged_userns_clone=1 (Debian), sysctl "
     "kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu); in a container: docker run --security-opt "
     "seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_ADMIN";
-constexpr char kNotOffered[] = "none: the CPU or the hypervisor does not support it";
 
 constexpr Row kRows[] = {
     {"calls without a stop", ProbeHandler, "lets nodes use sockets, pipes and files at full speed",

@@ -33,7 +33,7 @@ RUNS = [
     ("echo", "BUILD/tests/nodes/go-echo", []),
     ("echo", "BUILD/tests/nodes/java-echo", []),
 ]
-# The JVM sleeps at startup on x86-64 alone, which delays the whole run. All else in its history must be equal.
+# The JVM sleeps at startup only on x86-64, which delays the whole run. So its history is compared, not its digest.
 STARTS_LATER_ON_X86_64 = "BUILD/tests/nodes/java-echo"
 # An emulator may need minutes for a step.
 COMMON = ["--node-count", "2", "--rate", "20", "--time-limit", "4", "--latency", "10", "--latency-dist", "exponential",
@@ -56,7 +56,7 @@ def history_digest(folder):
 
 
 def digest(build, run, seed):
-    """What gyre prints as the run's digest, or the end of what it printed instead. The first seed is run twice."""
+    """The digest to compare and the run's grade, or the end of gyre's output if it has none. The first seed is run twice."""
     workload, node, options = run
     command = [f"{build}/gyre", "test", "-w", workload, "--bin", node.replace("BUILD", build), *COMMON, *options, "--seed",
                str(seed), "--store", f"{build}/digests", *(["--doublecheck"] if seed == SEEDS[0] else [])]

@@ -49,7 +49,7 @@ class Disk:
     def __init__(self, scratch: str, folder: str) -> None:
         self.image, self.blank, self.log = (os.path.join(scratch, name) for name in ("image", "blank", "log"))
         self._folder = folder
-        self._fillers: list[str] = []  # what the disk is full of
+        self._fillers: list[str] = []  # paths of the files that fill the disk
         with open(self.blank, "wb") as file:
             file.truncate(SIZE)
         subprocess.run(["mkfs.ext4", "-q", "-b", str(BLOCK), "-J", "size=4", "-E", "lazy_itable_init=0", self.blank], check=True)

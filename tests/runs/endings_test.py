@@ -11,6 +11,12 @@ import runs
 from golden import Message
 
 LONG = ("test", "-w", "broadcast", "--seed", "1", "--time-limit", "1000000", "--rate", "50", "--nodes", "n1,n2,n3")
+# Without the file $1, this node logs more than a pipe holds and then runs $2. With the file, it never finishes its first step.
+GATED_NODE = """#!/bin/bash
+if [ -e "$1" ]; then exec -a "$1" bash -c 'while :; do : </dev/null; done'; fi
+for line in {1..200}; do printf '%1000s\\n' padding; done >&2
+exec "$2"
+"""
 
 
 def processes():
@@ -54,11 +60,15 @@ class Endings(runs.RunsTestCase):
         self.temporary = self.path("temporary")
         os.mkdir(self.temporary)
 
-    def start(self, *words):
-        """A run that is well under way, and the processes that it has made."""
+    def spawn(self, *words):
         run = subprocess.Popen([runs.GYRE, *words], cwd=self.scratch, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                text=True, start_new_session=True, env=dict(os.environ, TMPDIR=self.temporary))
         self.addCleanup(lambda: (run.kill(), run.communicate()))
+        return run
+
+    def start(self, *words):
+        """A run that is well under way, and the processes that it has made. The run must not end by itself."""
+        run = self.spawn(*words)
         deadline = time.monotonic() + 30
         while len(descendants(run.pid)) < 6 and time.monotonic() < deadline:
             time.sleep(0.05)
@@ -144,10 +154,17 @@ class Endings(runs.RunsTestCase):
 
     @runs.long
     def test_control_c_in_a_double_check(self):
-        run, made = self.start(*LONG[:6], "60", *LONG[7:], "--doublecheck", "--bin", runs.built("cpp-broadcast"))
-        deadline = time.monotonic() + 60
-        while made & set(processes()) and time.monotonic() < deadline:
-            time.sleep(0.02)  # until the first run's nodes are gone
+        gate = self.path("gate")
+        run = self.spawn(*LONG[:6], "1", "--node-count", "1", "--doublecheck", "--log-stderr", "--step-wall-limit", "1000",
+                         "--bin", self.write("node.sh", GATED_NODE, 0o755), "--", gate, runs.built("cpp-broadcast"))
+        # The first run blocks on the full pipe, so only the second run sees the gate, at any speed of the machine.
+        log = (line for line in run.stderr if "padding" in line)
+        next(log)
+        self.write("gate", "")
+        for _ in range(199):
+            next(log)
+        while not runs.processes_of(gate) and run.poll() is None:
+            time.sleep(0.02)
         run.send_signal(signal.SIGINT)
         out, err = run.communicate(timeout=60)
         self.assertEqual(run.returncode, 130, out + err)

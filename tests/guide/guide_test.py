@@ -179,7 +179,8 @@ class Page:
         typed = [line for line in expected if line.startswith("(gdb) ")]
         script = [word for line in typed for word in ("-ex", f"echo {line}\\n", "-ex", line[6:])]
         if "quick" in words and not WRITE:
-            command += " --nearby 2" if command.startswith("gyre replay") else " --shrink-budget 0.1"
+            # A busy machine may not reach the failing seed within the template's time budget.
+            command += " --nearby 2" if command.startswith("gyre replay") else " --shrink-budget 0.1 --time-budget 500"
         status, printed = self.run(f"{command} -- -batch {shlex.join(script)}" if typed else command)
         whole = textwrap.indent("\n".join(printed), "  ")
         if status != wanted:

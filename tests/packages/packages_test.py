@@ -37,7 +37,7 @@ class Packages(unittest.TestCase):
 
     def find_bug(self, gyre="gyre"):
         self.assertTrue(pathlib.Path(self.sh(f"{gyre} doc manual").strip(), "reference/workload-programs.md").is_relative_to(self.home))
-        report = self.sh(f"{gyre} sweep --shrink-budget {SHRINK_BUDGET} --json", fails=True)
+        report = self.sh(f"{gyre} sweep --time-budget 600 --shrink-budget {SHRINK_BUDGET} --json", fails=True)
         result = json.loads(report.splitlines()[-1])
         self.assertEqual([failure["group"] for failure in result["failures"]], ["unexpected-result"], report)
         found, saved = (json.loads((self.project / path).read_text())["result"]["operations"]

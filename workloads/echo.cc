@@ -49,7 +49,8 @@ const RegisteredWorkload kRegistered({.protocol = &EchoProtocol(),
                                       .check = CheckEcho,
                                       .wrong_history = "0:echo'a' 0:ok{'echo':'b'}",
                                       .form = "echo",
-                                      .phrases = "echo: receives {echo}"});
+                                      .phrases = "echo: receives {echo}\n"
+                                                 "echo?: requests an echo of {}"});
 
 }  // namespace
 }  // namespace gyre::echo

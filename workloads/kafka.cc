@@ -258,7 +258,8 @@ const RegisteredWorkload kRegistered(
      .phrases = "send: {*}\n"
                 "poll: {*}\n"
                 "[send]: sends {2.1|2} to key {1}\n"
-                "[poll]: polls {1}",
+                "[poll]: polls {1}\n"
+                "[poll]?: polls",
      .options = "key-count key-dist key-dist-base max-writes-per-key writes-dist",
      .judge_options = "sub-via ww-deps",
      .compared = "bad-error-types error-types",

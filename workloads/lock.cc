@@ -128,6 +128,7 @@ const RegisteredWorkload kRegistered({.protocol = &LockProtocol(),
                                       .wrong_history = "0:acquire 0:ok[\"a\",1] 1:acquire 1:ok[\"b\",2]",
                                       .form = "acquire=list release write",
                                       .phrases = "acquire: gets the lock with token {1}\n"
+                                                 "acquire?: requests the lock\n"
                                                  "write: writes with token {0}\n"
                                                  "release: releases the lock",
                                       .options = "lock-promise"});

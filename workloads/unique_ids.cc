@@ -47,7 +47,8 @@ const RegisteredWorkload kRegistered(
      .check = CheckUniqueIds,
      .wrong_history = "0:gen 0:ok7 1:gen 1:ok7",
      .form = "generate",
-     .phrases = "generate: gets the id {}",
+     .phrases = "generate: gets the id {}\n"
+                "generate?: requests an id",
      .compared = "attempted-count acknowledged-count duplicated-count duplicated range"});
 
 }  // namespace

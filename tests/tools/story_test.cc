@@ -27,6 +27,7 @@ TEST_CASE("operations in words") {
     const char* f;
     const char* value;
     const char* words;
+    OpType end = OpType::kOk;
   } kRows[] = {
       {"lin-kv", "write", "[1,4]", "@writes-key"},
       {"lin-kv", "cas", "[1,[2,4]]", "@changes-key"},
@@ -38,10 +39,18 @@ TEST_CASE("operations in words") {
       {"kafka", "send", R"([["send","8",5]])", "@sends-key-2"},
       {"txn-list-append", "txn", R"([["append",3,1],["r",4,[1,2]]])", "@appends-key-reads-key"},
       {"unique-ids", "generate", "\"a\\u001b\"", "@gets-id"},
+      {"unique-ids", "generate", "null", "@requests-id", OpType::kInfo},
+      {"broadcast", "read", "null", "@reads-unknown-elements", OpType::kInfo},
+      {"g-set", "read", "null", "@reads-unknown-elements", OpType::kFail},
+      {"echo", "echo", "7", "@requests-echo", OpType::kInfo},
+      {"lock", "acquire", "null", "@requests-lock", OpType::kFail},
+      {"kafka", "poll", R"([["poll"]])", "polls", OpType::kInfo},
+      {"lin-kv", "read", "[1,null]", "@reads-unknown-value", OpType::kInfo},
+      {"lin-kv", "write", "[1,4]", "@writes-key", OpType::kInfo},
   };
   for (const auto& row : kRows) {
     CAPTURE(row.words);
-    CHECK(InWords(FindWorkload(row.workload)->phrases, row.f, *ParseJson(row.value), "nothing") == Golden(row.words));
+    CHECK(InWords(FindWorkload(row.workload)->phrases, row.f, *ParseJson(row.value), row.end) == Golden(row.words));
   }
 }
 

@@ -120,8 +120,7 @@ std::string Evidence::Does(const Operation& operation) const {
     return Concat("gets ", Brief(UserResultOf(*operation.asked, *operation.value)), " from ", call);
   }
   const WorkloadRow* row = FindWorkload(config_.workload);
-  return InWords(row == nullptr ? "" : row->phrases, operation.f, *operation.value,
-                 operation.end == OpType::kOk ? "nothing" : "something");
+  return InWords(row == nullptr ? "" : row->phrases, operation.f, *operation.value, operation.end);
 }
 
 std::string Evidence::Tell(const Operation& operation, const std::string& does) const {

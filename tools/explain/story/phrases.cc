@@ -46,13 +46,13 @@ const Json* PartOf(const Json& value, absl::string_view path) {
   return part;
 }
 
-std::string PartsInWords(std::string_view phrases, const Json& value, std::string_view null) {
+std::string PartsInWords(std::string_view phrases, const Json& value, OpType end) {
   std::string text;
   if (!value.is_array()) return Brief(value);
   for (const Json& part : value.AsArray()) {
     const Json* f = PartOf(part, "0");
     text += Concat(text.empty() ? "" : ", ",
-                   f != nullptr && f->is_string() ? InWords(phrases, Concat("[", f->AsString(), "]"), part, null)
+                   f != nullptr && f->is_string() ? InWords(phrases, Concat("[", f->AsString(), "]"), part, end)
                                                   : Brief(part));
   }
   return text;
@@ -128,17 +128,20 @@ std::string BodyInWords(const Trace& trace, size_t message, std::string_view bod
   return PacketInFull(packet, trace.endpoints[m.from].name, trace.endpoints[m.to].name);
 }
 
-std::string InWords(std::string_view phrases, std::string_view f, const Json& value, std::string_view null) {
-  absl::string_view phrase = PhraseOf(phrases, f);
+std::string InWords(std::string_view phrases, std::string_view f, const Json& value, OpType end) {
+  const bool has_result = end == OpType::kOk;
+  absl::string_view phrase = has_result ? "" : PhraseOf(phrases, Concat(f, "?"));
+  if (phrase.empty()) phrase = PhraseOf(phrases, f);
   if (phrase.empty()) return Concat(f, value.is_null() ? "" : " ", value.is_null() ? "" : Brief(value));
   const auto fill = [&](std::string_view name) -> std::optional<std::string> {
     if (name == "#") return value.is_array() ? Concat(value.AsArray().size()) : "no";
-    if (name == "*") return PartsInWords(phrases, value, null);
+    if (name == "*") return PartsInWords(phrases, value, end);
     const Json* part = nullptr;
     for (const absl::string_view path : absl::StrSplit(ToAbsl(name), '|')) {
       if (part == nullptr) part = PartOf(value, path);
     }
-    return part == nullptr || part->is_null() ? std::string(null) : Brief(*part);
+    if (part == nullptr || part->is_null()) return has_result ? "nothing" : "a value";
+    return Brief(*part);
   };
   return FillTemplate(ToStd(phrase), fill)->text;
 }

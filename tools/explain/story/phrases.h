@@ -7,13 +7,14 @@
 #include <vector>
 
 #include "sim/base/json.h"
+#include "sim/history/op.h"
 #include "tools/trace/trace.h"
 #include "tools/trace/traffic.h"
 
 namespace gyre {
 
-// "writes 4 to key 1". `null` is the word for what is null: "nothing", or "something" where no answer came.
-std::string InWords(std::string_view phrases, std::string_view f, const Json& value, std::string_view null);
+// "writes 4 to key 1". `end` is the operation's outcome. Only after kOk does `value` include a result.
+std::string InWords(std::string_view phrases, std::string_view f, const Json& value, OpType end);
 
 // A message in two or three words, to be written beside an arrow: "write 4", "request vote term 32". Its type, and what
 // it carries first of: a value, an error, a key, a term. `type` is for a body that is no object.

@@ -358,10 +358,11 @@ class Replay {
     if (Interrupted()) return ExitStatus::kInterrupted;
     if (recorded.expect.has_value()) {
       const SeedExpectation got = ExpectationOf(run.record.result);
-      const bool must_hold = MustHold(*recorded.expect, recorded.record);
+      const bool looks_fixed = !forced && LooksFixed(judgement.reproduction, *recorded.expect, got);
+      const bool must_hold = !looks_fixed && MustHold(*recorded.expect, recorded.record);
       const std::string_view otherwise = must_hold ? "NOT AS EXPECTED: should be " : "Formerly: ";
       console_.Print(Concat(got == *recorded.expect ? "As the seed file expects: " : otherwise,
-                            ToString(*recorded.expect), ".\n"));
+                            ToString(*recorded.expect), ".\n", looks_fixed ? kFixedSeedHint : ""));
     }
     const bool failed = judgement.reproduction == Reproduction::kNotReproduced ||
                         (judgement.reproduction == Reproduction::kOtherCalls && flags_.strict);

@@ -156,8 +156,7 @@ void Conclude(const std::string& path, const ReplaySeedsOptions& options, const 
   if (recorded.failure.has_value()) lines.insert(0, DescribeOtherFailure(*recorded.failure, outcome->result));
   const SeedExpectation got = ExpectationOf(outcome->result);
   const bool as_expected = got == *recorded.expect;
-  outcome->fixed = outcome->reproduction == Reproduction::kChanged && got.valid == Validity::kValid &&
-                   recorded.expect->valid == Validity::kInvalid;
+  outcome->fixed = LooksFixed(outcome->reproduction, *recorded.expect, got);
   outcome->outdated = !as_expected && !MustHold(*recorded.expect, recorded.record);
   if (!as_expected && !outcome->outdated) outcome->status = Worst(outcome->status, ExitStatus::kDisagrees);
   const std::string other =
@@ -203,8 +202,7 @@ std::string Summary(const std::map<size_t, SeedOutcome>& outcomes) {
   std::string text =
       Concat("\n", outcomes.size(), outcomes.size() == 1 ? " seed: " : " seeds: ", absl::StrJoin(parts, ", "), "\n");
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.fixed; })) {
-    text += "If that program was fixed, keep its seed as a test: set \"expect\" in the file to "
-            "{\"valid\": true, \"anomaly\": null}.\n";
+    text += kFixedSeedHint;
   }
   if (std::any_of(outcomes.begin(), outcomes.end(), [](const auto& each) { return each.second.outdated; })) {
     text += "An outdated seed may pass even though the bug is still there. Find a new failing seed with `gyre sweep`, "

@@ -120,4 +120,9 @@ ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& record
   return judgement;
 }
 
+bool LooksFixed(Reproduction reproduction, const SeedExpectation& expected, const SeedExpectation& got) {
+  return reproduction == Reproduction::kChanged && expected.valid == Validity::kInvalid &&
+         got.valid == Validity::kValid;
+}
+
 }  // namespace gyre

@@ -3,9 +3,11 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tools/store/run_record.h"
+#include "tools/store/seed_file.h"
 
 namespace gyre {
 
@@ -27,5 +29,11 @@ struct ReplayJudgement {
 // `forced`: decisions were, so that digests are not compared. Directories have the files of the two; empty: not kept.
 ReplayJudgement JudgeReplay(const RunRecord& recorded, const std::string& recorded_directory, const RunRecord& again,
                             const std::string& again_directory, bool forced);
+
+// Whether a changed program passes a seed file that expects a failure.
+bool LooksFixed(Reproduction reproduction, const SeedExpectation& expected, const SeedExpectation& got);
+inline constexpr std::string_view kFixedSeedHint =
+    "If that program was fixed, keep its seed as a test: set \"expect\" in the file to "
+    "{\"valid\": true, \"anomaly\": null}.\n";
 
 }  // namespace gyre

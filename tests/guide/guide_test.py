@@ -57,12 +57,13 @@ DIGEST = r"\b[0-9a-f]{32}\b"
 # Addresses depend on the compiler, and gdb's frame numbers on the debug information of the C library.
 # The line with the speedup, such as "16.5x", also has the wall-clock time.
 VARIES = re.compile("|".join([r"^.*\b\d[\d.,]*x\b.*$", STORED.pattern, DIGEST, r"\b0x[0-9a-f]{6,}\b|^#\d+ "]), re.M)
+WORD = re.compile(r"\S*\d (?:[mµn]?s|[kMG]?B)\b\S*|\S+")  # gyre keeps a number and its unit on one line.
 ANCHORS = {"top": r"\S", "verdict": r"^(VALID|INVALID|UNKNOWN)\b"}
 
 
 def is_wrapped(lines, at):
     """Whether line `at` continues in the next one, because the next word of its sentence did not fit."""
-    following = lines[at + 1].split() if at + 1 < len(lines) else []
+    following = WORD.findall(lines[at + 1]) if at + 1 < len(lines) else []
     line = lines[at].rstrip()
     return bool(following) and not line.endswith((".", "}")) and (
         len(line) <= COLUMNS <= len(line) + 1 + len(following[0]))

@@ -80,6 +80,9 @@ TEST_CASE("prose is wrapped, and data, tables and commands are not") {
     CHECK(WrapProse(kept, 12) == kept);
   }
   CHECK(Hanging("key  ", "one two three", 12) == "key  one two\n     three");
+  CHECK(WrapProse("9 runs, 2.9 s", 12) == "9 runs,\n2.9 s");
+  CHECK(WrapProse("it sent 48 kB, in 2000 steps", 12) == "it sent\n48 kB, in\n2000 steps");
+  CHECK(WrapProse("it failed 2 seeds", 12) == "it failed 2\nseeds");
 }
 
 }  // namespace

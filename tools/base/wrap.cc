@@ -1,7 +1,9 @@
 #include "tools/base/wrap.h"
 
 #include <algorithm>
+#include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
 
@@ -18,6 +20,27 @@ size_t WidthOf(std::string_view text) {
     }
   }
   return width;
+}
+
+bool IsUnit(std::string_view word) {
+  constexpr std::string_view kUnits[] = {"s", "ms", "µs", "ns", "B", "kB", "MB", "GB"};
+  const std::string_view bare = word.substr(0, word.find_first_of(",.:;)"));
+  return std::find(std::begin(kUnits), std::end(kUnits), bare) != std::end(kUnits);
+}
+
+// A number and its unit count as one word.
+std::vector<std::string> WordsToWrap(std::string_view text) {
+  std::vector<std::string> words;
+  bool follows_number = false;
+  for (const absl::string_view word : absl::StrSplit(ToAbsl(text), ' ')) {
+    if (follows_number && IsUnit(ToStd(word))) {
+      words.back() += Concat(" ", ToStd(word));
+    } else {
+      words.emplace_back(word);
+    }
+    follows_number = !word.empty() && absl::ascii_isdigit(word.back());
+  }
+  return words;
 }
 
 // Matches "Replay: gyre replay" and "Again: MODE=bad build/gyre test", but not "Hint: gyre does not".
@@ -53,8 +76,8 @@ std::string Hanging(std::string_view label, std::string_view text, size_t column
   std::string out(label);
   size_t column = indent;
   bool is_first = true;
-  for (const absl::string_view word : absl::StrSplit(ToAbsl(text), ' ')) {
-    const size_t width = WidthOf(ToStd(word));
+  for (const std::string& word : WordsToWrap(text)) {
+    const size_t width = WidthOf(word);
     if (!is_first && column + 1 + width > columns) {
       out.append("\n").append(indent, ' ');
       column = indent;
@@ -62,7 +85,7 @@ std::string Hanging(std::string_view label, std::string_view text, size_t column
       out.push_back(' ');
       ++column;
     }
-    out += ToStd(word);
+    out += word;
     column += width;
     is_first = false;
   }

@@ -11,7 +11,7 @@ namespace gyre {
 inline constexpr size_t kDefaultColumns = 80;
 
 // `label` followed by `text`, broken between words. Further lines are indented to the end of `label`. A word that is
-// longer than a line stays whole.
+// longer than a line stays whole. A number stays with its unit.
 std::string Hanging(std::string_view label, std::string_view text, size_t columns = kDefaultColumns);
 
 // Wraps each line of prose, and keeps its indentation. These lines stay as they are, because a line break would change

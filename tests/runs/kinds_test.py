@@ -204,6 +204,11 @@ class Project:
         printed = self.sh(f"gyre replay {self.run} --until {main / 1e9:.9f} --exec '{node}=echo $((6 * 7))' --pcap store/run.pcapng")
         self.case.assertEqual(printed, "42\n")
         self.sh(f"grep -q {node} store/run.pcapng")
+        # Clients and workload programs come after the servers.
+        node = self.record(self.run)["nodes"][-1]["name"]
+        printed = self.sh(f"gyre replay {self.run} --strict --strace {node}", status=1)
+        self.case.assertRegex(printed, r"(?m)^ +[\d.]+ \[\d+\] \w+\(")
+        Message("reproduced").assert_in(printed)
 
     def page(self):
         with subprocess.Popen([runs.GYRE, "serve", "--port", "0"], cwd=self.home, env=self.env, text=True,

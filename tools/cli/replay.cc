@@ -189,7 +189,7 @@ class Replay {
     absl::StatusOr<RunConfig> config = Changed(recorded->record, line_, console_);
     if (!config.ok()) return Refuse(config.status(), Cannot());
     if (!flags_.strace.empty()) {
-      const absl::Status status = CheckIsNode("--strace", flags_.strace, ServerNames(config->nodes));
+      const absl::Status status = CheckIsNode("--strace", flags_.strace, NodeNames(config->nodes));
       if (!status.ok()) return Refuse(status, ExitStatus::kUsage);
     }
     if (absl::Status status = look_.Check(*config); !status.ok()) return Refuse(status, ExitStatus::kUsage);

@@ -109,7 +109,8 @@ ProcessNode::ProcessNode(const HostConfig& config, const NodeFilters& filters, W
       shared_volumes_(shared_volumes),
       spec_(std::move(spec)),
       index_(index),
-      observed_(observed) {
+      observed_(observed),
+      created_at_(WallTime()) {
   real_time_ = RealtimeStartOf(config_);
   if (HasOwnDate()) real_time_ = *spec_.command->date * kSecond + PhaseOfClock(config_.seed);
   if (config_.disk_use.changes || config_.disk_use.reads) disk_ = std::make_unique<Disk>(config_, index_);
@@ -169,6 +170,7 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   progress_ = NodeProgress();
   must_terminate_ = false;
   process_faults_.clear();
+  StartFileClock();  // before the pipes exist, so that their times are replaced too
   if (!node.in.Open() || !node.out.Open(spec_.limits.output_bytes + 1) ||
       !node.err.Open(spec_.limits.output_bytes)) {
     return absl::ResourceExhaustedError(absl::StrCat("cannot create the pipes of node ", spec_.name, ": ",
@@ -184,7 +186,6 @@ absl::Status ProcessNode::Start(LocalInstant now, uint32_t incarnation, Files fi
   sandbox.stdout_write = speaks_no_protocol ? node.err.write_end() : node.out.write_end();
   sandbox.stderr_write = node.err.write_end();
   sandbox.real_directory = [&] { return directories_.For(index_, files); };
-  StartFileClock();
   node.disk = disk_.get();
   if (disk_ != nullptr) disk_->Restart();
   if (files == Files::kEmpty) {
@@ -240,7 +241,7 @@ SnapshotSubject ProcessNode::AsSnapshotSubject() {
 
 void ProcessNode::StartFileClock() {
   NodeState& node = *state_;
-  node.file_clock->real_start = EarliestFileTime();
+  node.file_clock->real_start = EarliestFileTime(created_at_);
   if (!spec_.container.has_value() && !spec_.command.has_value()) return;
   node.file_clock->project_time = ProjectTime(real_time_);
   NoteVirtualTime(node, node.file_clock->project_time);

@@ -98,6 +98,7 @@ class ProcessNode : public Node, public Machine {
   NodeSpec spec_;
   const uint32_t index_;
   Observed* const observed_;
+  const int64_t created_at_;  // real time; an earlier change of a file, such as a new store, is not part of the run
   StartDelays start_delays_;  // only a container of a Docker engine has them
   std::unique_ptr<NodeState> state_;
   ScopedFd volume_;         // holds the node's files, beyond its end

@@ -4,7 +4,7 @@ host_arch_tests = {
   'x86_64': files('x86_64/call_handler_test.cc', 'x86_64/instructions_test.cc'),
 }
 host_parts_test = executable('host_parts_test', host_arch_tests[host_arch],
-  'call_filter_test.cc', 'capabilities_test.cc', 'futex_key_test.cc',
+  'call_filter_test.cc', 'capabilities_test.cc', 'file_clock_test.cc', 'futex_key_test.cc',
   'life_test.cc', 'node_addresses_test.cc', 'node_state_test.cc', 'output_test.cc', 'packet_barrier_test.cc', 'processors_test.cc',
   'real_directory_test.cc',
   'sandbox_test.cc', 'tap_test.cc', 'vdso_test.cc',

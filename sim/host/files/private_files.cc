@@ -28,13 +28,6 @@ constexpr uint64_t kFirstMinor = 32;
 // Pipes and sockets have one numbering, whatever their devices.
 constexpr uint64_t kNoDevice = 0;
 
-// Makes the system call, since the vDSO's read of the counter may fault (code/counter_fault.h).
-int64_t WallTime() {
-  timespec now;
-  syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
-  return FromTimespec(now);
-}
-
 // The kernel's clock for files, which moves in ticks of its timer.
 int64_t CoarseWallTime() {
   timespec now;
@@ -42,8 +35,14 @@ int64_t CoarseWallTime() {
   return FromTimespec(now);
 }
 
-// Taken from the fine clock: since Linux 6.13 a file's time may be ahead of CoarseWallTime().
-const int64_t kOurStart = WallTime();
+// Returns a lower bound for all later file times. Since Linux 6.13, a change that follows a stat gets a fine-grained
+// time, which is the floor for all files (Documentation/filesystems/multigrain-ts.rst). Older kernels use the tick.
+int64_t NextFileTime(int scratch_file) {
+  struct stat status;
+  const bool is_stamped =
+      fstat(scratch_file, &status) == 0 && futimens(scratch_file, nullptr) == 0 && fstat(scratch_file, &status) == 0;
+  return is_stamped ? FromTimespec(status.st_ctim) : CoarseWallTime();
+}
 
 bool IsStream(const struct stat& status) {
   return (S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) && major(status.st_dev) == 0;
@@ -121,10 +120,19 @@ void RenumberFiles(const Renumbering& numbers, absl::flat_hash_map<FileId, Value
 
 }  // namespace
 
-int64_t EarliestFileTime() {
-  // A program that was saved just before gyre was called is older than this, even if that was within one tick.
-  while (CoarseWallTime() <= kOurStart) usleep(500);
-  return CoarseWallTime();
+// Makes the system call, since the vDSO's read of the counter may fault (code/counter_fault.h).
+int64_t WallTime() {
+  timespec now;
+  syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
+  return FromTimespec(now);
+}
+
+int64_t EarliestFileTime(int64_t after) {
+  const ScopedFd scratch_file(memfd_create("", MFD_CLOEXEC));
+  while (true) {
+    if (const int64_t time = NextFileTime(scratch_file.get()); time > after) return time;
+    usleep(500);
+  }
 }
 
 void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths) {

@@ -13,8 +13,11 @@
 
 namespace gyre {
 
-// What the kernel may stamp on a file from now on is at least this, since 1970.
-int64_t EarliestFileTime();
+// The machine's real time, in nanoseconds since 1970.
+int64_t WallTime();
+// Returns a time that separates file times: changes up to the WallTime `after` are earlier, and changes from now on are
+// not. This may wait for a tick of the kernel's timer.
+int64_t EarliestFileTime(int64_t after);
 // Notes which devices are the node's own, and which have files without a path. `paths`: directories that may be private
 // to it.
 void FindPrivateDevices(NodeState& node, const std::vector<std::string>& paths);

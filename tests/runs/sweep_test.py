@@ -109,6 +109,21 @@ class Sweep(runs.RunsTestCase):
         Message("done-before-4", finished=finished).assert_in(again.out)
         self.assertEqual(self.rows(name), self.whole("1-100"))
 
+    def test_nodes_do_not_see_results_being_written(self):
+        # Python lists a directory of modules again when its modification time changes. This node reports that time in its ids.
+        os.mkdir(self.path("project"))
+        self.write("project/node.sh", f"""#!/bin/bash
+seen=$(stat -L -c %.9Y {self.path("project")} /dev/stdout | xargs)
+while read -r line; do
+  [[ $line =~ '"src":'(\\"c[0-9]+\\").*'"type":"'([a-z]+).*'"msg_id":'([0-9]+) ]]
+  printf '{{"src":"n0","dest":%s,"body":{{"type":"%s_ok","in_reply_to":%s,"id":"%s"}}}}\\n' "${{BASH_REMATCH[@]:1}}" "$seen $((++count))"
+done
+""", 0o755)
+        for last in (8, 16):  # The second sweep resumes the first.
+            self.gyre("sweep", "-w", "unique-ids", "--bin", "project/node.sh", "--node-count", 1, "--time-limit", 2, "--fixed",
+                      "--seeds", f"1-{last}", "--jobs", 3, "--doublecheck", "--db", "project/x.db", "--store", "project/store", status=0)
+            self.assertEqual(sorted(os.listdir(self.path("project"))), ["node.sh", "store", "x.db"])
+
     def test_parts_are_merged_each_seed_once(self):
         whole = self.whole("1-30")
         for part in range(3):

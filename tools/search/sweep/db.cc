@@ -137,7 +137,17 @@ absl::Status SweepDb::CheckFormat() {
                                            "; use another file."));
 }
 
-SweepDb::~SweepDb() { sqlite3_close(db_); }
+SweepDb::~SweepDb() {
+  if (keeps_journal_) Execute("PRAGMA journal_mode = DELETE").IgnoreError();  // An empty journal is harmless.
+  sqlite3_close(db_);
+}
+
+// By default, SQLite creates and deletes its journal for each result. Running nodes would see that in the listing and
+// the modification time of the directory. Writing user_version creates the journal now, before any node runs.
+void SweepDb::KeepJournal() {
+  keeps_journal_ = true;
+  Execute("PRAGMA journal_mode = TRUNCATE; PRAGMA user_version = 0").IgnoreError();  // Add reports a full disk.
+}
 
 absl::StatusOr<std::string> SweepDb::config() {
   Statement statement(db_, "SELECT value FROM about WHERE name = 'config'");
@@ -164,7 +174,10 @@ absl::Status SweepDb::Claim(const std::string& config) {
     return absl::FailedPreconditionError(Concat(EscapeForTerminal(path_), " has results from a different sweep: ",
                                                 absl::StrJoin(differences, ", "), "; use another file."));
   }
-  if (AreOfOneProgram(*there, *here)) return absl::OkStatus();
+  if (AreOfOneProgram(*there, *here)) {
+    KeepJournal();
+    return absl::OkStatus();
+  }
   return absl::FailedPreconditionError(
       Concat(EscapeForTerminal(path_),
              " has results for a different program: the executable, its script or an image has "

@@ -45,12 +45,14 @@ class SweepDb {
   static absl::StatusOr<std::unique_ptr<SweepDb>> OpenWith(const std::string& path, int flags);
   absl::StatusOr<bool> HasAnything();  // any table
   absl::Status CheckFormat();
+  void KeepJournal();
   absl::Status NotOurs() const;
   absl::Status Execute(const char* sql);
   absl::Status Error(std::string_view action) const;
 
   const std::string path_;
   sqlite3* const db_;
+  bool keeps_journal_ = false;
 };
 
 // The outcome in a line of --out, or of the file.

@@ -67,7 +67,7 @@ class Endings(runs.RunsTestCase):
         return run
 
     def start(self, *words):
-        """A run that is well under way, and the processes that it has made. The run must not end by itself."""
+        """Starts a run, and returns it with its processes once the nodes are up. The run must not end by itself."""
         run = self.spawn(*words)
         deadline = time.monotonic() + 30
         while len(descendants(run.pid)) < 6 and time.monotonic() < deadline:

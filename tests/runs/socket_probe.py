@@ -3,6 +3,8 @@
 
 As a node of gyre, the first one of two probes the second one. With `--native FILE` the same is tried between two
 network namespaces of this machine, as root. Both write a line for each row: NAME = RESULT.
+
+A busy machine can delay either native process at any point. A row must wait for an event, never for a fixed time.
 """
 
 import errno
@@ -21,6 +23,8 @@ PEER, PEER_SIX = "10.0.0.2", "fd00::2"
 TCP, UDP = (socket.AF_INET, socket.SOCK_STREAM), (socket.AF_INET, socket.SOCK_DGRAM)
 UDP_SIX = (socket.AF_INET6, socket.SOCK_DGRAM)
 LINGER = struct.pack("ii", 1, 0)
+EVENT_TIMEOUT = 10  # seconds; only a row that fails waits this long
+may_read = threading.Event()
 
 
 def serve(connection):
@@ -42,10 +46,12 @@ def serve(connection):
             time.sleep(0.2)
         elif kind == b"p":
             connection.sendall(f"{connection.getpeername()[0]} {connection.getsockname()}".encode())
-        elif kind == b"s":  # reads late
-            time.sleep(1)
+        elif kind == b"s":  # reads only after "g"
+            may_read.wait()
             while connection.recv(1 << 20):
                 pass
+        elif kind == b"g":
+            may_read.set()
 
 
 def listen():
@@ -80,10 +86,15 @@ def to_end(connection):
     return data.decode()
 
 
-def polled(connection, events=select.POLLIN | select.POLLOUT | select.POLLRDHUP, wait=500):
+def polled(connection, events=select.POLLIN | select.POLLOUT | select.POLLRDHUP, wait=EVENT_TIMEOUT):
     poll = select.poll()
     poll.register(connection, events)
-    return [event for _, event in poll.poll(wait)]
+    return [event for _, event in poll.poll(wait * 1000)]
+
+
+def closed_by_peer(connection):
+    polled(connection, select.POLLRDHUP)
+    return connection
 
 
 def connect_without_blocking(port, family=socket.AF_INET, peer=PEER):
@@ -103,23 +114,40 @@ def half_closed(size, **where):
 
 
 def after_reset():
-    client = dial(b"r")
-    time.sleep(0.3)
+    client = closed_by_peer(dial(b"r"))
     results = [polled(client), client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)]
     for call in (lambda: client.recv(1), lambda: client.send(b"x"), client.getpeername):
         results.append(result(call))
     return results
 
 
-def fills_up():
-    client = dial(b"s", blocking=False)
+def send_until_blocked(client):
     size = 0
     try:
         while True:
             size += client.send(bytes(1 << 20))
     except BlockingIOError:
-        full = polled(client, select.POLLOUT, 0)
-    return size > 1 << 16, full, polled(client, select.POLLOUT, 5000)
+        return size
+
+
+def fills_up():
+    client = dial(b"s", blocking=False)
+    size = 0
+    # An ACK can free space after EAGAIN. POLLOUT is only wrong if the socket then accepts no data.
+    while (events := polled(client, select.POLLOUT, 0.3)) and (sent := send_until_blocked(client)):
+        size += sent
+    dial(b"g")
+    return size > 1 << 16, events, polled(client, select.POLLOUT)
+
+
+def shut_down_twice():
+    client = dial(b"e")
+    client.shutdown(socket.SHUT_RDWR)
+    # After SHUT_RDWR, poll does not show the arrival of the peer's FIN.
+    deadline = time.monotonic() + EVENT_TIMEOUT
+    while result(client.getpeername) != "ENOTCONN" and time.monotonic() < deadline:
+        time.sleep(0.01)
+    return result(client.getpeername), result(lambda: client.shutdown(socket.SHUT_RDWR))
 
 
 def edge_triggered():
@@ -127,18 +155,18 @@ def edge_triggered():
     epoll = select.epoll()
     epoll.register(client, select.EPOLLIN | select.EPOLLET)
     client.send(b"ab")
-    first = [event for _, event in epoll.poll(0.5)]
+    first = [event for _, event in epoll.poll(EVENT_TIMEOUT)]
     return first, client.recv(1), epoll.poll(0.05), client.recv(1), result(lambda: client.recv(1))
 
 
 def datagram(size, target=(PEER, 7000), kind=UDP):
     client = socket.socket(*kind)
-    client.settimeout(0.5)
+    client.settimeout(EVENT_TIMEOUT)
     client.sendto(b"d" * size, target)
     return len(client.recvfrom(1 << 16)[0])
 
 
-def nobody_listens(kind=UDP, peer=PEER, wait=0.5):
+def nobody_listens(kind=UDP, peer=PEER, wait=EVENT_TIMEOUT):
     client = socket.socket(*kind)
     client.settimeout(wait)
     client.connect((peer, 9))
@@ -205,14 +233,14 @@ def rows():
     for size in (0, 1, 1460, 65536, 1 << 20, 5 << 20):
         yield f"half-close after {size} bytes", lambda size=size: half_closed(size)
     yield "poll a new connection", lambda: polled(dial(b"e"))
-    yield "poll one that was closed by the peer", lambda: (lambda c: (time.sleep(0.2), polled(c)))(dial(b"p"))
+    yield "poll one that was closed by the peer", lambda: polled(closed_by_peer(dial(b"p")))
     yield "poll a listener", lambda: polled(socket.create_server(("0.0.0.0", 7001)), wait=0)
     yield "poll a socket that is nothing yet", lambda: polled(socket.socket(*TCP), wait=0)
     yield "a full buffer", fills_up
     yield "edge-triggered epoll", edge_triggered
     yield "read time-out", times_out
     yield "write after the own end", lambda: (lambda c: (c.shutdown(socket.SHUT_WR), c.send(b"x")))(dial(b"e"))
-    yield "shut down twice", lambda: (lambda c: (c.shutdown(socket.SHUT_RDWR), time.sleep(0.2), c.shutdown(socket.SHUT_RDWR)))(dial(b"e"))
+    yield "shut down twice", shut_down_twice
     yield "read of a socket that is not connected", lambda: socket.socket(*TCP).recv(1)
     yield "bind twice", lambda: socket.create_server(("0.0.0.0", 7000))
     yield "bind to the peer's address", lambda: socket.socket(*TCP).bind((PEER, 0))
@@ -249,10 +277,17 @@ def probe(out):
     print("done", file=out, flush=True)
 
 
+def start_and_wait(*command):
+    """Returns when the command has printed a line. The command must exit when its stdin is closed."""
+    process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    if not process.stdout.readline():
+        sys.exit(f"{command[0]} exited with {process.wait()}")
+    return process
+
+
 def native(path):
     """Runs the second machine in a child, in a network namespace at the other end of a cable."""
-    holders = [subprocess.Popen(["unshare", "-n", "-u", "-m", "sleep", "100"]) for _ in NAMES]
-    time.sleep(0.3)
+    holders = [start_and_wait("unshare", "-n", "-u", "-m", "sh", "-c", "echo ready; exec cat") for _ in NAMES]
     enter = [["nsenter", "-t", str(holder.pid), "-n", "-u", "-m"] for holder in holders]
     hosts = path + ".hosts"
     with open(hosts, "w") as file:
@@ -264,8 +299,7 @@ def native(path):
                   f"ip addr add fd00::{i + 1}/64 dev eth0 nodad; ip link set lo up; "
                   f"ip link set eth0 up; hostname {name}; mount --make-rprivate /; mount --bind {hosts} /etc/hosts")
         subprocess.run([*enter[i], "sh", "-c", script], check=True)
-    peer = subprocess.Popen([*enter[1], sys.executable, __file__, "--peer"])
-    time.sleep(0.5)
+    peer = start_and_wait(*enter[1], sys.executable, __file__, "--peer")
     with open(path, "w") as file:
         subprocess.run([*enter[0], sys.executable, __file__, "--probe"], stdout=file, check=True, timeout=60)
     for process in [peer, *holders]:
@@ -290,8 +324,10 @@ if sys.argv[1:2] == ["--native"]:
 elif sys.argv[1:2] in (["--peer"], ["--probe"]):
     listen()
     if sys.argv[1] == "--peer":
-        time.sleep(90)
-    probe(sys.stdout)
+        print("ready", flush=True)
+        sys.stdin.read()
+    else:
+        probe(sys.stdout)
     os._exit(0)
 else:
     node()

@@ -14,12 +14,17 @@ PROBE = os.path.join(runs.HERE, "socket_probe.py")
 
 # What differs between two network namespaces of this machine and two nodes, and why.
 REASONS = {
-    "refusals of 20 datagrams": "a kernel sends a few each second of its own clock",
     "all addresses of n2": "those of IPv4 come first, as many servers listen on no others",
-    "connect without blocking": "an answer takes time between nodes",
-    "the same without blocking": "an answer takes time between nodes",
     "tcp SO_SNDBUF": "buffers have one size, as the kernel would let them grow by its own clock",
     "tcp SO_RCVBUF": "as SO_SNDBUF",
+}
+# The results under gyre of the rows whose native result depends on real time.
+TIMING_DEPENDENT = {
+    # Linux limits the rate of ICMP errors.
+    "refusals of 20 datagrams": "20",
+    # Over a veth pair, the response usually arrives before connect returns.
+    "connect without blocking": "('EINPROGRESS', [], [4], 0, 0)",
+    "the same without blocking": "('EINPROGRESS', [], [28], 111, 103)",
 }
 
 
@@ -65,7 +70,7 @@ class Sockets(runs.RunsTestCase):
                                   timeout=100, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
         with open(native, encoding="utf8") as file:
-            expected = rows(file.read())
+            expected = rows(file.read()) | TIMING_DEPENDENT
         self.assertGreaterEqual(len(expected), 98)
         done, found = self.probed("--doublecheck")
         self.assertIn("determinism exact", done.out)

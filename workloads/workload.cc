@@ -39,7 +39,7 @@ GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload) {
                                            : Stagger("clients", MeanGap(options.rate), std::move(workload)));
 }
 
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, const ScriptFeed* script) {
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script) {
   SimulationLoad load;
   load.client = std::move(workload.client);
   load.opening = std::move(workload.opening);

@@ -86,6 +86,6 @@ struct Workload {
 GeneratorPtr MainPhase(const WorkloadOptions& options, GeneratorPtr workload);
 
 // The workload as the simulation takes it. If `script` is given, it replaces the generator in the main phase.
-SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, const ScriptFeed* script = nullptr);
+SimulationLoad MakeLoad(const WorkloadOptions& options, Workload workload, ScriptPlay* script = nullptr);
 
 }  // namespace gyre

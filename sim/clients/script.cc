@@ -12,8 +12,8 @@ namespace {
 
 class ScriptGenerator : public Generator {
  public:
-  ScriptGenerator(const ScriptFeed* feed, std::shared_ptr<Generator> workload)
-      : ops_(feed->ops), end_(feed->end), workload_(std::move(workload)) {}
+  ScriptGenerator(ScriptPlay* play, std::shared_ptr<Generator> workload)
+      : ops_(play->feed->ops), end_(play->feed->end), results_(play->results), workload_(std::move(workload)) {}
 
   // The alarms depend only on the times in the script. So a run with a Director and its replay have the same events.
   Generated Next(const GeneratorContext& context) override {
@@ -104,13 +104,13 @@ class ScriptGenerator : public Generator {
 
   const std::vector<ScriptedOp>& ops_;
   const Duration& end_;
+  std::map<uint64_t, Json>& results_;
   const std::shared_ptr<Generator> workload_;
   std::optional<Instant> start_;
   size_t next_ = 0;         // the first operation that is not due yet
   std::deque<size_t> due_;  // and not invoked yet; ascending
   size_t taken_ = 0;
   std::map<int32_t, size_t> in_flight_;  // by thread
-  std::map<uint64_t, Json> results_;     // of successful operations, by id
 };
 
 class RecordingGenerator : public Generator {
@@ -163,8 +163,8 @@ std::string TextOfLeaf(const Json& leaf) { return leaf.is_string() ? leaf.AsStri
 
 }  // namespace
 
-GeneratorPtr Scripted(const ScriptFeed* feed, std::shared_ptr<Generator> workload) {
-  return std::make_unique<ScriptGenerator>(feed, std::move(workload));
+GeneratorPtr Scripted(ScriptPlay* play, std::shared_ptr<Generator> workload) {
+  return std::make_unique<ScriptGenerator>(play, std::move(workload));
 }
 
 GeneratorPtr Recording(GeneratorPtr inner, ScriptFeed* recorded) {

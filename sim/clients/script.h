@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -51,10 +52,16 @@ struct ScriptFeed {
   Duration end;  // later operations are not invoked
 };
 
+// A script in one run.
+struct ScriptPlay {
+  const ScriptFeed* feed = nullptr;       // borrowed
+  std::map<uint64_t, Json> results = {};  // of the successful operations, by id
+};
+
 // Invokes each operation at its time, or as soon as its client is free and the operations that it waits for are
 // complete. An operation is skipped if it follows a result that is missing. `workload` is notified of all operations,
-// because its final phase depends on them. `feed` is borrowed.
-GeneratorPtr Scripted(const ScriptFeed* feed, std::shared_ptr<Generator> workload);
+// because its final phase depends on them. `play` is borrowed.
+GeneratorPtr Scripted(ScriptPlay* play, std::shared_ptr<Generator> workload);
 
 // Copies the invocations of `inner`, and the end of the main phase, to `recorded`, which is borrowed.
 GeneratorPtr Recording(GeneratorPtr inner, ScriptFeed* recorded);

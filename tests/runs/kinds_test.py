@@ -22,6 +22,7 @@ from kinds import KINDS, LANGUAGE_KINDS
 EXCEPTIONS = {
     "db_after_a_change": "gyre run stops at the first failure, and keeps no database",
     "against": "gyre run has no --against: run it in both checkouts",
+    "slow_restart": "these projects restart no server",
 }
 SEEDS = "--seeds 1-3 --jobs 1 --doublecheck-ratio 0"
 # Every node gets this secret: from the environment, from --env, or from the compose file.
@@ -159,6 +160,21 @@ class Project:
         printed = self.sh("gyre replay seeds/bug.json", self.fixed)
         Message("changed-since-run-recorded").assert_in(printed)
 
+    def slow_restart(self):
+        """The bug is still there, but the server restarts only after the last saved request."""
+        directory = self.copy("slow", has_bug=True)
+        for name, text in self.kind.files.items():
+            delay = 'ls /data/* && sleep 6' if name.endswith(".sh") else 'import time; os.path.exists("count") and time.sleep(6)'
+            self.case.write(f"slow/{name}", re.sub(r"(?m)^(?=.*# the bug$)", delay + "\n", text), 0o755)
+        self.build(directory)
+        # gyre can delay its own operations, but not the requests within a user's test.
+        has_users_test = "--client" in self.kind.options
+        printed = self.sh("gyre replay seeds/bug.json", directory, status=0 if has_users_test else 1)
+        if has_users_test:
+            Message("restart-not-checked").assert_in(printed)
+        else:
+            self.assert_names_failure(printed)
+
     def git_bisect(self):
         build = f"{self.kind.build} && " if self.kind.has_images else ""
         try:
@@ -286,7 +302,7 @@ class Project:
 # In the order in which they run, after `sweep` and `save`.
 CELLS = ("printed_seed", "printed_command", "replay_elsewhere", "moved_run", "pack", "debug", "replay_with_the_fix",
          "git_bisect", "shrink", "bisect", "explain", "look_in", "page", "junit", "against", "shared_start",
-         "db_after_a_change", "broken_system")
+         "db_after_a_change", "broken_system", "slow_restart")
 LANGUAGE_CELLS = CELLS[:CELLS.index("pack") + 1]
 # The kind of the default tests, which gets all cells.
 MAIN_KIND = "nodes"

@@ -80,6 +80,26 @@ class Orders(Changes):
         self.assertRegex(printed, r"is the first bad commit\n(?:.*\n){3}\n +commit 2\n")
 
 
+class SlowRestart(Changes):
+    """The sample server forgets a release in a restart. Only a request after the restart shows that."""
+
+    @runs.long
+    def test_a_slower_restart_is_not_a_fix(self):
+        server = "workload/seatd.py"
+        self.gyre("new", "python", "workload", status=0)
+        self.write("restart.jsonl", RESTART)
+        self.gyre("sweep", *runs.FIRST_FAILURE, "--seeds", "1-30", "--fixed", "-w", "workload/seats.py", "--serve", f"{server} 8000",
+                  "--concurrency", "1", "--rate", "20", "--time-limit", "0.8", "--faults", "restart.jsonl", status=1)
+        self.gyre("save", "store/latest", "bug.json", "--regression", "--nearby", "0", status=0)
+        self.edit(server, "        holders = json.load(saved)", "        holders = json.load(saved)\n    import time; time.sleep(6)")
+        self.replay("--nearby", "0", status=0)
+        done = self.replay("--nearby", "1", "--json", status=1)
+        Message("clients-wait-longer").assert_in(done.out)
+        Message("reproduced-digest").assert_in(self.gyre("replay", done.json()["variants"]["store"], "--strict", status=1).out)
+        self.edit(server, "del holders[seat]", "del holders[seat]; save()")
+        self.assertEqual(self.replay("--nearby", "1", "--json", status=0).json()["variants"]["passed"], 2)
+
+
 class RefusedWrite(Changes):
     def test_a_fix_may_refuse_the_only_write(self):
         self.write("cut.jsonl", json.dumps(CUT) + "\n")

@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <numeric>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "tools/variants/calibration.h"
+#include "tools/variants/misses.h"
 #include "tools/variants/node_map.h"
+#include "tools/variants/timing.h"
 #include "workloads/scripts.h"
 
 namespace gyre::variants_test {
@@ -87,6 +90,41 @@ TEST_CASE("variants stay within the faults that the user asked for") {
   CHECK(length > longest - Seconds(1));
 }
 
+TEST_CASE("a wait delays an operation and all later steps") {
+  RunConfig config = Cluster();
+  const SavedFailure failure = Measured(1, 1);
+  VariantMaker maker(&config, &failure);
+  maker.set_waits({{0, Seconds(10)}});
+  const RunConfig waiting = maker.Make(0).config;
+  CHECK(waiting.faults[0].at == Seconds(1));
+  CHECK(waiting.script->main[0].at == Seconds(12));
+  CHECK(waiting.faults[1].at == Seconds(13));
+  CHECK(waiting.time_limit == Seconds(14));
+}
+
+TEST_CASE("a wait is long only between faults") {
+  RunConfig config = Cluster();
+  CHECK(LongestWaitAt(config, Seconds(2), Seconds(60)) == Seconds(4));
+  CHECK(LongestWaitAt(config, Seconds(3), Seconds(60)) == Seconds(60));
+  AddNode({.name = "test", .traits = node_kind::kClient}, &config.nodes);
+  CHECK(LongestWaitAt(config, Seconds(2), Seconds(60)) == Duration());
+}
+
+TEST_CASE("a long script misses operations only if none succeeds between two faults") {
+  RunConfig config = Cluster();
+  std::vector<ScriptedOp>& ops = config.script->main;
+  ops.clear();
+  for (int64_t i = 0; i < 40; ++i) {
+    ops.push_back({.id = ops.size() + 100,
+                   .at = Milliseconds(100 * i),
+                   .outcome = i < 10 || i > 31 ? OpType::kOk : OpType::kFail});
+  }
+  CHECK(MissedOperations(config, {101, 139}).empty());
+  CHECK(MissedOperations(config, {101}) == std::set<size_t>{32});
+  ops.resize(3);
+  CHECK(MissedOperations(config, {101}) == std::set<size_t>{0, 2});
+}
+
 TEST_CASE("a built-in workload accepts its own operations as a script, and no others") {
   for (const WorkloadRow& row : Workloads()) {
     for (const char* load : {"contended", "unique"}) {
@@ -141,7 +179,8 @@ class ScriptPlayer {
 
  private:
   const ScriptFeed feed_;
-  const GeneratorPtr script_ = Scripted(&feed_, Sleep(Duration()));
+  ScriptPlay play_ = {&feed_};
+  const GeneratorPtr script_ = Scripted(&play_, Sleep(Duration()));
   GeneratorContext context_ = {1, Instant(), 3, 1, {}, {}, {}};
 };
 

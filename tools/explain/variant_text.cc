@@ -40,6 +40,10 @@ std::string WhyWeak(const VariantSearch& search, const Recorded& recorded) {
   if (search.different.has_value()) return "the other failure may hide the saved one";
   if (search.unrepeated > 0) return "a variant failed, but its replay did not";
   if (!search.error.ok()) return Concat("a variant could not run (", search.error.message(), ")");
+  if (!search.unreached.empty() && 2 * search.passed < search.tried) {
+    return Concat(EscapeForTerminal(search.unreached),
+                  " refused every connection after its restart, so the test did not check the restarted node");
+  }
   if (saved.variants == 0) {
     return Concat("nobody has measured how often variants fail with the bug. `", ProgramName(),
                   recorded.expect.has_value() ? " save --update FILE" : " save", "` does that, before the fix");
@@ -81,7 +85,11 @@ std::string HeadlineOf(const VariantSearch& search, const SavedFailure& saved) {
   if (search.pauses.failing.has_value()) {
     return Concat("Still fails, with a pause at ", EscapeForTerminal(search.pauses.place), ".");
   }
-  if (search.same.has_value()) return Concat("Still fails, in variant ", search.same->number, ".");
+  if (search.same.has_value()) {
+    const std::string waits =
+        Concat(" Its clients wait ", ToString(search.wait), " longer, because a saved operation came too early.");
+    return Concat("Still fails, in variant ", search.same->number, ".", search.wait > Duration() ? waits : "");
+  }
   if (search.tried + search.pauses.runs == 0) return "No variant was tried.";
   if (search.passed + search.pauses.runs + search.unrepeated == 0 && !search.different.has_value()) {
     return Concat("No variant tested the saved failure (", search.tried, " tried).");

@@ -53,6 +53,8 @@ struct RunResult {
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.
   std::vector<std::pair<std::string, std::string>> manifest;
   std::vector<Decision> unmatched_overrides;
+  // The ids of the operations in RunConfig::script that succeeded, ascending.
+  std::vector<uint64_t> scripted_successes;
   // With RunSurroundings::records_script, unless the workload cannot be scripted.
   std::optional<Script> script;
   Duration main_phase;  // its length, if there is a script

@@ -27,17 +27,17 @@ absl::Status RunScript::Check(const Workload& workload) const {
 SimulationLoad RunScript::LoadOf(const WorkloadOptions& options, Workload workload) {
   if (surroundings_.records_script) scripting_ = workload.scripting;
   link_results_ = workload.link_results;
-  const ScriptFeed* feed = nullptr;
   if (config_.script.has_value()) {
     played_ = {config_.script->main, config_.time_limit};
-    feed = surroundings_.director == nullptr ? &played_ : &surroundings_.director->feed();
+    play_.feed = surroundings_.director == nullptr ? &played_ : &surroundings_.director->feed();
   }
-  SimulationLoad load = MakeLoad(options, std::move(workload), feed);
+  SimulationLoad load = MakeLoad(options, std::move(workload), config_.script.has_value() ? &play_ : nullptr);
   if (scripting_ != Workload::Scripting::kNever) load.generator = Recording(std::move(load.generator), &recorded_);
   return load;
 }
 
 void RunScript::Report(ProgramRun* program, RunResult* result) {
+  for (const auto& [id, value] : play_.results) result->scripted_successes.push_back(id);
   if (scripting_ == Workload::Scripting::kNever || result->simulation.reason == EndReason::kSetupFailed) return;
   Script script = ScriptOf(std::move(recorded_.ops), result->simulation, scripting_);
   for (ScriptedOp& op : script.main) {

@@ -25,6 +25,7 @@ class RunScript {
   Workload::Scripting scripting_ = Workload::Scripting::kNever;
   decltype(Workload::link_results) link_results_ = nullptr;
   ScriptFeed played_;
+  ScriptPlay play_;
   ScriptFeed recorded_;
 };
 

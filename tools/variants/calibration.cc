@@ -7,7 +7,9 @@
 
 #include "sim/base/check.h"
 #include "tools/run/config_fields.h"
+#include "tools/search/changes.h"
 #include "tools/variants/follower.h"
+#include "tools/variants/misses.h"
 
 namespace gyre {
 namespace {
@@ -39,22 +41,30 @@ RunConfig WithFollowed(RunConfig config, const Json& json) {
   return config;
 }
 
-bool HasExercisedScript(const RunConfig& config, const SimulationResult& simulation) {
-  const auto succeeds = [&](const Op& op) {
-    return op.type == OpType::kOk && !op.final && op.time >= simulation.main_start;
-  };
-  return !config.script.has_value() ||
-         std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) == 0 ||
-         std::ranges::any_of(simulation.history.ops(), succeeds);
+bool HasExercisedScript(const RunConfig& config, const RunResult& result) {
+  return !config.script.has_value() || !result.scripted_successes.empty() ||
+         std::ranges::count(config.script->main, OpType::kOk, &ScriptedOp::outcome) == 0;
 }
 
 absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings surroundings, Json* report) {
   std::optional<Follower> follower;
   if (variant.needs_follower()) follower.emplace(&variant, &surroundings);
+  RestartWatch watch;
+  if (HasUsersTest(variant.config) && !variant.config.faults.empty()) watch.Listen(&surroundings);
   absl::StatusOr<RunResult> result = Run(variant.config, surroundings);
   if (!result.ok()) return result;
   const bool has_begun = result->simulation.reason != EndReason::kSetupFailed;
-  *report = Json::ObjectOf({{"exercised", HasExercisedScript(variant.config, result->simulation)},
+  std::set<size_t> missed = MissedOperations(variant.config, result->scripted_successes);
+  const std::optional<MissedRestart> restart = watch.Missed();
+  if (restart.has_value() && variant.config.script.has_value()) {
+    const std::vector<ScriptedOp>& ops = follower ? follower->feed().ops : variant.config.script->main;
+    const auto next = std::ranges::lower_bound(ops, restart->at - result->simulation.main_start, {}, &ScriptedOp::at);
+    if (next != ops.end()) missed.insert(next - ops.begin());
+  }
+  *report = Json::ObjectOf({{"exercised", HasExercisedScript(variant.config, *result) && !restart.has_value()},
+                            {"unreached", restart.has_value() ? restart->node : ""},
+                            {"missed", Json::Array(missed.begin(), missed.end())},
+                            {"length", (result->simulation.end - result->simulation.main_start).ns()},
                             {"followed", follower && has_begun ? FollowedToJson(follower->Followed()) : Json()}});
   return result;
 }
@@ -80,6 +90,9 @@ std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint6
     const Json& followed = *trial.report.Find("followed");
     if (!followed.is_null()) config = WithFollowed(std::move(config), followed);
     finished[i] = {numbers[i], trial.summary, std::move(config), passes, !followed.is_null()};
+    for (const Json& op : trial.report.Find("missed")->AsArray()) finished[i].missed.insert(op.AsUint());
+    finished[i].unreached = trial.report.Find("unreached")->AsString();
+    finished[i].length = Duration(trial.report.Find("length")->AsInt());
     return last != nullptr && last->IsIn(trial.summary);
   });
   // Only an unbroken prefix counts, so that the result does not depend on the number of jobs.

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "tools/search/trials.h"
@@ -17,9 +19,12 @@ struct VariantRun {
   uint64_t number = 0;
   RunSummary summary;
   RunConfig config;  // repeats the run without a Follower
-  // The run is valid, and a saved operation that had succeeded did so again. Other runs are no evidence of a fix.
+  // The run is valid, a saved operation succeeded again, and no restart was missed. Only that is evidence of a fix.
   bool passes = false;
   bool was_followed = false;
+  std::set<size_t> missed = {};  // as from MissedOperations, and the operation after a MissedRestart
+  std::string unreached = {};    // the node of a MissedRestart
+  Duration length = {};          // from the start of the main phase to the end of the run
 };
 // Returns the runs in the given order. It stops after the first one that `last` accepts, if that is given.
 std::vector<VariantRun> RunVariants(VariantMaker& maker, const std::vector<uint64_t>& numbers, const FailureGate* last,

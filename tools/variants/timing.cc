@@ -15,6 +15,7 @@ namespace {
 
 constexpr Duration kTightGap = Milliseconds(50);  // a shorter gap is probably part of a race, so it is not stretched
 constexpr Duration kMaxRoom = Milliseconds(300);
+constexpr int64_t kMaxExtensionMs = 4000;            // of a fault
 constexpr Duration kLongestDrawnFault = Seconds(5);  // that every schedule draws
 
 // The time between two steps or cues.
@@ -85,6 +86,28 @@ void SetOutageLength(const RunConfig& config, Duration extra, std::span<TimeGap>
 
 bool MayWaitAt(const RunConfig& config, Duration time) { return !HasUsersTest(config) || !HasFaultAt(config, time); }
 
+void InsertWait(size_t op, Duration wait, Variant* variant) {
+  RunConfig& config = variant->config;
+  std::vector<ScriptedOp>& ops = config.script->main;
+  const Duration from = ops[op].at;
+  for (Fault& fault : config.faults) {
+    if (fault.at > from) fault.at = fault.at + wait;
+  }
+  for (Cue& cue : variant->cues) {
+    // Cues at time 0 belong to the setup.
+    if (cue.at >= from && cue.at > Duration()) cue.at = cue.at + wait;
+  }
+  for (size_t i = op; i < ops.size(); ++i) ops[i].at = ops[i].at + wait;
+  config.time_limit = config.time_limit + wait;
+}
+
+Duration LongestWaitAt(const RunConfig& config, Duration time, Duration length) {
+  if (!MayWaitAt(config, time)) return {};
+  // A run ends after its recovery check, so its length covers the slowest restart.
+  const Duration rounded_up = Seconds((length.ns() + Seconds(1).ns() - 1) / Seconds(1).ns());
+  return std::max(Milliseconds(kMaxExtensionMs), HasFaultAt(config, time) ? Duration() : rounded_up);
+}
+
 void Retime(Timing timing, Draw& draw, Variant* variant) {
   RunConfig& config = variant->config;
   std::vector<TimeGap> gaps = GapsOf(*variant);
@@ -92,7 +115,7 @@ void Retime(Timing timing, Draw& draw, Variant* variant) {
   for (TimeGap& gap : gaps) {
     if (timing == Timing::kJittered) gap.length = std::max(gap.saved / 100 * draw.Between(75, 133), Nanoseconds(1));
   }
-  const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, 4000)) : Duration();
+  const Duration extra = timing == Timing::kLongFaults ? Milliseconds(draw.Between(1000, kMaxExtensionMs)) : Duration();
   for (auto from = gaps.begin();
        (from = std::ranges::find(from, gaps.end(), true, &TimeGap::has_fault)) != gaps.end();) {
     const auto to = std::ranges::find(from, gaps.end(), false, &TimeGap::has_fault);

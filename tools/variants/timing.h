@@ -16,6 +16,11 @@ enum class Timing : uint8_t {
 
 void Retime(Timing timing, Draw& draw, Variant* variant);
 
+// Delays the script's operation with that index, and all later steps. A fault with the operation's time stays.
+void InsertWait(size_t op, Duration wait, Variant* variant);
+// The limit for a wait at that time, or 0. A run without the wait had the given `length`, as in VariantRun.
+Duration LongestWaitAt(const RunConfig& config, Duration time, Duration length);
+
 // Whether the run may wait for a cue at that time. Waiting would prolong a fault, which a user's test may not survive.
 bool MayWaitAt(const RunConfig& config, Duration time);
 

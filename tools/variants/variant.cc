@@ -64,6 +64,12 @@ VariantMaker::VariantMaker(const RunConfig* config, const SavedFailure* failure)
 }
 
 Variant VariantMaker::Make(uint64_t number) {
+  Variant variant = MakeWithoutWaits(number);
+  for (const auto& [op, wait] : waits_) InsertWait(op, wait, &variant);
+  return variant;
+}
+
+Variant VariantMaker::MakeWithoutWaits(uint64_t number) {
   if (HasNode(config_, &NodeTraits::takes_aimed_pauses)) return {aimer_.ConfigOf(config_.seed + number)};
   const VariantStyle style = number == 0 ? kStyles[0] : kStyles[(number - 1) % std::size(kStyles)];
   Variant variant = {config_};

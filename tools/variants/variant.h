@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <utility>
 #include <vector>
 
 #include "tools/search/aim.h"
@@ -18,6 +20,9 @@ struct Variant {
   bool needs_follower() const { return !cues.empty() || !messages.empty(); }
 };
 
+// Idle time before operations, by their index in the script. A wait also delays all later steps.
+using Waits = std::map<size_t, Duration>;
+
 class VariantMaker {
  public:
   // Both are borrowed. For a user's command, this makes a calibration run, as in PauseAimer.
@@ -25,11 +30,16 @@ class VariantMaker {
 
   // The same number always gives the same variant. Variant 0 keeps the seed, and only follows the cues.
   Variant Make(uint64_t number);
+  // All later variants get these waits.
+  void set_waits(Waits waits) { waits_ = std::move(waits); }
 
  private:
+  Variant MakeWithoutWaits(uint64_t number);
+
   const RunConfig& config_;
   const SavedFailure& failure_;
   PauseAimer aimer_;
+  Waits waits_;
 };
 
 }  // namespace gyre

@@ -11,6 +11,7 @@
 #include "tools/run/cores.h"
 #include "tools/run/run_script.h"
 #include "tools/search/changes.h"
+#include "tools/variants/waits.h"
 
 namespace gyre {
 namespace {
@@ -56,24 +57,97 @@ bool IsRepeatable(const VariantRun& run, Trials* trials) {
                                   .has_value();
 }
 
-void Tally(std::vector<VariantRun> runs, const FailureGate& failure, Trials* trials, VariantSearch* search) {
-  for (VariantRun& run : runs) {
-    run.number = ++search->tried;
-    const bool is_shown = failure.IsIn(run.summary) || (run.summary.valid == Validity::kInvalid && !search->different);
-    if (is_shown && !IsRepeatable(run, trials)) {
-      ++search->unrepeated;
-    } else if (failure.IsIn(run.summary)) {
-      search->same = std::move(run);
-    } else if (run.summary.valid == Validity::kInvalid) {
-      if (!search->different || (!IsDecisive(*search->different) && IsDecisive(run))) {
-        search->different = std::move(run);
-      }
-    } else if (run.passes) {
-      ++search->passed;
-      if (!search->passing.has_value()) search->passing = std::move(run);
+// The variants of a search run twice if the changed program is too slow for a saved operation.
+class VariantRounds {
+ public:
+  // All are borrowed. `count` variants must pass. With `is_exact`, a round has `count` runs, whatever they show.
+  VariantRounds(const RunConfig* config, const SavedFailure* saved, uint64_t count, bool is_exact,
+                VariantSearch* search)
+      : config_(*config), saved_(*saved), count_(count), is_exact_(is_exact), search_(*search) {}
+
+  void RunAsSaved(Trials* trials) {
+    const bool follows =
+        (!saved_.cues.empty() || !saved_.messages.empty()) && !HasNode(config_, &NodeTraits::takes_aimed_pauses);
+    if (follows) plain_ = RunVariantZero(trials);
+    RunRound(plain_, trials);
+  }
+
+  bool MayNeedWaits() const { return has_missed_ && !search_.same && !search_.different && !search_.is_cut_short; }
+
+  void RunWithWaits(Trials* trials) {
+    if (plain_.empty()) plain_ = RunVariantZero(trials);
+    const std::optional<Waits> waits = plain_.empty() ? std::nullopt : FindWaits(config_, plain_[0], maker_, trials);
+    if (waits.has_value() && waits->empty()) return;
+    passes_ = 0;
+    search_.is_cut_short = !waits.has_value();
+    if (!waits.has_value()) return;
+    for (const auto& [op, wait] : *waits) search_.wait = search_.wait + wait;
+    search_.unreached.clear();
+    maker_.set_waits(*waits);
+    RunRound(RunVariantZero(trials), trials);
+  }
+
+  // The passes that count as evidence.
+  uint64_t passes() const { return passes_; }
+
+ private:
+  std::vector<VariantRun> RunVariantZero(Trials* trials) { return RunVariants(maker_, {0}, nullptr, trials); }
+
+  // Calibration cannot measure variant 0, which repeats the saved run on an unchanged program. So it is an `extra`,
+  // whose pass does not count.
+  void RunRound(std::vector<VariantRun> extra, Trials* trials) {
+    // A variant that checks nothing is replaced, unless the user has set the number.
+    const uint64_t limit = is_exact_ ? count_ - extra.size() : 2 * count_;
+    Tally(std::move(extra), trials);
+    const std::vector<uint64_t> order = OrderOf(saved_, limit);
+    for (uint64_t next = 0; !search_.same && next < limit && passes_ < count_ && !search_.is_cut_short;) {
+      const auto from = order.begin() + static_cast<ptrdiff_t>(next);
+      const uint64_t size = std::min(count_ - passes_, limit - next);
+      const uint64_t before = search_.tried;
+      const uint64_t unrepeated = search_.unrepeated;
+      passes_ += Tally(RunVariants(maker_, {from, from + static_cast<ptrdiff_t>(size)}, &failure_, trials), trials);
+      search_.is_cut_short = !search_.same && search_.unrepeated == unrepeated && search_.tried - before < size;
+      next += search_.tried - before;
+      if (search_.different.has_value()) break;
     }
   }
-}
+
+  // Returns the number of passes.
+  uint64_t Tally(std::vector<VariantRun> runs, Trials* trials) {
+    const uint64_t before = search_.passed;
+    for (VariantRun& run : runs) {
+      run.number = ++search_.tried;
+      has_missed_ = has_missed_ || !run.missed.empty();
+      if (!run.unreached.empty()) search_.unreached = run.unreached;
+      const bool is_invalid = run.summary.valid == Validity::kInvalid;
+      const bool is_shown = failure_.IsIn(run.summary) || (is_invalid && !search_.different);
+      if (is_shown && !IsRepeatable(run, trials)) {
+        ++search_.unrepeated;
+      } else if (failure_.IsIn(run.summary)) {
+        search_.same = std::move(run);
+      } else if (is_invalid) {
+        if (!search_.different || (!IsDecisive(*search_.different) && IsDecisive(run))) {
+          search_.different = std::move(run);
+        }
+      } else if (run.passes) {
+        ++search_.passed;
+        if (!search_.passing.has_value()) search_.passing = std::move(run);
+      }
+    }
+    return search_.passed - before;
+  }
+
+  const RunConfig& config_;
+  const SavedFailure& saved_;
+  const uint64_t count_;
+  const bool is_exact_;
+  VariantSearch& search_;
+  const FailureGate failure_ = GateOf(saved_);
+  VariantMaker maker_{&config_, &saved_};
+  std::vector<VariantRun> plain_;  // variant 0 without waits, if it has run
+  uint64_t passes_ = 0;
+  bool has_missed_ = false;  // a variant has missed a saved operation
+};
 
 }  // namespace
 
@@ -99,29 +173,19 @@ VariantSearch SearchVariants(const Recorded& recorded, RunConfig config, const V
   }
   trials.BeginPhase(1);
   config = WithScript(std::move(config));
-  VariantMaker maker(&config, &saved);
-  // Calibration cannot measure variant 0, which repeats the saved run on an unchanged program. So it is an extra.
-  const bool follows =
-      (!saved.cues.empty() || !saved.messages.empty()) && !HasNode(config, &NodeTraits::takes_aimed_pauses);
-  if (follows) Tally(RunVariants(maker, {0}, &failure, &trials), failure, &trials, &search);
-  const uint64_t extra = search.passed;
-  // A variant that checks nothing is replaced, unless the user has set the number.
-  const uint64_t limit = options.count.has_value() ? count - search.tried : 2 * count;
-  const std::vector<uint64_t> order = OrderOf(saved, limit);
-  for (uint64_t next = 0; !search.same && next < limit && search.passed - extra < count && !search.is_cut_short;) {
-    const auto from = order.begin() + static_cast<ptrdiff_t>(next);
-    const uint64_t size = std::min(count - (search.passed - extra), limit - next);
-    const uint64_t before = search.tried;
-    const uint64_t unrepeated = search.unrepeated;
-    Tally(RunVariants(maker, {from, from + static_cast<ptrdiff_t>(size)}, &failure, &trials), failure, &trials,
-          &search);
-    search.is_cut_short = !search.same && search.unrepeated == unrepeated && search.tried - before < size;
-    next += search.tried - before;
-    if (search.different.has_value()) break;
-  }
+  VariantRounds rounds(&config, &saved, count, options.count.has_value(), &search);
+  rounds.RunAsSaved(&trials);
   search.error = trials.failure();
+  if (rounds.MayNeedWaits()) {
+    constexpr uint64_t kRunsToFindWaits = 40;  // only sets the deadline
+    Trials more(options.pool, DeadlineOf(2 * count + kRunsToFindWaits, options));
+    more.describe = options.describe;
+    more.progress = [&] { options.progress(trials.runs() + more.runs()); };
+    rounds.RunWithWaits(&more);
+    search.error.Update(more.failure());
+  }
   search.is_strong =
-      needed && search.passed - extra >= *needed && !search.same && !search.different && search.unrepeated == 0;
+      needed && rounds.passes() >= *needed && !search.same && !search.different && search.unrepeated == 0;
   return search;
 }
 

@@ -25,6 +25,8 @@ struct VariantSearch {
   uint64_t passed = 0;
   uint64_t unrepeated = 0;  // failed with a Follower, but not without
   bool is_strong = false;   // a program with the bug would almost certainly have failed
+  Duration wait;            // the sum of the waits in the last round of variants
+  std::string unreached;    // as in VariantRun, from the last round
   bool is_cut_short = false;
   absl::Status error;  // why a variant could not run
 };

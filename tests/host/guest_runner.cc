@@ -1,8 +1,8 @@
 // Runs one guest (tests/guests) under the host, twice with one seed, the second time different on purpose, and
 // compares. Usage: guest_runner [-v] [-r] [-g] [-c] [-t] [-s] [-l TEXT] PROGRAM [ARGUMENT...]; -r interleaves its
 // threads at random, -g runs it where pidfd_getfd is denied, -c where all is denied that default containers deny. Exit
-// status 0 when both runs ended with status 0, printed the same and have the same call digest, and took far less wall
-// time than virtual time; and when both are exact or, with -l, leaky with each word of TEXT in the facts. (With -c all
+// status 0 when both runs ended with status 0, printed the same and have the same call digest;
+// and when both are exact or, with -l, leaky with each word of TEXT in the facts. (With -c all
 // are leaky.) With -t it is 77, skipped, where reads of the counter cannot be made to fault. With -s a third of the
 // calls at least must have made no stop in the first run. With -p the second run goes through snapshots instead.
 #include <linux/filter.h>

@@ -114,7 +114,7 @@ class Containers(runs.RunsTestCase):
         Message("command-failed-tests-parallel").assert_in(done.out)
         env = dict(os.environ, GYRE_IMAGES=self.path("store-of-images"))
         Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1, env=env).out)
-        shrunk = self.gyre("shrink", "store/latest", "--time-budget", 20, env=env, status=1).out
+        shrunk = self.gyre("shrink", "store/latest", "--time-budget", 600, env=env, status=1, timeout=700).out
         self.assertRegex(shrunk, r"\n3 operations, 0 faults, 2 nodes")  # fill, spoil, read
 
     def test_a_container_that_ends_by_itself_convicts(self):

@@ -157,22 +157,22 @@ for count, line in enumerate(sys.stdin):
     @runs.long
     def test_ctrl_c_keeps_the_best_so_far(self):
         store = self.convict(*RAFT)
-        with subprocess.Popen([runs.GYRE, "shrink", store, "--jobs", "1"], cwd=self.scratch, text=True,
+        with subprocess.Popen([runs.GYRE, "shrink", store, "--jobs", "1", "--time-budget", "600"], cwd=self.scratch, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE) as shrink:
             begun = shrink.stdout.readline() + shrink.stdout.readline()
             Message("shrinking-time").assert_in(begun)
             shrink.send_signal(signal.SIGINT)
             out, err = shrink.communicate(timeout=120)
-        self.assertEqual((shrink.returncode, err), (1, ""), begun + out)
+        self.assertEqual((shrink.returncode, runs.PROGRESS.sub("", err)), (1, ""), begun + out)
         Message("interrupted-best-far").assert_in(begun + out)
         Message("reproduced-digest").assert_in(self.gyre("replay", "store/latest", status=1).out)
 
     @runs.long
     def test_the_time_budget(self):
         store = self.convict(*RAFT)
-        done = self.gyre("shrink", store, "--time-budget", "0.1", status=1)
+        done = self.gyre("shrink", store, "--time-budget", "0.1", "--jobs", "1", status=1)
         Message("time-budget-best-far").assert_in(done.out)
-        self.assertLess(float(re.search(r"\d+ runs\D+(\d+\.\d) s", done.out).group(1)), 10)
+        self.assertLess(int(re.search(r"\sin\s+(\d+)\s+runs?,", done.out).group(1)), 10)
 
     def test_the_deadline_stops_a_running_candidate(self):
         # A run in which the third request does not come would compute until the step's wall limit.

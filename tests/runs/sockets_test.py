@@ -86,7 +86,7 @@ class Sockets(runs.RunsTestCase):
         before = orphans()
         done = self.gyre("test", "-w", "echo", "--bin", node, "--nodes", "n1,n2", "--time-limit", "2", "--seed", "1", status=0)
         self.assertRegex(done.out, r"packets +[1-9]")
-        deadline = time.monotonic() + 20  # Other runs may be under way.
+        deadline = time.monotonic() + 300  # The count includes the connections of other tests.
         while orphans() > before and time.monotonic() < deadline:
             time.sleep(0.1)
         self.assertLessEqual(orphans(), before)

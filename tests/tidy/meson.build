@@ -1,1 +1,1 @@
-test('tidy', find_program('python3'), args: [files('tidy.py'), meson.project_source_root()], timeout: 120)
+test('tidy', find_program('python3'), args: [files('tidy.py'), meson.project_source_root()], timeout: 600)

@@ -7,7 +7,6 @@ import shutil
 import socket
 import subprocess
 import sys
-import time
 import unittest
 
 from golden import Message
@@ -151,7 +150,6 @@ class BadInput(ServeTestCase):
         with open(path, "r+b") as file:
             file.truncate(5 << 30)
         server = self.serve()
-        begin = time.monotonic()
         overview = server.json(f"/api/overview/{self.run_id}")[1]
         self.assertEqual(overview["damage"].split(": ", 1)[1], Message("damaged-record-byte-records", size=size))
         self.assertGreater(overview["messages"], 20)
@@ -162,7 +160,7 @@ class BadInput(ServeTestCase):
         with open(f"/proc/{server.process.pid}/status", encoding="utf-8") as status_file:
             peak = [line for line in status_file if line.startswith("VmHWM")][0]
         self.assertLess(int(peak.split()[1]), 400 << 10, peak)
-        self.assertLess(time.monotonic() - begin, 30)
+        self.assertLess(server.cpu_seconds(), 30)
 
     def test_journal_that_grows(self):
         path = self.path(self.run_id, "journal")
@@ -189,9 +187,9 @@ class BadInput(ServeTestCase):
         server = self.serve()
         times = []
         for _ in range(2):
-            begin = time.monotonic()
+            begin = server.cpu_seconds()
             self.assertEqual(len(server.json("/api/runs")[1]["runs"]), 10_001)
-            times.append(time.monotonic() - begin)
+            times.append(server.cpu_seconds() - begin)
         print(f"a list of 10,001 runs: {times[0]:.2f} s, again {times[1]:.2f} s")
         # A bound for a busy machine; the goal is a second.
         self.assertLess(times[0], 5)

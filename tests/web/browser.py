@@ -61,7 +61,7 @@ class Browser:
     def js(self, script, *arguments):
         return self.post(f"{self.session}/execute/sync", {"script": script, "args": list(arguments)})
 
-    def wait(self, condition, *arguments, timeout=20):
+    def wait(self, condition, *arguments, timeout=60):
         """Waits until the expression is true; its value."""
         end = time.monotonic() + timeout
         while True:

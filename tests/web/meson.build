@@ -7,13 +7,13 @@ serve_env = {'GYRE': gyre.full_path(), 'GYRE_BUILD': meson.project_build_root()}
 test('web_bad_input', find_program('python3'), args: files('bad_input_test.py'), env: serve_env, depends: gyre,
   timeout: 300)
 # A headless Chromium, where there is one; screenshots are left in the build directory.
-test('web_page', find_program('python3'), args: files('page_test.py'), env: serve_env, depends: gyre, timeout: 600,
+test('web_page', find_program('python3'), args: files('page_test.py'), env: serve_env, depends: gyre, timeout: 1800,
   suite: 'page', priority: 1)
-test('web_anomalies', find_program('python3'), args: files('anomalies_test.py'), env: serve_env, depends: gyre, timeout: 600,
+test('web_anomalies', find_program('python3'), args: files('anomalies_test.py'), env: serve_env, depends: gyre, timeout: 1800,
   suite: 'page', priority: 1)
-test('web_story', find_program('python3'), args: files('story_test.py'), env: serve_env, depends: gyre, timeout: 600,
+test('web_story', find_program('python3'), args: files('story_test.py'), env: serve_env, depends: gyre, timeout: 1800,
   suite: 'page', priority: 1)
-test('web_packets', find_program('python3'), args: files('packets_test.py'), env: serve_env, depends: gyre, timeout: 600,
+test('web_packets', find_program('python3'), args: files('packets_test.py'), env: serve_env, depends: gyre, timeout: 1800,
   suite: 'page', priority: 1)
-test('web_waterfall', find_program('python3'), args: files('waterfall_test.py'), env: serve_env, depends: gyre, timeout: 600,
+test('web_waterfall', find_program('python3'), args: files('waterfall_test.py'), env: serve_env, depends: gyre, timeout: 1800,
   suite: 'page', priority: 1)

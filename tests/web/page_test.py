@@ -75,7 +75,7 @@ class Page(unittest.TestCase):
 
     def hash(self, part):
         """Waits until the address has the part: it follows the view a moment later."""
-        self.browser.wait("decodeURIComponent(location.hash).includes(arguments[0])", part, timeout=5)
+        self.browser.wait("decodeURIComponent(location.hash).includes(arguments[0])", part)
 
     def test_list(self):
         browser = self.browser

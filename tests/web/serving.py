@@ -33,6 +33,11 @@ class Server:
         self.address = re.search(r"http://\S+", line).group(0)
         self.port = int(re.search(r":(\d+)/", self.address).group(1))
 
+    def cpu_seconds(self):
+        with open(f"/proc/{self.process.pid}/stat", encoding="utf-8") as file:
+            user, system = file.read().rpartition(")")[2].split()[11:13]
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
     def get(self, path, headers=None):
         """Status, headers and bytes of an answer; the path goes out as it is."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)

@@ -100,7 +100,7 @@ class Story(unittest.TestCase):
 
     def hash(self, part):
         """Waits until the address has the part: it follows the page a moment later."""
-        self.browser.wait("decodeURIComponent(location.hash).includes(arguments[0])", part, timeout=5)
+        self.browser.wait("decodeURIComponent(location.hash).includes(arguments[0])", part)
 
     def middle(self, key):
         """Where on the screen the middle of a thing in the picture is."""

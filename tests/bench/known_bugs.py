@@ -2,7 +2,7 @@
 """Measures the CPU time that an untuned sweep needs to find each known bug (docs/results.md).
 
 Install the systems first: workloads/adapters/install clusters etcd leveldb nats patroni prometheus pysyncobj redis zookeeper
-The rows `consul`, `garage`, `litestream` and `valkey` also need those programs in PATH.
+The rows `garage`, `litestream` and `valkey` also need those programs in PATH, and `consul` in /usr/local/bin.
 """
 
 from __future__ import annotations

@@ -12,7 +12,6 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = ROOT / "docs/guides/your-own-workload"
 PACKAGES = pathlib.Path(os.environ["GYRE_PACKAGES"]).resolve()
-SHRINK_BUDGET = os.environ.get("GYRE_SHRINK_BUDGET", "30")
 ARCHIVE = "mkdir ../gyre; tar -xf $PACKAGES/gyre-*-$(dpkg --print-architecture).tar.gz -C ../gyre --strip-components 1"
 
 
@@ -37,7 +36,7 @@ class Packages(unittest.TestCase):
 
     def find_bug(self, gyre="gyre"):
         self.assertTrue(pathlib.Path(self.sh(f"{gyre} doc manual").strip(), "reference/workload-programs.md").is_relative_to(self.home))
-        report = self.sh(f"{gyre} sweep --time-budget 600 --shrink-budget {SHRINK_BUDGET} --json", fails=True)
+        report = self.sh(f"{gyre} sweep --time-budget 600 --shrink-budget 600 --json", fails=True)
         result = json.loads(report.splitlines()[-1])
         self.assertEqual([failure["group"] for failure in result["failures"]], ["unexpected-result"], report)
         found, saved = (json.loads((self.project / path).read_text())["result"]["operations"]

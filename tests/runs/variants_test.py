@@ -96,6 +96,9 @@ class SlowRestart(Changes):
         done = self.replay("--nearby", "1", "--json", status=1)
         Message("clients-wait-longer").assert_in(done.out)
         Message("reproduced-digest").assert_in(self.gyre("replay", done.json()["variants"]["store"], "--strict", status=1).out)
+        seed = self.seed()
+        self.write("unchecked.json", json.dumps({**seed, "config": {**seed["config"], "recover-within": "0"}}))
+        Message("restart-not-checked").assert_in(self.gyre("replay", "unchecked.json", "--nearby", "1", status=0).out)
         self.edit(server, "del holders[seat]", "del holders[seat]; save()")
         self.assertEqual(self.replay("--nearby", "1", "--json", status=0).json()["variants"]["passed"], 2)
 

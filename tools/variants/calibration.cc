@@ -50,7 +50,9 @@ absl::StatusOr<RunResult> RunVariant(const Variant& variant, RunSurroundings sur
   std::optional<Follower> follower;
   if (variant.needs_follower()) follower.emplace(&variant, &surroundings);
   RestartWatch watch;
-  if (HasUsersTest(variant.config) && !variant.config.faults.empty()) watch.Listen(&surroundings);
+  // Without the recovery check, the longest wait may end before a restart does.
+  const bool may_miss_restart = HasUsersTest(variant.config) || variant.config.recover_within == Duration();
+  if (may_miss_restart && !variant.config.faults.empty()) watch.Listen(&surroundings);
   absl::StatusOr<RunResult> result = Run(variant.config, surroundings);
   if (!result.ok()) return result;
   const bool has_begun = result->simulation.reason != EndReason::kSetupFailed;

@@ -60,10 +60,10 @@ bool IsRepeatable(const VariantRun& run, Trials* trials) {
 // The variants of a search run twice if the changed program is too slow for a saved operation.
 class VariantRounds {
  public:
-  // All are borrowed. `count` variants must pass. With `is_exact`, a round has `count` runs, whatever they show.
-  VariantRounds(const RunConfig* config, const SavedFailure* saved, uint64_t count, bool is_exact,
+  // All are borrowed. `count` variants must pass. With `is_count_fixed`, a round has `count` runs in total.
+  VariantRounds(const RunConfig* config, const SavedFailure* saved, uint64_t count, bool is_count_fixed,
                 VariantSearch* search)
-      : config_(*config), saved_(*saved), count_(count), is_exact_(is_exact), search_(*search) {}
+      : config_(*config), saved_(*saved), count_(count), is_count_fixed_(is_count_fixed), search_(*search) {}
 
   void RunAsSaved(Trials* trials) {
     const bool follows =
@@ -97,7 +97,7 @@ class VariantRounds {
   // whose pass does not count.
   void RunRound(std::vector<VariantRun> extra, Trials* trials) {
     // A variant that checks nothing is replaced, unless the user has set the number.
-    const uint64_t limit = is_exact_ ? count_ - extra.size() : 2 * count_;
+    const uint64_t limit = is_count_fixed_ ? count_ - extra.size() : 2 * count_;
     Tally(std::move(extra), trials);
     const std::vector<uint64_t> order = OrderOf(saved_, limit);
     for (uint64_t next = 0; !search_.same && next < limit && passes_ < count_ && !search_.is_cut_short;) {
@@ -140,7 +140,7 @@ class VariantRounds {
   const RunConfig& config_;
   const SavedFailure& saved_;
   const uint64_t count_;
-  const bool is_exact_;
+  const bool is_count_fixed_;
   VariantSearch& search_;
   const FailureGate failure_ = GateOf(saved_);
   VariantMaker maker_{&config_, &saved_};

@@ -2,7 +2,7 @@ project('gyre', 'cpp',
   version: '0.1.0',
   license: 'Apache-2.0',
   meson_version: '>=1.0',
-  default_options: ['cpp_std=c++20', 'warning_level=3', 'werror=true', 'optimization=2', 'debug=false',
+  default_options: ['cpp_std=c++20', 'warning_level=3', 'optimization=2', 'debug=false',
     # Objects of libraries and programs are compiled alike, so that all can share the precompiled header.
     'b_staticpic=false',
     # Files are compiled together, which makes a first build several times faster.
@@ -59,7 +59,11 @@ doctest = declare_dependency()
 # Used as headers alone, which its file for pkg-config would turn off.
 cpp.check_header('toml++/toml.h', required: true)
 threads = dependency('threads')
-http_parser = dependency('libllhttp', include_type: 'system', required: false)
+if not cpp.links('int main() {}', args: '-static', name: 'a static program')
+  error('The init program of containers needs the static libraries of libc and libstdc++.')
+endif
+http_parser = dependency('libllhttp', 'llhttp', include_type: 'system',
+  required: not import('fs').exists('/usr/share/llhttp/api.c'))
 if not http_parser.found()
   # Debian 12 has llhttp only as C sources, in node-llhttp. The C++ compiler builds them, also for another architecture.
   llhttp_objects = []
@@ -90,6 +94,8 @@ header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE
   get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')]]
 # These flags save a fifth of the compile time. With them, Clang optimizes loops about as much as GCC does at -O2.
 lean = ['-fno-exceptions', cpp.get_id() == 'clang' ? ['-fno-unroll-loops', '-fno-vectorize', '-fno-slp-vectorize'] : []]
+# These flags lack the libraries' include directories, so a header is precompiled only with the system's own Abseil.
+has_system_absl = absl[0].get_variable(pkgconfig: 'includedir', default_value: '').endswith('/usr/include')
 foreach name, how : {
   'hot': ['sim/base/precompiled.h', optimization, lean],
   'host': ['sim/host/precompiled.h', optimization, lean],
@@ -100,7 +106,7 @@ foreach name, how : {
   'guest': ['tests/guests/guests.h', '0', []],
 }
   arguments = {'include_directories': root, 'override_options': ['optimization=' + how[1]], 'cpp_args': how[2]}
-  if get_option('precompiled_headers') and not meson.is_subproject()
+  if get_option('precompiled_headers') and has_system_absl and not meson.is_subproject()
     header = custom_target(input: how[0], output: name + (cpp.get_id() == 'clang' ? '.h.pch' : '.h.gch'),
       depfile: name + '.h.d', build_by_default: false,
       command: [files('tools/compile/precompile-header'), '@INPUT@', '@OUTPUT@', '@DEPFILE@', cpp.cmd_array(), header_flags,

@@ -89,6 +89,8 @@ TEST_CASE("agrees with simdjson's DOM on damaged documents") {
   };
   constexpr std::string_view kBytes = "{}[],:\"\\0-.eEtfn 1a\n\x01\xc3\xff";
   simdjson::dom::parser parser;
+  // The error depends on the version of simdjson.
+  const simdjson::error_code big_integer_error = parser.parse(std::string(30, '9')).error();
   int compared = 0;
   for (const std::string_view document : kDocuments) {
     for (size_t i = 0; i <= document.size(); ++i) {
@@ -102,7 +104,7 @@ TEST_CASE("agrees with simdjson's DOM on damaged documents") {
         const absl::StatusOr<Json> ours = ParseJson(text);
         simdjson::dom::element theirs;
         const simdjson::error_code code = parser.parse(text).get(theirs);
-        const bool has_big_integer = ours.ok() && code == simdjson::NUMBER_ERROR;
+        const bool has_big_integer = ours.ok() && (code == simdjson::NUMBER_ERROR || code == big_integer_error);
         if (has_big_integer) continue;
         ++compared;
         REQUIRE_MESSAGE(ours.ok() == (code == simdjson::SUCCESS), text);

@@ -1,3 +1,4 @@
+#include "sim/base/hex.h"
 #include "sim/net/port_unreachable.h"
 
 #include <doctest/doctest.h>
@@ -10,7 +11,7 @@ namespace gyre {
 namespace {
 
 std::string Answer(const char* packet) {
-  return absl::BytesToHexString(PortUnreachable(absl::HexStringToBytes(packet)));
+  return absl::BytesToHexString(PortUnreachable(BytesOfHex(packet).value()));
 }
 
 // From 10.0.0.1:40000 to port 7000 of 10.0.0.2, with the byte "x".

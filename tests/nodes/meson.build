@@ -39,7 +39,7 @@ if nlohmann_json.found()
       alias_target('held-out', built)
     endif
   endforeach
-  # By itself, as tools/quickstart needs no other.
+  # By itself, to test that the library also compiles without join.py.
   executable('cpp-broadcast', 'cpp/broadcast.cc', dependencies: [nlohmann_json, dependency('threads')])
   if host_arch == 'x86_64'  # It asks the processor, among others.
     # pie: a program at a fixed address would not show where it was put.

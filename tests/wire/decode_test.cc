@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "sim/base/hex.h"
 #include "tests/wire/sample_conversations.h"
 #include "tools/secrets/detection.h"
 #include "tools/secrets/masking.h"
@@ -57,7 +58,7 @@ TEST_CASE("PostgreSQL's binary values read as the server prints them, or as byte
       {1007, "0000000100000001000000170000000200000001ffffffff0000000400000007", "{NULL,7}"},
       {1007, "000000010000000000000017ffffffff00000001", "(20 bytes)"},
   };
-  for (const auto& row : rows) CHECK(PgBinaryText(row.type, absl::HexStringToBytes(row.hex)) == row.text);
+  for (const auto& row : rows) CHECK(PgBinaryText(row.type, BytesOfHex(row.hex).value()) == row.text);
 }
 
 TEST_CASE("a name is a credential by its words") {

@@ -10,6 +10,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/hex.h"
 #include "tools/base/console.h"
 #include "tools/debug/thread_locals.h"
 
@@ -166,7 +167,7 @@ std::string GdbStub::Query(std::string_view packet) {
   if (packet == "qsThreadInfo") return "l";
   if (packet.starts_with("qGetTLSAddr:")) return FindThreadLocal(packet.substr(sizeof "qGetTLSAddr:" - 1));
   if (!packet.starts_with("qRcmd,")) return "";
-  return RunMonitor(absl::HexStringToBytes(ToAbsl(packet.substr(sizeof "qRcmd," - 1))));
+  return RunMonitor(BytesOfHex(packet.substr(sizeof "qRcmd," - 1)).value_or(""));
 }
 
 // `request` is OBJECT:read:ANNEX:OFFSET,LENGTH.

@@ -11,10 +11,10 @@
 #include <filesystem>
 #include <map>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/strip.h"
 #include "sim/base/concat.h"
 #include "sim/base/file.h"
+#include "sim/base/hex.h"
 #include "sim/base/json.h"
 #include "sim/host/host.h"
 #include "tools/base/console.h"
@@ -90,7 +90,7 @@ absl::Status GrowPlaceholders(int directory, const EntryChecker& entries) {
   if (sizes == nullptr || !sizes->is_object()) return absl::DataLossError("its header is damaged");
   Json::Object all = sizes->AsObject();
   if (const Json* by_hex = header->Find("placeholders-hex"); by_hex != nullptr && by_hex->is_object()) {
-    for (const auto& [hex, size] : by_hex->AsObject()) all.emplace_back(absl::HexStringToBytes(hex), size);
+    for (const auto& [hex, size] : by_hex->AsObject()) all.emplace_back(BytesOfHex(hex).value_or(""), size);
   }
   for (const auto& [path, size] : all) {
     const std::string name = Concat(kRootInPack, path);

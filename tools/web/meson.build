@@ -6,7 +6,7 @@ page_files = files(
   'vendor/uPlot-LICENSE.txt', 'vendor/uPlot.esm.js', 'vendor/uPlot.min.css')
 page_source = custom_target('page_files', input: page_files, output: 'page_files.cc',
   command: [find_program('python3'), files('embed.py'), '@OUTPUT@', '@INPUT@'], depend_files: files('bundle.py'))
-httplib = dependency('cpp-httplib', include_type: 'system')
+httplib = dependency('cpp-httplib', 'httplib', include_type: 'system')
 web_lib = static_library('web',
   'open_runs.cc', 'report.cc', 'run_story.cc', 'server.cc', 'store_list.cc', 'sweep_list.cc',
   'sweep_news.cc', 'windows.cc',

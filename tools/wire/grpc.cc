@@ -3,11 +3,10 @@
 #include <optional>
 
 #include "absl/status/status.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "sim/base/concat.h"
+#include "sim/base/hex.h"
 #include "tools/wire/exchange.h"
 #include "tools/wire/wire_reader.h"
 
@@ -65,18 +64,7 @@ std::string GrpcStatusName(std::string_view code) {
   return "UNKNOWN";
 }
 
-std::string GrpcStatusMessage(std::string_view encoded) {
-  const auto is_hex = [&](size_t i) {
-    return i < encoded.size() && absl::ascii_isxdigit(static_cast<unsigned char>(encoded[i]));
-  };
-  std::string text;
-  for (size_t i = 0; i < encoded.size(); ++i) {
-    const bool is_escape = encoded[i] == '%' && is_hex(i + 1) && is_hex(i + 2);
-    text += is_escape ? absl::HexStringToBytes(ToAbsl(encoded.substr(i + 1, 2))) : std::string(1, encoded[i]);
-    i += is_escape ? 2 : 0;
-  }
-  return TextOrSize(text);
-}
+std::string GrpcStatusMessage(std::string_view encoded) { return TextOrSize(PercentDecoded(encoded)); }
 
 std::string GrpcMessagesText(std::string_view bytes) {
   std::string text;

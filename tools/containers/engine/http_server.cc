@@ -6,10 +6,11 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "sim/base/concat.h"
+#include "sim/base/hex.h"
 #include "sim/init/runtime_line.h"
 
 namespace gyre::docker {
@@ -18,19 +19,7 @@ namespace {
 // An archive's headers and padding come on top of its content.
 constexpr size_t kMaxBodyBytes = 2 * kMaxArchiveBytes;
 
-std::string PercentDecoded(absl::string_view text, bool plus_is_space) {
-  std::string decoded;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '%' && i + 2 < text.size() && absl::ascii_isxdigit(text[i + 1]) &&
-        absl::ascii_isxdigit(text[i + 2])) {
-      decoded += absl::HexStringToBytes(text.substr(i + 1, 2));
-      i += 2;
-    } else {
-      decoded += text[i] == '+' && plus_is_space ? ' ' : text[i];
-    }
-  }
-  return decoded;
-}
+std::string QueryDecoded(absl::string_view text) { return PercentDecoded(absl::StrReplaceAll(text, {{"+", " "}})); }
 
 std::string StatusLineOf(int status) {
   // llhttp has NOT_FOUND for "Not Found", which clients print in their errors.
@@ -111,10 +100,10 @@ void HttpConnection::OnRequestEnd() {
   call.wants_upgrade = parser_.upgrade != 0;
   call.closes = llhttp_should_keep_alive(&parser_) == 0;
   const std::pair<absl::string_view, absl::string_view> parts = absl::StrSplit(target_, absl::MaxSplits('?', 1));
-  call.path = PercentDecoded(parts.first, false);
+  call.path = PercentDecoded(ToStd(parts.first));
   for (const absl::string_view each : absl::StrSplit(parts.second, '&', absl::SkipEmpty())) {
     const std::pair<absl::string_view, absl::string_view> parameter = absl::StrSplit(each, absl::MaxSplits('=', 1));
-    call.query.try_emplace(PercentDecoded(parameter.first, true), PercentDecoded(parameter.second, true));
+    call.query.try_emplace(QueryDecoded(parameter.first), QueryDecoded(parameter.second));
   }
 }
 

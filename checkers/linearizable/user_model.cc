@@ -196,8 +196,8 @@ absl::StatusOr<Verdict> KeyCheck::Run() {
   }
   problem_.pure.assign(ops_.size(), false);
   problem_.initial = SetOf({states_.Add(model_.initial)});
-  const LinearOutcome outcome = FindLinearization(
-      problem_, [this](uint32_t set, uint32_t op) { return Step(set, op); }, model_.max_steps);
+  const LinearOutcome outcome =
+      FindLinearization(problem_, [this](uint32_t set, uint32_t op) { return Step(set, op); }, model_.max_steps);
   if (!status_.ok()) return status_;
   Verdict verdict;
   const bool is_complete = !has_given_up() && set_members_ <= model_.max_steps;

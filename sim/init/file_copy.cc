@@ -39,7 +39,7 @@ int WriteEntry(const std::string& directory, const Strings& words) {
   const std::string path = directory + "/" + words[7];
   const std::string& data = words[8];
   MakeDirectories(path.substr(0, path.rfind('/')));
-  struct stat status {};
+  struct stat status{};
   const bool is_directory = stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode);
   if (type == 'd' ? !is_directory : type != 'f' || is_directory) remove(path.c_str());
   const bool is_made = type == 'd'   ? is_directory || mkdir(path.c_str(), 0700) == 0
@@ -80,7 +80,7 @@ int FileSender::ReadContent(const std::string& path, std::string* content) {
 }
 
 int FileSender::Send(const std::string& path, const std::string& name) {
-  struct stat status {};
+  struct stat status{};
   if (lstat(path.c_str(), &status) != 0) return errno;
   if (++entries > kMaxArchiveEntries) return EFBIG;
   const char* const type = S_ISDIR(status.st_mode) ? "d" : S_ISLNK(status.st_mode) ? "l" : "f";
@@ -117,7 +117,7 @@ void FileReceiver::Handle(const Strings& words) {
   if (words[0] == "end") return SendToEngine({"done", words[1], std::to_string(error_), failed_path_});
   if (words[0] == "put") {
     failed_path_ = directory_ = words[2];
-    struct stat status {};
+    struct stat status{};
     error_ = stat(directory_.c_str(), &status) != 0 ? errno : S_ISDIR(status.st_mode) ? 0 : ENOTDIR;
   } else if (error_ == 0) {
     error_ = WriteEntry(directory_, words);

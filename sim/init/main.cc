@@ -169,7 +169,7 @@ void Supervisor::Run() {
   sigemptyset(&child);
   sigaddset(&child, SIGCHLD);
   sigprocmask(SIG_BLOCK, &child, nullptr);
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) {};  // it only ends the wait below
   sigaction(SIGCHLD, &action, nullptr);
   while (true) {

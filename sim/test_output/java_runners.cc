@@ -76,10 +76,7 @@ TestResults ReadGradle(Lines lines) {
     results.failures.push_back(WithMessage(TextBefore(section[0], " FAILED"), JavaMessageAt(section, 1)));
   }
   results.counted = SumOfSummaries(
-      lines,
-      [](std::string_view line) {
-        return ContainsAny(line, {" test completed, ", " tests completed, "});
-      },
+      lines, [](std::string_view line) { return ContainsAny(line, {" test completed, ", " tests completed, "}); },
       [](std::string_view line) { return NumberBefore(line, "failed"); });
   return results;
 }

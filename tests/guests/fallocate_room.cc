@@ -17,7 +17,7 @@ constexpr off_t kReserved = 64 * kMiB;
 int Reserve(const char* name) {
   const int fd = MUST(open(name, O_CREAT | O_RDWR, 0600));
   MUST(fallocate(fd, 0, 0, kReserved));
-  struct stat status {};
+  struct stat status{};
   MUST(fstat(fd, &status));
   CHECK_EQ(status.st_size, kReserved);
   return fd;
@@ -70,7 +70,7 @@ void IsCounted() {
   const int third = Reserve("third");
   MUST(fallocate(third, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, kReserved));
   MUST(unlink("first"));  // still open
-  struct statfs volume {};
+  struct statfs volume{};
   MUST(statfs(".", &volume));
   ExpectAbout(static_cast<off_t>(volume.f_bavail) * volume.f_bsize, kVolume - 2 * kReserved);
 }

@@ -33,7 +33,7 @@ long Seen(long result) {
 }
 
 struct stat SeenStatus(int fd) {
-  struct stat status {};
+  struct stat status{};
   CHECK_EQ(Seen(fstat(fd, &status)), 0);
   for (const long fact : {static_cast<long>(status.st_ino), static_cast<long>(status.st_dev), status.st_size,
                           ToNs(status.st_mtim), ToNs(status.st_ctim), static_cast<long>(status.st_uid)}) {
@@ -83,7 +83,7 @@ void Search() {
 void Stat() {
   for (const char* path : {"/usr/bin", "/usr/none", "/usr/bin/env/none", "data", "/etc/ld.so.cache",
                            "/usr/lib/x86_64-linux-gnu/gconv/gconv-modules.cache"}) {
-    struct stat status {};
+    struct stat status{};
     Seen(stat(path, &status));
     Seen(static_cast<long>(status.st_ino));
     Seen(ToNs(status.st_mtim));

@@ -41,8 +41,9 @@ bool SplitWords(std::string_view text, std::vector<std::string>* words) {
 bool IsVariable(const std::string& word) {
   const std::string_view name = std::string_view(word).substr(0, word.find('='));
   return name.size() < word.size() && !name.empty() && !absl::ascii_isdigit(static_cast<unsigned char>(name[0])) &&
-         std::all_of(name.begin(), name.end(),
-                     [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); });
+         std::all_of(
+             name.begin(), name.end(),
+             [](char c) { return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c)); });
 }
 
 // Quotes a word for SplitWords. The caller quotes the whole command for the shell.

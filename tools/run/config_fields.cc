@@ -196,10 +196,7 @@ constexpr ConfigField kConfigFields[] = {
      .write = WriteStackInputs,
      .read = ReadStackInputs,
      .argument = nullptr,
-     .paths =
-         [](RunConfig& config) {
-           return PathsIn({&config.provenance.archives, &config.input_files});
-         },
+     .paths = [](RunConfig& config) { return PathsIn({&config.provenance.archives, &config.input_files}); },
      .is_read_first = true},
     {.name = "relocation", .write = WriteRelocation, .read = ReadRelocation, .argument = nullptr, .is_safe = true},
     {.name = "pack",

@@ -45,7 +45,7 @@ absl::StatusOr<std::unique_ptr<Trace>> ReadTrace(const std::string& path, TraceP
   if (!reader.ok()) return reader.status();
   TraceProgress unwatched;
   if (progress == nullptr) progress = &unwatched;
-  struct stat status {};
+  struct stat status{};
   if (stat(path.c_str(), &status) == 0) progress->all = static_cast<uint64_t>(std::max<off_t>(status.st_size, 1));
   auto trace = std::make_unique<Trace>();
   trace->path = path;

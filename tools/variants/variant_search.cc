@@ -51,10 +51,7 @@ std::vector<uint64_t> OrderOf(const SavedFailure& failure, size_t count) {
 // show, and the search goes on.
 bool IsRepeatable(const VariantRun& run, Trials* trials) {
   const auto fails = [&](const Trial& trial) { return IsSameFailure(run.summary, trial.summary); };
-  return !run.was_followed || trials
-                                  ->First(
-                                      1, [&](size_t) { return run.config; }, fails)
-                                  .has_value();
+  return !run.was_followed || trials->First(1, [&](size_t) { return run.config; }, fails).has_value();
 }
 
 // The variants of a search run twice if the changed program is too slow for a saved operation.

@@ -67,7 +67,7 @@ class GroupMembers {
 
   void Try(const Process& process, int fd) {
     ScopedFd socket = SeeDescriptor(process, fd);
-    struct stat status {};
+    struct stat status{};
     const bool is_member = BoundAddress(socket.get()) == group_.address &&
                            SocketOption(socket.get(), SO_TYPE) == group_.type && SharesPort(socket.get()) &&
                            (group_.type == SOCK_DGRAM || SocketOption(socket.get(), SO_ACCEPTCONN) != 0);

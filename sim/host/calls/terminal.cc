@@ -77,7 +77,7 @@ void ReportUncontrolled(NodeState& node, const std::string& path) {
 
 ScopedFd MasterAt(const Process& process, int fd, unsigned index) {
   ScopedFd file = SeeDescriptor(process, fd);
-  struct stat status {};
+  struct stat status{};
   unsigned found = 0;
   const bool is_master = fstat(file.get(), &status) == 0 && IsMasterDevice(status) &&
                          ioctl(file.get(), TIOCGPTN, &found) == 0 && found == index;
@@ -209,7 +209,7 @@ struct TerminalSide {
 TerminalSide SideAt(const Call& call, int fd) {
   if (call.node.terminals.empty()) return {};
   TerminalSide side{.file = SeeDescriptor(*call.thread.process, fd)};
-  struct stat status {};
+  struct stat status{};
   unsigned device = 0;  // of the slave, also for the master and /dev/tty
   if (fstat(side.file.get(), &status) != 0 || !S_ISCHR(status.st_mode)) return {};
   if (ioctl(side.file.get(), TIOCGDEV, &device) != 0 || major(device) != kSlaveMajor) return {};
@@ -241,7 +241,7 @@ void NoteMaster(Call& call) {
   terminal.holder = call.thread.process->ns_pid;
   terminal.fd = static_cast<int>(call.result());
   const uint64_t device = DeviceAt(node, "/dev/pts");
-  struct stat of_machine {};
+  struct stat of_machine{};
   stat("/dev/pts", &of_machine);
   // The kernel sends the signals of job control and of a hangup.
   node.kernel_signals = true;

@@ -25,7 +25,7 @@ ScopedFd OpenAgain(int file, int flags) {
 }
 
 bool IsSameFile(const struct stat& file, const ReservedRange& range) {
-  struct stat other {};
+  struct stat other{};
   return fstat(range.file.get(), &other) == 0 && other.st_ino == file.st_ino;
 }
 
@@ -43,7 +43,7 @@ bool IsInUse(const NodeState& node, const struct stat& file) {
   for (const auto& process : node.processes) {
     if (!process->alive) continue;
     for (const int fd : OpenDescriptors(process->pid)) {
-      struct stat status {};
+      struct stat status{};
       const std::string link = absl::StrCat("/proc/", process->pid, "/fd/", fd);
       if (stat(link.c_str(), &status) == 0 && status.st_ino == file.st_ino && status.st_dev == file.st_dev) return true;
     }
@@ -57,7 +57,7 @@ bool IsInUse(const NodeState& node, const struct stat& file) {
 // Forgets the ranges of files that were deleted, or truncated to before the range.
 void DropStaleRanges(NodeState& node) {
   std::erase_if(node.reserved, [&](const ReservedRange& range) {
-    struct stat status {};
+    struct stat status{};
     if (fstat(range.file.get(), &status) != 0 || static_cast<uint64_t>(status.st_size) <= range.from) return true;
     return status.st_nlink == 0 && !IsInUse(node, status);
   });
@@ -66,7 +66,7 @@ void DropStaleRanges(NodeState& node) {
 // Whether a quarter of the file's volume stays free after all ranges and `coming` more bytes. Data that was written
 // into a range counts twice, which errs on the safe side.
 bool HasSpareSpace(const NodeState& node, int file, uint64_t coming) {
-  struct statfs volume {};
+  struct statfs volume{};
   if (fstatfs(file, &volume) != 0 || volume.f_type != TMPFS_MAGIC) return false;
   const auto block = static_cast<uint64_t>(volume.f_bsize);
   const uint64_t free = volume.f_bavail * block;
@@ -78,7 +78,7 @@ bool HasSpareSpace(const NodeState& node, int file, uint64_t coming) {
 // Allocates the part of the range that is still inside the file. Preserves the file's times.
 void Allocate(const ReservedRange& range) {
   const ScopedFd file = OpenAgain(range.file.get(), O_WRONLY);
-  struct stat status {};
+  struct stat status{};
   if (fstat(file.get(), &status) != 0) return;
   const auto from = static_cast<off_t>(range.from);
   const off_t to = std::min(static_cast<off_t>(range.to), status.st_size);
@@ -92,7 +92,7 @@ void Allocate(const ReservedRange& range) {
 }  // namespace
 
 bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
-  struct stat status {};
+  struct stat status{};
   const bool on_volume = fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_dev == node.volume_device;
   const bool is_large = to > from && to - from >= kMinDeferredBytes;
   if (is_large) DropStaleRanges(node);
@@ -108,7 +108,7 @@ bool MayAllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
 
 void AllocateLater(NodeState& node, int file, uint64_t from, uint64_t to) {
   // A database reserves its log again at each start. The ranges of one file never overlap, so nothing counts twice.
-  struct stat status {};
+  struct stat status{};
   fstat(file, &status);
   std::erase_if(node.reserved, [&](const ReservedRange& range) {
     if (range.from > to || from > range.to || !IsSameFile(status, range)) return false;

@@ -20,7 +20,7 @@ std::vector<std::string> ReadTestReports(const NodeState& node) {
   std::vector<std::string> reports;
   for (const std::string& path : node.written_xml) {
     const ScopedFd found(OpenInRoot(node.root.get(), path.c_str(), O_PATH | O_CLOEXEC));
-    struct stat status {};
+    struct stat status{};
     if (fstat(found.get(), &status) != 0 || !S_ISREG(status.st_mode)) continue;
     const ScopedFd file(open(Concat("/proc/self/fd/", found.get()).c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
     std::string text(static_cast<size_t>(std::min(status.st_size, kMaxReportBytes)), '\0');

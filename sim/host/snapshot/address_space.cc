@@ -80,8 +80,7 @@ class AddressSpace::PageReader {
         if (region.file.has_value() || IsOfKernel(region)) return bytes_.Add(address, pages, &region.pages, attempt_);
         bytes_.AddSparse(address, pages, &region.pages, attempt_);
       };
-      ForEachRun(
-          entries.size(), [&](size_t i) { return IsOwn(entries[i]); }, save);
+      ForEachRun(entries.size(), [&](size_t i) { return IsOwn(entries[i]); }, save);
     }
   }
 
@@ -119,8 +118,7 @@ class AddressSpace::PageReader {
       const uint64_t address = region.start + first * page_;
       bytes_.AddSparse(address, Read(address, count), &region.pages, attempt_);
     };
-    ForEachRun(
-        region.size() / page_, [](size_t) { return true; }, save);
+    ForEachRun(region.size() / page_, [](size_t) { return true; }, save);
   }
 
  private:

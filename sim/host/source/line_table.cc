@@ -225,7 +225,7 @@ class LineTableReader {
 }  // namespace
 
 LineTable ReadLineTable(const BinaryFile& binary, const OwnCode& own) {
-  struct stat status {};
+  struct stat status{};
   if (fstat(binary.fd, &status) != 0) return {};
   const MappedFile file(binary.fd, static_cast<size_t>(status.st_size));
   if (!file.ok()) return {};

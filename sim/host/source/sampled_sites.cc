@@ -176,7 +176,7 @@ void FindCalledSlots(Elf* elf, LineTable::OtherCode* code) {
 
 LineTable SampleSites(int fd, const LineTable& lines, uint64_t round) {
   LineTable sample{.binary = lines.binary, .files = {lines.binary}, .is_go = lines.is_go, .has_lines = false};
-  struct stat status {};
+  struct stat status{};
   if (fstat(fd, &status) != 0) return sample;
   const MappedFile file(fd, static_cast<size_t>(status.st_size));
   const LineTable::OtherCode& code = lines.other_code;

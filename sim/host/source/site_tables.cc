@@ -47,7 +47,7 @@ const LineTable* SiteTables::LinesOf(const Process& process, const Mapping& mapp
   const bool is_needed = is_own || own_.may_add() || node_.config->late > Duration();
   if (!path.starts_with('/') || IsRuntimeBinary(path) || !is_needed) return nullptr;
   const ScopedFd file = OpenBinary(process, path);
-  struct stat status {};
+  struct stat status{};
   if (fstat(file.get(), &status) != 0) return nullptr;
   const std::string project = ProjectOf(*node_.spec);
   const bool is_outside = project.empty() || !path.starts_with(project + "/");

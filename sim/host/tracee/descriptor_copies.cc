@@ -28,7 +28,7 @@ uint64_t BitOf(int fd) { return fd >= 0 && fd < 64 ? uint64_t{1} << fd : 0; }
 
 const DescriptorCopy::KindAndInode& DescriptorCopy::Identity() {
   if (identity_.has_value()) return *identity_;
-  struct stat status {};
+  struct stat status{};
   fstat(get(), &status);
   return identity_.emplace(KindAndInode{status.st_mode & S_IFMT, status.st_dev, status.st_ino});
 }

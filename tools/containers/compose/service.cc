@@ -10,7 +10,7 @@
 namespace gyre::compose {
 namespace {
 
-template <std::string Service::*kMember>
+template <std::string Service::* kMember>
 void ReadAs(const ServicePart& part) {
   part.service->*kMember = ReadText(part.key, part.value, part.remarks);
 }

@@ -35,7 +35,7 @@ bool HasMark(std::string_view text, SetupMarks marks) {
 
 bool FileHasMark(const std::string& path, bool is_command) {
   constexpr off_t kMaxScriptBytes = 1 << 20;
-  struct stat status {};
+  struct stat status{};
   if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return false;
   const ScopedFd descriptor(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   const MappedFile file(descriptor.get(), static_cast<size_t>(status.st_size));

@@ -75,13 +75,18 @@ std::vector<CodePatch> DetourOf(const CallSite& site, uint64_t island) {
       kRotateBack,
       0xf2cc0008,  // movk x8, #0x6000, lsl #32
       kSave,
-      0xd2cc001e,                                                    // movz x30, #0x6000, lsl #32
-      0xf2a0001e | (entry >> 16) << 5,                               // movk x30, #entry, lsl #16
-      0xf280001e | (entry & 0xffff) << 5,                            // movk x30, #entry
-      0xd63f03c0,                                                    // blr x30
-      kRestore, kNumberOnly, branch(12, site.address),               // declined
-      kRestore, kNumberOnly, branch(15, site.address + kWordBytes),  // done
-      kRotateBack, branch(17, site.address),                         // large
+      0xd2cc001e,                          // movz x30, #0x6000, lsl #32
+      0xf2a0001e | (entry >> 16) << 5,     // movk x30, #entry, lsl #16
+      0xf280001e | (entry & 0xffff) << 5,  // movk x30, #entry
+      0xd63f03c0,                          // blr x30
+      kRestore,
+      kNumberOnly,
+      branch(12, site.address),  // declined
+      kRestore,
+      kNumberOnly,
+      branch(15, site.address + kWordBytes),  // done
+      kRotateBack,
+      branch(17, site.address),  // large
   });
   const uint64_t from = site.address - kWordBytes;
   return {{island, detour}, {from, BytesOf({BranchFrom(from, island)})}};

@@ -22,6 +22,10 @@ endif
 # GCC collects its own garbage later than it would, which makes it faster by a twentieth.
 add_project_arguments(cpp.get_supported_arguments('--param=ggc-min-heapsize=1000000'), language: 'cpp')
 add_project_arguments('-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE', language: 'cpp')
+if meson.version().version_compare('>=1.3')
+  # Meson turns on the bounds checks of libstdc++, which slow down hot code and do not match the precompiled headers.
+  add_project_arguments('-U_GLIBCXX_ASSERTIONS', language: 'cpp')
+endif
 # Unity files include their sources by absolute paths, which would make each checkout's objects different.
 add_project_arguments('-fmacro-prefix-map=' + meson.project_build_root() + '/=', language: 'cpp')
 # A subproject gets the optimization of the project around it, and that project's compiler may know other warnings.

@@ -31,6 +31,7 @@ subdir('net')
 subdir('nodes')
 subdir('runs')
 subdir('docker')  # after runs, which defines runs_env
+subdir('runtimes')
 subdir('services')
 subdir('sim')
 subdir('skips')

@@ -192,8 +192,9 @@ class Walker {
         *out = Json();
         return is_null || Fail(Reason(simdjson::N_ATOM_ERROR), {});
       }
+      default:  // simdjson 4 has a type for an invalid token
+        return Fail(Reason(simdjson::TAPE_ERROR), {});
     }
-    return Fail(Reason(simdjson::TAPE_ERROR), {});
   }
 
   bool Array(ondemand::value value, int depth, Json* out) {

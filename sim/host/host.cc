@@ -20,6 +20,7 @@
 #include "sim/host/debug/stacks.h"
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/manifest.h"
+#include "sim/host/pauses/java_agent.h"
 #include "sim/host/process_node.h"
 #include "sim/host/start/real_directory.h"
 #include "sim/host/start/shared_volumes.h"
@@ -275,6 +276,8 @@ class ProcessHost : public Host {
 };
 
 }  // namespace
+
+bool HasJavaAgent() { return !JavaAgentJar().empty(); }
 
 void Host::ReadMachine() { RuntimeDirectories(); }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,8 +34,12 @@ struct ProcessReport {
   uint64_t calls = 0;
   std::vector<std::string> connects;  // of a user's command: addresses, such as "127.0.0.1:5432", and paths
   std::vector<std::string> unsupported;  // as in NodeState
+  std::set<std::string> unpaused;        // as in PauseAudit
   Json leak;  // facts of the first leaking event, as a finding has them, or null
 };
+
+// False if javac or ASM was missing when gyre was built.
+bool HasJavaAgent();
 
 class Host {
  public:

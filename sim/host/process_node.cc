@@ -125,6 +125,11 @@ SandboxConfig ProcessNode::SandboxOfSpec() const {
   if (spec_.container.has_value()) sandbox.mount_sources = shared_volumes_.SourcesOf(*spec_.container);
   sandbox.limits = spec_.limits;
   sandbox.network = config_.allow_network;
+  const bool is_isolated = config_.AttachmentOf(index_) == Attachment::kNone ||
+                           (spec_.container.has_value() && spec_.container->network.is_isolated);
+  if (!config_.nodes.empty() && config_.nodes.size() <= kMostAddresses && !is_isolated) {
+    sandbox.address = AddressOfNode(index_);
+  }
   if (!config_.nodes.empty()) sandbox.host_name = spec_.name;
   if (spec_.container.has_value() && !spec_.container->host_name.empty()) {
     sandbox.host_name = spec_.container->host_name;
@@ -276,7 +281,7 @@ int64_t ProcessNode::LimitCommand(int64_t next) {
 }
 
 std::vector<std::string> ProcessNode::OwnPlaces() const {
-  std::vector<std::string> own = {state_->directory, kProcessorDirectory};
+  std::vector<std::string> own = {state_->directory, kProcessorDirectory, kInterfaceDirectory};
   if (spec_.container.has_value()) {
     own.insert(own.end(), {"/", "/dev", "/dev/shm", kCgroupDirectory});
     for (const Mount& mount : spec_.container->mounts) own.push_back(mount.target);
@@ -520,6 +525,7 @@ void ProcessNode::Observe() {
   }
   report.connects.assign(state_->connects.begin(), state_->connects.end());
   report.unsupported.assign(state_->unsupported.begin(), state_->unsupported.end());
+  if (state_->lines != nullptr) report.unpaused.merge(state_->lines->audit().Unpaused());
   report.stops += state_->stops;
   report.calls += state_->call_count;
   if (report.leak.is_null()) report.leak = state_->leak;

@@ -37,8 +37,11 @@ namespace {
       // The user namespace lacks the id, which the next lines report.
     }
   }
-  if (is_other && (setgroups(orders.groups.size(), orders.groups.data()) != 0 || setgid(orders.group) != 0 ||
-                   setuid(orders.user) != 0)) {
+  // Docker also makes the primary group a supplementary group. Root can do without its groups.
+  std::vector<gid_t> groups = orders.groups;
+  if (std::ranges::count(groups, orders.group) == 0) groups.push_back(orders.group);
+  const bool has_groups = (!is_other && groups.size() == 1) || setgroups(groups.size(), groups.data()) == 0;
+  if (is_other && (!has_groups || setgid(orders.group) != 0 || setuid(orders.user) != 0)) {
     std::fprintf(stderr, "gyre: cannot run %s as user %u: %s\n", program, orders.user, std::strerror(errno));
     _exit(126);
   }
@@ -52,7 +55,7 @@ namespace {
   words.push_back(nullptr);
   execvp(program, words.data());
   std::fprintf(stderr, "gyre: cannot run %s: %s\n", program, std::strerror(errno));
-  _exit(errno == ENOENT ? 127 : 126);
+  _exit(errno == ENOENT ? orders.status_if_missing : 126);
 }
 
 // The length of the UTF-8 character that begins there; 0 if none does.

@@ -37,6 +37,7 @@ struct Orders {
   std::vector<Strings> tests;
   Strings test_variables;  // "A=1": only tests have them
   Strings program;
+  int status_if_missing = 127;  // of a command whose program does not exist
 };
 
 // "999:999:999,101"

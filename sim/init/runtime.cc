@@ -34,7 +34,7 @@ void CloseOnce(int* fd) {
 int CheckExecutable(const std::string& program, const std::string& directory) {
   const auto check = [&](const std::string& path) {
     const std::string whole = path.starts_with('/') ? path : directory + "/" + path;
-    struct stat status {};
+    struct stat status{};
     if (stat(whole.c_str(), &status) != 0) return errno;
     return S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 ? 0 : EACCES;
   };
@@ -122,7 +122,7 @@ void Runtime::Run() {
   blocked = while_waiting;
   sigaddset(&blocked, SIGCHLD);
   sigprocmask(SIG_BLOCK, &blocked, nullptr);
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) {};  // only interrupts ppoll
   sigaction(SIGCHLD, &action, nullptr);
   while (true) {
@@ -175,6 +175,8 @@ void Runtime::Handle(const Strings& words) {
   const auto process = std::ranges::find(processes_, words[1], &RuntimeProcess::id);
   if (process == processes_.end() || process->pid == 0) return;
   if (verb == "signal") kill(process->pid, NumberIn(words[2]));
+  // gyre passes a signal for process 1 to the program only if the program handles the signal.
+  if (verb == "signal-if-handled") kill(1, NumberIn(words[2]));
   if (verb == "input") process->unwritten += words[2];
   if (verb == "eof") process->ends_input = true;
   if (verb == "resize") {
@@ -191,6 +193,7 @@ void Runtime::Start(const Strings& words) {
   Orders orders;
   ReadUser(words[3].c_str(), &orders);
   orders.directory = words[4];
+  if (process.id != kMainProcess) orders.status_if_missing = 126;  // as with docker exec
   const auto first_word = words.begin() + kFirstVariable + NumberIn(words[5]);
   const Strings command(first_word, words.end());
   if (process.id == kMainProcess) {

@@ -76,8 +76,9 @@ bool Visit(ondemand::value value, int depth) {
       bool null = false;
       return value.is_null().get(null) == simdjson::SUCCESS && null;
     }
+    default:  // simdjson 4 has a type for an invalid token
+      return false;
   }
-  return false;
 }
 
 LineProblem BadLine(const char* what, std::string_view line, Json::Object more = {}) {

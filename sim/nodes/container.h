@@ -32,6 +32,7 @@ struct Mount {
   uint32_t user = 0;
   uint32_t group = 0;
   uint64_t size_bytes = 0;  // kMemory; 0: the node's limit for files
+  bool no_exec = false;     // kMemory
 
   bool operator==(const Mount& other) const = default;
 };

@@ -3,13 +3,15 @@
 //
 // It names no C library, and uses only getenv and syscall. So it loads with both glibc and musl.
 #include <fcntl.h>
-#include <stdlib.h>  // NOLINT(modernize-deprecated-headers): a freestanding <cstdlib> has no getenv
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
 #include <cstddef>
 #include <cstdint>
+
+// A freestanding <cstdlib> does not declare it.
+extern "C" char* getenv(const char* name) noexcept;  // NOLINT(readability-identifier-naming)
 
 namespace {
 

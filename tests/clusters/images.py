@@ -22,6 +22,10 @@ TESTS = "/opt/antithesis/test/v1/main/"
 SHELL = ("coreutils", "findutils", "grep", "sed")
 
 
+def postgresql_version() -> str:
+    return max(os.listdir("/usr/lib/postgresql"))
+
+
 def users(*names: str) -> Layer:
     """root, and these from id 999 down."""
     rows = [("root", 0), *((name, 999 - i) for i, name in enumerate(names))]
@@ -83,16 +87,16 @@ def node() -> Sequence[Image]:
 
 
 def patroni() -> Sequence[Image]:
-    packages = debian("patroni", "python3-etcd", "postgresql-15", "gosu", *SHELL,
-                      without=("libllvm14", "locales", "perl", "ssl-cert"))
-    path = "PATH=/usr/local/bin:/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin"
+    packages = debian("patroni", "python3-etcd", f"postgresql-{postgresql_version()}", "gosu", *SHELL,
+                      without=("libllvm14", "libllvm19", "locales", "perl", "ssl-cert"))
+    path = f"PATH=/usr/local/bin:/usr/lib/postgresql/{postgresql_version()}/bin:/usr/sbin:/usr/bin"
     return [Image("patroni:3", [packages, bytecode(packages), users("postgres"), own("patroni/server")],
                   {"Cmd": ["start-patroni.sh"], "Volumes": {"/data": {}}, "Env": [path, "LANG=C.UTF-8"]}), etcd()[0]]
 
 
 def postgresql() -> Sequence[Image]:
-    layers = [debian("postgresql-15", "gosu", *SHELL, without=("libllvm14", "locales", "perl", "ssl-cert")), users("postgres")]
-    path = "PATH=/usr/local/bin:/usr/lib/postgresql/15/bin:/usr/sbin:/usr/bin"
+    layers = [debian(f"postgresql-{postgresql_version()}", "gosu", *SHELL, without=("libllvm14", "libllvm19", "locales", "perl", "ssl-cert")), users("postgres")]
+    path = f"PATH=/usr/local/bin:/usr/lib/postgresql/{postgresql_version()}/bin:/usr/sbin:/usr/bin"
     data = "/var/lib/postgresql/data"
     return [Image("postgres:15", [*layers, own("postgresql/server")],
                   {"Entrypoint": ["docker-entrypoint.sh"], "Cmd": ["postgres"], "Volumes": {data: {}},
@@ -138,9 +142,9 @@ def web() -> Sequence[Image]:
 
 
 def zookeeper() -> Sequence[Image]:
-    java = "/usr/lib/jvm/java-17-openjdk-amd64/bin"
+    java = os.path.realpath("/usr/lib/jvm/default-java/bin")
     main_class = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
-    server = [debian("openjdk-17-jre-headless", "libzookeeper-java", "gosu", *SHELL), users("zookeeper"), own("zookeeper/server")]
+    server = [debian("default-jre-headless", "libzookeeper-java", "gosu", *SHELL), users("zookeeper"), own("zookeeper/server")]
     return [Image("zookeeper:3.8", server, {"Entrypoint": ["docker-entrypoint.sh"], "Cmd": [main_class], "Env": [f"{PATH}:{java}"],
                                             "Volumes": {"/data": {}}}),
             client("zookeeper-client:3.8", [debian("python3-kazoo", *SHELL), users(), own("zookeeper/client")])]

@@ -67,6 +67,29 @@ class Containers(Project):
     def log(self, name):
         return self.read(f"store/latest/node-logs/{name}.log")
 
+    def test_an_edit_of_hosts_is_kept_and_wins_over_a_service(self):
+        edit = "echo 127.0.0.7 db >> /etc/hosts; grep -E '[[:space:]]db( |$)' /etc/hosts; grep -cw cache /etc/hosts"
+        self.compose({"app": (edit, ""), "db": ("sleep 99", ""), "cache": ("sleep 99", "")})
+        self.assertEqual(self.log("app"), "127.0.0.7 db\n1\n")
+
+    def test_a_new_start_discards_an_edit_of_hosts(self):
+        edit = "echo 127.0.0.7 added >> /etc/hosts; grep -c added /etc/hosts; sleep 999"
+        self.compose({"app": (edit, "")}, "--nemesis", "kill,power", "--nemesis-interval", 0.5)
+        counts = re.findall(r"(?m)^\d+$", self.log("app"))
+        self.assertEqual((set(counts), len(counts) > 2), ({"1"}, True))
+
+    def test_a_container_sees_only_its_own_interfaces(self):
+        look = "cd /sys/class/net; echo * $(ls /sys/devices/virtual/net) /sys/devices/*/*/*/net/*"
+        self.compose({"app": (look + "; ip link show eth0 | grep -cf eth0/address; stat eth0 >/tmp/x", ""),
+                      "alone": (look, "network_mode: none")})
+        self.assertEqual((self.log("app"), self.log("alone")),
+                         ("eth0 lo eth0 lo /sys/devices/*/*/*/net/*\n1\n", "lo lo /sys/devices/*/*/*/net/*\n"))
+
+    def test_a_tmpfs_runs_no_program_by_default(self):
+        run = "for place in /a /b /dev/shm; do cp /bin/busybox $place/echo; $place/echo $place 2>/dev/null || true; done"
+        self.compose({"app": (run, "tmpfs: [/a, '/b:exec']")})
+        self.assertEqual(self.log("app"), "/b\n")
+
     def test_a_copy_of_the_project_looks_the_same(self):
         names = [f"www/many/{'long' * 50}{i}" for i in range(400)]  # more than one getdents call returns
         look = ("chmod 600 /www/a; stat -c '%n %x %y %z %i %u %g %h %s %o' /www /www/* /one; find /www/many > /tmp/all;"

@@ -357,10 +357,23 @@ class Races(RacesTestCase):
         self.build("Account.java", "javac Account.java")
         self.assertIn("balance -= 10;", self.assert_found("Account.java:8", "java", "Account"))
 
+    @runs.long
+    def test_a_pass_names_an_interpreter_that_gyre_cannot_pause(self) -> None:
+        perl = ("perl", "-Mthreads", "-e", "threads->create(sub {})->join")
+        for seeds in ("--seed", 1), ("--seeds", "1-2"):
+            passed = self.gyre("run", "--json", *seeds, "--", *perl, status=0)
+            self.assertEqual(passed.json()["unpaused"], ["perl"])
+            self.assertIn("Warning: gyre could not pause", passed.out)
+        self.assertIn("Warning: gyre could not pause", self.gyre("replay", status=0).out)
+        self.write("branches.py", BRANCHES)
+        for words in ("--late", 0, "--", *perl), ("--", "perl", "-e", 1), ("--", PYTHON, "-S", "branches.py"):
+            is_paused = PYTHON not in words or platform.machine() == "x86_64"
+            self.assertEqual("unpaused" not in self.gyre("run", "--json", "--seed", 1, *words, status=0).json(), is_paused)
+
     @runs.languages
     def test_javascript(self) -> None:
-        if not re.match(r"v(18|20)\.", subprocess.getoutput("node --version")):
-            self.skipTest("needs Node.js 18 or 20")
+        if not shutil.which("node"):
+            self.skipTest("needs Node.js")
         self.write("deadline.js", DEADLINE_JS)
         self.assert_found("deadline.js:[234]", "node", "deadline.js")
 

@@ -31,10 +31,11 @@ case " $FAILING " in *" ${*: -1} "*) exit 100 ;; esac
 class Machine:
     """Where nothing but the tools that the script needs can be found."""
 
-    def __init__(self, test, lists_days=0, failing="", user=0, sudo=True):
+    def __init__(self, test, lists_days=0, failing="", user=0, sudo=True, ci="1"):
         self.path = pathlib.Path(tempfile.mkdtemp(prefix="install-packages-"))
         test.addCleanup(shutil.rmtree, self.path)
         self.failing = failing
+        self.ci = ci
         (self.path / "bin").mkdir()
         for tool in ("awk", "bash", "cat", "env", "find", "mktemp", "rm"):
             (self.path / "bin" / tool).symlink_to(shutil.which(tool))
@@ -58,7 +59,8 @@ class Machine:
     def install(self, *packages):
         """The exit status, what apt-get was asked for, and what the script said."""
         done = subprocess.run([SCRIPT, *packages], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
-                              env={"PATH": str(self.path / "bin"), "MACHINE": str(self.path), "FAILING": self.failing})
+                              env={"PATH": str(self.path / "bin"), "MACHINE": str(self.path), "FAILING": self.failing,
+                                   "GYRE_CI": self.ci})
         calls = self.path / "calls"
         return done.returncode, calls.read_text().splitlines() if calls.exists() else [], done.stdout
 
@@ -74,6 +76,36 @@ class InstallPackages(unittest.TestCase):
     def test_missing_and_outdated_packages(self):
         self.assertEqual(Machine(self).install("old", "new", "missing", "unknown"),
                          (0, [f"{INSTALL} missing unknown old"], "Installing missing unknown\nUpgrading old\n"))
+
+    def test_only_ci_upgrades(self):
+        self.assertEqual(Machine(self, ci="", lists_days=2).install("old"), (0, [], ""))
+        self.assertEqual(Machine(self, ci="", lists_days=2).install("old", "missing")[1], [UPDATE, f"{INSTALL} missing"])
+
+    def test_alternatives(self):
+        self.assertEqual(Machine(self).install("missing|new"), (0, [], ""))
+        self.assertEqual(Machine(self).install("unknown|missing")[1], [f"{INSTALL} missing"])
+
+    def quickstart(self, manager, meson):
+        """Runs tools/quickstart on a machine that has this package manager instead of apt."""
+        machine = Machine(self)
+        (machine.path / "bin/apt-get").rename(machine.path / "bin" / manager)
+        (machine.path / "bin/dirname").symlink_to(shutil.which("dirname"))
+        shutil.copytree(SCRIPT.parent / "compile", machine.path / "tools/compile")
+        (machine.path / "build").mkdir()
+        for name, text in {"meson": meson, "nproc": "echo 2", "ninja": "echo built", "../build/gyre": "echo ran $1"}.items():
+            machine.program(name, text)
+        return subprocess.run([shutil.copy(SCRIPT.parent / "quickstart", machine.path / "tools")], capture_output=True,
+                              text=True, check=False, env={"PATH": str(machine.path / "bin")})
+
+    def test_quickstart_without_apt(self):
+        done = self.quickstart("dnf", "true")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+        self.assertRegex(done.stdout, r"(?s)built.*ran doctor")
+        for manager, command in (("dnf", "sudo dnf install ccache .* glibc-static .* llhttp-devel "),
+                                 ("pacman", "sudo pacman -S --needed ccache .* llhttp "), ("zypper", "libsimdjson-dev")):
+            done = self.quickstart(manager, "echo no simdjson; exit 1")
+            self.assertEqual(done.returncode, 254)
+            self.assertRegex(done.stderr, f"^no simdjson\n.*\n.*{command}")
 
     def test_offline_with_everything_installed(self):
         status, calls, said = Machine(self, lists_days=2, failing="update install").install("new", "old")

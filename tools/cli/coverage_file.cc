@@ -47,7 +47,7 @@ std::string UnreachedRanges(const LineReport::Lines& lines) {
 
 std::string UnreachedText(const LineReport& report) {
   if (report.files.empty()) {
-    return "Found no source lines to cover. Coverage needs Go, CPython 3.11 or later on x86-64, or debug "
+    return "Found no source lines to cover. Coverage needs Go, CPython 3.11 or later with the GIL on x86-64, or debug "
            "information.\n";
   }
   std::multimap<int64_t, std::string, std::greater<>> rows;  // by the number of unreached lines

@@ -22,6 +22,13 @@ std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
   text += Concat("\n", missing == 0 ? "This machine has everything that gyre uses.\n"
                                     : Concat("This machine lacks ", missing, " of ", capabilities.size(),
                                              " features that gyre uses; see above.\n"));
+  if (missing > 0) {
+    text +=
+        "\nIn a container, gyre needs these options of docker run:\n"
+        "  --cap-add NET_ADMIN --cap-add SYS_ADMIN --cap-add SYS_PTRACE \\\n"
+        "  --device /dev/net/tun --security-opt apparmor=unconfined \\\n"
+        "  --security-opt seccomp=unconfined --security-opt systempaths=unconfined\n";
+  }
   return text;
 }
 

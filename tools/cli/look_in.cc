@@ -216,7 +216,7 @@ absl::Status LookIn::Finish(Duration end) const {
   for (size_t i = 0; i < prints_.size(); ++i) {
     if (has_printed_[i]) continue;
     console_.Complain(Concat("--print: no statement ran at ", EscapeForTerminal(prints_[i].file), ":", prints_[i].line,
-                             ". Check the line number. --print needs CPython 3.11 or later, on x86-64."));
+                             ". Check the line number. --print needs CPython 3.11 or later with the GIL, on x86-64."));
   }
   if ((options_.exec.empty() && !options_.stacks) || status_.has_value()) return absl::OkStatus();
   return absl::OutOfRangeError(Concat(options_.stacks ? "--stacks" : "--exec", ": the run ended at ",

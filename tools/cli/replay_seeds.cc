@@ -13,6 +13,7 @@
 #include "tools/base/program_name.h"
 #include "tools/cli/replay_variants.h"
 #include "tools/cli/stored_run.h"
+#include "tools/explain/command_hints.h"
 #include "tools/explain/replay_judgement.h"
 #include "tools/explain/variant_text.h"
 #include "tools/run/worker_pool.h"
@@ -136,6 +137,7 @@ std::string TryVariants(const OpenedSeed& seed, const ReplaySeedsOptions& option
   outcome->variants = ToJson(search, saved, seed.config, outcome->result.store);
   outcome->is_weak = outcome->result.valid == Validity::kValid && !search.is_strong;
   std::string lines = Concat(HeadlineOf(search, saved), "\n");
+  if (outcome->result.valid == Validity::kValid) lines += UnpausedWarning(outcome->result.unpaused);
   if (!outcome->result.store.empty()) {
     lines += Concat("That run: ", ProgramName(), " explain ", ShellWord(outcome->result.store), "\n");
   }

@@ -144,6 +144,7 @@ class CommandRuns {
     const std::string again = ShellCommand(WithSeed(summary.seed));
     report_.Add({summary.seed, status, summary, summary.text, again, again, "", false, kRules, {}});
     last_ = summary;
+    last_->unpaused = report_.unpaused();
     if (!summary.docker.has_value()) return;
     if (!docker_.has_value()) docker_.emplace();
     docker_->containers += summary.docker->containers;
@@ -182,6 +183,7 @@ class CommandRuns {
   void PrintEnd(const StoredRun& run) const {
     const RunSummary& summary = run.record.result;
     console_.Print(Concat("\n", EscapeLines(EndOfCommand(config_, run.result)), "\n"));
+    if (summary.valid == Validity::kValid) console_.Print(UnpausedWarning(summary.unpaused));
     PrintLeak(summary);
     console_.Print(FormatDoublecheck(summary, run.comparison));
   }
@@ -260,6 +262,7 @@ class CommandRuns {
                                    passed == 1 ? "seed" : "seeds",
                                    ignored == 0 ? "" : Concat(", and ", ignored, " had only ignored failures"),
                                    seconds(), LengthInWords(config_.late)));
+    console_.Print(UnpausedWarning(report_.unpaused()));
     if (!unproven.empty()) {
       console_.Print(unproven + "\n");
       return ExitStatus::kUnknown;

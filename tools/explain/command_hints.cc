@@ -15,6 +15,7 @@
 #include "checkers/commands.h"
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
+#include "sim/host/host.h"
 #include "sim/test_output/test_failure.h"
 #include "tools/base/console.h"
 #include "tools/explain/words/findings.h"
@@ -75,7 +76,7 @@ bool MachineListensAt(uint32_t port) {
 
 bool IsServiceOfMachine(const std::string& address) {
   if (address.starts_with('/')) {
-    struct stat status {};
+    struct stat status{};
     const auto is_part = [&](std::string_view part) { return address.find(part) != std::string::npos; };
     return stat(address.c_str(), &status) == 0 && S_ISSOCK(status.st_mode) &&
            std::none_of(std::begin(kOptionalServices), std::end(kOptionalServices), is_part);
@@ -124,6 +125,16 @@ std::string AdviceAfterPass(const RunConfig& config, uint64_t seeds, bool is_cut
                                         " would probably have passed too.\n");
   if (!is_cut) return weak.empty() ? "" : weak + "To try more seeds, use --seeds 1-100.\n";
   return Concat(weak, "To try more seeds, raise --time-budget SECONDS, or ", HowToMakeSeedsCheaper(config), ".\n");
+}
+
+std::string UnpausedWarning(const std::set<std::string>& programs) {
+  if (programs.empty()) return "";
+  return Concat("Warning: gyre could not pause at the lines of your code in ",
+                EscapeForTerminal(absl::StrJoin(programs, ", ")),
+                ". A race that involves no system call may go undetected.",
+                programs.contains("java") && !HasJavaAgent()
+                    ? " This gyre was built without its Java agent. Run tools/quickstart again to add the agent.\n"
+                    : "\n");
 }
 
 std::string DockerTotals(const RunConfig& config, const DockerUse& use) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -25,6 +26,9 @@ std::string HintOfWithheldSecrets(const Environment& env, std::optional<std::str
 // For a search in which all `seeds` passed: says if they are too few, and how to try more. `is_cut`: the time budget
 // ended the search. May be empty.
 std::string AdviceAfterPass(const RunConfig& config, uint64_t seeds, bool is_cut);
+
+// A "Warning: ..." line for a pass, given RunResult::unpaused. Empty if there are no such programs.
+std::string UnpausedWarning(const std::set<std::string>& programs);
 
 // Lines about the Docker engine. `use` has the sums of all seeds.
 std::string DockerTotals(const RunConfig& config, const DockerUse& use);

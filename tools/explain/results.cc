@@ -15,6 +15,7 @@
 #include "tools/base/decimal.h"
 #include "tools/base/program_name.h"
 #include "tools/base/time_words.h"
+#include "tools/explain/command_hints.h"
 #include "tools/explain/story/story.h"
 #include "tools/explain/words/anomaly.h"
 #include "tools/explain/words/findings.h"
@@ -359,6 +360,7 @@ std::string FormatResults(const RunConfig& config, const RunResult& result, cons
                           const Comparison& doublecheck, bool colour, const RunNames& names) {
   const std::string verdict = absl::AsciiStrToUpper(ToAbsl(ToString(result.valid)));
   std::string out = Concat("\n", Painted(PaintOf(result.valid), verdict, colour), "  ", config.workload, "\n");
+  if (result.valid == Validity::kValid) out += UnpausedWarning(result.unpaused);
   const History& history = result.simulation.history;
   if (const std::optional<Anomaly> doubt = WhyValidMeansLittle(history);
       result.valid == Validity::kValid && doubt.has_value()) {

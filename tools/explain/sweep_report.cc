@@ -9,6 +9,7 @@
 #include "sim/base/check.h"
 #include "sim/base/concat.h"
 #include "tools/base/console.h"
+#include "tools/explain/command_hints.h"
 
 namespace gyre {
 namespace {
@@ -69,6 +70,7 @@ void SweepReport::Add(const SweepOutcome& outcome) {
   ++by_status_[outcome.status];
   if (outcome.against.has_value()) changes_.Add(SeedOf(outcome), *outcome.against, EndOf(outcome));
   coverage_.Add(outcome.seed, outcome.summary.coverage);
+  unpaused_.insert(outcome.summary.unpaused.begin(), outcome.summary.unpaused.end());
   if (!outcome.summary.doublecheck.empty()) ++doublechecked_;
   const bool failed = IsFailure(outcome);
   const bool is_new = IsNewFailure(outcome);
@@ -118,6 +120,7 @@ std::string SweepReport::Summary() const {
   std::string out = Concat(
       "\n", count_, count_ == 1 ? " seed: " : " seeds: ", parts.empty() ? "none finished" : absl::StrJoin(parts, ", "),
       "; ", doublechecked_, " rerun to check determinism\n");
+  if (definite_failures() == 0) out += UnpausedWarning(unpaused_);
   if (const std::string covered = coverage_.Text(); !covered.empty()) out += Concat(covered, "\n");
   if (const std::string unseen = coverage_.Unseen(); count_ > 0 && !unseen.empty()) {
     out += Concat("faults never injected: ", unseen, "\n");

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ class SweepReport {
   void Add(const SweepOutcome& outcome);
   // Coverage of the runs so far. Its Expect takes the faults that could occur.
   SweepCoverage& coverage() { return coverage_; }
+  const std::set<std::string>& unpaused() const { return unpaused_; }  // in any seed
   uint64_t count() const { return count_; }
   // New ones.
   uint64_t failures() const { return failures_; }
@@ -72,6 +74,7 @@ class SweepReport {
   uint64_t doublechecked_ = 0;
   ExitStatus status_ = ExitStatus::kValid;
   SweepCoverage coverage_;
+  std::set<std::string> unpaused_;
   std::map<ExitStatus, uint64_t> by_status_;
   std::map<std::string, Group> groups_;
   std::map<std::string, Group> old_groups_;  // of failures that the old program has, too

@@ -33,6 +33,7 @@ Json ToJson(const Mount& mount) {
   if (mount.mode.has_value()) json.Set("mode", int64_t{*mount.mode});
   if (mount.user != 0) json.Set("user", int64_t{mount.user});
   if (mount.group != 0) json.Set("group", int64_t{mount.group});
+  if (mount.no_exec) json.Set("noexec", true);
   if (mount.size_bytes != 0) json.Set("size", static_cast<int64_t>(mount.size_bytes));
   return json;
 }
@@ -191,6 +192,7 @@ Mount ReadMount(Reader& json) {
   if (json.Find("mode", &Json::is_int) != nullptr) json.Read("mode", &mount.mode.emplace());
   json.Read("user", &mount.user);
   json.Read("group", &mount.group);
+  json.Read("noexec", &mount.no_exec);
   json.Read("size", &mount.size_bytes);
   if (!mount.target.starts_with('/')) json.Blame("target");
   return mount;

@@ -303,6 +303,7 @@ void Report(const RunHost& run_host, const RunConfig& config, RunResult* result)
     const ProcessReport report = host.Report(i);
     result->nodes.push_back({names[i], report.call_digest, report.stops, report.calls, report.call_log,
                              report.connects, report.leak, report.unsupported});
+    result->unpaused.insert(report.unpaused.begin(), report.unpaused.end());
     calls.Add(names[i]);
     calls.Add(report.call_digest.high);
     calls.Add(report.call_digest.low);

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +49,7 @@ struct RunResult {
   // "exact", or "leaky" with `leak` naming the first leaking event.
   std::string grade = "exact";
   std::string leak;
+  std::set<std::string> unpaused;  // the programs in which gyre could not pause the user's code
   std::vector<NodeReport> nodes;
   std::string call_digest;  // one string over all nodes
   // The regular files that the nodes opened read-only or mapped: path and XXH3, sorted.

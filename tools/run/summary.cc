@@ -173,6 +173,7 @@ RunSummary Summarize(const RunConfig& config, const RunResult& result) {
   summary.text = result.text;
   summary.failed_tests = result.failed_tests;
   summary.docker = result.docker;
+  summary.unpaused = result.unpaused;
   NameFirst(result, &summary);
   const ValueMasker masker = MaskerOf(config.secrets);
   for (std::string* text : {&summary.text, &summary.site, &summary.site_by_last_line}) masker.Mask(text);
@@ -199,6 +200,7 @@ Json ToJson(const RunSummary& summary) {
                               {"site", TextOrNull(summary.site)},
                               {"anomaly", TextOrNull(summary.anomaly)},
                               {"text", TextOrNull(summary.text)}});
+  if (!summary.unpaused.empty()) json.Set("unpaused", Json::Array(summary.unpaused.begin(), summary.unpaused.end()));
   if (const std::optional<DockerUse>& use = summary.docker; use.has_value()) {
     const Json::Array notes(use->notes.begin(), use->notes.end());
     json.Set("docker", Json::ObjectOf({{"containers", use->containers}, {"faults", use->faults}, {"notes", notes}}));
@@ -233,6 +235,9 @@ absl::StatusOr<RunSummary> SummaryFromJson(const Json& json) {
     Read(*docker, "containers", &use.containers);
     Read(*docker, "faults", &use.faults);
     if (const Json* notes = docker->Find("notes"); notes != nullptr) use.notes = TextsOf(*notes);
+  }
+  if (const Json* unpaused = json.Find("unpaused"); unpaused != nullptr) {
+    for (const std::string& name : TextsOf(*unpaused)) summary.unpaused.insert(name);
   }
   constexpr double kLongest = 1e9;
   if (virtual_seconds < 0 || virtual_seconds > kLongest) return absl::InvalidArgumentError(

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,7 @@ struct RunSummary {
   Coverage coverage;
   FailedTests failed_tests = {};  // not in JSON
   std::optional<DockerUse> docker = {};
+  std::set<std::string> unpaused = {};  // as in RunResult
 };
 
 // Where in the history the operations are that an anomaly's witness names, ascending.

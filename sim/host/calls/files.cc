@@ -22,6 +22,7 @@
 #include "sim/host/calls/lock.h"
 #include "sim/host/calls/terminal.h"
 #include "sim/host/files/mount_plan.h"
+#include "sim/host/files/name_files.h"
 #include "sim/host/files/paths.h"
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/project_files.h"
@@ -228,6 +229,10 @@ Outcome OnOpen(Call& call) {
   if (IsSdkLibrary(call.node, opening)) return OpenInstead(call, opening, std::string(SdkLibraryFile()));
   if (call.node.spec->command.has_value() && (opening.flags & O_ACCMODE) != O_RDONLY && path.ends_with(".xml")) {
     call.node.written_xml.insert(opening.opened.name);
+  }
+  if ((opening.flags & O_ACCMODE) != O_RDONLY && PrepareToEditNameFile(call.node, opening.opened.name)) {
+    fstat(opening.opened.file.get(), &opening.opened.status);
+    return OpenFile(call, opening, status);
   }
   std::string content;
   const Seal seal = SealedContent(call.node, call.thread, opening.opened.name, &content);

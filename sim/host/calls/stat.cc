@@ -47,13 +47,14 @@ constexpr int kVolumeId = 0x67797265;
 constexpr const char* kSystemPrefixes[] = {"/bin/", "/boot/", "/etc/",  "/lib/", "/lib32/", "/lib64/",
                                            "/opt/", "/proc/", "/sbin/", "/sys/", "/usr/"};
 
-// Whether the path names such a file. The processors in /sys are the node's own.
+// Whether the path names such a file. The processors and network interfaces in /sys are the node's own.
 bool IsMachines(const NodeState& node, const Process& process, const std::string& path) {
   const bool owns_any = node.spec->container.has_value() || node.spec->command.has_value();
   if (owns_any && !absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) {
     return false;  // An image's files are the node's own, wherever they are, and so is the directory of a command.
   }
   if (path.starts_with(kCgroupDirectory) && HasCgroup(node.spec->container)) return false;
+  if (path.starts_with(kInterfaceDirectory) || path.starts_with(kVirtualInterfaceDirectory)) return false;
   return !process.changed_root && !absl::StartsWith(path, kProcessorDirectory) &&
          std::any_of(std::begin(kSystemPrefixes), std::end(kSystemPrefixes),
                      [&](const char* prefix) { return absl::StartsWith(path, prefix); });

@@ -33,7 +33,7 @@ void InstallBytecodeCounter(Thread& thread) {
   std::optional<OpcodeTable> table = FindOpcodeTable(process.pid, *runtime, process.bytecodes.moved_table);
   if (!table.has_value()) return;
   std::vector<uint8_t> jumps;
-  table->Redirect(*runtime, [&](uint64_t, uint64_t target) {
+  table->Redirect([&](uint64_t, uint64_t target) {
     const uint64_t address = kJumpsAddress + jumps.size();
     std::ranges::copy(CountingJump(address, kCounterAddress, target), std::back_inserter(jumps));
     return address;

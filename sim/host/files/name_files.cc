@@ -1,5 +1,7 @@
 #include "sim/host/files/name_files.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,7 +10,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "sim/base/file.h"
+#include "sim/base/open_in_root.h"
 #include "sim/host/tracee/node_addresses.h"
 #include "sim/init/zone_file.h"
 
@@ -130,7 +134,46 @@ std::string AccountOfCommand(const NodeState& node) {
   return "";
 }
 
+bool IsEditable(const NodeState& node, const std::string& path) {
+  return node.spec->container.has_value() && std::ranges::count(kEditableNameFiles, path) > 0;
+}
+
+// Empty unless the container has edited or mounted the file.
+std::string EditedContent(const NodeState& node, const std::string& path) {
+  if (!IsEditable(node, path)) return "";
+  const ScopedFd file(OpenInRoot(node.root.get(), path.c_str(), O_PATH | O_CLOEXEC));
+  struct stat status = {};
+  if (fstat(file.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0) return "";
+  return ReadFile(absl::StrCat("/proc/self/fd/", file.get())).value_or("");
+}
+
+// Without DNS, /etc/hosts must still list the other containers. A name in the edited file wins, as it does over DNS.
+std::string WithOtherHosts(const NodeState& node, const std::string& edited) {
+  HostNames taken;
+  for (const absl::string_view line : absl::StrSplit(edited, '\n')) {
+    const HostNames words = absl::StrSplit(line.substr(0, line.find('#')), absl::ByAnyChar(" \t\r"));
+    taken.insert(taken.end(), words.begin(), words.end());
+  }
+  std::string hosts;
+  for (uint32_t index = 0; index < node.config->nodes.size(); ++index) {
+    hosts += LinesOf(node, index, NamesOf(*node.config, index, taken));
+  }
+  return hosts + edited;
+}
+
 }  // namespace
+
+bool PrepareToEditNameFile(NodeState& node, const std::string& path) {
+  if (!IsEditable(node, path)) return false;
+  std::string content;
+  if (!EditedContent(node, path).empty() || !NameFile(node, path, &content)) return true;
+  if (path == "/etc/hosts") content = Hosts(node, /*lists_others=*/false);
+  const ScopedFd file(OpenInRoot(node.root.get(), path.c_str(), O_RDWR | O_CLOEXEC));  // O_WRONLY blocks on a FIFO
+  if (write(file.get(), content.data(), content.size()) < 0) {
+    // The file is read-only, or the disk is full. The container's own call then fails too.
+  }
+  return true;
+}
 
 bool NameFile(NodeState& node, const std::string& path, std::string* content) {
   if (const std::string account = path == "/etc/passwd" ? AccountOfCommand(node) : ""; !account.empty()) {
@@ -139,6 +182,10 @@ bool NameFile(NodeState& node, const std::string& path, std::string* content) {
   }
   if (node.config->nodes.empty() || node.config->allow_network) return false;
   if (node.spec->container.has_value() && path == "/etc/gai.conf") return false;  // the image's own, as in Docker
+  if (const std::string edited = EditedContent(node, path); !edited.empty()) {
+    *content = path == "/etc/hosts" && !UsesDns(node) ? WithOtherHosts(node, edited) : edited;
+    return true;
+  }
   for (const auto& file : kNameFiles) {
     if (path != file.path) continue;
     *content = file.content(node);

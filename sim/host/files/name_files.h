@@ -11,4 +11,10 @@ namespace gyre {
 // What is in such a file for the node; false if the path names none.
 bool NameFile(NodeState& node, const std::string& path, std::string* content);
 
+// A container can edit these files, as with Docker. Each start empties them, and gyre generates only an empty file.
+inline constexpr const char* kEditableNameFiles[] = {"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"};
+
+// Call it before an open for writing. If the file is editable, stores its generated content and returns true.
+bool PrepareToEditNameFile(NodeState& node, const std::string& path);
+
 }  // namespace gyre

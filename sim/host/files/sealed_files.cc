@@ -30,6 +30,7 @@
 #include "sim/host/files/private_files.h"
 #include "sim/host/files/socket_tables.h"
 #include "sim/host/files/system_files.h"
+#include "sim/host/tracee/node_addresses.h"
 #include "sim/host/tracee/process_table.h"
 #include "sim/host/tracee/processors.h"
 #include "sim/host/tracee/virtual_pids.h"
@@ -515,7 +516,9 @@ Seal SealedContent(NodeState& node, const Thread& thread, const std::string& pat
   if (absl::StartsWith(path, "/etc/")) return NameFile(node, path, content) ? Seal::kReplaced : Seal::kOpen;
   if (!absl::StartsWith(path, "/proc/") && !absl::StartsWith(path, "/sys/")) return Seal::kOpen;
   if (path.starts_with(kCgroupDirectory) && HasCgroup(node.spec->container)) return Seal::kOpen;
-  if (IsAbsent(path)) return Seal::kAbsent;
+  const bool is_network_card = path.starts_with("/sys/devices/") && !path.starts_with(kVirtualInterfaceDirectory) &&
+                               absl::StrContains(path + "/", "/net/");
+  if (IsAbsent(path) || (is_network_card && !node.config->allow_network)) return Seal::kAbsent;
   Subject subject;
   const std::string name = TableName(node, thread, path, &subject);
   if (std::optional<std::string> own = ContainerProcFile(node.spec->container, name)) {

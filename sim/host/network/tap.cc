@@ -29,7 +29,6 @@ namespace gyre {
 namespace {
 
 constexpr char kName[] = "eth0";
-constexpr int kMtu = 65521;      // the most that a tap device has
 constexpr uint32_t kQueue = 1 << 16;  // frames that the node may send before we read them
 constexpr uint32_t kShortQueue = (1 << 15) - 1;  // the most that newer kernels allow
 
@@ -95,7 +94,7 @@ bool Configure(int tap, uint32_t address, bool has_six) {
   interface.ifr_hwaddr.sa_family = ARPHRD_ETHER;
   std::memcpy(interface.ifr_hwaddr.sa_data, mac.data(), mac.size());
   if (!Request(tap, SIOCSIFHWADDR, &interface)) return false;
-  interface.ifr_mtu = kMtu;
+  interface.ifr_mtu = kTapMtu;
   if (!Request(fd, SIOCSIFMTU, &interface)) return false;
   if (!SetQueueLength(kQueue) && !SetQueueLength(kShortQueue)) return false;
   RemoveQueueing();

@@ -15,6 +15,8 @@
 
 namespace gyre {
 
+inline constexpr int kTapMtu = 65521;  // the most that a tap device has
+
 // An interface, or how far its making came.
 struct TapInterface {
   int descriptor = -1;           // the caller closes it

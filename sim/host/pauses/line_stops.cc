@@ -44,6 +44,11 @@ LineDraws DrawsOf(const NodeState& node) {
 
 }  // namespace
 
+PauseAudit::Reach LineStops::Space::reach() const {
+  if (is_given_up && !has_agent) return PauseAudit::Reach::kNothing;
+  return has_lines || has_own_code ? PauseAudit::Reach::kOwnCode : PauseAudit::Reach::kLibraries;
+}
+
 bool LineStops::IsWanted(const HostConfig& config) {
   return config.late > Duration() || !config.prints.empty() ||
          (config.line_report != nullptr && config.line_report->wants_coverage);
@@ -122,6 +127,7 @@ void LineStops::ArmForPauses(const Thread& thread, uint64_t start, uint64_t end)
     PROBE("pauses: a sampled site");
     space.has_other_code = true;
     const bool is_own = table->other_code.is_own;
+    space.has_own_code = space.has_own_code || is_own;
     const std::optional<uint64_t> round = draws_.SampleRound(space.has_lines && !is_own);
     if (round.has_value() && !(is_own && skips_own_code))
       space.breakpoints.Add(mapping, tables_.SampleOf(*thread.process, *table, *round));
@@ -162,6 +168,7 @@ void LineStops::OnExec(Thread& thread) {
                         [&](const auto& process) { return process->address_space == space.first; });
   });
   Space& space = SpaceOf(thread);
+  audit_.OnExec(*thread.process);
   space.handles_traps = IgnoresTraps(thread);
   space.is_java = node_.config->late > Duration() && !own_.is_empty() && AddJavaAgent(node_, thread);
   space.is_given_up = space.handles_traps || space.is_java || own_.is_empty();
@@ -203,6 +210,9 @@ void LineStops::OnBirth(const Thread& parent, const Thread& child) {
   if (!parent.process->linked_by_go) starters_.insert(parent.ordinal);
   StartPauses(parent);
   StartPauses(child);
+  if (parent.process == child.process && node_.config->late > Duration() && !own_.is_empty()) {
+    audit_.OnThreadStart(*parent.process);
+  }
 }
 
 void LineStops::BeginTurn(const Thread& thread) {
@@ -299,6 +309,7 @@ LineStops::Stop LineStops::OnCall(Thread& thread) {
 }
 
 void LineStops::OnCallWithPauses(Thread& thread) {
+  audit_.OnCall(thread, SpaceOf(thread).reach());
   if (const std::optional<std::string> resource = ResourceToShare(thread)) StartPausesIfShared(thread, *resource);
   // The second run of a double check single-steps instead, and so tests the copies.
   // A debugger must see each instruction at its own address.
@@ -396,6 +407,7 @@ LineStops::Stop LineStops::OnAgentRequest(Thread& thread, const AgentRequest& re
   const bool is_selected = is_class && own_.Has(request.line.file, request.kind == Kind::kOwnClass);
   thread.regs.SkipCall(is_selected ? 0 : -ENOENT);
   thread.regs.WriteChanges(thread.tid);
+  SpaceOf(thread).has_agent = true;
   if (is_selected) SpaceOf(thread).has_lines = true;
   if (is_class) return Stop::kHandled;
   if (request.kind == Kind::kTick) {

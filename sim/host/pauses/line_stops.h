@@ -13,6 +13,7 @@
 #include "sim/host/pauses/displaced_steps.h"
 #include "sim/host/pauses/java_agent.h"
 #include "sim/host/pauses/line_draws.h"
+#include "sim/host/pauses/pause_audit.h"
 #include "sim/host/pauses/pause_hits.h"
 #include "sim/host/pauses/python_coverage.h"
 #include "sim/host/source/site_tables.h"
@@ -53,6 +54,7 @@ class LineStops {
   // Restores the program's code for good.
   void Remove(const Thread& thread);
 
+  const PauseAudit& audit() const { return audit_; }
   const LineDraws& draws() const { return draws_; }
   // Passes the point at which the thread is stopped to HostConfig::at_line.
   void ReportVisit(Thread& thread, const LinePoint& point, int64_t pause);
@@ -69,15 +71,19 @@ class LineStops {
 
  private:
   struct Space {
+    PauseAudit::Reach reach() const;
+
     Breakpoints breakpoints;
     bool is_scanned = false;    // new mappings are scanned too
     bool pauses = false;        // it has shared memory or a file with another thread
     bool pauses_later = false;  // the same, during the runner's start
     bool has_lines = false;
     bool has_other_code = false;  // which some seeds sample
+    bool has_own_code = false;    // with or without lines
     bool is_given_up = false;
     bool handles_traps = false;
     bool is_java = false;
+    bool has_agent = false;  // the Java agent has sent a request
     bool may_have_python = false;
     std::optional<PythonCoverage> python;
     PauseHits hits;
@@ -113,6 +119,7 @@ class LineStops {
   LineReport* report_;
   const OwnCode own_;
   LineDraws draws_;
+  PauseAudit audit_;
   SiteTables tables_;
   std::optional<SourceFinder> finder_;  // made on first use
   SourceLine visited_line_;             // kept only for HostConfig::at_line

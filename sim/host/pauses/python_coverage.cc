@@ -46,7 +46,7 @@ uint64_t EndOfBytecodes(const PythonCode& code) { return code.bytecodes + code.l
 std::optional<PythonCoverage> PythonCoverage::Install(NodeState* node, Thread& thread, const OwnCode* own,
                                                       LineReport* report) {
   std::optional<PythonRuntime> runtime = FindPython(thread.process->pid);
-  if (!runtime.has_value() || runtime->version == 0 || WatchingJump(0, {}, 0).empty()) return std::nullopt;
+  if (!runtime.has_value() || runtime->symbols.version == 0 || WatchingJump(0, {}, 0).empty()) return std::nullopt;
   thread.at_call = true;
   // Read-only memory counts against no limit, and gyre can still write to it.
   if (!MapPages(thread, kMarksAddress, kMarksRegionBytes, PROT_READ | PROT_EXEC, MAP_NORESERVE)) return std::nullopt;
@@ -80,7 +80,7 @@ void PythonCoverage::Redirect(Process& process) {
   WriteJumps(process.pid);
   CodePatcher patcher(process.pid);
   if (!patcher.Write(kMovedTable, table->entries)) return;
-  table->Redirect(runtime_, [](uint64_t opcode, uint64_t) { return kWatchingJumps + opcode * kWatchingJumpBytes; });
+  table->Redirect([](uint64_t opcode, uint64_t) { return kWatchingJumps + opcode * kWatchingJumpBytes; });
   patcher.Write(table->address, table->entries);
   process.bytecodes.moved_table = kMovedTable;
 }

@@ -10,39 +10,6 @@
 namespace gyre {
 namespace {
 
-// Offsets in the interpreter's structures on 64-bit Linux, as offsetof gives them with the headers of each version.
-struct PythonLayout {
-  uint64_t version;                   // major and minor, as in Py_Version
-  uint64_t interpreters;              // _PyRuntimeState: the first one
-  uint64_t threads;                   // PyInterpreterState: the first one
-  uint64_t thread_id;                 // PyThreadState: native_thread_id
-  uint64_t frame;                     // PyThreadState: current_frame, or cframe,
-  std::optional<uint64_t> in_cframe;  // and current_frame in that
-  uint64_t code;                      // _PyInterpreterFrame: its code object,
-  uint64_t caller;                    // and previous
-  uint64_t first_line;                // PyCodeObject: co_firstlineno,
-  uint64_t bytecodes;                 // and co_code_adaptive
-  uint64_t ascii_text;                // size of PyASCIIObject
-  uint64_t other_text;                // size of PyCompactUnicodeObject
-};
-constexpr PythonLayout kPythonLayouts[] = {
-    {0x030b, 40, 16, 160, 56, 8, 32, 48, 72, 184, 48, 72},
-    {0x030c, 40, 72, 144, 56, 0, 0, 8, 68, 192, 40, 56},
-    {0x030d, 632, 7344, 160, 72, std::nullopt, 0, 8, 68, 200, 40, 56},
-    {0x030e, 808, 7344, 160, 72, std::nullopt, 0, 8, 68, 208, 40, 56},
-};
-// Offsets that all of these versions share.
-constexpr uint64_t kNextThread = 8;
-constexpr uint64_t kFrameInstruction = 56;
-constexpr uint64_t kObjectType = 8;
-constexpr uint64_t kCodeConstants = 24;
-constexpr uint64_t kCodeFile = 112;
-constexpr uint64_t kCodeName = 120;
-constexpr uint64_t kCodeLines = 136;
-constexpr uint64_t kObjectLength = 16;
-constexpr uint64_t kBytesContent = 32;
-constexpr uint64_t kTextState = 32;
-
 // Limits in case the memory is corrupt.
 constexpr int kMaxChainLength = 2000;
 constexpr uint64_t kMaxObjectLength = 1 << 20;
@@ -53,43 +20,46 @@ class Interpreter {
 
   // The innermost frame of the thread with this id; 0 if it has none.
   uint64_t FrameOf(uint64_t runtime, int thread_id) const {
-    uint64_t state = Word(Word(runtime + layout_.interpreters) + layout_.threads);
-    for (int i = 0; state != 0 && i < kMaxChainLength; ++i, state = Word(state + kNextThread)) {
-      if (Word(state + layout_.thread_id) != static_cast<uint64_t>(thread_id)) continue;
-      const uint64_t frame = Word(state + layout_.frame);
-      return layout_.in_cframe.has_value() ? Word(frame + *layout_.in_cframe) : frame;
+    const PythonLayout::Threads& threads = layout_.threads;
+    uint64_t state = Word(Word(runtime + threads.interpreters) + threads.first);
+    // The id follows the thread's pthread_t, which is an address.
+    const auto has_id = [&](uint64_t at) {
+      return Word(state + at) == static_cast<uint64_t>(thread_id) && Word(state + at - 8) > kMaxObjectLength;
+    };
+    for (int i = 0; state != 0 && i < kMaxChainLength; ++i, state = Word(state + PythonLayout::kNextThread)) {
+      if (std::ranges::none_of(threads.ids, has_id)) continue;
+      const uint64_t frame = Word(state + threads.frame);
+      return threads.in_cframe.has_value() ? Word(frame + *threads.in_cframe) : frame;
     }
     return 0;
   }
-  uint64_t CallerOf(uint64_t frame) const { return Word(frame + layout_.caller); }
+  uint64_t CallerOf(uint64_t frame) const { return Word(frame + layout_.threads.caller); }
 
   // The result has no file for the shim frames that the interpreter puts between C and Python.
   SourceLine LineOf(uint64_t frame) const {
-    const uint64_t code = Word(frame + layout_.code) & ~uint64_t{3};  // 3.14 tags its references
-    const auto offset = static_cast<int64_t>(Word(frame + kFrameInstruction) - code - layout_.bytecodes);
+    const uint64_t code = Word(frame + layout_.threads.code) & ~uint64_t{3};  // 3.14 tags its references
+    const std::optional<int64_t> offset = OffsetIn(code, Word(frame + layout_.threads.instruction));
     int32_t first = 0;
-    const bool is_in_code = offset >= -2 && offset < static_cast<int64_t>(Word(code + kObjectLength)) * 2;
-    if (!is_in_code || !ReadValue(pid_, code + layout_.first_line, &first)) return {};
+    if (!offset.has_value() || !ReadValue(pid_, code + layout_.first_line, &first)) return {};
     const std::vector<int64_t> lines = LinesOf(code, first);
-    int64_t index = std::min<int64_t>(offset / 2, std::ssize(lines) - 1);
+    int64_t index = std::min<int64_t>(*offset / 2, std::ssize(lines) - 1);
     while (index > 0 && lines[static_cast<size_t>(index)] == 0) --index;
-    return {FileOf(code), index < 0 ? first : lines[static_cast<size_t>(index)], Text(Word(code + kCodeName))};
+    return {FileOf(code), index < 0 ? first : lines[static_cast<size_t>(index)], Text(Word(code + layout_.name))};
   }
 
-  std::string FileOf(uint64_t code) const { return Text(Word(code + kCodeFile)); }
+  std::string FileOf(uint64_t code) const { return Text(Word(code + layout_.file)); }
 
   std::vector<PythonCode> WithNested(uint64_t module) const {
-    const uint64_t items = layout_.version < 0x030e ? 24 : 32;  // of a tuple, which caches its hash since 3.14
-    const uint64_t code_type = Word(module + kObjectType);
+    const uint64_t code_type = Word(module + layout_.type);
     std::vector<PythonCode> found;
     for (std::vector<uint64_t> codes = {module}; found.size() < std::min<uint64_t>(codes.size(), kMaxObjectLength);) {
       const uint64_t code = codes[found.size()];
       const auto first = static_cast<int32_t>(Word(code + layout_.first_line));
       found.push_back({code + layout_.bytecodes, FileOf(code), LinesOf(code, first)});
-      const uint64_t constants = Word(code + kCodeConstants);
-      for (uint64_t i = std::min(Word(constants + kObjectLength), kMaxObjectLength); i-- > 0;) {
-        const uint64_t constant = Word(constants + items + 8 * i);
-        if (Word(constant + kObjectType) == code_type) codes.push_back(constant);
+      const uint64_t constants = Word(code + layout_.constants);
+      for (uint64_t i = std::min(Word(constants + layout_.length), kMaxObjectLength); i-- > 0;) {
+        const uint64_t constant = Word(constants + layout_.items + 8 * i);
+        if (Word(constant + layout_.type) == code_type) codes.push_back(constant);
       }
     }
     return found;
@@ -101,13 +71,28 @@ class Interpreter {
     return ReadValue(pid_, address, &word) ? word : 0;
   }
   std::string Bytes(uint64_t object, uint64_t content, uint64_t width = 1) const {
-    std::string bytes(std::min(Word(object + kObjectLength), kMaxObjectLength) * width, '\0');
+    std::string bytes(std::min(Word(object + layout_.length), kMaxObjectLength) * width, '\0');
     return ReadMemory(pid_, object + content, bytes.data(), bytes.size()) ? bytes : "";
+  }
+
+  // In a free-threaded build, each thread runs its own copy of the bytecodes. The code object's last field points to
+  // the number of copies and their addresses.
+  std::optional<int64_t> OffsetIn(uint64_t code, uint64_t instruction) const {
+    const uint64_t copies = layout_.is_free_threaded ? Word(code + layout_.bytecodes - 8) : 0;
+    const uint64_t count = copies == 0 ? 0 : Word(copies);
+    const auto size = static_cast<int64_t>(Word(code + layout_.length) * 2);
+    for (uint64_t i = 0; i <= (count > kMaxChainLength ? 0 : count); ++i) {
+      const uint64_t start = i == 0 ? code + layout_.bytecodes : Word(copies + 8 * i);
+      if (const auto offset = static_cast<int64_t>(instruction - start); offset >= -2 && offset < size) return offset;
+    }
+    return std::nullopt;
   }
 
   // As UTF-8. A string keeps its characters in 1, 2 or 4 bytes each: PEP 393.
   std::string Text(uint64_t object) const {
-    const uint64_t state = Word(object + kTextState);
+    uint64_t state = Word(object + layout_.length + 16);
+    // The flag "compact" is always set. The field before the flags has 8 bits instead of 2 in some builds.
+    if ((state & 0x20) == 0) state >>= 6;
     if ((state & 0x40) != 0) return Bytes(object, layout_.ascii_text);
     const uint64_t width = state >> 2 & 7;
     if (width != 1 && width != 2 && width != 4) return "";
@@ -128,7 +113,7 @@ class Interpreter {
     constexpr int kNoColumns = 13;
     constexpr int kLong = 14;
     constexpr int kNoLine = 15;
-    const std::string table = Bytes(Word(code + kCodeLines), kBytesContent);
+    const std::string table = Bytes(Word(code + layout_.lines), layout_.bytes);
     std::vector<int64_t> lines;
     for (size_t at = 0; at < table.size(); ++at) {
       const auto head = static_cast<uint8_t>(table[at]);
@@ -154,11 +139,8 @@ class Interpreter {
 
 // nullptr if it is not known.
 const PythonLayout* LayoutOf(const PythonRuntime& runtime, pid_t pid) {
-  uint64_t version = 0;
-  if (runtime.version == 0 || !ReadValue(pid, runtime.version, &version)) return nullptr;
-  const auto* layout = std::find_if(std::begin(kPythonLayouts), std::end(kPythonLayouts),
-                                    [&](const PythonLayout& each) { return each.version == version >> 16; });
-  return layout == std::end(kPythonLayouts) ? nullptr : layout;
+  if (!runtime.layout.has_value()) runtime.layout = ReadPythonLayout(pid, runtime.symbols);
+  return runtime.layout.has_value() ? &*runtime.layout : nullptr;
 }
 
 }  // namespace
@@ -166,7 +148,7 @@ const PythonLayout* LayoutOf(const PythonRuntime& runtime, pid_t pid) {
 std::vector<PythonCode> PythonModule(const PythonRuntime& runtime, pid_t pid, uint64_t address,
                                      absl::FunctionRef<bool(const std::string& file)> is_wanted) {
   const PythonLayout* layout = LayoutOf(runtime, pid);
-  if (layout == nullptr) return {};
+  if (layout == nullptr || layout->is_free_threaded) return {};
   const Interpreter interpreter(pid, *layout);
   return is_wanted(interpreter.FileOf(address)) ? interpreter.WithNested(address) : std::vector<PythonCode>();
 }
@@ -177,7 +159,7 @@ std::vector<SourceLine> PythonFrames(const PythonRuntime& runtime, const Thread&
   if (layout == nullptr) return {};
   const Interpreter interpreter(pid, *layout);
   std::vector<SourceLine> lines;
-  uint64_t frame = interpreter.FrameOf(runtime.state, thread.ns_tid);
+  uint64_t frame = interpreter.FrameOf(runtime.symbols.state, thread.ns_tid);
   for (int i = 0; frame != 0 && i < kMaxChainLength; ++i, frame = interpreter.CallerOf(frame)) {
     if (SourceLine line = interpreter.LineOf(frame); !line.file.empty()) lines.push_back(std::move(line));
   }

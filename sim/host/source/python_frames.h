@@ -18,7 +18,8 @@ struct PythonCode {
   std::string file;
   std::vector<int64_t> lines;  // of each bytecode; 0: none
 };
-// The code object at `address`, then all that are nested in it. Empty unless its file is wanted.
+// The code object at `address`, then all that are nested in it. Empty unless its file is wanted. Also empty in a
+// free-threaded build, whose threads run copies of the bytecodes.
 std::vector<PythonCode> PythonModule(const PythonRuntime& runtime, pid_t pid, uint64_t address,
                                      absl::FunctionRef<bool(const std::string& file)> is_wanted);
 

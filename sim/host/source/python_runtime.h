@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "sim/host/source/python_layout.h"
 #include "sim/host/tracee/remote.h"
 
 namespace gyre {
@@ -17,8 +18,8 @@ struct PythonRuntime {
   std::vector<Mapping> mappings;  // of the file that holds the interpreter
   uint64_t loop = 0;              // _PyEval_EvalFrameDefault, which runs bytecodes
   uint64_t loop_end = 0;
-  uint64_t state = 0;    // _PyRuntime
-  uint64_t version = 0;  // Py_Version, from 3.11 on
+  PythonSymbols symbols;
+  mutable std::optional<PythonLayout> layout;  // read on first use
 
   uint64_t eval_code = 0;   // PyEval_EvalCode, which runs a module
   uint64_t run_string = 0;  // PyRun_SimpleStringFlags
@@ -31,11 +32,13 @@ inline constexpr size_t kOpcodes = 256;
 
 // A copy of the table through which the interpreter loop jumps to the code of each opcode.
 struct OpcodeTable {
-  // Replaces each entry that leads into the loop with the result of `jump_for`. Changes only this copy.
-  void Redirect(const PythonRuntime& runtime, absl::FunctionRef<uint64_t(uint64_t opcode, uint64_t target)> jump_for);
+  // Replaces each entry that leads into `handlers` with the result of `jump_for`. Changes only this copy.
+  void Redirect(absl::FunctionRef<uint64_t(uint64_t opcode, uint64_t target)> jump_for);
 
   uint64_t address = 0;
   std::vector<uint64_t> entries;
+  uint64_t handlers = 0;  // the range of addresses that has the code of the opcodes
+  uint64_t handlers_end = 0;
 };
 
 // Reads the table at `moved_to`, or searches the interpreter for it if that address is 0.

@@ -7,7 +7,10 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
+#include <set>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/mapped_file.h"
@@ -20,45 +23,89 @@ namespace {
 
 constexpr std::string_view kV8Prefix = "v8dbg_";
 
+// A position table has pairs of variable-length numbers: the difference of the bytecode offset, and the zigzag-encoded
+// difference of the position. The first number also has one to three flags, depending on the version. Their count is
+// the smallest with which the table ends inside the function. Returns -1 if no count fits.
+int64_t FindV8Position(const std::vector<uint8_t>& table, uint64_t code_bytes, int64_t wanted) {
+  constexpr int kMaxFlags = 3;
+  constexpr uint64_t kAbsolutePosition = 4;  // the third flag
+  std::vector<uint64_t> numbers = {0};
+  int shift = 0;
+  for (const uint8_t byte : table) {
+    numbers.back() |= uint64_t{byte & 0x7fU} << std::min(shift, 56);
+    shift = byte < 0x80 ? 0 : shift + 7;
+    if (shift == 0) numbers.push_back(0);
+  }
+  // The first entry is the function's start. Its difference is 0, so it has only flags.
+  for (int flags = std::max(1, static_cast<int>(std::bit_width(numbers[0]))); flags <= kMaxFlags; ++flags) {
+    uint64_t end = 0;  // the entry's offset, plus one
+    uint64_t position = 0;
+    for (size_t i = 0; i + 2 < numbers.size(); i += 2) {
+      end += numbers[i] >> flags;
+      if (i > 0 && std::cmp_greater(end, wanted + 1)) continue;
+      if (flags == kMaxFlags && (numbers[i] & kAbsolutePosition) != 0) position = 0;
+      position += (numbers[i + 1] & 1) != 0 ? ~(numbers[i + 1] >> 1) : numbers[i + 1] >> 1;
+    }
+    if (end <= code_bytes) return static_cast<int64_t>(position >> 1 & 0x3fffffff) - 1;
+  }
+  return -1;
+}
+
 class V8Heap {
  public:
   V8Heap(const V8Constants& constants, pid_t pid) : constants_(constants), pid_(pid) {}
 
-  // The C library may use the frame pointer for other values, so the chain may begin at a saved one.
+  // The C library and a shared libuv may use the frame pointer for other values. So the chain may begin at a saved
+  // frame pointer further up the stack. Returns the first chain that has a JavaScript frame.
   std::vector<uint64_t> Frames(const Registers& registers) const {
-    std::vector<uint64_t> longest = ChainFrom(FramePointer(registers), registers.stack());
-    for (uint64_t i = 0; i < kSearchedWords && longest.size() < kMinChain; ++i) {
-      longest = ChainFrom(Word(registers.stack() + 8 * i), registers.stack());
+    const uint64_t stack = registers.stack();
+    std::vector<uint64_t> starts = {FramePointer(registers)};
+    for (uint64_t at = 0; at < kSearchedBytes; at += kSearchedChunk) {
+      const std::vector<uint64_t> words = Array<uint64_t>(stack + at, kSearchedChunk / 8);
+      if (words.empty()) break;
+      starts.insert(starts.end(), words.begin(), words.end());
     }
-    return longest;
+    std::set<uint64_t> tried;
+    const auto is_new_and_javascript = [&](uint64_t frame) {
+      return tried.insert(frame).second && PlaceOf(frame).second >= 0;
+    };
+    for (size_t i = 0; i < starts.size(); ++i) {
+      if (tried.contains(starts[i])) continue;
+      std::vector<uint64_t> chain = ChainFrom(starts[i], stack + 8 * i);
+      if (chain.size() >= kMinChain && std::ranges::any_of(chain, is_new_and_javascript)) return chain;
+    }
+    return {};
+  }
+
+  // The script of a JavaScript frame, and the index of a character in it. The index is -1 for any other frame.
+  std::pair<uint64_t, int64_t> PlaceOf(uint64_t frame) const {
+    const uint64_t shared = Field(Word(frame + Constant("off_fp_function")), "class_JSFunction__shared");
+    if (TypeOf(shared) != Constant("type_SharedFunctionInfo")) return {0, -1};
+    const uint64_t script = FieldOfType(shared, "type_Script");
+    return {script, script == 0 ? -1 : PositionIn(frame, shared)};
   }
 
   // The result has no file for a frame that is not JavaScript.
   SourceLine LineOf(uint64_t frame) const {
-    const uint64_t function = Word(frame + Constant("off_fp_function"));
-    const uint64_t shared = Field(function, "class_JSFunction__shared__SharedFunctionInfo");
-    if (TypeOf(shared) != Constant("type_SharedFunctionInfo__SHARED_FUNCTION_INFO_TYPE")) return {};
-    const uint64_t script = Field(shared, "class_SharedFunctionInfo__script_or_debug_info__HeapObject");
+    const auto [script, position] = PlaceOf(frame);
+    if (position < 0) return {};
     std::string file;
-    for (const char16_t unit : Text(Field(script, "class_Script__name__Object"))) AppendUtf8(unit, &file);
+    for (const char16_t unit : Text(Field(script, "class_Script__name"))) AppendUtf8(unit, &file);
     if (file.empty() || file.starts_with("node:")) return {};
-    const int64_t position = PositionIn(frame, shared);
-    const std::u16string source = Text(Field(script, "class_Script__source__Object"));
-    if (position < 0 || position > std::ssize(source)) return {};
+    const std::u16string source = Text(Field(script, "class_Script__source"));
+    if (position > std::ssize(source)) return {};
     if (file.starts_with("file://")) file.erase(0, std::strlen("file://"));
     return {file, 1 + std::count(source.begin(), source.begin() + position, u'\n')};
   }
 
  private:
-  static constexpr uint64_t kSearchedWords = 64;
+  static constexpr uint64_t kSearchedBytes = 8192;
+  static constexpr uint64_t kSearchedChunk = 1024;
   static constexpr size_t kMinChain = 6;
   // Limits in case the memory holds something else.
   static constexpr size_t kMaxChain = 200;
   static constexpr uint64_t kMaxBytes = 1 << 22;
   static constexpr int kMaxStringDepth = 12;
-  // V8 does not export the offset of a BytecodeArray's position table. It is known for this size of the header.
-  static constexpr uint64_t kBytecodeHeader = 54;
-  static constexpr uint64_t kPositionTable = 32;
 
   uint64_t Constant(const char* name) const {
     const auto found = constants_.find(name);
@@ -72,8 +119,19 @@ class V8Heap {
   uint64_t Field(uint64_t object, const char* name) const {
     return (object & 1) == 0 ? 0 : Word(object - 1 + Constant(name));
   }
-  uint64_t TypeOf(uint64_t object) const {
-    return Field(Word(object - 1), "class_Map__instance_type__uint16_t") & 0xffff;
+  uint64_t TypeOf(uint64_t object) const { return Field(Word(object - 1), "class_Map__instance_type") & 0xffff; }
+  // The names of a SharedFunctionInfo's fields change between versions, and some are not exported. Returns 0 if no
+  // field refers to an object of that type.
+  uint64_t FieldOfType(uint64_t shared, const char* type) const {
+    for (uint64_t at = 8; at < Constant("class_SharedFunctionInfo__length"); at += 8) {
+      if (const uint64_t field = Word(shared - 1 + at); TypeOf(field) == Constant(type)) return field;
+    }
+    return 0;
+  }
+  // A small integer is in the upper half of its word, and a plain integer in the lower half.
+  uint64_t LengthOf(uint64_t array) const {
+    const uint64_t word = Field(array, "class_FixedArrayBase__length");
+    return (word & UINT32_MAX) != 0 ? word & UINT32_MAX : word >> 32;
   }
   template <typename Unit>
   std::vector<Unit> Array(uint64_t address, uint64_t length) const {
@@ -95,48 +153,34 @@ class V8Heap {
     if ((string & 1) == 0 || type >= Constant("FirstNonstringType") || depth > kMaxStringDepth) return {};
     const uint64_t form = type & Constant("StringRepresentationMask");
     const auto part = [&](const char* name) { return Text(Field(string, name), depth + 1); };
-    if (form == Constant("ThinStringTag")) return part("class_ThinString__actual__String");
+    if (form == Constant("ThinStringTag")) return part("class_ThinString__actual");
     if (form == Constant("ConsStringTag")) {
-      return part("class_ConsString__first__String") + part("class_ConsString__second__String");
+      return part("class_ConsString__first") + part("class_ConsString__second");
     }
     if (form != Constant("SeqStringTag")) return {};
-    const uint64_t length = Field(string, "class_String__length__int32_t") & UINT32_MAX;
-    const uint64_t content = string - 1 + Constant("class_SeqOneByteString__chars__char");
+    const uint64_t length = Field(string, "class_String__length") & UINT32_MAX;
+    const uint64_t content = string - 1 + Constant("class_SeqOneByteString__chars");
     const auto widened = [](const auto& units) { return std::u16string(units.begin(), units.end()); };
     return (type & Constant("StringEncodingMask")) == Constant("OneByteStringTag")
                ? widened(Array<uint8_t>(content, length))
                : widened(Array<uint16_t>(content, length));
   }
 
-  // The index of a character in the script, or -1. The table has pairs of zigzag-encoded differences.
+  // The index of a character in the script, or -1.
   int64_t PositionIn(uint64_t frame, uint64_t shared) const {
-    const uint64_t bytecode_type = Constant("type_BytecodeArray__BYTECODE_ARRAY_TYPE");
     uint64_t code = Word(frame + Constant("off_fp_bytecode_array"));
     const uint64_t saved = Word(frame + Constant("off_fp_bytecode_offset"));
-    const bool is_interpreted = TypeOf(code) == bytecode_type && (saved & 1) == 0;
-    if (TypeOf(code) != bytecode_type) code = Field(shared, "class_SharedFunctionInfo__function_data__Object");
-    if (TypeOf(code) != bytecode_type || Constant("class_BytecodeArray__data__uintptr_t") != kBytecodeHeader) return -1;
-    const uint64_t table = Word(code - 1 + kPositionTable);
-    if (TypeOf(table) != Constant("type_ByteArray__BYTE_ARRAY_TYPE")) return -1;
-    const std::vector<uint8_t> bytes = Array<uint8_t>(table - 1 + Constant("class_FixedArray__data__uintptr_t"),
-                                                      Field(table, "class_FixedArrayBase__length__SMI") >> 32);
-    size_t at = 0;
-    const auto next = [&] {
-      uint64_t bits = 0;
-      for (int shift = 0; at < bytes.size() && shift < 35; shift += 7) {
-        bits |= uint64_t{bytes[at] & 0x7fU} << shift;
-        if (bytes[at++] < 0x80) break;
-      }
-      return static_cast<int64_t>((bits & 1) != 0 ? ~(bits >> 1) : bits >> 1);
-    };
-    const int64_t wanted = is_interpreted ? static_cast<int64_t>((saved >> 32) - kBytecodeHeader + 1) : -1;
-    int64_t position = 0;
-    for (int64_t offset = -1; at < bytes.size(); position += next()) {
-      const int64_t step = next();  // its sign marks a statement
-      offset += step < 0 ? -step - 1 : step;
-      if (offset > wanted && position != 0) break;
-    }
-    return (position >> 1 & 0x3fffffff) - 1;
+    const bool has_code = TypeOf(code) == Constant("type_BytecodeArray");
+    if (!has_code) code = FieldOfType(shared, "type_BytecodeArray");
+    // V8 does not export the offset of the position table. The table follows the wrapper, which Node.js 22 added.
+    const uint64_t wrapper = Constant("class_BytecodeArray__wrapper");
+    const uint64_t table = Word(code - 1 + (wrapper == 0 ? 32 : wrapper + 8));
+    const uint64_t type = TypeOf(table);
+    if (type == 0 || (type != Constant("type_ByteArray") && type != Constant("type_TrustedByteArray"))) return -1;
+    const bool is_interpreted = has_code && (saved & 1) == 0;
+    const auto offset = static_cast<int64_t>((saved >> 32) - Constant("class_BytecodeArray__data") + 1);
+    return FindV8Position(Array<uint8_t>(table - 1 + Constant("class_FixedArray__data"), LengthOf(table)),
+                          LengthOf(code), is_interpreted ? offset : -1);
   }
 
   const V8Constants& constants_;
@@ -145,7 +189,7 @@ class V8Heap {
 
 V8Constants V8ConstantsIn(const std::string& path) {
   const ScopedFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat status {};
+  struct stat status{};
   if (fstat(file.get(), &status) != 0) return {};
   const MappedFile mapped(file.get(), static_cast<size_t>(status.st_size));
   if (!mapped.ok()) return {};
@@ -155,7 +199,8 @@ V8Constants V8ConstantsIn(const std::string& path) {
   image->VisitSymbols(SHT_DYNSYM, [&](const ElfImage::Symbol& symbol) {
     uint64_t offset = 0;
     if (!symbol.name.starts_with(kV8Prefix) || !image->OffsetOf(symbol.address, offset)) return;
-    int32_t& value = constants[std::string(symbol.name.substr(kV8Prefix.size()))];
+    const std::string_view name = symbol.name.substr(kV8Prefix.size());
+    int32_t& value = constants[std::string(name.substr(0, name.rfind("__")))];
     if (offset <= mapped.bytes().size() - sizeof value) std::memcpy(&value, &mapped.bytes()[offset], sizeof value);
   });
   return constants;
@@ -177,6 +222,10 @@ std::optional<V8Constants> FindV8(pid_t pid) {
     if (!constants.empty()) return constants;
   }
   return std::nullopt;
+}
+
+bool HasJavaScriptFrame(const V8Constants& v8, pid_t pid, const Registers& registers) {
+  return !V8Heap(v8, pid).Frames(registers).empty();
 }
 
 std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers) {

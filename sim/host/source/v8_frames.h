@@ -15,12 +15,15 @@
 
 namespace gyre {
 
-// The offsets and type numbers that V8 exports for debuggers, by name without "v8dbg_".
+// The offsets and type numbers that V8 exports for debuggers, by name. A name lacks "v8dbg_", and the C++ type after
+// its last "__", which changes between versions.
 using V8Constants = std::map<std::string, int32_t>;
 
 bool HasV8(const ElfImage& image);
 // Looks into the mapped files that have "node" in their names.
 std::optional<V8Constants> FindV8(pid_t pid);
+// Whether gyre can read a frame of the stack, including the frames of Node's own modules.
+bool HasJavaScriptFrame(const V8Constants& v8, pid_t pid, const Registers& registers);
 // The innermost first, without Node's own modules. Empty if the layout of this version is not known.
 std::vector<SourceLine> JavaScriptFrames(const V8Constants& v8, pid_t pid, const Registers& registers);
 

@@ -182,11 +182,10 @@ struct Row {
   const char* remedy;
 };
 
-constexpr char kContainer[] = "in a container: docker run --security-opt seccomp=unconfined --cap-add SYS_PTRACE";
+constexpr char kContainer[] = "allow it in the sandbox or container that gyre runs in";
 constexpr char kNamespaces[] =
     "run as root, or allow user namespaces: sysctl kernel.unprivileged_userns_clone=1 (Debian), sysctl "
-    "kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu); in a container: docker run --security-opt "
-    "seccomp=unconfined --security-opt apparmor=unconfined --cap-add SYS_ADMIN";
+    "kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu)";
 
 constexpr Row kRows[] = {
     {"calls without a stop", ProbeHandler, "lets nodes use sockets, pipes and files at full speed",
@@ -219,15 +218,13 @@ constexpr Row kRows[] = {
     {"seccomp", ProbeSeccomp, "chooses which system calls stop", "no node can be run", kContainer},
     {"snapshots", ProbeSnapshots, "starts a cluster once for shrink, bisect and --seeds-per-start",
      "each run starts its cluster, and a run with --seeds-per-start is leaky",
-     "needs x86-64, and Linux 6.5 with CONFIG_CHECKPOINT_RESTORE; in a container: docker run --security-opt "
-     "systempaths=unconfined, and pidfd_getfd (see its entry)"},
+     "needs x86-64, Linux 6.5 with CONFIG_CHECKPOINT_RESTORE, a writable /proc/sys, and pidfd_getfd (see its entry)"},
     {"subordinate ids", ProbeSubordinateIds, "lets container images have several users and file owners",
      "all files in images belong to root, and their programs cannot switch to another user",
      "apt-get install uidmap, a range of ids for this user in /etc/subuid and /etc/subgid (usermod --add-subuids), and "
      "a user namespace (see its entry)"},
     {"tap device", ProbeTap, "carries TCP and UDP between nodes", "nodes can only exchange protocol messages",
-     "chmod 666 /dev/net/tun, or modprobe tun; in a container: docker run --device /dev/net/tun, and a network "
-     "namespace (see its entry)"},
+     "chmod 666 /dev/net/tun, or modprobe tun; needs a network namespace (see its entry)"},
     {"user namespace", ProbeUserNamespace, "allows namespaces without root",
      "only root can use namespaces", kNamespaces},
     {"Yama ptrace_scope", ProbeYama, "allows tracing child processes", "no node can be run",

@@ -55,13 +55,16 @@ const char* EnterDirectoryOf(int root, const char* path) {
   return slash + 1;
 }
 
-// Returns the mode of the file, or -1.
+// Also copies the owner. Returns the mode of the file, or -1.
 int CopyBytes(const char* source, int to) {
   const int from = open(source, O_RDONLY | O_CLOEXEC);
-  struct stat status {};
+  struct stat status{};
   bool done = fstat(from, &status) == 0;
   for (off_t copied = 0; done && copied < status.st_size;) {
     done = sendfile(to, from, &copied, static_cast<size_t>(status.st_size - copied)) > 0;
+  }
+  if (fchown(to, status.st_uid, status.st_gid) != 0) {
+    // The user namespace lacks the id, so the copy belongs to root.
   }
   if (from >= 0) close(from);
   return done ? static_cast<int>(status.st_mode & 07777) : -1;
@@ -88,8 +91,9 @@ void WriteContent(const ImagePlan& image, const ImagePlan::Content& content, con
 // Mounts a kOverlay or a kMemory.
 void MountContent(const ImagePlan::Content& content, int root, const char* target) {
   if (content.form == ImagePlan::Content::Form::kMemory) {
-    constexpr unsigned long kFlags = MS_NOSUID | MS_NODEV | MS_NOATIME;
-    return MountAt(root, target, "tmpfs", kFlags, content.options.c_str(), SetupStep::kImageMount);
+    unsigned long flags = MS_NOSUID | MS_NODEV | MS_NOATIME;
+    if (content.no_exec) flags |= MS_NOEXEC;
+    return MountAt(root, target, "tmpfs", flags, content.options.c_str(), SetupStep::kImageMount);
   }
   if (mkdir(content.upper.c_str(), 0755) != 0 || mkdir(content.work.c_str(), 0755) != 0) Refuse(SetupStep::kImageMount);
   const int original = open(content.lower.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);

@@ -6,9 +6,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
+#include "sim/base/open_in_root.h"
 #include "sim/host/files/cgroup_files.h"
+#include "sim/host/files/name_files.h"
 #include "sim/host/start/container_mounts.h"
 #include "sim/host/start/mounts.h"
 #include "sim/host/start/setup_report.h"
@@ -30,13 +33,25 @@ void MountRoot(const StubPlan& plan) {
   if (mount("overlay", kImageRoot, "overlay", MS_NOATIME, image.options.c_str()) != 0) Refuse(SetupStep::kImage);
   const int root = open(kImageRoot, O_PATH | O_DIRECTORY | O_CLOEXEC);
   for (const char* path : {"/dev", "/etc", "/proc", "/sys"}) Enter(root, path);
-  for (const char* path : {"/etc/hostname", "/etc/hosts", "/etc/resolv.conf"}) MakeFile(root, path);
+  for (const char* path : kEditableNameFiles) MakeFile(root, path);
+  MakeFile(root, "/.dockerenv");
   Enter(root, "/tmp");
   chmod(".", 01777);
   Enter(root, kContainerOutput);
   chmod(".", 01777);  // programs of all users write their assertions there
   StoreParts(image, root);
   close(root);
+}
+
+// Discards the image's version and the edits of an earlier start. A mounted file stays.
+void ResetNameFiles(const ImagePlan& image, int root) {
+  for (const char* path : kEditableNameFiles) {
+    if (std::ranges::any_of(image.parts, [&](const ImagePlan::Part& part) { return part.target == path; })) continue;
+    const int file = OpenInRoot(root, path, O_RDWR | O_TRUNC | O_NOFOLLOW | O_CLOEXEC);  // O_WRONLY blocks on a FIFO
+    const timespec times[2] = {image.file_time, image.file_time};
+    futimens(file, times);
+    close(file);
+  }
 }
 
 void MountDevices(const StubPlan& plan, int root) {
@@ -70,7 +85,7 @@ void MountDevices(const StubPlan& plan, int root) {
 
 // Mounts the directories that each start finds empty, and /dev, /proc and /sys.
 void MountFresh(const StubPlan& plan, int root) {
-  constexpr unsigned long kFlags = MS_NOSUID | MS_NODEV | MS_NOATIME;
+  constexpr unsigned long kFlags = MS_NOSUID | MS_NODEV | MS_NOEXEC | MS_NOATIME;
   MountDevices(plan, root);
   MountAt(root, "/dev/shm", "tmpfs", kFlags, plan.image->shm_options.c_str(), SetupStep::kPrivateFiles);
   MountParts(*plan.image, root, Lifetime::kFresh);
@@ -99,6 +114,7 @@ void MountImage(const StubPlan& plan) {
   MountSharedVolumes(image);
   const int root = open(kImageRoot, O_PATH | O_DIRECTORY | O_CLOEXEC);
   if (!kept) MountParts(image, root, Lifetime::kKept);
+  ResetNameFiles(image, root);
   SendVolume(kImageRoot);
   MountFresh(plan, root);
   ProtectParts(image, root);
@@ -106,7 +122,7 @@ void MountImage(const StubPlan& plan) {
     Refuse(SetupStep::kImage);
   }
   close(root);
-  ShowProcessors(plan);
+  ShowHardware(plan);
   if (!image.cgroup_files.empty() && !ShowFiles(kCgroupDirectory, image.cgroup_options.c_str(), image.cgroup_files)) {
     Lose(SetupStep::kCgroup);
   }

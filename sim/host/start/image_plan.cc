@@ -54,14 +54,16 @@ class Planner {
 
   const char* suffix() const { return suffix_; }
 
-  ImagePlan::Content OwnContent(const Mount& mount, FileOwner owner) {
+  ImagePlan::Content OwnContent(const Mount& mount, std::optional<FileOwner> owner) {
     switch (mount.kind) {
       case Mount::Kind::kFiles:
         return HostFiles(mount.source, owner, !mount.read_only);
       case Mount::Kind::kVolume:
         return {};
       case Mount::Kind::kMemory:
-        return {.form = Form::kMemory, .options = MemoryOptions(mount, config_.limits.file_bytes)};
+        return {.form = Form::kMemory,
+                .options = MemoryOptions(mount, config_.limits.file_bytes),
+                .no_exec = mount.no_exec};
       case Mount::Kind::kText:
         return {.form = Form::kText,
                 .text = mount.content,
@@ -86,7 +88,7 @@ class Planner {
     return content;
   }
 
-  ImagePlan::Content HostFiles(const std::string& path, FileOwner owner, bool is_writable) {
+  ImagePlan::Content HostFiles(const std::string& path, std::optional<FileOwner> owner, bool is_writable) {
     ImagePlan::Content content =
         IsDirectory(path) ? Overlay(path) : ImagePlan::Content{.form = Form::kCopy, .lower = path};
     content.owner = owner;

@@ -93,7 +93,7 @@ void CopyIndex(const StubPlan& plan, size_t entry) {
   constexpr off_t kStep = 1 << 20;
   const int from = open(plan.mounts.indexes[entry].c_str(), O_RDONLY | O_CLOEXEC);
   const int copy = open(plan.index_copies[entry].c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0644);
-  struct stat status {};
+  struct stat status{};
   bool done = copy >= 0 && fstat(from, &status) == 0;
   off_t copied = 0;
   while (done && copied < status.st_size) {
@@ -158,7 +158,7 @@ void MountMachineFiles(const StubPlan& plan) {
     ShowEntry(plan, i, fcntl(original, F_GETFD) < 0 ? -1 : original);
     close(original);
   }
-  ShowProcessors(plan);
+  ShowHardware(plan);
   MountTerminals("/dev/pts");
   if (chdir("/") != 0) Refuse(SetupStep::kPrivateFiles);
   umount2(kHiddenDirectory, MNT_DETACH);

@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "sim/host/start/setup_report.h"
+#include "sim/host/tracee/node_addresses.h"
 
 namespace gyre {
 
@@ -98,8 +99,13 @@ bool ShowFiles(const char* directory, const char* options, const std::vector<Pro
   return made && mount_setattr(AT_FDCWD, directory, 0, &attributes, sizeof attributes) == 0;
 }
 
-void ShowProcessors(const StubPlan& plan) {
+void ShowHardware(const StubPlan& plan) {
   if (!ShowFiles(kProcessorDirectory, "mode=755,size=1m", plan.processor_files)) Lose(SetupStep::kProcessors);
+  if (!plan.network_namespace) return;
+  if (!ShowFiles(kInterfaceDirectory, "mode=755,size=4m", plan.interface_files) ||
+      (mount(kInterfaceDirectory, kVirtualInterfaceDirectory, nullptr, MS_BIND, nullptr) != 0 && errno != ENOENT)) {
+    Lose(SetupStep::kInterfaces);
+  }
 }
 
 void MountTerminals(const char* path) {

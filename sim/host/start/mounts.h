@@ -24,8 +24,8 @@ void ShiftInodes();
 void SendVolume(const char* path);
 // Covers a directory of /sys with a read-only tmpfs with these files. False, with errno, if that fails.
 bool ShowFiles(const char* directory, const char* options, const std::vector<ProcessorFile>& files);
-// Replaces the machine's CPUs in /sys with the node's virtual CPUs.
-void ShowProcessors(const StubPlan& plan);
+// Replaces the machine's CPUs and network interfaces in /sys with the node's own.
+void ShowHardware(const StubPlan& plan);
 // Mounts private pseudoterminals at `path`. calls/terminal.cc detects a failure, which matters only if one is opened.
 void MountTerminals(const char* path);
 // Makes the machine-wide files in /proc read-only. The rest stays writable, because programs name their threads there.

@@ -41,6 +41,7 @@
 #include "sim/host/files/mount_plan.h"
 #include "sim/host/start/exec_error.h"
 #include "sim/host/start/image_plan.h"
+#include "sim/host/start/interface_files.h"
 #include "sim/host/start/setup_report.h"
 #include "sim/host/start/stub.h"
 #include "sim/host/tracee/processors.h"
@@ -155,6 +156,8 @@ std::string LossText(const StubPlan& plan, const SetupReport& report) {
     case SetupStep::kProcessors:
       return absl::StrCat("the machine's processors could not be covered in /sys (", error,
                           "): the node sees them there");
+    case SetupStep::kInterfaces:
+      return absl::StrCat("the machine's network interfaces could not be hidden in /sys (", error, ")");
     case SetupStep::kCgroup:
       return absl::StrCat("its cgroup files could not be made (", error, "): it sees those of this machine");
     case SetupStep::kProc:
@@ -402,6 +405,7 @@ StubPlan PlanStub(const SandboxConfig& config) {
   }
   plan.has_volume = config.volume >= 0;
   plan.processor_files = ProcessorFiles(config.limits.cpus);
+  plan.interface_files = InterfaceFiles(config.address);
   plan.limits = InitialLimits(config.container);
   plan.stack = UlimitOf(config.container, "stack", {kStackBytes, kStackBytes});
   plan.tmpfs_options = absl::StrCat("mode=755,nr_inodes=", kVolumeInodes, ",size=", config.limits.file_bytes);

@@ -39,6 +39,7 @@ struct SandboxConfig {
   bool is_unprivileged = false;            // as in NodeSpec
   bool has_fault_command = false;          // at kFaultCommandOnHost
   bool network = false;            // the caller's network instead of one of its own
+  std::optional<uint32_t> address;  // of its eth0
   std::string host_name = "gyre";  // cut off where it is too long for one
   // Makes the directory that stands in for kNodeDirectory where mounts are denied. Without it that itself is made.
   std::function<absl::StatusOr<std::string>()> real_directory;

@@ -23,6 +23,7 @@ enum class SetupStep : uint8_t {
   kDevice,          // a file of its /dev
   kIndex,           // one of the indexes: a copy of constant size
   kProcessors,      // the CPUs that the node sees in /sys
+  kInterfaces,      // the network interfaces that the node sees in /sys
   kCgroup,          // the files of a container's cgroup
   kSysctl,          // one of a container's sysctls
   kProc,            // a /proc of the new pid namespace

@@ -40,7 +40,11 @@ void OfferImageFiles(const Container& container, const Mount& mount, SharedVolum
   }
 }
 
-FileOwner OwnerFor(const Container& container) { return {container.user.id, container.user.group}; }
+// A test that creates a container also sets the owners and modes of the files that it mounts.
+std::optional<FileOwner> OwnerFor(const Container& container) {
+  if (container.is_of_engine) return std::nullopt;
+  return FileOwner{container.user.id, container.user.group};
+}
 
 }  // namespace
 
@@ -103,7 +107,7 @@ void SharedVolumes::Group() {
         SharedVolume& volume = volumes_[key];
         if (volume.mount_count++ == 0) volume.first = mount;
         volume.is_writable |= !read_only;
-        if (volume.owner.user == 0) volume.owner = OwnerFor(container);
+        if (volume.owner.value_or(FileOwner()).user == 0) volume.owner = OwnerFor(container);
         if (mount.kind == Mount::Kind::kFiles) volume.lower = key.second;
         volume.is_file = mount.kind == Mount::Kind::kFiles && !fs::is_directory(volume.lower);
         if (mount.kind == Mount::Kind::kVolume) OfferImageFiles(container, mount, &volume);

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,9 +19,9 @@ namespace gyre {
 inline constexpr char kSharedFileName[] = "file";
 
 struct SharedVolume {
-  Mount first;        // the first mount of it, for its kind and its options
-  std::string lower;  // the directory or file of this machine that it starts with; empty: it starts empty
-  FileOwner owner;    // kFiles: of its files
+  Mount first;                     // the first mount of it, for its kind and its options
+  std::string lower;               // the directory or file of this machine that it starts with; empty: it starts empty
+  std::optional<FileOwner> owner;  // kFiles: of its files; none: they keep their owners
   int mount_count = 0;
   bool is_writable = false;
   bool is_file = false;  // the volume is a directory that holds a copy of `lower`, named kSharedFileName
@@ -31,7 +32,7 @@ struct SharedVolume {
 struct MountSource {
   SharedVolume* volume = nullptr;  // nullptr: no other mount shows them
   std::string path;                // relative to the volume; empty: all of it
-  FileOwner owner;                 // kFiles: of the files
+  std::optional<FileOwner> owner;  // as in SharedVolume
 };
 
 class SharedVolumes {

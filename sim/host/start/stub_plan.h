@@ -38,6 +38,7 @@ struct ImagePlan {
     mode_t mode = 0;                      // kText
     std::optional<FileOwner> owner = {};  // none: files keep their owners
     bool is_writable = false;
+    bool no_exec = false;  // kMemory
   };
   // A volume that other mounts show too. Its file descriptor is kFirstFree plus its index, if it has been made.
   struct Volume {
@@ -92,6 +93,7 @@ struct StubPlan {
   std::string first_open_port;    // only root may listen below it; empty: no restriction
   std::string tmpfs_options;
   std::vector<ProcessorFile> processor_files;
+  std::vector<ProcessorFile> interface_files;
   std::string uid_map;
   std::string gid_map;
   std::vector<std::string> hidden_directories;  // by private directory: its place in the hidden file system

@@ -12,6 +12,9 @@ namespace gyre {
 
 inline constexpr uint32_t kMostAddresses = 254;
 inline constexpr uint32_t kNobody = UINT32_MAX;
+// Both directories show the node's own network interfaces.
+inline constexpr char kInterfaceDirectory[] = "/sys/class/net";
+inline constexpr char kVirtualInterfaceDirectory[] = "/sys/devices/virtual/net";
 
 // The addresses of this process's run, by node. 0: a node that asks for none; it gets a free one beside the others.
 void SetNodeAddresses(std::vector<uint32_t> addresses);

@@ -112,6 +112,7 @@ void ReadLongVolume(const ServicePart& part, const Yaml& value) {
   } else if (type == "tmpfs") {
     volume.mount.kind = Mount::Kind::kMemory;
     volume.mount.source = "";
+    volume.mount.no_exec = true;
   } else if (type == "volume" || type.empty()) {
     volume.is_named = !volume.mount.source.empty();
   } else {
@@ -138,6 +139,7 @@ void ReadMemoryOptions(const std::string& options, const Place& place, Mount* mo
     const auto& [name, text] = parts;
     const Yaml value = {.kind = Yaml::Kind::kText, .place = place, .text = text, .members = {}};
     if (name == "ro") mount->read_only = true;
+    if (name == "exec" || name == "noexec") mount->no_exec = name == "noexec";
     if (name == "mode") mount->mode = ReadMode(text, 8, place, remarks);
     if (name == "uid") mount->user = ReadNumber(name, value, remarks);
     if (name == "gid") mount->group = ReadNumber(name, value, remarks);
@@ -150,6 +152,7 @@ void ReadTmpfs(const ServicePart& part) {
   for (const std::string& text : ReadTexts(part.key, part.value, part.remarks)) {
     const std::pair<std::string, std::string> parts = absl::StrSplit(text, absl::MaxSplits(':', 1));
     ServiceVolume volume = {.mount = {.kind = Mount::Kind::kMemory, .target = parts.first}, .place = part.value.place};
+    volume.mount.no_exec = true;
     ReadMemoryOptions(parts.second, volume.place, &volume.mount, part.remarks);
     Add(part, std::move(volume));
   }

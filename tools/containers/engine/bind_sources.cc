@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
@@ -20,13 +21,14 @@ constexpr size_t kMaxMountedFiles = 500'000;
 constexpr uint64_t kMaxCopiedBytes = uint64_t{1} << 30;
 
 std::string VersionOfFile(const struct stat& status) {
-  if (S_ISDIR(status.st_mode)) return Concat(status.st_mode);
-  return Concat(status.st_mode, " ", status.st_size, " ", status.st_mtim.tv_sec, ".", status.st_mtim.tv_nsec);
+  std::string access = Concat(status.st_mode, " ", status.st_uid, ":", status.st_gid);
+  if (S_ISDIR(status.st_mode)) return access;
+  return Concat(access, " ", status.st_size, " ", status.st_mtim.tv_sec, ".", status.st_mtim.tv_nsec);
 }
 
 std::map<std::string, std::string> ListTree(const std::string& top) {
   std::map<std::string, std::string> listing;
-  struct stat status {};
+  struct stat status{};
   if (stat(top.c_str(), &status) != 0) return listing;
   listing[""] = VersionOfFile(status);
   std::error_code error;
@@ -36,6 +38,16 @@ std::map<std::string, std::string> ListTree(const std::string& top) {
       listing[at->path().string().substr(top.size())] = VersionOfFile(status);
   }
   return listing;
+}
+
+// A new directory's mode depends on the umask.
+void CopyOwnerAndMode(const std::string& from, const std::string& to) {
+  struct stat status{};
+  if (stat(from.c_str(), &status) != 0) return;
+  if (chown(to.c_str(), status.st_uid, status.st_gid) != 0) {
+    // The user namespace lacks the id, so the copy belongs to root.
+  }
+  chmod(to.c_str(), status.st_mode & 07777);
 }
 
 }  // namespace
@@ -61,7 +73,7 @@ absl::StatusOr<std::string> BindSources::Find(const std::string& path) {
   }
   const ScopedFd root(open(host_->RootOfFirstNode().c_str(), O_PATH | O_CLOEXEC));
   const ScopedFd file(OpenInRoot(root.get(), path.c_str(), O_PATH | O_CLOEXEC));
-  struct stat status {};
+  struct stat status{};
   if (!file.valid() || fstat(file.get(), &status) != 0) return absl::NotFoundError(path);
   const auto is_below = [&](const char* top) { return Concat(path, "/").starts_with(top); };
   if ((!S_ISDIR(status.st_mode) && !S_ISREG(status.st_mode)) || path == "/" || is_below("/proc/") ||
@@ -107,6 +119,7 @@ absl::StatusOr<std::string> BindSources::Copy(const std::string& source, const T
     if (fs::is_symlink(status)) fs::copy_symlink(from, copy + suffix, error);
     if (fs::is_regular_file(status)) fs::copy_file(from, copy + suffix, error);
     if (error) return FileError("create", copy + suffix, error.value());
+    if (!fs::is_symlink(status)) CopyOwnerAndMode(from, copy + suffix);
   }
   return copy;
 }

@@ -47,10 +47,10 @@ constexpr std::pair<std::string_view, std::string_view> kComposeKeys[] = {{"Blki
 // The other fields that the engine reads, and then the fields that cannot affect a run.
 constexpr char kKnownFields[] =
     "AttachStderr AttachStdin AttachStdout AutoRemove Binds Cmd Domainname Entrypoint Env ExposedPorts ExtraHosts "
-    "Healthcheck HostConfig Hostname Image Labels Links Mounts Name NanoCpus NetworkDisabled NetworkMode "
+    "Healthcheck HostConfig Hostname Image Init Labels Links Mounts Name NanoCpus NetworkDisabled NetworkMode "
     "NetworkingConfig OpenStdin Platform PortBindings PublishAllPorts RestartPolicy StdinOnce StopSignal StopTimeout "
     "Tmpfs Tty Ulimits User Volumes WorkingDir "
-    "Annotations ArgsEscaped CgroupParent ConsoleSize ContainerIDFile CpuCount CpuPercent CpuPeriod CpuShares Init "
+    "Annotations ArgsEscaped CgroupParent ConsoleSize ContainerIDFile CpuCount CpuPercent CpuPeriod CpuShares "
     "Isolation LogConfig MemoryReservation MemorySwap MemorySwappiness OomKillDisable OomScoreAdj";
 
 void NoteUnknownFields(const Json& object, EngineState* engine) {
@@ -152,6 +152,7 @@ absl::StatusOr<Mount> ReadMount(const Json& wanted, EngineState* engine, DockerC
   if (type == "tmpfs") {
     const Json& options = Field(wanted, "TmpfsOptions");
     mount.kind = Mount::Kind::kMemory;
+    mount.no_exec = std::ranges::count(ListField(options, "Options"), Json(ListOf({"exec"}))) == 0;
     mount.size_bytes = static_cast<uint64_t>(std::max<int64_t>(IntField(options, "SizeBytes"), 0));
     if (IntField(options, "Mode") > 0) mount.mode = IntField(options, "Mode") & 07777;
   } else if (type == "bind") {

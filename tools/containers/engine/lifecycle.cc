@@ -26,6 +26,7 @@ constexpr Duration kStartTime = Milliseconds(100);
 constexpr Duration kAutoRemoveTime = Milliseconds(100);
 // A container that still runs this long after its stop signal gets faults again. dockertest sets deadlines that way.
 constexpr Duration kUsualStopTime = Seconds(1);
+constexpr int kNotStartedStatus = 128;
 constexpr int kKilledStatus = 137;
 constexpr size_t kMaxLogBytes = 64 << 20;
 constexpr size_t kMaxLogLineBytes = 16 << 10;  // Docker splits longer lines too
@@ -44,6 +45,13 @@ absl::Status ExecError(const std::string& program, int error) {
                           : is_on_path      ? "executable file not found in $PATH"
                                             : Concat("stat ", program, ": no such file or directory");
   return absl::InvalidArgumentError(Concat("unable to start container process: exec: \"", program, "\": ", why));
+}
+
+// Without --init, Docker makes the program process 1, which ignores a signal that it does not handle.
+WordList SignalWords(const DockerContainer& container, uint32_t signal) {
+  const bool is_forced = signal == SIGKILL || signal == SIGSTOP || signal == SIGCONT ||
+                         BoolField(Field(container.request, "HostConfig"), "Init");
+  return {is_forced ? "signal" : "signal-if-handled", kMainProcess, Concat(signal)};
 }
 
 void CallAll(std::vector<std::function<void()>>* callbacks) {
@@ -68,7 +76,11 @@ void Lifecycle::Tell(const WordList& words) const {
 void Lifecycle::Start(std::function<void(absl::Status)> done) const {
   DockerContainer& container = *container_;
   if (container.on_started) return done(absl::FailedPreconditionError("container is already starting"));
-  if (absl::Status assigned = AssignPorts(engine_, &container); !assigned.ok()) return done(assigned);
+  if (absl::Status assigned = AssignPorts(engine_, &container); !assigned.ok()) {
+    container.error = std::string(assigned.message());
+    container.exit_code = kNotStartedStatus;
+    return done(assigned);
+  }
   container.on_started = std::move(done);
   const Json& policy = Field(Field(container.request, "HostConfig"), "RestartPolicy");
   container.restart = RestartPolicy(Concat(TextField(policy, "Name"), ":", IntField(policy, "MaximumRetryCount")));
@@ -176,7 +188,7 @@ void Lifecycle::Stop(uint32_t signal, std::optional<Duration> grace, std::functi
   BeginFault(kOutage, FaultOfNode(act_name::kStop), "stopping");
   if (container.is_ryuk() || container.state == State::kRestarting || grace == Duration()) return Kill(kDeathByStop);
   if (container.state == State::kPaused) SetPaused(false);
-  Tell({"signal", kMainProcess, Concat(signal)});
+  Tell(SignalWords(*container_, signal));
   engine_->site->Later(kUsualStopTime, [self = *this, exits = container.exits] {
     if (self.container_->exits == exits) self.container_->outlives_stop = true;
   });
@@ -188,7 +200,7 @@ void Lifecycle::Stop(uint32_t signal, std::optional<Duration> grace, std::functi
 
 void Lifecycle::Signal(uint32_t signal) const {
   container_->was_signalled = true;
-  if (signal != SIGKILL) return Tell({"signal", kMainProcess, Concat(signal)});
+  if (signal != SIGKILL) return Tell(SignalWords(*container_, signal));
   BeginFault(kOutage, FaultOfNode(act_name::kKill), "killed");
   Kill(kDeathByKill);
 }

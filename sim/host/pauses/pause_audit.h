@@ -1,0 +1,47 @@
+// PauseAudit: finds the programs of one node whose threads gyre could not pause inside the user's code. A pass says
+// little about their races. It only reads, so it cannot change a run. LineStops owns it. One thread: the tracer.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "sim/host/source/v8_frames.h"
+#include "sim/host/tracee/node_state.h"
+
+namespace gyre {
+
+class PauseAudit {
+ public:
+  // The code in which a process can be paused.
+  enum class Reach : uint8_t {
+    kNothing,
+    kLibraries,  // an installed tool, or an interpreter that gyre does not know
+    kOwnCode,
+  };
+
+  void OnExec(const Process& process);
+  void OnThreadStart(const Process& process);
+  // `by_sites` is the reach of the process's breakpoints or Java agent. REQUIRES: the thread's registers were read.
+  void OnCall(const Thread& thread, Reach by_sites);
+
+  // The file names of those programs.
+  std::set<std::string> Unpaused() const;
+
+ private:
+  struct Threaded {
+    std::string name;
+    bool is_python = false;
+    bool is_runtime = false;  // its own binary gets no breakpoints
+    std::optional<V8Constants> v8 = {};
+    int stacks_read = 0;
+    Reach reach = Reach::kNothing;
+  };
+
+  std::map<uint64_t, Threaded> programs_;  // by address space
+  bool has_python_ = false;                // with any number of threads
+};
+
+}  // namespace gyre

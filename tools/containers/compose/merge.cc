@@ -121,7 +121,8 @@ Yaml AsNames(const Yaml& value, Way way) {
 Yaml InCommonForm(const Yaml& value, Way way) {
   if (way == Way::kPairs) return AsPairs(value);
   if (way == Way::kNames || way == Way::kDependencies) return AsNames(value, way);
-  if (way == Way::kBuild) return value.is_text() ? MapAt(value.place, {{"context", value.place, value}}) : value;
+  if (way == Way::kBuild && value.is_text()) return MapAt(value.place, {{"context", value.place, value}});
+  if (way == Way::kBuild) return value;
   return AsSequence(value);
 }
 

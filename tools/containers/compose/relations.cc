@@ -53,7 +53,8 @@ class CycleFinder {
 // The networks that a service is attached to.
 std::vector<ServiceNetwork> NetworksOf(const Service& service) {
   if (service.network.is_isolated) return {};
-  return service.networks.empty() ? std::vector<ServiceNetwork>{{.name = "default"}} : service.networks;
+  if (service.networks.empty()) return {{.name = "default"}};
+  return service.networks;
 }
 
 // Gives each node its fixed address from the file, or the next free address in its subnet.

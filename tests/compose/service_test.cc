@@ -238,10 +238,16 @@ TEST_CASE("options of mounts") {
   const auto mount_of = [&](const std::string& lines, const std::string& rest = "") {
     return ContainerOf(project, lines, rest).mounts.at(0);
   };
-  CHECK(mount_of("tmpfs: '/t:size=1m,mode=770,uid=7,gid=8'") ==
-        Mount{.kind = kMemory, .target = "/t", .mode = 0770, .user = 7, .group = 8, .size_bytes = 1 << 20});
+  CHECK(mount_of("tmpfs: '/t:size=1m,mode=770,uid=7,gid=8'") == Mount{.kind = kMemory,
+                                                                      .target = "/t",
+                                                                      .mode = 0770,
+                                                                      .user = 7,
+                                                                      .group = 8,
+                                                                      .size_bytes = 1 << 20,
+                                                                      .no_exec = true});
+  CHECK(mount_of("tmpfs: '/t:exec'") == Mount{.kind = kMemory, .target = "/t"});
   CHECK(mount_of("volumes: [{type: tmpfs, target: /t, tmpfs: {size: 1k, mode: 01777}}]") ==
-        Mount{.kind = kMemory, .target = "/t", .mode = 01777, .size_bytes = 1024});
+        Mount{.kind = kMemory, .target = "/t", .mode = 01777, .size_bytes = 1024, .no_exec = true});
   CHECK(mount_of("volumes: [{type: volume, source: v, target: /d, volume: {subpath: ./a/b/}}]", "volumes: {v: }") ==
         Mount{.source = "v", .target = "/d", .subpath = "a/b"});
   CHECK(mount_of("volumes: ['v:/d:ro']", "volumes: {v: {driver_opts: {type: tmpfs, device: tmpfs, o: 'uid=5'}}}") ==

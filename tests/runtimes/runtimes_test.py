@@ -62,11 +62,16 @@ if (isMainThread) {
   const worker = new Worker(__filename);
   worker.once("message", () => {
     worker.postMessage(5);
-    if (process.env.RACE === "no") worker.once("exit", () => add(1)); else setTimeout(add, 3, 1);
+    const done = new Promise((resolve) => worker.once("message", resolve));
+    const turn = process.env.RACE === "no" ? done : new Promise((resolve) => setTimeout(resolve, 3));
+    Promise.all([done, turn.then(() => add(1))]).then(() => {
+      const isLost = fs.statSync("total").size !== 6;
+      if (isLost) console.log("lost update");
+      process.exit(isLost ? 1 : 0);
+    });
   });
-  process.on("exit", () => { if (fs.statSync("total").size !== 6) { console.log("lost update"); process.exitCode = 1; } });
 } else {
-  parentPort.once("message", add);
+  parentPort.on("message", (times) => { add(times); parentPort.postMessage("done"); });
   parentPort.postMessage("ready");
 }
 """}, r"count\.js:5")
@@ -160,10 +165,10 @@ class Runtimes(runs.RunsTestCase):
         shares = "inherited" in self.read("copies")
         warns = "unpaused" in passed.json()
         self.assertEqual(passed.out.splitlines()[1].startswith("Warning: gyre could not pause"), warns, passed)
-        raced = run("yes", "--seeds", "1-100")
+        raced = run("yes", "--seeds", "1-300")
         is_found = raced.status == 1 and "lost update" in raced.out
         cells = [(twice["grade"], twice["doublecheck"]) == ("exact", "equal"), is_found,
-                 re.search(rf"{language.line} [ |]*\[is paused", raced.out), shares, warns]
+                 re.search(rf"(?m)^  {language.line} ", raced.out), shares, warns]
         row = f"| {name} | {' | '.join('yes' if cell else 'no' for cell in cells)} |"
         print(row)
         self.assertTrue(row in (ROOT / "docs/results.md").read_text().splitlines(), f"{row}\n{self.read('copies')[:200]}{raced}")

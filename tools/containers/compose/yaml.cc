@@ -219,7 +219,8 @@ std::string InWords(const std::string& message) {
       {Said::UNKNOWN_ANCHOR, "no anchor with this name is defined above"},
   };
   for (const auto& [said, words] : kWords) {
-    if (message == said) return std::string(words);
+    // Newer versions of yaml-cpp append the name of an unknown anchor.
+    if (message == said || (said == Said::UNKNOWN_ANCHOR && message.starts_with(said))) return std::string(words);
   }
   return message;
 }

@@ -191,7 +191,7 @@ class Restricted(runs.RunsTestCase):
         done = self.without(CONTAINER, 0, ["doctor"], 65534 if os.geteuid() == 0 else None)
         text, of_machine = "", False
         for line in done.out.splitlines(keepends=True)[:-2]:
-            if line[6] != " ":
+            if line[6:7] != " ":
                 of_machine = line[6:31].strip() in MACHINE
             text += "" if of_machine else line
         Message("see-above").assert_in(done.out)

@@ -19,9 +19,6 @@ std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
     if (!each.remedy.empty())
       absl::StrAppendFormat(&text, "      %-24s fix: %s\n", "", EscapeForTerminal(each.remedy));
   }
-  text += Concat("\n", missing == 0 ? "This machine has everything that gyre uses.\n"
-                                    : Concat("This machine lacks ", missing, " of ", capabilities.size(),
-                                             " features that gyre uses; see above.\n"));
   if (missing > 0) {
     text +=
         "\nIn a container, gyre needs these options of docker run:\n"
@@ -29,6 +26,9 @@ std::string FormatCapabilities(const std::vector<Capability>& capabilities) {
         "  --device /dev/net/tun --security-opt apparmor=unconfined \\\n"
         "  --security-opt seccomp=unconfined --security-opt systempaths=unconfined\n";
   }
+  text += Concat("\n", missing == 0 ? "This machine has everything that gyre uses.\n"
+                                    : Concat("This machine lacks ", missing, " of ", capabilities.size(),
+                                             " features that gyre uses; see above.\n"));
   return text;
 }
 

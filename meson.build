@@ -48,6 +48,8 @@ absl = [
   dependency('absl_hash', include_type: 'system'),
   dependency('absl_span', include_type: 'system'),
 ]
+# The precompiled headers lack the libraries' include directories, so they work only with the system's own Abseil.
+has_system_absl = absl[0].get_variable(pkgconfig: 'includedir', default_value: '').endswith('/usr/include')
 simdjson = dependency('simdjson', include_type: 'system')
 sqlite = dependency('sqlite3', include_type: 'system')
 xxhash = dependency('libxxhash', include_type: 'system')
@@ -98,8 +100,6 @@ header_flags = [get_option('cpp_args'), '-D_FILE_OFFSET_BITS=64', '-D_GNU_SOURCE
   get_option('b_sanitize') == 'none' ? [] : ['-fsanitize=' + get_option('b_sanitize')]]
 # These flags save a fifth of the compile time. With them, Clang optimizes loops about as much as GCC does at -O2.
 lean = ['-fno-exceptions', cpp.get_id() == 'clang' ? ['-fno-unroll-loops', '-fno-vectorize', '-fno-slp-vectorize'] : []]
-# These flags lack the libraries' include directories, so a header is precompiled only with the system's own Abseil.
-has_system_absl = absl[0].get_variable(pkgconfig: 'includedir', default_value: '').endswith('/usr/include')
 foreach name, how : {
   'hot': ['sim/base/precompiled.h', optimization, lean],
   'host': ['sim/host/precompiled.h', optimization, lean],

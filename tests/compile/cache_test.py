@@ -11,7 +11,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # The real build's rules for precompiled headers, with a header that compiles quickly.
 REAL = (ROOT / "meson.build").read_text()
-PROJECT = (REAL[:REAL.index("absl = [")] + REAL[REAL.index("# Each target takes"):REAL.index("# One target a folder")]
+PROJECT = (REAL[:REAL.index("absl = [")] + "has_system_absl = true\n"
+           + REAL[REAL.index("# Each target takes"):REAL.index("# One target a folder")]
            + "executable('answer', 'answer.cc', 'other.cc', kwargs: hot_code)\n")
 FILES = {"meson.build": PROJECT, "answer.cc": '#include "answer.h"\nint main() { return kAnswer; }\n', "other.cc": "",
          "answer.h": "#pragma once\nconstexpr int kAnswer = 42;\n", "sim/base/precompiled.h": '#include "answer.h"\n',

@@ -56,7 +56,7 @@ static constexpr struct {
 
 int main(int argc, char** argv) {
   Echo echo;
-  for (int line = 0;; ++line) {
+  while (true) {
     for (const auto& way : kWays) {
       if (argc > 1 ? std::strcmp(argv[1], way.name) != 0 : way.short_only) continue;
       way.wait();

@@ -79,11 +79,14 @@ class Containers(Project):
         self.assertEqual((set(counts), len(counts) > 2), ({"1"}, True))
 
     def test_a_container_sees_only_its_own_interfaces(self):
-        look = "cd /sys/class/net; echo * $(ls /sys/devices/virtual/net) /sys/devices/*/*/*/net/*"
+        look = "cd /sys/class/net; echo * $(ls /sys/devices/virtual/net)"
+        for name in os.listdir("/sys/class/net"):
+            if "/virtual/" not in (card := os.path.realpath(f"/sys/class/net/{name}")):
+                look += f"; cat {card}/address 2>/dev/null || true"
         self.compose({"app": (look + "; ip link show eth0 | grep -cf eth0/address; stat eth0 >/tmp/x", ""),
                       "alone": (look, "network_mode: none")})
         self.assertEqual((self.log("app"), self.log("alone")),
-                         ("eth0 lo eth0 lo /sys/devices/*/*/*/net/*\n1\n", "lo lo /sys/devices/*/*/*/net/*\n"))
+                         ("eth0 lo eth0 lo\n1\n", "lo lo\n"))
 
     def test_a_tmpfs_runs_no_program_by_default(self):
         run = "for place in /a /b /dev/shm; do cp /bin/busybox $place/echo; $place/echo $place 2>/dev/null || true; done"

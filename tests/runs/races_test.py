@@ -235,7 +235,7 @@ class Races(RacesTestCase):
     def test_files_with_the_same_name_are_told_apart(self) -> None:
         # The main thread waits for the worker's first line, so that the report has a line of each file.
         for directory, text in (("src", "extern int done;\nvoid* work(void* p) {\n  done = 1;\n  done = 2;\n  return p;\n}\n"),
-                                ("tests", "#include <pthread.h>\nint done;\nvoid* work(void*);\nint main(void) {\n"
+                                ("tests", "#include <pthread.h>\nint done, usleep(unsigned);\nvoid* work(void*);\nint main(void) {\n"
                                  "  pthread_create(&(pthread_t){0}, 0, work, 0);\n  do usleep(100); while (!done);\n"
                                  "  return done != 2;\n}\n")):
             os.mkdir(self.path(directory))

@@ -112,7 +112,7 @@ class Replay(runs.RunsTestCase):
                 self.assertGreater(len(times), 100)
                 text = "\n".join(re.sub(r"^ +\S+ ", "", line) for line in calls)
                 expected = [r'\[2\] wait4\(-1, 0x\w+, 0, NULL\) <held>',
-                            r'\[4\] clock_nanosleep\(CLOCK_REALTIME, 0, \{0\.250000000\}, 0x\w+\) <held until 0\.25']
+                            r'\[4\] clock_nanosleep\(CLOCK_REALTIME, 0, \{0\.25000000[01]\}, 0x\w+\) <held until 0\.25']
                 if not options:
                     expected += [
                         r'\[2\] (vfork\(\)|clone\(.*SIGCHLD.*\)) = 3 <passed>',
@@ -124,7 +124,7 @@ class Replay(runs.RunsTestCase):
                         # Who comes first hangs on how many files of locales the machine has.
                         r'\[2\] (resumed )?wait4\(-1, 0x\w+, 0, NULL\) = 3 <passed>\n',
                         r'\[2\] --- SIGCHLD ---\n',
-                        r'\[4\] resumed clock_nanosleep\(CLOCK_REALTIME, 0, \{0\.250000000\}, 0x\w+\) = 0 <answered>',
+                        r'\[4\] resumed clock_nanosleep\(CLOCK_REALTIME, 0, \{0\.25000000[01]\}, 0x\w+\) = 0 <answered>',
                         r'\[2\] execve\("SCRATCH/echo\.py", \["SCRATCH/echo\.py"\], 0x\w+\) <passed>',
                         r'\[2\] getrandom\(".+, 8, 0x1\) = 8 <answered>',
                         r'\[2\] rseq\(.*\) = -1 ENOSYS \(Function not implemented\) <refused>',

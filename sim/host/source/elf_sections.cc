@@ -83,6 +83,8 @@ DecompressedSections::DecompressedSections(Elf* elf) {
     GElf_Chdr compression{};
     if (gelf_getshdr(section, &header) == nullptr || (header.sh_flags & SHF_COMPRESSED) == 0) continue;
     if (gelf_getchdr(section, &compression) == nullptr || compression.ch_type != kZstd) continue;
+    // A newer libelf knows zstd. Its libdw reads the raw section, and would miss the replacement below.
+    if (elf_compress(section, 0, 0) > 0) continue;
     Elf_Data* data = elf_getdata(section, nullptr);
     if (data == nullptr || data->d_size < sizeof compression || compression.ch_size > kMaxSectionBytes) continue;
     std::string& content = contents_.emplace_back(compression.ch_size, '\0');

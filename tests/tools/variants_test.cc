@@ -118,6 +118,7 @@ TEST_CASE("a long script misses operations only if none succeeds between two fau
     ops.push_back({.id = ops.size() + 100,
                    .at = Milliseconds(100 * i),
                    .f = {},
+                   .value = {},
                    .outcome = i < 10 || i > 31 ? OpType::kOk : OpType::kFail});
   }
   CHECK(MissedOperations(config, {101, 139}).empty());

@@ -126,9 +126,11 @@ subdir('checkers')
 subdir('workloads')
 subdir('workloads/sdk')
 subdir('tools')
+sanitizer_options = get_option('b_sanitize') == 'none' ? [] : files('tests/sanitize/options.cc')
 # Here and not in tools/, so that it is build/gyre, as all texts call it.
 # The linker keeps the first copy of each template instance, so the optimized libraries come first.
-gyre = executable('gyre', 'tools/cli/main.cc', kwargs: hot_code, dependencies: cli, install: not meson.is_subproject(),
+gyre = executable('gyre', 'tools/cli/main.cc', sanitizer_options, kwargs: hot_code, dependencies: cli,
+  install: not meson.is_subproject(),
   link_whole: [base_lib, history_lib, events_lib, net_lib, nodes_lib, faults_lib, clients_lib, loop_lib, host_lib, services_lib,
     checkers_lib, workloads_lib, secrets_lib, wire_lib, trace_lib, cause_lib, web_lib],
   link_args: '-Wl,-z,now')  # Functions are looked up once, and not again in each process that is forked for a run.

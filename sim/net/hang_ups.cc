@@ -53,7 +53,10 @@ void HangUps::Decide(Packet* request, Instant now) {
   doomed_[request->connection] = {.fin = fin, .events = std::max<int64_t>(moment, 1) - 1};
   if (moment > 0) return;
   const auto percent = static_cast<size_t>(-std::max<int64_t>(moment, -100));
-  request->bytes.resize(std::max<size_t>(1, request->bytes.size() * percent / 100));
+  // A real connection ends between two writes or two segments.
+  constexpr size_t kSegmentBytes = 1448;
+  const size_t segments = std::max<size_t>(1, request->bytes.size() * percent / 100 / kSegmentBytes);
+  if (percent < 100) request->bytes.resize(std::min(request->bytes.size(), segments * kSegmentBytes));
   closed_.insert(request->connection);
 }
 

@@ -14,7 +14,7 @@
 namespace gyre {
 
 // The decision about a request. 0: the client waits for the response. n > 0: the client hangs up before the server's
-// n-th event after the arrival. -n: the client hangs up after n percent of the packet.
+// n-th event after the arrival. -n: the client hangs up after n percent of the packet's segments, at least one.
 inline constexpr char kHangUpKind[] = "hang-up";
 
 class HangUps {
